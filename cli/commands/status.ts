@@ -1,6 +1,13 @@
-/** `lab status [lab]`: best points by part, and the TODO markers that are left; or how a cluster is. */
+/** `lab status [lab]`: best points by part, the TODO markers that are left, and how a cluster is. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { isSimulated, type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
+import {
+  isOnServers,
+  isSimulated,
+  type Lab,
+  pointsOf,
+  pointsOfPart,
+} from '../../grader/lab/lab.ts';
 import { isExplained } from '../../grader/questions/sheet.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { course } from '../../labs/course.ts';
@@ -10,7 +17,7 @@ import { labOrLast } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { markdownTable } from '../workspace/syllabus.ts';
 import { todosIn } from '../workspace/todos.ts';
-import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
+import { findWorkspace, shown, startedFolder, workFolder } from '../workspace/workspace.ts';
 
 const TODOS_SHOWN = 10;
 
@@ -29,44 +36,60 @@ export const command = defineCommand({
       return 0;
     }
     const lab = await labOrLast(root, slug).load();
-    const folder = startedFolder(root, lab);
-    const state = readState(root).labs[lab.slug];
-    ui.out(ui.style.colours.bold(lab.title), '');
-    for (const part of lab.parts) {
-      const points = pointsOfPart(part);
-      const earned = state?.best.parts[part.id] ?? 0;
-      const mark = earned === points ? '✓' : ' ';
-      const title = `Part ${part.id}  ${part.title}`.padEnd(48);
-      ui.out(`${mark} ${title}${`${earned}/${points}`.padStart(7)}`);
+    const up = isOnServers(lab)
+      ? (await import('../servers/keepers.ts')).allUp(root).find((each) => each.lab === lab.slug)
+      : undefined;
+    if (up === undefined) {
+      showProgress(ui, root, lab);
+      return 0;
     }
-    ui.out(
-      `  ${'Each part at its best'.padEnd(48)}${`${pointsEarned(state)}/${pointsOf(lab)}`.padStart(7)}`,
-      '',
-    );
-
-    const todos = todosIn(folder, lab).map(
-      ({ file, line, text }) => `${shown(join(folder, file))}:${line}  ${text}`,
-    );
-    ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
-    const cut = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
-    ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${cut(line)}`));
-    if (todos.length > TODOS_SHOWN) ui.out(`  and ${todos.length - TODOS_SHOWN} more`);
-    if (state?.explain) {
-      const { asked, right, first } = state.explain;
-      const words = `${right} of ${asked} questions answered, ${first} at the first try`;
-      ui.out('', `Explained: ${words}   ${ui.command} explain ${lab.slug}`);
+    // A repair by hand needs no `lab start`.
+    if (existsSync(join(workFolder(root, lab.slug), lab.entry))) {
+      showProgress(ui, root, lab);
+      ui.out('');
     }
-    const last = state?.lastFailure;
-    if (last) {
-      const [which, again] = isSimulated(lab)
-        ? [` with seed ${last.seed}`, `replay ${lab.slug} ${last.scenario} --seed ${last.seed}`]
-        : ['', `test ${lab.slug} ${last.scenario}`];
-      ui.out('', `Last failure: ${last.scenario}${which}   ${ui.command} ${again}`);
-    }
-    ui.out('', `Next: ${ui.command} ${nextStep(lab, root)}`);
-    return 0;
+    ui.out(ui.style.colours.bold(`${up.scenario} is up, variant ${up.seed}`));
+    return showCluster(ui, root, { slug: lab.slug });
   },
 });
+
+function showProgress(ui: Ui, root: string, lab: Lab): void {
+  const folder = startedFolder(root, lab);
+  const state = readState(root).labs[lab.slug];
+  ui.out(ui.style.colours.bold(lab.title), '');
+  for (const part of lab.parts) {
+    const points = pointsOfPart(part);
+    const earned = state?.best.parts[part.id] ?? 0;
+    const mark = earned === points ? '✓' : ' ';
+    const title = `Part ${part.id}  ${part.title}`.padEnd(48);
+    ui.out(`${mark} ${title}${`${earned}/${points}`.padStart(7)}`);
+  }
+  ui.out(
+    `  ${'Each part at its best'.padEnd(48)}${`${pointsEarned(state)}/${pointsOf(lab)}`.padStart(7)}`,
+    '',
+  );
+
+  const todos = todosIn(folder, lab).map(
+    ({ file, line, text }) => `${shown(join(folder, file))}:${line}  ${text}`,
+  );
+  ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
+  const cut = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
+  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${cut(line)}`));
+  if (todos.length > TODOS_SHOWN) ui.out(`  and ${todos.length - TODOS_SHOWN} more`);
+  if (state?.explain) {
+    const { asked, right, first } = state.explain;
+    const words = `${right} of ${asked} questions answered, ${first} at the first try`;
+    ui.out('', `Explained: ${words}   ${ui.command} explain ${lab.slug}`);
+  }
+  const last = state?.lastFailure;
+  if (last) {
+    const [which, again] = isSimulated(lab)
+      ? [` with seed ${last.seed}`, `replay ${lab.slug} ${last.scenario} --seed ${last.seed}`]
+      : ['', `test ${lab.slug} ${last.scenario}`];
+    ui.out('', `Last failure: ${last.scenario}${which}   ${ui.command} ${again}`);
+  }
+  ui.out('', `Next: ${ui.command} ${nextStep(lab, root)}`);
+}
 
 async function showCluster(
   ui: Ui,

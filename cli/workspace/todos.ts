@@ -5,10 +5,20 @@ import type { Lab } from '../../grader/lab/lab.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { filesIn } from './workspace.ts';
 
-export function todosIn(
-  folder: string,
-  { given }: Lab,
-): { file: string; line: number; text: string }[] {
+interface Todo {
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+type Outline = Pick<Lab, 'given'> & { readonly parts: readonly { readonly id: string }[] };
+
+/** In the order of the parts: `TODO(A)` before `TODO(B2)`. Those that name no part come last. */
+export function todosIn(folder: string, { given, parts }: Outline): Todo[] {
+  const placeOf = ({ text }: Todo) => {
+    const place = parts.findIndex(({ id }) => text.startsWith(`TODO(${id}`));
+    return place < 0 ? parts.length : place;
+  };
   return filesIn(folder)
     .filter((file) => isSource(file) && !given.includes(file))
     .flatMap((file) =>
@@ -18,5 +28,6 @@ export function todosIn(
           const text = /(?<!`)(?:\/\/|\\\*)\s*(TODO\b.*)/.exec(line)?.[1];
           return text === undefined ? [] : { file, line: i + 1, text };
         }),
-    );
+    )
+    .sort((a, b) => placeOf(a) - placeOf(b));
 }
