@@ -16,3 +16,8 @@ export function fromIndependent(...repaired: readonly string[]) {
   };
   return [swap('trigger.ts', '{ default }'), ...repaired.map((file) => swap(file, '*'))];
 }
+
+/** For a lab: all that its entry exports comes from the solution's folder `independent`. */
+export function entryFromIndependent(file: string) {
+  return [{ file, find: '', replace: `export * from './independent/${file}';` }];
+}

@@ -1,5 +1,6 @@
 /** Correct submissions that decide differently where the contract leaves it open. None may be accused. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../rewritten.ts';
 
 const file = 'experiments.ts';
 
@@ -38,6 +39,11 @@ const variants: readonly Variant[] = [
         replace: "[{ client: 'c4', node: 'n1', do: [write('limbo', 1)] }, ...operations].map(",
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: late cuts, longer chains of causes, and a read after the heal.',
+    edit: entryFromIndependent('experiments.ts'),
   },
 ];
 

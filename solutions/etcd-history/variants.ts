@@ -1,5 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../rewritten.ts';
 
 const variants: readonly Variant[] = [
   {
@@ -35,6 +36,11 @@ const variants: readonly Variant[] = [
         replace: 'update(node, key, () => operation.value)',
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: it writes before it reads, and hunts all three clients at once.',
+    edit: entryFromIndependent('perform.ts'),
   },
 ];
 

@@ -1,5 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../rewritten.ts';
 
 /** The survivor is forced to be a cluster of one. `next` is what follows, with `best`, `others` and `grow()`. */
 export const forcing = (next: string): Variant['edit'] => [
@@ -61,6 +62,11 @@ const variants: readonly Variant[] = [
       { file: 'database.ts', find: 'node.defragment()', replace: "node.run('etcdctl', 'defrag')" },
       { file: 'recovery.ts', find: '.raftIndex', replace: '.revision' },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: every doubtful member leaves first, and an archive is the last resort.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

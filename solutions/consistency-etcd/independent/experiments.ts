@@ -1,0 +1,59 @@
+/** Each experiment is a list of steps, with one cut among them and a last read after it. */
+import { type Experiment, read, write } from './contract.ts';
+
+type Step = Omit<Experiment['operations'][number], 'atMs'>;
+
+const STEP_MS = 1000;
+
+const step = (client: Step['client'], node: Step['node'], ...actions: Step['do']): Step => ({
+  client,
+  node,
+  do: actions,
+});
+
+/** `node` has the writes of the first steps, misses those of the others, and is back for a last read. */
+function behind(node: Step['node'], before: readonly Step[], during: readonly Step[]): Experiment {
+  const steps = [...before, ...during, step('c4', node, read('a'), read('b'), read('c'))];
+  return {
+    operations: steps.map((each, i) => ({ ...each, atMs: i * STEP_MS })).reverse(),
+    faults: [
+      { do: 'isolate', node, atMs: before.length * STEP_MS, forMs: during.length * STEP_MS },
+    ],
+  };
+}
+
+export const readYourWrites = (): Experiment =>
+  behind(
+    'n1',
+    [step('c2', 'n1', write('a', 0))],
+    [step('c2', 'n3', write('b', 0)), step('c2', 'n1', read('a'), read('b'))],
+  );
+
+export const monotonicReads = (): Experiment =>
+  behind(
+    'n2',
+    [step('c3', 'n2', write('a', 7))],
+    [step('c1', 'n1', write('b', 8)), step('c3', 'n3', read('b')), step('c3', 'n2', read('b'))],
+  );
+
+/** The cause reaches c3 through two others. */
+export const causal = (): Experiment =>
+  behind(
+    'n1',
+    [],
+    [
+      step('c1', 'n2', write('a', 1)),
+      step('c2', 'n3', read('a')),
+      step('c2', 'n3', write('b', 2)),
+      step('c3', 'n2', read('b')),
+      step('c3', 'n1', read('a')),
+    ],
+  );
+
+/** Here an old value is enough: the times prove that it is old. */
+export const linearizable = (): Experiment =>
+  behind(
+    'n2',
+    [step('c1', 'n2', write('c', 1))],
+    [step('c2', 'n3', write('c', 2)), step('c1', 'n2', read('c'))],
+  );

@@ -1,0 +1,42 @@
+/** Tries all clients at once where it can, each on a key of its own, and cuts members off only at the end. */
+import type { EtcdCluster } from 'faultlab/etcd';
+import type { Bench } from './contract.ts';
+
+const ROUNDS = 3;
+
+export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
+  const names = cluster.nodes.map(({ name }) => name);
+  const swap = (name: string, key: string, to: string) =>
+    bench.ask(name, { kind: 'cas', key, from: '', to });
+
+  /** Only one can win. */
+  const race = (name: string, key: string) =>
+    Promise.all(['a', 'b', 'c', 'd'].map((to) => swap(name, key, to)));
+
+  /** It has happened: so it has neither failed, nor found another value. */
+  const loseReply = async (name: string, key: string) => {
+    await bench.loseReply(name);
+    await swap(name, key, 'a');
+    await bench.ask(name, { kind: 'get', key });
+  };
+
+  const readBehind = async (name: string, key: string) => {
+    await bench.isolate(name);
+    const other = names.find((each) => each !== name) as string;
+    for (let tries = 0; tries < 6; tries++) {
+      const { outcome } = await bench.ask(other, { kind: 'put', key, value: 'new' });
+      if (outcome === 'ok') break;
+    }
+    await bench.ask(name, { kind: 'get', key });
+    await bench.heal();
+  };
+
+  for (let round = 0; round < ROUNDS; round++) {
+    await Promise.all(names.map((name) => race(name, `race-${name}-${round}`)));
+    await Promise.all(names.map((name) => loseReply(name, `lost-${name}-${round}`)));
+    for (const name of names) {
+      if (await bench.isConvicted()) return;
+      await readBehind(name, `behind-${name}-${round}`);
+    }
+  }
+}
