@@ -1,0 +1,78 @@
+/** The parts of a lab with their scenarios: in which order they are run and told, and what blocks what. */
+import type { Lab, Part } from '../lab/lab.ts';
+import type { AnyScenario } from '../lab/scenario.ts';
+import type { Explanation, PartResult, ScenarioResult } from '../results/report.ts';
+import { blockedPart, partOf, withExplanation } from './assemble.ts';
+import type { GradeOptions } from './options.ts';
+import type { Runner } from './runner.ts';
+import { gradeScenario, seedsOf } from './scenario.ts';
+
+export async function gradeParts(
+  lab: Lab,
+  runner: Runner,
+  options: GradeOptions,
+  explain: Promise<Explanation | undefined>,
+): Promise<PartResult[]> {
+  const seedsFor = (s: AnyScenario) => seedsOf(lab, s, options.seeds);
+  const wanted = (s: AnyScenario) => options.only === undefined || options.only.includes(s.id);
+  const all = lab.parts.flatMap((p) => p.scenarios).filter(wanted);
+  const total = all.reduce((sum, s) => sum + seedsFor(s).length, 0);
+  const tell = options.onProgress ?? (() => {});
+  tell({ type: 'planned', scenarios: all.length, seeds: total });
+  let done = 0;
+  const onSeeds = (count: number) => {
+    done += count;
+    tell({ type: 'seeds', done: Math.min(done, total), total });
+  };
+
+  const early = new Map<string, Promise<ScenarioResult>>();
+  // Told in the order of the lab, whichever is ready first.
+  let told: Promise<unknown> = Promise.resolve();
+  const start = (part: Part, scenario: AnyScenario) => {
+    const running = early.get(scenario.id);
+    if (running) return running;
+    const graded = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
+    const result = Promise.all([graded, told]).then(([outcome]) => {
+      tell({ type: 'scenario', part: part.id, result: outcome });
+      return outcome;
+    });
+    told = result;
+    early.set(scenario.id, result);
+    return result;
+  };
+  for (const id of options.first ?? []) {
+    const part = lab.parts.find((p) => p.scenarios.some((s) => s.id === id && wanted(s)));
+    const scenario = part?.scenarios.find((s) => s.id === id);
+    if (part && scenario) await start(part, scenario);
+  }
+
+  // A part begins as soon as those that it needs have a point, so that no core waits for the end of one.
+  const results: Promise<PartResult>[] = [];
+  const havePoints = new Map<string, Promise<boolean>>();
+  const blockerOf = async ({ needs = [] }: Part) => {
+    for (const [id, hasPoints] of options.evenIfBlocked ? [] : havePoints)
+      if (needs.includes(id) && !(await hasPoints)) return id;
+    return undefined;
+  };
+  for (const part of lab.parts) {
+    const scenarios = part.scenarios.filter(wanted);
+    const asks = part.explain !== undefined && options.only === undefined;
+    if (scenarios.length === 0 && !asks) continue;
+    const by = await blockerOf(part);
+    if (by !== undefined) onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
+    const outcomes = by === undefined ? scenarios.map((s) => start(part, s)) : [];
+    const result = Promise.all(outcomes).then(async (all) => {
+      if (by !== undefined) return blockedPart(part, { scenarios, asks, by });
+      return asks ? withExplanation(partOf(part, all), part, await explain) : partOf(part, all);
+    });
+    results.push(result);
+    havePoints.set(part.id, anyEarns([...outcomes, result]));
+  }
+  return Promise.all(results);
+}
+
+/** True as soon as one of them has a point. What goes wrong with them is for their own readers to see. */
+function anyEarns(results: readonly Promise<{ readonly earned: number }>[]): Promise<boolean> {
+  const earners = results.map(async (result) => (await result).earned > 0 || Promise.reject());
+  return Promise.any(earners).catch(() => false);
+}
