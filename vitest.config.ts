@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { SIMULATION_FLAGS } from './grader/realm/flags.ts';
 
 export default defineConfig({
   // 'faultlab' is the sources here, not what was last compiled of them.
@@ -6,8 +7,7 @@ export default defineConfig({
     resolve: { conditions: ['@faultlab/source', 'module', 'node', 'development|production'] },
   },
   test: {
-    // The nursery that the workers of a grading have, see grader/grading/pool.ts: it saves some 5 % of all tests.
-    execArgv: ['--max-semi-space-size=32'],
+    execArgv: [...SIMULATION_FLAGS],
     // For what hangs. What is only slow, on a machine that is busy, is right all the same.
     testTimeout: 120_000,
     hookTimeout: 120_000,

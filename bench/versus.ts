@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/paths.ts';
+import { SIMULATION_FLAGS } from '../grader/realm/flags.ts';
 import type { MEASURES } from './parts/engine.ts';
 
 const COMMIT = '6739a97';
@@ -24,6 +25,8 @@ const OLD = {
   root: old,
   session: 'session',
   shrink: 'explore/shrink',
+  // Each engine runs as in the workers of its commit.
+  flags: ['--max-semi-space-size=32', '--no-lazy-feedback-allocation'] as readonly string[],
 };
 const NEW = {
   name: 'new',
@@ -31,6 +34,7 @@ const NEW = {
   root: join(scratch, 'new'),
   session: 'run/session',
   shrink: 'run/shrink',
+  flags: SIMULATION_FLAGS,
 };
 type Side = typeof OLD;
 
@@ -66,7 +70,7 @@ async function buildProgram(side: Side): Promise<void> {
 }
 
 const engine = (measure: keyof typeof MEASURES) => async (side: Side) => {
-  const args = ['--max-semi-space-size=32', programOf(side), measure];
+  const args = [...side.flags, programOf(side), measure];
   return Number((await execa(process.execPath, args, { cwd: old })).stdout);
 };
 

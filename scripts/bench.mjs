@@ -26,7 +26,8 @@ if (isStale()) await buildAll();
 const names = wanted.length > 0 ? wanted : all;
 await build({
   absWorkingDir: root,
-  entryPoints: names.map((name) => `bench/${name}.ts`),
+  entryPoints: [...names.map((name) => `bench/${name}.ts`), 'grader/realm/flags.ts'],
+  entryNames: '[name]',
   outdir: 'dist/bench',
   outExtension: { '.js': '.mjs' },
   bundle: true,
@@ -37,10 +38,10 @@ await build({
   sourcemap: 'inline',
   logLevel: 'warning',
 });
+const { SIMULATION_FLAGS } = await import('../dist/bench/flags.mjs');
 for (const name of names) {
   console.log(`\n${name}`);
-  // The nursery of the workers, see grader/grading/pool.ts.
-  const flags = ['--enable-source-maps', '--max-semi-space-size=32', `dist/bench/${name}.mjs`];
+  const flags = ['--enable-source-maps', ...SIMULATION_FLAGS, `dist/bench/${name}.mjs`];
   if (spawnSync(process.execPath, flags, { stdio: 'inherit', cwd: root }).status !== 0)
     process.exitCode = 1;
 }

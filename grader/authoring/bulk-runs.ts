@@ -10,6 +10,7 @@ import { findScenario, simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { BULK_WORKER_FILE, solutionFolder } from '../os/paths.ts';
+import { SIMULATION_FLAGS } from '../realm/flags.ts';
 import { openSession } from '../run/open.ts';
 
 export interface BadSeed {
@@ -90,7 +91,7 @@ export async function performAll<T extends Task>(
     let child: ChildProcess | undefined;
     for (const task of waiting) {
       child ??= fork(BULK_WORKER_FILE, {
-        execArgv: ['--enable-source-maps', '--max-semi-space-size=32'],
+        execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
       });
       const answer = await ask(child, task);
       if ('error' in answer) {

@@ -137,7 +137,7 @@ export class SimCluster extends FaultMethods implements Cluster {
       const startMs = this.epochMs + apartMs(id) * keyed(seed, Choice.wallClock, i, 1, 0);
       return new Process(id, i, options.realms[i] as NodeRealm, this.#observer, startMs);
     });
-    for (const process of this.#processes) process.diskFactor = options.diskFactor ?? 1;
+    for (const process of this.#processes) process.diskQueue.factor = options.diskFactor ?? 1;
     this.#byId = new Map(this.#processes.map((p) => [p.id, p]));
     this.#scene = {
       processes: this.#processes,
@@ -360,7 +360,7 @@ export class SimCluster extends FaultMethods implements Cluster {
 
   /** Which node is in the middle of what: for the report of an endless loop. */
   get running(): string | undefined {
-    const process = this.#processes.find((p) => p.running !== '');
+    const process = this.#processes.find((p) => p.running !== undefined);
     return process && `${process.id}, in ${process.running},`;
   }
 

@@ -36,6 +36,10 @@ interface Message extends Recorded {
   readonly call: Origin<Process>;
   /** Of the receiver, when it was sent. */
   readonly life: number;
+  /** For the receiver alone. */
+  readonly body: unknown;
+  /** The network has made it of another. */
+  readonly isCopy: boolean;
 }
 
 export class Delivery {
@@ -76,14 +80,22 @@ export class Delivery {
       const peers = peersOf(from.id, this.#names).slice(0, 20).join(', ');
       return `"${String(to)}" is not a peer of ${from.id} (its peers: ${peers})`;
     }
-    const call = { caller: from, callerLife: from.life, callId, method, args: undefined };
+    const call = {
+      caller: from,
+      callerLife: from.life,
+      callId,
+      callee: to,
+      method,
+      timeout: undefined,
+      args: undefined,
+    };
     const problem = this.#transmit(from, target, call, args);
     if (problem !== '') {
       // The program may swallow the error that it gets.
       this.#recorder.refused(from, `cannot call ${to}: ${problem}`);
       return problem;
     }
-    from.startTimeout(callId, timeoutMs, method, to);
+    from.startTimeout(call, timeoutMs);
     return '';
   }
 
@@ -107,21 +119,31 @@ export class Delivery {
     this.#recorder.tally(kind, method, sizeBytes);
     let wire: WireMessage | undefined;
     if (this.#watchers.seeMessages || this.#network.filter || this.#recorder.trace.keeping) {
-      const kept = api.copy(body);
+      const kept = snapshotOf(body);
       if (kind === 'request') call.args = kept;
       wire = { kind, from: from.id, to: to.id, method, body: kept, args: call.args, sizeBytes };
     }
-    const message = { number: ++this.#messages, hash, wire, from, to, call, life: to.life };
+    const message = {
+      number: ++this.#messages,
+      hash,
+      wire,
+      from,
+      to,
+      call,
+      life: to.life,
+      body,
+      isCopy: false,
+    };
     from.sentMs = this.#simulation.nowMs;
     this.#recorder.sent(from, message);
     if (wire) this.#watchers.message('send', wire);
-    const whyLost = this.#route(message, body);
+    const whyLost = this.#route(message);
     if (whyLost !== undefined) this.#recorder.lost(to, message, whyLost);
     return '';
   }
 
   /** Lets a message travel, once or twice; or says why it is lost. */
-  #route(message: Message, body: unknown): string | undefined {
+  #route(message: Message): string | undefined {
     const network = this.#network;
     const from = message.from.index;
     const to = message.to.index;
@@ -134,7 +156,7 @@ export class Delivery {
     const latencyMs =
       this.#latencyFactor *
       (typeof fate === 'number' ? fate : network.latencyMs(from, to, ordinal));
-    this.#travel(message, body, latencyMs, false);
+    this.#travel(message, latencyMs);
     if (latencyMs > 100) this.#recorder.hit('late');
     if (typeof fate === 'number') return undefined;
     const againMs =
@@ -143,40 +165,57 @@ export class Delivery {
         : network.duplicateMs(from, to, ordinal);
     if (againMs === undefined) return undefined;
     this.#recorder.hit('duplicated');
-    this.#travel(message, message.to.realm.api.copy(body), latencyMs + againMs, true);
+    const body = message.to.realm.api.copy(message.body);
+    this.#travel({ ...message, body, isCopy: true }, latencyMs + againMs);
     return undefined;
   }
 
-  #travel(message: Message, body: unknown, delayMs: number, isCopy: boolean): void {
-    const arrive = () => {
-      const { from, to, call } = message;
-      // A request is for whoever lives there by now.
-      const life = from === call.caller ? to.life : message.life;
-      if (this.#network.isCut(from.index, to.index)) this.#recorder.lost(to, message, 'cut');
-      else to.deliver(life, () => this.#handOver(message, body, isCopy));
-    };
+  #travel(message: Message, delayMs: number): void {
     const { turnstile } = this;
-    if (turnstile?.isOpen)
+    if (turnstile?.isOpen) {
+      const arrive = () => this.#arrive(message);
       turnstile.hold(message.to.index, message.hash ^ message.from.index, arrive);
-    else this.#simulation.schedule(delayMs * 1000, arrive);
+    } else this.#simulation.schedule(delayMs * 1000, this.#arrive, message);
   }
 
-  #handOver(message: Message, body: unknown, isCopy: boolean): void {
-    const { from, to, call, wire } = message;
+  readonly #arrive = (message: Message): void => {
+    const { from, to, call } = message;
+    // A request is for whoever lives there by now.
+    const life = from === call.caller ? to.life : message.life;
+    if (this.#network.isCut(from.index, to.index)) this.#recorder.lost(to, message, 'cut');
+    else to.deliver(life, this.#handOver, message);
+  };
+
+  readonly #handOver = (message: Message): void => {
+    const { from, to, call, wire, body, isCopy } = message;
     this.#recorder.delivered(to, message, isCopy);
     if (wire) this.#watchers.message('deliver', wire);
     if (to === call.caller) {
       if (to.life !== call.callerLife) return;
-      to.stopTimeout(call.callId);
+      call.timeout?.cancel();
       to.realm.api.settle(call.callId, body);
       return;
     }
     const { method } = call;
     const token = to.addOrigin(call);
-    to.running = `its handler of ${method}`;
+    to.serving = method;
     if (to.realm.api.deliver(from.id, method, body, token)) return;
-    to.origins.delete(token);
+    to.origins.take(token);
     this.#recorder.hit('unserved');
     this.#recorder.mark({ kind: 'drop', unserved: { method, from: from.id } }, to, 0);
+  };
+}
+
+/** Of a message that has been copied once: it is known to be plain data, and has its size and its hash. */
+function snapshotOf(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) {
+    const items: unknown[] = [];
+    for (let i = 0; i < value.length; i++) items.push(snapshotOf(value[i]));
+    return items;
   }
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value as Uint8Array);
+  const members: Record<string, unknown> = {};
+  for (const key in value) members[key] = snapshotOf((value as Record<string, unknown>)[key]);
+  return members;
 }

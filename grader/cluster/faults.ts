@@ -164,8 +164,8 @@ const FAULTS = {
   disk: fault(
     { node, profile: someOf({ writeMs: ms, fsyncMs: ms }) },
     ({ process, tell }, given) => {
-      const { diskProfile } = process(given.node);
-      process(given.node).diskProfile = { ...diskProfile, ...given.profile };
+      const { diskQueue } = process(given.node);
+      diskQueue.profile = { ...diskQueue.profile, ...given.profile };
       tell(`disk of ${given.node}: ${describeProfile(given.profile)}`);
     },
   ),

@@ -11,10 +11,12 @@ import type { HostFunctions } from '../realm/protocol.ts';
 import type { NodeRealm, Tenant } from '../realm/realm.ts';
 import { NodeClock } from '../sim/clock.ts';
 import { CpuQueue } from '../sim/cpu.ts';
-import { type CrashMode, type DiskProfile, SimDisk } from '../sim/disk.ts';
-import { type DiskRequest, perform, performUnsynced } from '../sim/disk-request.ts';
+import { type CrashMode, SimDisk } from '../sim/disk.ts';
+import { DiskQueue } from '../sim/disk-queue.ts';
+import { type DiskRequest, isSync, perform, performUnsynced } from '../sim/disk-request.ts';
+import { Pending } from '../sim/pending.ts';
 import { Choice, keyed, keyedBits } from '../sim/prng.ts';
-import type { SimEvent } from '../sim/queue.ts';
+import { EventGroup, type SimEvent } from '../sim/queue.ts';
 import type { RequestOutcome } from './interface.ts';
 import type { CrashPoint, Origin, Surroundings } from './surroundings.ts';
 
@@ -24,8 +26,17 @@ interface Request {
   readonly done: (outcome: RequestOutcome) => void;
 }
 
+/** An operation of the disk, from its call to its answer. */
+interface DiskOperation {
+  readonly request: DiskRequest;
+  readonly life: number;
+  /** The record that led to it; once it is done, its own. */
+  cause: number | undefined;
+  error: string;
+  data: string | undefined;
+}
+
 const TIMER = { kind: 'timer' } as const;
-const DISK: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
 /** Of one node; what it logs later is left out. */
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
@@ -40,37 +51,34 @@ export class Process {
   life = 0;
   up = false;
   /** When it last booted, and when it last sent something in this life. */
-  bootedMs = 0;
+  bootedMs = Number.NaN;
   sentMs: number | undefined;
   /** Never switched on in this run. */
   off = false;
   /** Not switched on with the others. */
   isAbsent = false;
   paused = false;
-  diskProfile = DISK;
-  /** Every operation of the disk takes this many times as long. */
-  diskFactor = 1;
+  readonly diskQueue: DiskQueue;
   crashMode: CrashMode = 'seeded';
   crashPoint: CrashPoint | undefined;
   /** Boundaries passed since the start of the run: where a crash could have struck. */
   readonly passed: Record<CrashPoint['boundary'], number> = { fsync: 0, write: 0, send: 0 };
-  readonly origins = new Map<number, Origin<Process>>();
+  origins = new Pending<Origin<Process>>();
 
   readonly #around: Surroundings<Process>;
   readonly #tenant: Tenant;
   /** The CPUs of the node, and what waits for them. */
   readonly cpu: CpuQueue;
-  readonly #timers = new Map<number, SimEvent>();
-  readonly #timeouts = new Map<number, SimEvent>();
+  #timers = new Pending<SimEvent>();
+  /** The timers of this life, and the timeouts of its calls. */
+  #alarms = new EventGroup();
   readonly #requests = new Map<number, Request>();
   #held: (() => void)[] = [];
-  #diskRequests: DiskRequest[] = [];
-  #diskFreeUs = 0;
-  #diskOrdinal = 0;
   #nextToken = 1;
   #logLines = 0;
-  /** What part of the submission is running at this moment; '' when none is. */
-  running = '';
+  #isRunning = false;
+  /** The method whose handler is running. */
+  serving: string | undefined;
   /** Where in the code the request that is being sent comes from, if that is kept. */
   site: { readonly stack?: string } | undefined;
   /** The record of what it is busy with, by its place in the trace; kept for a trace only. */
@@ -91,8 +99,15 @@ export class Process {
     this.realm = realm;
     this.#around = around;
     this.clock = new NodeClock(startMs);
+    this.diskQueue = new DiskQueue(around.simulation, index);
     this.cpu = new CpuQueue(around.simulation, { workers: 1 });
     this.#tenant = { host: this.#hostFunctions(), slot: index };
+  }
+
+  /** What part of the submission is running at this moment, if any. */
+  get running(): string | undefined {
+    if (!this.#isRunning) return undefined;
+    return this.serving === undefined ? 'an event' : `its handler of ${this.serving}`;
   }
 
   boot(): void {
@@ -112,14 +127,10 @@ export class Process {
         UPTIME_MS_MAX * keyed(simulation.seed, Choice.uptime, this.index, this.life, 0);
     }
     const randomSeed = keyedBits(simulation.seed, Choice.nodeRandom, this.index, this.life, 0) | 0;
-    this.#enter(() =>
-      this.realm.api.boot(
-        this.id,
-        this.#around.peersOf(this.id),
-        this.#around.methodsOf(this.id),
-        randomSeed,
-      ),
-    );
+    const before = this.#enter();
+    const around = this.#around;
+    this.realm.api.boot(this.id, around.peersOf(this.id), around.methodsOf(this.id), randomSeed);
+    this.#leave(before);
   }
 
   crash(): void {
@@ -129,18 +140,15 @@ export class Process {
     this.paused = false;
     this.#doomed = false;
     this.crashPoint = undefined;
-    for (const timer of this.#timers.values()) timer.cancel();
-    for (const timeout of this.#timeouts.values()) timeout.cancel();
-    this.#timers.clear();
-    this.#timeouts.clear();
+    this.#alarms.isCancelled = true;
+    this.#alarms = new EventGroup();
+    this.#timers = new Pending();
     this.#requests.clear();
-    this.origins.clear();
+    this.origins = new Pending();
     this.#held = [];
     // What the disk was doing may have reached the platter, or not: it counts as unsynced.
-    if (this.crashMode !== 'lose')
-      for (const request of this.#diskRequests) performUnsynced(this.disk, request);
-    this.#diskRequests = [];
-    this.#diskFreeUs = 0;
+    for (const request of this.diskQueue.clear())
+      if (this.crashMode !== 'lose') performUnsynced(this.disk, request);
     this.cpu.clear();
     const life = this.life * 64;
     const { lost, undone } = this.disk.crash(this.crashMode, (question) =>
@@ -168,26 +176,33 @@ export class Process {
     const held = this.#held;
     this.#around.mark({ kind: 'resume', waited: held.length }, this, held.length);
     this.#held = [];
-    const { life } = this;
-    for (const event of held) this.#around.simulation.schedule(0, () => this.deliver(life, event));
+    for (const event of held) this.#around.simulation.schedule(0, event);
   }
 
   /** Runs `event` on the process if it still lives that life; a paused one gets it later. */
-  deliver(life: number, event: () => void): void {
+  deliver<T>(life: number, event: (subject: T) => void, subject: T): void {
     if (!this.up || this.life !== life) return;
-    if (this.paused) this.#held.push(event);
-    else this.#enter(event);
+    if (this.paused) {
+      this.#hold(life, event, subject);
+      return;
+    }
+    const before = this.#enter();
+    event(subject);
+    this.#leave(before);
+  }
+
+  #hold<T>(life: number, event: (subject: T) => void, subject: T): void {
+    this.#held.push(() => this.deliver(life, event, subject));
   }
 
   /** Calls a method of the node now. Undefined when it is down or paused. */
   invoke(method: string, args: readonly unknown[]): unknown {
     if (!this.up || this.paused) return undefined;
-    let result: unknown;
     // A call without arguments is a question of the scenario's own, often asked after every event.
     if (args.length > 0) this.#tellCall(method, args);
-    this.#enter(() => {
-      result = this.realm.api.invoke(method, JSON.stringify(args));
-    });
+    const before = this.#enter();
+    const result = this.realm.api.invoke(method, JSON.stringify(args));
+    this.#leave(before);
     return result;
   }
 
@@ -196,7 +211,9 @@ export class Process {
     const token = this.#nextToken++;
     this.#requests.set(token, { method, done });
     this.#tellCall(method, args, token);
-    this.#enter(() => this.realm.api.request(method, JSON.stringify(args), token));
+    const before = this.#enter();
+    this.realm.api.request(method, JSON.stringify(args), token);
+    this.#leave(before);
   }
 
   #tellCall(method: string, args: readonly unknown[], call?: number): void {
@@ -221,56 +238,54 @@ export class Process {
 
   addOrigin(origin: Origin<Process>): number {
     const token = this.#nextToken++;
-    this.origins.set(token, origin);
+    this.origins.add(token, origin);
     return token;
   }
 
   /** Begins to wait for the reply to a call of this life. */
-  startTimeout(callId: number, timeoutMs: number, method: string, peer: NodeId): void {
-    const { life } = this;
-    const event = this.#around.simulation.schedule(this.clock.toSimulationUs(timeoutMs), () => {
-      this.#timeouts.delete(callId);
-      this.deliver(life, () => {
-        this.cause = this.#around.recorded;
-        this.#around.tell({ kind: 'timeout', unanswered: { method, to: peer } }, this);
-        this.realm.api.timeOut(callId);
-      });
-    });
-    this.#timeouts.set(callId, event);
+  startTimeout(call: Origin<Process>, timeoutMs: number): void {
+    const delayUs = this.clock.toSimulationUs(timeoutMs);
+    call.timeout = this.#around.simulation.schedule(delayUs, this.#callIsDue, call, this.#alarms);
   }
 
-  stopTimeout(callId: number): void {
-    this.#timeouts.get(callId)?.cancel();
-    this.#timeouts.delete(callId);
-  }
+  readonly #callIsDue = (call: Origin<Process>) => this.deliver(this.life, this.#timeOut, call);
 
-  /** Runs a piece of the submission, with all its microtasks. */
-  #enter(run: () => void): void {
-    if (this.running !== '') throw new Error(`${this.id} was entered while it ran ${this.running}`);
-    this.running = 'an event';
+  readonly #timeOut = ({ callId, method, callee }: Origin<Process>): void => {
+    this.cause = this.#around.recorded;
+    this.#around.tell({ kind: 'timeout', unanswered: { method, to: callee } }, this);
+    this.realm.api.timeOut(callId);
+  };
+
+  /** Before a piece of the submission. Returns what {@link #leave} needs. */
+  #enter(): Tenant | undefined {
+    if (this.#isRunning) throw new Error(`${this.id} was entered while it ran ${this.running}`);
+    this.#isRunning = true;
     const { entries } = this.#around;
     if (entries.underWay++ > 0) entries.haveNested = true;
-    const before = this.realm.attach(this.#tenant);
-    run();
+    return this.realm.attach(this.#tenant);
+  }
+
+  /** After a piece of the submission: runs its microtasks. */
+  #leave(before: Tenant | undefined): void {
     this.realm.drain();
-    if (--entries.underWay > 0 && before !== undefined) this.realm.attach(before);
-    this.running = '';
+    if (--this.#around.entries.underWay > 0 && before !== undefined) this.realm.attach(before);
+    this.#isRunning = false;
+    this.serving = undefined;
     if (this.#doomed) this.crash();
     this.#around.stepped(this);
   }
 
   /** Counts down to the crash point; true when this was it. */
-  #passes(boundary: CrashPoint['boundary'], method?: string): boolean {
+  #passes(boundary: CrashPoint['boundary'], method = '', ending = ''): boolean {
     this.passed[boundary]++;
     const point = this.crashPoint;
     if (point === undefined || point.boundary !== boundary) return false;
-    if (point.method !== undefined && point.method !== method) return false;
+    if (point.method !== undefined && point.method !== method + ending) return false;
     return --point.remaining <= 0;
   }
 
   #hostFunctions(): HostFunctions {
     const { simulation } = this.#around;
-    const life = () => this.life;
     const send: HostFunctions['send'] = (peer, method, args, callId, timeoutMs) => {
       if (this.#doomed) return '';
       // Frames of the grader are left out, so that Node's limit counts only those of the submission.
@@ -286,32 +301,23 @@ export class Process {
     return {
       wallMs: () => this.clock.wallMs(simulation.nowUs),
       monotonicMs: () => this.clock.monotonicMs(simulation.nowUs),
-      setTimer: (id, delayMs) => this.#setTimer(life(), id, delayMs),
-      clearTimer: (id) => {
-        this.#timers.get(id)?.cancel();
-        this.#timers.delete(id);
-      },
+      setTimer: (id, delayMs) => this.#setTimer(id, delayMs),
+      clearTimer: (id) => this.#timers.take(id)?.cancel(),
       send,
       reply: (token, value) => {
-        const origin = this.origins.get(token);
-        this.origins.delete(token);
+        const origin = this.origins.take(token);
         if (origin === undefined || this.#doomed) return '';
         const problem = this.#around.sendReply(this, origin, value);
-        if (problem === '' && this.#passes('send', `${origin.method}.reply`)) this.#doomed = true;
+        if (problem === '' && this.#passes('send', origin.method, '.reply')) this.#doomed = true;
         return problem;
       },
       disk: (operation, kind, file, data, size) => {
-        if (!this.#doomed) this.#startDisk(life(), { operation, kind, file, data, size });
+        if (!this.#doomed) this.#startDisk({ operation, kind, file, data, size });
       },
       work: (operation, costMs) => {
         if (this.#doomed) return;
-        const worker = life();
-        this.cpu.offer(costMs * 1000, () => {
-          this.deliver(worker, () => {
-            this.#around.mark({ kind: 'work', costMs }, this, operation);
-            this.realm.api.workDone(operation);
-          });
-        });
+        const job = { operation, costMs };
+        this.cpu.offer(costMs * 1000, () => this.deliver(this.life, this.#finishWork, job));
       },
       emit: (name, value) => {
         if (!this.#doomed) this.#around.emitted(this, name, value);
@@ -335,7 +341,12 @@ export class Process {
     };
   }
 
-  #setTimer(life: number, id: number, delayMs: number): void {
+  readonly #finishWork = ({ operation, costMs }: { operation: number; costMs: number }): void => {
+    this.#around.mark({ kind: 'work', costMs }, this, operation);
+    this.realm.api.workDone(operation);
+  };
+
+  #setTimer(id: number, delayMs: number): void {
     if (this.#timers.size >= TIMERS_MAX) {
       this.#around.programFailed(
         this,
@@ -346,62 +357,48 @@ export class Process {
       );
       return;
     }
-    const event = this.#around.simulation.schedule(this.clock.toSimulationUs(delayMs), () => {
-      this.deliver(life, () => {
-        this.#timers.delete(id);
-        this.cause = this.#around.recorded;
-        this.#around.mark(TIMER, this, id);
-        this.realm.api.fireTimer(id);
-      });
-    });
-    this.#timers.set(id, event);
-  }
-
-  /** Operations of one disk are served one after another, in the order of the calls. */
-  #startDisk(life: number, request: DiskRequest): void {
     const { simulation } = this.#around;
-    const isSync = request.kind === 'fsync' || request.kind === 'fsyncDirectory';
-    if (isSync) this.#around.fsync(this, 'begin');
-    const baseMs = isSync ? this.diskProfile.fsyncMs : this.diskProfile.writeMs;
-    const spread = keyed(
-      simulation.seed,
-      Choice.diskLatency,
-      this.index,
-      this.life,
-      this.#diskOrdinal++,
-    );
-    const startUs = Math.max(this.#diskFreeUs, simulation.nowUs);
-    const tookMs = this.diskFactor * baseMs * (0.6 + 0.8 * spread);
-    this.#diskFreeUs = startUs + Math.round(tookMs * 1000);
-    this.#diskRequests.push(request);
-    const { cause } = this;
-    simulation.schedule(this.#diskFreeUs - simulation.nowUs, () => {
-      if (!this.up || this.life !== life) return;
-      this.#diskRequests.shift();
-      this.#finishDisk(life, request, isSync, cause);
-    });
+    const delayUs = this.clock.toSimulationUs(delayMs);
+    this.#timers.add(id, simulation.schedule(delayUs, this.#timerIsDue, id, this.#alarms));
   }
 
-  #finishDisk(
-    life: number,
-    request: DiskRequest,
-    isSync: boolean,
-    cause: number | undefined,
-  ): void {
+  readonly #timerIsDue = (id: number) => this.deliver(this.life, this.#fireTimer, id);
+
+  readonly #fireTimer = (id: number): void => {
+    this.#timers.take(id);
+    this.cause = this.#around.recorded;
+    this.#around.mark(TIMER, this, id);
+    this.realm.api.fireTimer(id);
+  };
+
+  #startDisk(request: DiskRequest): void {
+    if (isSync(request)) this.#around.fsync(this, 'begin');
+    const { life, cause } = this;
+    const operation = { request, life, cause, error: '', data: undefined };
+    const delayUs = this.diskQueue.begin(request, life);
+    this.#around.simulation.schedule(delayUs, this.#finishDisk, operation);
+  }
+
+  readonly #finishDisk = (operation: DiskOperation): void => {
+    const { request, life, cause } = operation;
+    if (!this.up || this.life !== life) return;
+    this.diskQueue.end();
     const { error, data } = perform(this.disk, request);
-    const record = this.#around.recorded;
+    operation.error = error;
+    operation.data = data;
+    operation.cause = this.#around.recorded;
     const detail = request.data.length + (error === '' ? 0 : 1);
     this.#around.mark({ kind: 'disk', request, error, cause }, this, detail);
-    if (isSync) this.#around.fsync(this, error === '' ? 'done' : 'failed');
-    const boundary = isSync ? 'fsync' : 'write';
+    if (isSync(request)) this.#around.fsync(this, error === '' ? 'done' : 'failed');
+    const boundary = isSync(request) ? 'fsync' : 'write';
     if (request.kind !== 'read' && request.kind !== 'list' && this.#passes(boundary)) {
       this.crash();
       this.#around.stepped(this);
-      return;
-    }
-    this.deliver(life, () => {
-      this.cause = record;
-      this.realm.api.diskDone(request.operation, error, data);
-    });
-  }
+    } else this.deliver(life, this.#answerDisk, operation);
+  };
+
+  readonly #answerDisk = ({ request, cause, error, data }: DiskOperation): void => {
+    this.cause = cause;
+    this.realm.api.diskDone(request.operation, error, data);
+  };
 }

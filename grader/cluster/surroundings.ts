@@ -3,6 +3,7 @@
  * on this file.
  */
 import type { NodeId } from '../node.ts';
+import type { SimEvent } from '../sim/queue.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
@@ -12,7 +13,10 @@ export interface Origin<Process> {
   readonly caller: Process;
   readonly callerLife: number;
   readonly callId: number;
+  readonly callee: NodeId;
   readonly method: string;
+  /** When the caller gives up. */
+  timeout: SimEvent | undefined;
   /** A copy for observers; undefined when nobody watches. */
   args: unknown;
 }

@@ -9,6 +9,7 @@ import { hasOwnGroup, type Isolation, nodeOptions } from '../os/isolation.ts';
 import { diesWithParent } from '../os/orphans.ts';
 import { WORKER_FILE } from '../os/paths.ts';
 import type { Sheet } from '../questions/sheet.ts';
+import { SIMULATION_FLAGS } from '../realm/flags.ts';
 import { type Finding, isCutOff, type SeedResult, type Shrunk } from '../results/report.ts';
 import type { Runner } from './runner.ts';
 import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './worker.ts';
@@ -16,10 +17,6 @@ import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } 
 /** A worker that uses more memory than this is ended. */
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
 const HEAP_MB_MAX = 400;
-/** Nearly all of what a run allocates dies with its event: a larger nursery saves a tenth of all time. */
-const YOUNG_SPACE = '--max-semi-space-size=32';
-/** A worker lives for seconds: learning about its code from the first call on saves it a tenth. */
-const LEARN_AT_ONCE = '--no-lazy-feedback-allocation';
 /** An error of the grader's own, got hold of, must not lead to new code. */
 const NO_CODE_FROM_TEXT = '--disallow-code-generation-from-strings';
 /**
@@ -172,9 +169,16 @@ export class Pool implements Runner {
 
   #enqueue(job: Task['job'], onSeed: Task['onSeed']): Promise<TaskResult> {
     return new Promise((resolve) => {
-      this.#waiting.push({ job, results: [], onSeed, resolve });
+      const task = { job, results: [], onSeed, resolve };
+      // Somebody is waiting to read about a failure.
+      if (job.type === 'shrink') this.#waiting.splice(this.#shrinksWaiting(), 0, task);
+      else this.#waiting.push(task);
       this.#dispatch();
     });
+  }
+
+  #shrinksWaiting(): number {
+    return this.#waiting.filter(({ job }) => job.type === 'shrink').length;
   }
 
   #dispatch(): void {
@@ -203,8 +207,7 @@ export class Pool implements Runner {
         ...before,
         NO_CODE_FROM_TEXT,
         `--max-old-space-size=${HEAP_MB_MAX}`,
-        YOUNG_SPACE,
-        LEARN_AT_ONCE,
+        ...SIMULATION_FLAGS,
         '--no-warnings',
         ...nodeOptions(this.#isolation, this.#open.definition),
       ],

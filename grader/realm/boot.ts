@@ -11,29 +11,37 @@
  * - All globals are frozen afterwards, so nothing but the disk survives a crash or a run.
  */
 
-import { DiskError, type NodeId, RpcError, sleep } from '../node.ts';
+import type { NodeId } from '../node.ts';
 import { kindOf } from '../sim/names.ts';
+import { Pending } from '../sim/pending.ts';
 import { mix } from '../sim/prng.ts';
 import { copy, meter, whyNotPlain } from './copy.ts';
 import { settleDisk } from './disk.ts';
 import { hardenGlobals, installGlobals, type Timers } from './globals.ts';
 import type { Life } from './life.ts';
+import {
+  defaultExportOf,
+  type Factory,
+  type KeptFactory,
+  keptModules,
+  type Modules,
+  OF_ALL_MODULES,
+} from './modules.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import { servicesOf } from './services.ts';
 import { describe, isThenable, stackOf } from './thrown.ts';
-import { timeoutOf } from './timed-out.ts';
-
-/** The submission, compiled: called once per life, like a module that is loaded afresh. */
-type Factory = (
-  require: (name: string) => unknown,
-  module: { exports: Record<string, unknown> },
-  exports: Record<string, unknown>,
-) => void;
+import { TimedOut } from './timed-out.ts';
 
 const PromiseResolve = Promise.resolve.bind(Promise);
 
-export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
+export function install(
+  rawHost: HostFunctions,
+  factory: Factory,
+  keptFactory?: KeptFactory,
+): RealmApi {
   const host = wrapHost(rawHost);
+  const fresh: Modules = { evaluate: factory };
+  let modules = fresh;
 
   // Several nodes may share a realm. Only one node's code runs at a time, to the end of its
   // microtasks, so `life` is that node's for as long as its code is on the stack.
@@ -75,20 +83,21 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
   function newLife(randomSeed: number): Life {
     // Another number in each life and run: nobody can know them in advance.
     const firstId = 1 + (randomSeed >>> 12);
-    const fresh: Life = {
-      calls: new Map(),
+    const born: Life = {
+      calls: new Pending(),
       handlers: new Map(),
-      diskOperations: new Map(),
-      work: new Map(),
+      diskOperations: new Pending(),
+      work: new Pending(),
       timers: timers.none(firstId),
       nextId: firstId,
       node: {},
       randomState: randomSeed,
+      variables: [],
       isOneProgram: true,
     };
-    lives[slot] = fresh;
-    timers.use(fresh.timers);
-    return fresh;
+    lives[slot] = born;
+    timers.use(born.timers);
+    return born;
   }
 
   function sendReply(method: string, token: number, value: unknown): void {
@@ -122,9 +131,7 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
 
   /** Evaluates the submission's modules and makes the node. Returns '' or what is wrong. */
   function load(id: NodeId, context: unknown, methods: readonly string[]): string {
-    const module = newModule();
-    factory(requireGiven, module, module.exports);
-    let exported = module.exports.default;
+    let exported = defaultExportOf(modules);
     life.isOneProgram = typeof exported === 'function';
     if (typeof exported === 'object' && exported !== null) {
       exported = (exported as Record<string, unknown>)[kindOf(id)];
@@ -140,7 +147,8 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
 
   // What all lives share, in all nodes of a realm, must hold nothing that one of them could change.
   const shared = { ...servicesOf(host, () => life), log: timers.log };
-  hardenGlobals(timers, [shared, GIVEN, requireGiven, factory]);
+  hardenGlobals(timers, [shared, TimedOut, ...OF_ALL_MODULES, factory]);
+  const kept = keptFactory && keptModules(keptFactory);
 
   return {
     meter,
@@ -152,10 +160,16 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
         own: error instanceof Error,
       }),
 
+    keepCode(isKept) {
+      modules = (isKept && kept) || fresh;
+    },
+
     select(wanted) {
       if (wanted === slot) return;
+      modules.save?.(life.variables);
       slot = wanted;
       life = lives[slot] ?? newLife(0);
+      modules.restore?.(life.variables);
       timers.use(life.timers);
     },
 
@@ -207,27 +221,20 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
     },
 
     settle(callId, value) {
-      const pending = life.calls.get(callId);
-      life.calls.delete(callId);
-      pending?.resolve(value);
+      life.calls.take(callId)?.resolve(value);
     },
 
     timeOut(callId) {
-      const pending = life.calls.get(callId);
-      if (pending === undefined) return;
-      life.calls.delete(callId);
-      pending.reject(timeoutOf(pending.peer, pending.method));
+      const pending = life.calls.take(callId);
+      pending?.reject(new TimedOut(pending.peer, pending.method));
     },
 
     workDone(operation) {
-      const resolve = life.work.get(operation);
-      life.work.delete(operation);
-      resolve?.();
+      life.work.take(operation)?.();
     },
 
     diskDone(operation, error, data) {
-      const pending = life.diskOperations.get(operation);
-      life.diskOperations.delete(operation);
+      const pending = life.diskOperations.take(operation);
       if (pending) settleDisk(pending, error, data);
     },
 
@@ -263,30 +270,6 @@ export function install(rawHost: HostFunctions, factory: Factory): RealmApi {
       return invoke('inspect', []);
     },
   };
-}
-
-/** A bundle sets its exports before any of its files runs. So none of them can replace a given program. */
-function newModule(): { exports: Record<string, unknown> } {
-  const none: Record<string, unknown> = {};
-  let exports = none;
-  return Object.freeze({
-    get exports() {
-      return exports;
-    },
-    set exports(given) {
-      if (exports !== none) throw new Error('module.exports is set already: use export instead');
-      exports = given;
-    },
-  });
-}
-
-const GIVEN = Object.freeze({ RpcError, DiskError, sleep });
-
-function requireGiven(name: string): unknown {
-  if (name === 'faultlab/node') return GIVEN;
-  throw new Error(
-    `cannot import ${JSON.stringify(name)}: a node has only its own files and faultlab/node`,
-  );
 }
 
 /** Host errors (a stack exhausted in host code, say) must not reach the submission. */

@@ -20,26 +20,23 @@ export function diskOf(begin: Begin) {
     return new Promise((resolve, reject) => begin({ file, resolve, reject }, kind, data, size));
   }
 
-  const done = () => undefined;
   return Object.freeze({
     read: (file: string) =>
       operate('read', file).then((data) => (data === undefined ? undefined : fromBinary(data))),
     readBytes: (file: string) =>
       operate('read', file).then((data) => (data === undefined ? undefined : binaryToBytes(data))),
-    write: (file: string, data: unknown) =>
-      operate('write', file, dataFor('write', data)).then(done),
-    append: (file: string, data: unknown) =>
-      operate('append', file, dataFor('append', data)).then(done),
-    fsync: (file: string) => operate('fsync', file).then(done),
-    fsyncDirectory: () => operate('fsyncDirectory', '.').then(done),
-    rename: (from: string, to: string) => operate('rename', from, String(to)).then(done),
+    write: (file: string, data: unknown) => operate('write', file, dataFor('write', data)),
+    append: (file: string, data: unknown) => operate('append', file, dataFor('append', data)),
+    fsync: (file: string) => operate('fsync', file),
+    fsyncDirectory: () => operate('fsyncDirectory', '.'),
+    rename: (from: string, to: string) => operate('rename', from, String(to)),
     truncate: (file: string, sizeBytes: number) => {
       if (!Number.isInteger(sizeBytes) || sizeBytes < 0) {
         throw new TypeError(`disk.truncate: ${String(sizeBytes)} is not a size in bytes`);
       }
-      return operate('truncate', file, '', sizeBytes).then(done);
+      return operate('truncate', file, '', sizeBytes);
     },
-    remove: (file: string) => operate('remove', file).then(done),
+    remove: (file: string) => operate('remove', file),
     list: () => operate('list', '.').then((names) => (names ? names.split('\n') : [])),
   });
 }

@@ -3,6 +3,7 @@
  * computes remains: nothing that would let in real time, real chance or shared memory. Then all is frozen,
  * so that no state survives outside a node.
  */
+import { Pending } from '../sim/pending.ts';
 
 export interface GlobalsHost {
   wallMs(): number;
@@ -39,7 +40,7 @@ interface Timer {
 
 /** The timers of one life of one node. */
 export interface TimerSet {
-  readonly waiting: Map<number, Timer>;
+  readonly waiting: Pending<Timer>;
   nextId: number;
 }
 
@@ -82,7 +83,7 @@ export function installGlobals(host: GlobalsHost): Timers {
 
   function start(run: () => unknown, delayMs: number, everyMs: number): number {
     const id = timers.nextId++;
-    timers.waiting.set(id, { run, everyMs });
+    timers.waiting.add(id, { run, everyMs });
     host.setTimer(id, delayMs);
     // The grader has its verdict by now; a loop that sets timers would go on until memory runs out.
     if (timers.waiting.size > TIMERS_MAX) {
@@ -92,7 +93,7 @@ export function installGlobals(host: GlobalsHost): Timers {
   }
 
   function stop(id: number): void {
-    if (timers.waiting.delete(id)) host.clearTimer(id);
+    if (timers.waiting.take(id)) host.clearTimer(id);
   }
 
   /** As in Node: anything that is not a number in 1 … 2^31-1 counts as 1. */
@@ -145,16 +146,18 @@ export function installGlobals(host: GlobalsHost): Timers {
       },
     }),
     Date: virtualDate(host),
+    Math: virtualMath(host),
   };
   define(globals);
-  Object.defineProperty(Math, 'random', { value: host.random, writable: false });
 
   return {
     fire(id) {
-      const timer = timers.waiting.get(id);
+      const timer = timers.waiting.take(id);
       if (timer === undefined) return;
-      if (timer.everyMs > 0) host.setTimer(id, timer.everyMs);
-      else timers.waiting.delete(id);
+      if (timer.everyMs > 0) {
+        timers.waiting.add(id, timer);
+        host.setTimer(id, timer.everyMs);
+      }
       host.guarded('a timer', timer.run);
     },
     none: noTimers,
@@ -168,13 +171,19 @@ export function installGlobals(host: GlobalsHost): Timers {
 }
 
 function noTimers(firstId: number): TimerSet {
-  return { waiting: new Map(), nextId: firstId };
+  return { waiting: new Pending(), nextId: firstId };
 }
 
 function define(members: Record<string, unknown>): void {
   for (const [name, value] of Object.entries(members)) {
     Object.defineProperty(globalThis, name, { value, writable: true, configurable: true });
   }
+}
+
+/** A new object: were a member of the built-in one redefined, V8 would no longer inline `Math.min` and the like. */
+function virtualMath(host: GlobalsHost): unknown {
+  const members = Object.getOwnPropertyDescriptors(Math);
+  return Object.defineProperties({}, { ...members, random: { value: host.random } });
 }
 
 /** A `Date` that reads the node's wall clock; everything else is the built-in. */
@@ -336,9 +345,10 @@ function hiddenIntrinsics(): unknown[] {
   return samples.map(Object.getPrototypeOf);
 }
 
+const seen = new Set<object>();
+
 /** Freezes the roots, and everything that can be reached from them. */
-function freezeAll(roots: readonly unknown[]): void {
-  const seen = new Set<object>();
+export function freezeAll(roots: readonly unknown[]): void {
   const waiting = [...roots];
   while (waiting.length > 0) {
     const value = waiting.pop();

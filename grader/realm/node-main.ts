@@ -35,7 +35,7 @@ function ask(name: string, args: readonly unknown[]): string {
 }
 
 const [bootCode, code] = wire.receive() as [string, string];
-const realm = new Realm(new RealmSource(bootCode, code), 'node');
+const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
 const plain = (value: unknown) => {
   const copied = realm.api.copy(value);
   // A function: the wire packs it as "cannot be copied".

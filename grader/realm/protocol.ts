@@ -26,6 +26,8 @@ export interface HostFunctions {
 export interface RealmApi {
   readonly meter: Float64Array;
   copy(value: unknown): unknown;
+  /** Before a run: whether its lives share classes and functions, see `kept-code.ts`. */
+  keepCode(isKept: boolean): void;
   /** In a realm of several nodes: the life that all later calls concern. The others are untouched. */
   select(slot: number): void;
   /** Begins a new life: module state, node object. False when the submission failed to load. */

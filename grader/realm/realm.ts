@@ -8,39 +8,31 @@
 import vm from 'node:vm';
 import { BUNDLE_NAME } from '../bundler/load.ts';
 import type { install } from './boot.ts';
+import { drainOf } from './drain.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
+
+/** The texts that a realm evaluates. */
+export interface RealmCode {
+  readonly bootCode: string;
+  /** The bundle of the submission. */
+  readonly code: string;
+  /** The same with classes that all lives share, see `kept-code.ts`. */
+  readonly keptCode?: string | undefined;
+  /** The source map as a URL, for a debugger. */
+  readonly mapUrl?: string | undefined;
+}
 
 /** What all realms of one submission share: its scripts, compiled once. */
 export class RealmSource {
   readonly boot: vm.Script;
   readonly submission: vm.Script;
+  readonly kept: vm.Script | undefined;
 
-  constructor(bootCode: string, submissionCode: string, inlineMap?: string) {
+  constructor({ bootCode, code, keptCode, mapUrl }: RealmCode) {
     this.boot = new vm.Script(bootCode, { filename: 'faultlab-boot.js' });
-    const comment = inlineMap === undefined ? '' : `\n//# sourceMappingURL=${inlineMap}`;
-    this.submission = new vm.Script(submissionCode + comment, { filename: BUNDLE_NAME });
-  }
-}
-
-const DRAIN = new vm.Script('0', { filename: 'faultlab-drain.js' });
-
-/**
- * `Script.runInContext` checks its options on each call, which costs as much as the drain itself.
- * The method beneath it takes them ready-made: (context, timeout, displayErrors, breakOnSigint,
- * breakOnFirstLine). It is internal to Node, so it is tried once, and not used if it has changed.
- */
-const drainNatively = findNativeDrain();
-
-function findNativeDrain(): ((context: vm.Context) => void) | undefined {
-  const native = Object.getPrototypeOf(vm.Script.prototype)?.runInContext;
-  if (typeof native !== 'function') return undefined;
-  try {
-    const context = vm.createContext({});
-    const probe = new vm.Script('6 * 7');
-    if (native.call(probe, context, -1, true, false, false) !== 42) return undefined;
-    return (realm) => native.call(DRAIN, realm, -1, true, false, false);
-  } catch {
-    return undefined;
+    const comment = mapUrl === undefined ? '' : `\n//# sourceMappingURL=${mapUrl}`;
+    this.submission = new vm.Script(code + comment, { filename: BUNDLE_NAME });
+    if (keptCode !== undefined) this.kept = new vm.Script(keptCode, { filename: BUNDLE_NAME });
   }
 }
 
@@ -65,19 +57,20 @@ export interface NodeRealm {
 
 export class Realm implements NodeRealm {
   readonly api: RealmApi;
-  readonly #context: vm.Context;
+  readonly drain: () => void;
   #tenant: Tenant | undefined;
 
   constructor(source: RealmSource, name: string) {
     // A "vanilla" global: no interceptors, so globals are as fast as anywhere, and can be frozen.
-    this.#context = vm.createContext(vm.constants.DONT_CONTEXTIFY as unknown as vm.Context, {
+    const context = vm.createContext(vm.constants.DONT_CONTEXTIFY as unknown as vm.Context, {
       name,
       microtaskMode: 'afterEvaluate',
       codeGeneration: { strings: false, wasm: false },
     });
-    const installRealm = source.boot.runInContext(this.#context) as typeof install;
-    const factory = source.submission.runInContext(this.#context);
-    this.api = installRealm(this.#forwarder(), factory);
+    this.drain = drainOf(context);
+    const installRealm = source.boot.runInContext(context) as typeof install;
+    const factory = source.submission.runInContext(context);
+    this.api = installRealm(this.#forwarder(), factory, source.kept?.runInContext(context));
   }
 
   attach(tenant: Tenant): Tenant | undefined {
@@ -86,11 +79,6 @@ export class Realm implements NodeRealm {
     this.#tenant = tenant;
     this.api.select(tenant.slot);
     return before;
-  }
-
-  drain(): void {
-    if (drainNatively) drainNatively(this.#context);
-    else DRAIN.runInContext(this.#context);
   }
 
   /** The realm is installed once; its host changes with each run. */

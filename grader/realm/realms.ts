@@ -2,7 +2,7 @@
  * The realms of one submission, kept for all its seeds: in this process, or each in a process of its own.
  * Thrown away after an endless loop had to be cut off.
  */
-import { type NodeRealm, Realm, RealmSource } from './realm.ts';
+import { type NodeRealm, Realm, type RealmCode, RealmSource } from './realm.ts';
 
 /** A rejected promise that nothing waits for. */
 export interface Uncaught {
@@ -31,8 +31,8 @@ export class LocalRealms implements Realms {
   #rejections: unknown[] = [];
   #isShared = false;
 
-  constructor(bootCode: string, code: string, map?: string) {
-    this.#source = new RealmSource(bootCode, code, map);
+  constructor(code: RealmCode) {
+    this.#source = new RealmSource(code);
     process.on('unhandledRejection', this.#onRejection);
   }
 

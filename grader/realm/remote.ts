@@ -91,6 +91,7 @@ export class RemoteRealm implements NodeRealm {
     this.api = {
       meter,
       copy,
+      keepCode: () => {},
       // Said with each call.
       select: () => {},
       boot: call('boot') as RealmApi['boot'],

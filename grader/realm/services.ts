@@ -11,7 +11,7 @@ const CALL_TIMEOUT_MS = 1000;
 export function servicesOf(host: HostFunctions, current: () => Life) {
   const disk = diskOf((pending, kind, data, size) => {
     const id = current().nextId++;
-    current().diskOperations.set(id, pending);
+    current().diskOperations.add(id, pending);
     host.disk(id, kind, pending.file, data, size);
   });
 
@@ -38,7 +38,7 @@ export function servicesOf(host: HostFunctions, current: () => Life) {
       throw new TypeError(`call("${peer}", "${method}"): ${why ?? 'args cannot be copied'}`);
     }
     return new Promise((resolve, reject) => {
-      current().calls.set(id, { peer, method, resolve, reject });
+      current().calls.add(id, { peer, method, resolve, reject });
     });
   }
 
@@ -50,7 +50,7 @@ export function servicesOf(host: HostFunctions, current: () => Life) {
     }
     const id = current().nextId++;
     return new Promise((resolve) => {
-      current().work.set(id, resolve);
+      current().work.add(id, resolve);
       host.work(id, costMs);
     });
   }

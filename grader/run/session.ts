@@ -8,6 +8,7 @@ import { framesOf, type Loaded, makeLocator, sourceLines } from '../bundler/load
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Change } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
+import { withKeptCode } from '../realm/kept-code.ts';
 import { stacksOf } from '../realm/loop.ts';
 import { LocalRealms, REALMS_MAX, type Realms, type Uncaught } from '../realm/realms.ts';
 import type { Finding, Step } from '../results/report.ts';
@@ -39,8 +40,19 @@ interface RunChoice {
   readonly findsLoops?: boolean;
   /** A longer run is of no interest. */
   readonly eventsMax?: number;
+  /** One of many tries, of which the last is run again: a failure need not be confirmed. */
+  readonly isTentative?: boolean;
   /** What is to be different. */
   readonly change?: Change;
+}
+
+/** How the nodes of a run live. */
+interface Housing {
+  readonly count: number;
+  /** All in one realm. */
+  readonly isShared: boolean;
+  /** Their lives share classes and functions, too. */
+  readonly keepsCode: boolean;
 }
 
 /** The share of its time in which a run is tried first: enough for all but what never comes back. */
@@ -61,6 +73,8 @@ export class Session {
   readonly #isApart: boolean;
   /** Scenarios that call a node while another one runs. */
   readonly #nesting = new WeakSet<Scenario>();
+  /** The last failure with kept code was the same without. */
+  #isConfirmed = false;
   readonly #options: SessionOptions;
 
   constructor(options: SessionOptions) {
@@ -126,21 +140,35 @@ export class Session {
   }
 
   /**
-   * In this process all nodes share one realm, which compiles and warms up once. The few runs in which that
-   * could show are made again with a realm for each node.
+   * In this process all nodes share one realm and its code, which compiles and warms up once. The few runs in which
+   * that could show are made again: without kept code, or with a realm for each node.
    */
   async #once(scenario: Scenario, seed: number, options: RunChoice): Promise<Run> {
     const count = namesOf(options.change?.nodes ?? scenario.nodes).length;
-    const housed = (isShared: boolean) =>
-      this.#housed(scenario, seed, options, { count, isShared });
-    if (count > REALMS_MAX) return housed(true);
-    if (this.#isApart || this.#nesting.has(scenario)) return housed(false);
-    const run = await housed(true);
+    const housed = (isShared: boolean, keepsCode = false) =>
+      this.#housed(scenario, seed, options, { count, isShared, keepsCode });
+    const isFleet = count > REALMS_MAX;
+    if (this.#isApart || this.#nesting.has(scenario)) return housed(isFleet);
+    // Whoever keeps a trace mostly looks at a failure.
+    const keepsCode = !options.keepTrace && this.#programOf(scenario).hasKeptCode;
+    let run = await housed(true, keepsCode);
+    // Kept classes are frozen. No program fails because it wants to change one.
+    const isFailure = run.result.verdict !== 'passed' && !run.realmsSpoiled && !run.hasNested;
+    if (keepsCode && isFailure && !(options.isTentative && this.#isConfirmed)) {
+      const { traceHash } = run.result;
+      run = await housed(true);
+      this.#isConfirmed = run.result.traceHash === traceHash;
+    }
     if (run.hasNested) this.#nesting.add(scenario);
     // Only its realm tells whose a rejection was.
-    return run.hasNested || run.result.finding?.ruleId === 'unhandled-rejection'
-      ? housed(false)
-      : run;
+    const isUnknown = !isFleet && run.result.finding?.ruleId === 'unhandled-rejection';
+    return run.hasNested || isUnknown ? housed(isFleet) : run;
+  }
+
+  #programOf({ id, shipped }: Scenario): Program {
+    const program = shipped ? this.#shipped : this.#submission;
+    if (program === undefined) throw new Error(`${id}: the lab has no shipped files`);
+    return program;
   }
 
   /** Asynchronous only to learn about rejections that nobody caught. */
@@ -148,20 +176,20 @@ export class Session {
     scenario: Scenario,
     seed: number,
     options: RunChoice,
-    { count, isShared }: { count: number; isShared: boolean },
+    { count, isShared, keepsCode }: Housing,
   ): Promise<Run> {
-    const program = scenario.shipped ? this.#shipped : this.#submission;
-    if (program === undefined) throw new Error(`${scenario.id}: the lab has no shipped files`);
-    const { realms, locate } = program;
+    const { realms, locate } = this.#programOf(scenario);
     const attempt = (
       limit: Pick<RunOptions, 'patience' | 'onlyStuck'> & { readonly timeoutMs: number },
     ) => {
       this.#options.onRun?.(limit.timeoutMs * (limit.patience ?? 1));
+      const taken = realms.take(count, isShared);
+      taken[0]?.api.keepCode(keepsCode);
       const run = runScenario({
         lab: this.lab,
         scenario,
         seed,
-        realms: realms.take(count, isShared),
+        realms: taken,
         locate,
         ...limit,
         ...options,
@@ -214,13 +242,16 @@ function rejection(
 /** One bundle, and the realms that are made from it. */
 interface Program {
   readonly realms: Realms;
+  readonly hasKeptCode: boolean;
   readonly locate: (stack: string) => string | undefined;
 }
 
 function programOf(loaded: Loaded, { bootCode, debugging, house }: SessionOptions): Program {
-  const map = debugging && mapWithin(debugging, loaded.map);
-  const realms = house?.(loaded.code) ?? new LocalRealms(bootCode, loaded.code, map);
-  return { realms, locate: makeLocator(loaded) };
+  const { code } = loaded;
+  const keptCode = debugging || house ? undefined : withKeptCode(code);
+  const mapUrl = debugging && mapWithin(debugging, loaded.map);
+  const realms = house?.(code) ?? new LocalRealms({ bootCode, code, keptCode, mapUrl });
+  return { realms, hasKeptCode: keptCode !== undefined, locate: makeLocator(loaded) };
 }
 
 /** The source map as a URL, with the full paths that debuggers need. */

@@ -112,7 +112,11 @@ class Search {
     const key = JSON.stringify(plan);
     if (this.#left <= 0 || this.#tried.has(key)) return false;
     this.#tried.add(key);
-    const run = await this.#session.run(this.#scenario, this.#seed, { plan, eventsMax });
+    const run = await this.#session.run(this.#scenario, this.#seed, {
+      plan,
+      eventsMax,
+      isTentative: true,
+    });
     const { finding, events, traceHash } = run.result;
     this.#left -= events + (run.realmsSpoiled ? SHRINK_BUDGET : RUN_COST);
     this.runs++;

@@ -6,7 +6,7 @@
  * The line is an array with a moving head and the end of service is the only event, so a job costs
  * two heap operations: overload labs have millions of them.
  */
-import type { SimEvent } from './queue.ts';
+import { EventGroup } from './queue.ts';
 import type { Simulation } from './simulation.ts';
 
 export interface CpuQueueOptions {
@@ -19,7 +19,8 @@ export interface CpuQueueOptions {
 }
 
 interface Job {
-  readonly serviceUs: number;
+  /** What it costs; once it is in service, what it takes. */
+  serviceUs: number;
   readonly done: () => void;
 }
 
@@ -31,7 +32,8 @@ export class CpuQueue {
   #line: Job[] = [];
   /** Where the line begins: the jobs before have left it. */
   #head = 0;
-  readonly #inService = new Set<SimEvent>();
+  #busy = 0;
+  #ends = new EventGroup();
   /** Finished work, in worker-microseconds. */
   #workedUs = 0;
   #served = 0;
@@ -50,7 +52,7 @@ export class CpuQueue {
   }
 
   get busy(): number {
-    return this.#inService.size;
+    return this.#busy;
   }
 
   get workers(): number {
@@ -89,7 +91,7 @@ export class CpuQueue {
   /** Takes a job, into service at once or into the line; false when the line is full. */
   offer(serviceUs: number, done: () => void): boolean {
     const job = { serviceUs, done };
-    if (this.#inService.size < this.#workers) this.#serve(job);
+    if (this.#busy < this.#workers) this.#serve(job);
     else if (this.waiting < this.#waitingMax) this.#line.push(job);
     else {
       this.#refused++;
@@ -100,26 +102,29 @@ export class CpuQueue {
 
   /** Forgets all jobs, as a crash does. */
   clear(): void {
-    for (const event of this.#inService) event.cancel();
-    this.#inService.clear();
+    this.#ends.isCancelled = true;
+    this.#ends = new EventGroup();
+    this.#busy = 0;
     this.#line = [];
     this.#head = 0;
   }
 
   #serve(job: Job): void {
-    const tookUs = job.serviceUs / this.#speed;
-    const event = this.#simulation.schedule(tookUs, () => {
-      this.#inService.delete(event);
-      this.#workedUs += tookUs;
-      this.#served++;
-      this.#admit();
-      job.done();
-    });
-    this.#inService.add(event);
+    job.serviceUs /= this.#speed;
+    this.#busy++;
+    this.#simulation.schedule(job.serviceUs, this.#finish, job, this.#ends);
   }
 
+  readonly #finish = (job: Job): void => {
+    this.#busy--;
+    this.#workedUs += job.serviceUs;
+    this.#served++;
+    this.#admit();
+    job.done();
+  };
+
   #admit(): void {
-    while (this.waiting > 0 && this.#inService.size < this.#workers) {
+    while (this.waiting > 0 && this.#busy < this.#workers) {
       this.#serve(this.#line[this.#head++] as Job);
       // Trimmed in large pieces: `shift` on a long line would copy it for every job.
       if (this.#head < 1024 || this.#head * 2 < this.#line.length) continue;

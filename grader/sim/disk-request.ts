@@ -9,15 +9,18 @@ export interface DiskRequest {
   readonly size: number;
 }
 
+export const isSync = ({ kind }: DiskRequest) => kind === 'fsync' || kind === 'fsyncDirectory';
+
 /** For all files of a node together: a simulated disk lives in memory. */
 export const FILE_BYTES_MAX = 64 * 1024 * 1024;
+
+const outcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
 
 /** Performs it at once; `error` is '' on success. */
 export function perform(
   disk: SimDisk,
   { kind, file, data, size }: DiskRequest,
 ): { error: string; data: string | undefined } {
-  const outcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
   switch (kind) {
     case 'read':
       return { error: '', data: disk.read(file) };

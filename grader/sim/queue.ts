@@ -4,20 +4,38 @@
  * its time comes, which is cheaper than taking it out of the middle.
  */
 
+/** Events that are cancelled together, such as all timers of a node that crashes. */
+export class EventGroup {
+  isCancelled = false;
+}
+
 /** Times are whole microseconds of virtual time. */
 export class SimEvent {
   readonly atUs: number;
   readonly sequence: number;
-  fire: (() => void) | undefined;
+  /** Undefined once it has been fired or cancelled. */
+  fire: ((subject: never) => void) | undefined;
+  /** The argument of `fire`: a closure for each event would cost more than the queue. */
+  subject: unknown;
+  readonly group: EventGroup | undefined;
 
-  constructor(atUs: number, sequence: number, fire: () => void) {
+  constructor(
+    atUs: number,
+    sequence: number,
+    fire: (subject: never) => void,
+    subject?: unknown,
+    group?: EventGroup,
+  ) {
     this.atUs = atUs;
     this.sequence = sequence;
     this.fire = fire;
+    this.subject = subject;
+    this.group = group;
   }
 
   cancel(): void {
     this.fire = undefined;
+    this.subject = undefined;
   }
 }
 

@@ -2,7 +2,7 @@
  * The discrete-event loop. Nothing happens between events, an event happens in no time, and the
  * order of events is decided by (virtual time, sequence) alone; so one seed gives one run.
  */
-import { EventQueue, SimEvent } from './queue.ts';
+import { type EventGroup, EventQueue, SimEvent } from './queue.ts';
 
 /**
  * A run may not take more events than this (10,000 is typical) unless its lab says otherwise; a storm
@@ -46,13 +46,22 @@ export class Simulation {
     return this.nowUs / 1000;
   }
 
-  /** Fires `fire` after `delayUs` (rounded, at least 0). */
-  schedule(delayUs: number, fire: () => void): SimEvent {
-    const event = new SimEvent(
-      this.nowUs + Math.max(0, Math.round(delayUs)),
-      this.#sequence++,
-      fire,
-    );
+  /** Calls `fire` with `subject` after `delayUs` (rounded, at least 0). */
+  schedule(delayUs: number, fire: () => void): SimEvent;
+  schedule<T>(
+    delayUs: number,
+    fire: (subject: T) => void,
+    subject: T,
+    group?: EventGroup,
+  ): SimEvent;
+  schedule(
+    delayUs: number,
+    fire: (subject: never) => void,
+    subject?: unknown,
+    group?: EventGroup,
+  ): SimEvent {
+    const atUs = this.nowUs + Math.max(0, Math.round(delayUs));
+    const event = new SimEvent(atUs, this.#sequence++, fire, subject, group);
     this.#queue.push(event);
     return event;
   }
@@ -67,11 +76,11 @@ export class Simulation {
       const event = this.#queue.peek();
       if (event === undefined || event.atUs > untilUs) break;
       this.#queue.pop();
-      const fire = event.fire;
-      if (fire === undefined) continue;
-      event.fire = undefined;
+      const { fire, subject } = event;
+      if (fire === undefined || event.group?.isCancelled) continue;
+      event.cancel();
       this.#advance(event.atUs);
-      fire();
+      fire(subject as never);
       if (condition?.()) return true;
     }
     this.nowUs = Math.max(this.nowUs, untilUs);

@@ -1,0 +1,23 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Pending } from './pending.ts';
+
+test('it keeps and gives what a Map would', () => {
+  const steps = fc.array(fc.record({ isAdded: fc.boolean(), id: fc.nat(40) }), { size: 'large' });
+  fc.assert(
+    fc.property(steps, (all) => {
+      const [pending, map] = [new Pending<object>(), new Map<number, object>()];
+      for (const step of all) {
+        if (step.isAdded && !map.has(step.id)) {
+          pending.add(step.id, step);
+          map.set(step.id, step);
+        } else {
+          expect(pending.take(step.id)).toBe(map.get(step.id));
+          map.delete(step.id);
+        }
+        expect(pending.size).toBe(map.size);
+      }
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+});
