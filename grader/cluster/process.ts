@@ -251,8 +251,10 @@ export class Process {
   readonly #callIsDue = (call: Origin<Process>) => this.deliver(this.life, this.#timeOut, call);
 
   readonly #timeOut = ({ callId, method, callee }: Origin<Process>): void => {
-    this.cause = this.#around.recorded;
-    this.#around.tell({ kind: 'timeout', unanswered: { method, to: callee } }, this);
+    if (this.#around.keepsTrace) {
+      this.cause = this.#around.recorded;
+      this.#around.tell({ kind: 'timeout', unanswered: { method, to: callee } }, this);
+    }
     this.realm.api.timeOut(callId);
   };
 

@@ -35,7 +35,8 @@ export const TIMERS_MAX = 20_000;
 
 interface Timer {
   readonly run: () => unknown;
-  readonly everyMs: number;
+  readonly delayMs: number;
+  readonly repeats: boolean;
 }
 
 /** The timers of one life of one node. */
@@ -50,14 +51,10 @@ export function installGlobals(host: GlobalsHost): Timers {
   /** What setTimeout returns: converts to a number, and has the methods of Node's `Timeout`. */
   class Timeout {
     #id: number;
-    readonly #run: () => unknown;
-    readonly #delayMs: number;
-    readonly #everyMs: number;
-    constructor(run: () => unknown, delayMs: number, everyMs: number) {
-      this.#run = run;
-      this.#delayMs = delayMs;
-      this.#everyMs = everyMs;
-      this.#id = start(run, delayMs, everyMs);
+    readonly #timer: Timer;
+    constructor(timer: Timer) {
+      this.#timer = timer;
+      this.#id = start(timer);
     }
     get id(): number {
       return this.#id;
@@ -73,7 +70,7 @@ export function installGlobals(host: GlobalsHost): Timers {
     }
     refresh(): this {
       stop(this.#id);
-      this.#id = start(this.#run, this.#delayMs, this.#everyMs);
+      this.#id = start(this.#timer);
       return this;
     }
     [Symbol.toPrimitive](): number {
@@ -81,10 +78,10 @@ export function installGlobals(host: GlobalsHost): Timers {
     }
   }
 
-  function start(run: () => unknown, delayMs: number, everyMs: number): number {
+  function start(timer: Timer): number {
     const id = timers.nextId++;
-    timers.waiting.add(id, { run, everyMs });
-    host.setTimer(id, delayMs);
+    timers.waiting.add(id, timer);
+    host.setTimer(id, timer.delayMs);
     // The grader has its verdict by now; a loop that sets timers would go on until memory runs out.
     if (timers.waiting.size > TIMERS_MAX) {
       throw new RangeError(`more than ${TIMERS_MAX} timers are waiting`);
@@ -107,9 +104,8 @@ export function installGlobals(host: GlobalsHost): Timers {
       if (typeof callback !== 'function') {
         throw new TypeError(`${name}: the callback must be a function, not ${typeof callback}`);
       }
-      const ms = delayOf(delay);
-      const run = args.length === 0 ? () => callback() : () => callback(...args);
-      return new Timeout(run, ms, repeats ? ms : 0);
+      const run = args.length === 0 ? callback : () => callback(...args);
+      return new Timeout({ run: run as () => unknown, delayMs: delayOf(delay), repeats });
     };
   }
 
@@ -154,9 +150,9 @@ export function installGlobals(host: GlobalsHost): Timers {
     fire(id) {
       const timer = timers.waiting.take(id);
       if (timer === undefined) return;
-      if (timer.everyMs > 0) {
+      if (timer.repeats) {
         timers.waiting.add(id, timer);
-        host.setTimer(id, timer.everyMs);
+        host.setTimer(id, timer.delayMs);
       }
       host.guarded('a timer', timer.run);
     },

@@ -39,29 +39,33 @@ export class SimEvent {
   }
 }
 
-function before(a: SimEvent, b: SimEvent): boolean {
-  return a.atUs < b.atUs || (a.atUs === b.atUs && a.sequence < b.sequence);
-}
-
 export class EventQueue {
   readonly #heap: SimEvent[] = [];
+  /** The times of the events in the heap, side by side: comparing them touches no event. */
+  #timesUs = new Float64Array(256);
 
   get size(): number {
     return this.#heap.length;
   }
 
+  /** Its sequence is higher than all before. */
   push(event: SimEvent): void {
     const heap = this.#heap;
     let i = heap.length;
+    if (i === this.#timesUs.length) this.#grow();
+    const timesUs = this.#timesUs;
+    const { atUs } = event;
     heap.push(event);
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      const above = heap[parent] as SimEvent;
-      if (!before(event, above)) break;
-      heap[i] = above;
+      const aboveUs = timesUs[parent] as number;
+      if (aboveUs <= atUs) break;
+      heap[i] = heap[parent] as SimEvent;
+      timesUs[i] = aboveUs;
       i = parent;
     }
     heap[i] = event;
+    timesUs[i] = atUs;
   }
 
   peek(): SimEvent | undefined {
@@ -74,16 +78,31 @@ export class EventQueue {
     const last = heap.pop();
     if (top === undefined || last === undefined || heap.length === 0) return top;
     const size = heap.length;
+    const timesUs = this.#timesUs;
+    const lastUs = timesUs[size] as number;
     let i = 0;
-    for (;;) {
-      let child = 2 * i + 1;
-      if (child >= size) break;
-      if (child + 1 < size && before(heap[child + 1] as SimEvent, heap[child] as SimEvent)) child++;
-      if (!before(heap[child] as SimEvent, last)) break;
+    for (let child = 1; child < size; child = 2 * i + 1) {
+      if (child + 1 < size) {
+        const gapUs = (timesUs[child + 1] as number) - (timesUs[child] as number);
+        child += gapUs === 0 ? +isOlder(heap[child + 1], heap[child]) : +(gapUs < 0);
+      }
+      const childUs = timesUs[child] as number;
+      if (childUs > lastUs || (childUs === lastUs && isOlder(last, heap[child]))) break;
       heap[i] = heap[child] as SimEvent;
+      timesUs[i] = childUs;
       i = child;
     }
     heap[i] = last;
+    timesUs[i] = lastUs;
     return top;
   }
+
+  #grow(): void {
+    const larger = new Float64Array(2 * this.#timesUs.length);
+    larger.set(this.#timesUs);
+    this.#timesUs = larger;
+  }
 }
+
+const isOlder = (one: SimEvent | undefined, other: SimEvent | undefined) =>
+  (one as SimEvent).sequence < (other as SimEvent).sequence;
