@@ -56,6 +56,9 @@ function say(isGood: boolean, text: string): void {
 const scenarioIdsOf = ({ parts }: ServerLab) =>
   parts.flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
 
+const askedScenarios = (lab: ServerLab) =>
+  values.scenario ? { only: [...chosen('scenario', scenarioIdsOf(lab), values.scenario)] } : {};
+
 const resultsOf = (report: Report) => report.parts.flatMap((part) => part.scenarios);
 
 function show(report: Report): void {
@@ -72,8 +75,7 @@ async function solution(lab: ServerLab): Promise<void> {
   const repeats = wholeNumber('repeat', values.repeat ?? '1');
   for (let round = 1; round <= repeats; round++) {
     const startMs = performance.now();
-    const only = values.scenario && [...chosen('scenario', scenarioIdsOf(lab), values.scenario)];
-    const report = await run(lab, { seeds: { mode: 'grade' }, ...(only ? { only } : {}) });
+    const report = await run(lab, askedScenarios(lab));
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
     const isFull = report.verdict === 'passed';
     say(isFull, `${lab.slug}: the solution scores ${report.earned}/${report.points}, ${seconds} s`);
@@ -110,7 +112,7 @@ type Names = ReadonlySet<string>;
 async function variants(lab: ServerLab, entry: SyllabusEntry, names: Names): Promise<void> {
   for (const { name, edit } of await entry.variants()) {
     if (!names.has(name)) continue;
-    const report = await run(lab, { edits: edit, seeds: { mode: 'grade' } });
+    const report = await run(lab, { edits: edit, ...askedScenarios(lab) });
     const isFull = report.verdict === 'passed';
     say(isFull, `${lab.slug}: ${name} is correct, too: ${report.earned}/${report.points}`);
     if (!isFull) show(report);
@@ -191,7 +193,7 @@ for (const entry of course) {
     continue;
   }
   if (values.mutant === undefined) await solution(lab);
-  if (values.repeat !== undefined || values.scenario !== undefined) continue;
+  if (values.mutant === undefined && (values.repeat ?? values.scenario) !== undefined) continue;
   if (values.lab === undefined && LONG.has(lab.slug)) {
     console.log(`its mutants are not run here: npm run servers -- --lab ${lab.slug}`);
     continue;
