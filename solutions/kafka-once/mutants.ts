@@ -48,6 +48,15 @@ export default defineMutants([
     find: 'id ??= await',
     put: 'sequence = 0;\n    id = await',
   }),
+  producer('an-answer-is-a-refusal', {
+    bug: 'After an error that the broker has sent, the producer begins anew with another id.',
+    by: 'A2',
+    find: SEND,
+    put: `${SEND}.catch((error) => {
+      if (error.code !== 'NO_ANSWER') [id, sequence] = [undefined, 0];
+      throw error;
+    })`,
+  }),
   producer('looks-before-it-retries', {
     bug: 'In place of idempotence, the producer reads the log before it sends again.',
     by: 'A2',
@@ -115,6 +124,12 @@ export default defineMutants([
     by: 'C1',
     find: READ,
     put: `await ledger.transact({ onlyIf: { [key]: 0 }, set: { [key]: await leader.highWatermark(log) } });\n    ${READ}`,
+  }),
+  consumer('dies-of-a-fetch', {
+    bug: 'Only heartbeats are tried again: an error of a fetch ends the member.',
+    by: 'C1',
+    find: 'await work(partition);',
+    put: 'await work(partition).catch((error) => Promise.reject(new Error(error.message)));',
   }),
   consumer('no-group', {
     bug: 'Every member reads every partition, and joins no group.',

@@ -1,6 +1,6 @@
 /** Other correct solutions. Each differs in all three parts, as a grading takes minutes. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../rewritten.ts';
+import { entryFromIndependent, rewritten } from '../rewritten.ts';
 
 export const READ = 'const from = await ledger.get(key);';
 export const BOOK =
@@ -67,6 +67,11 @@ const variants: readonly Variant[] = [
         replace: 'await Promise.all(share.partitions.map(work));',
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: it remembers leaders, sets the minimum after the topic is made, and books beside its heartbeats.',
+    edit: entryFromIndependent('shop.ts'),
   },
 ];
 

@@ -1,9 +1,10 @@
 /** Part A: faults strike at an exact request of the producer. */
-import { KafkaError, type ServerScenario } from 'faultlab';
+import type { KafkaError, ServerScenario } from 'faultlab';
 import { ORDERS, TOPIC } from '../contract.ts';
 import {
   asApplication,
   type Broker,
+  errorOf,
   type KafkaDrill,
   makeTopic,
   PATIENTLY,
@@ -23,8 +24,7 @@ const KEPT = {
   lookAt: 'what did the last answer promise: for which record, and on how many disks?',
 };
 
-const noAnswer = (node: string) =>
-  new KafkaError({ code: 'NO_ANSWER', message: `${node}: NO_ANSWER: the connection broke` });
+const noAnswer = (node: string) => errorOf(node, 'NO_ANSWER', 'the connection broke');
 
 /** Calls of `publish`, one at a time. */
 class Till {
@@ -131,8 +131,7 @@ async function loseLeader(
     return death;
   };
   asApplication(drill, {
-    op: 'produce',
-    async inner({ node }, perform) {
+    async produce({ node }, perform) {
       const answer = perform();
       const words = await answer.then(
         () => 'OK',
@@ -200,8 +199,7 @@ type Arrival = 'at once' | 'never' | 'after publish has returned';
 async function publishUnanswered(drill: KafkaDrill, till: Till, arrival: Arrival): Promise<void> {
   let deliver: (() => Promise<unknown>) | undefined;
   asApplication(drill, {
-    op: 'produce',
-    async inner({ node }, perform) {
+    async produce({ node }, perform) {
       asApplication(drill);
       deliver = () => perform().catch(() => {});
       if (arrival === 'at once') await deliver();
@@ -212,6 +210,19 @@ async function publishUnanswered(drill: KafkaDrill, till: Till, arrival: Arrival
   await till.publish();
   if (arrival === 'after publish has returned') await deliver?.();
   await till.audit();
+}
+
+/** An error of the broker itself is no refusal either. */
+async function publishTimedOut(drill: KafkaDrill, till: Till): Promise<void> {
+  asApplication(drill, {
+    async produce({ node }, perform) {
+      await perform();
+      asApplication(drill);
+      drill.note(`${node} appends a record, and answers REQUEST_TIMED_OUT`);
+      throw errorOf(node, 'REQUEST_TIMED_OUT', 'The request timed out.');
+    },
+  });
+  await till.publish();
 }
 
 const lostAnswers: ServerScenario<'kafka'> = {
@@ -232,6 +243,7 @@ const lostAnswers: ServerScenario<'kafka'> = {
       await publishUnanswered(drill, till, arrival);
       await till.publish();
     }
+    await publishTimedOut(drill, till);
   },
 };
 

@@ -17,6 +17,10 @@ export function rotated<T>({ seed }: KafkaDrill, ...items: [T, T, T]): [T, T, T]
   return items.map((_, i) => items.at((seed - 1 + i) % items.length)) as [T, T, T];
 }
 
+/** An error that the script puts in place of a broker's answer. */
+export const errorOf = (node: string, code: string, words: string) =>
+  new KafkaError({ code, message: `${node}: ${code}: ${words}` });
+
 /** A step that has not worked yet when it gives false, or when Kafka refuses it. */
 class Attempts<T> {
   result: T | false = false;
@@ -131,16 +135,17 @@ export class Customers {
 
 const ON_MACHINES = ['start', 'stop', 'restart', 'format', 'run', 'remove', 'writeFile'];
 
-/** From now on the submission cannot change a machine, and its requests of one kind pass through `inner`. */
+/** From now on the submission cannot change a machine, and its requests of these kinds are watched. */
 export function asApplication(
   drill: KafkaDrill,
-  watched?: { op: string; inner: Interceptor },
+  watched: Readonly<Record<string, Interceptor>> = {},
 ): void {
   drill.intercept(async (request, perform) => {
     if (ON_MACHINES.includes(request.op))
       throw new Error(
         `${request.op} is for an operator: in this part you only send requests to Kafka`,
       );
-    return request.op === watched?.op ? watched.inner(request, perform) : perform();
+    const inner = Object.hasOwn(watched, request.op) ? watched[request.op] : undefined;
+    return inner ? inner(request, perform) : perform();
   });
 }

@@ -4,6 +4,7 @@ import { Books } from './books.ts';
 import {
   asApplication,
   Customers,
+  errorOf,
   type KafkaDrill,
   makeTopic,
   PATIENTLY,
@@ -40,6 +41,7 @@ export class Group {
   readonly #customers: Customers;
   readonly #books: Books;
   readonly #members: Member[] = [];
+  readonly #refused = new Set<string>();
   #crash: unknown;
   #orderAtMs = 0;
 
@@ -61,10 +63,24 @@ export class Group {
     const group = new Group(drill);
     await group.#orderMore();
     asApplication(drill, {
-      op: 'heartbeat',
-      inner: async ({ args }, perform) => group.#overhear(args[0], await perform()),
+      async heartbeat({ args }, perform) {
+        group.#refuseFirst('heartbeat', 'COORDINATOR_LOAD_IN_PROGRESS');
+        return group.#overhear(args[0], await perform());
+      },
+      async fetch(_, perform) {
+        group.#refuseFirst('fetch', 'NOT_LEADER_OR_FOLLOWER');
+        return perform();
+      },
     });
     return group;
+  }
+
+  /** A young broker does this now and then. Here it always does, so that no verdict depends on luck. */
+  #refuseFirst(request: string, code: string): void {
+    if (this.#refused.has(request)) return;
+    this.#refused.add(request);
+    this.#note(`n1 refuses the first ${request}`);
+    throw errorOf('n1', code, 'the broker is still loading');
   }
 
   #overhear(beat: unknown, answer: unknown): unknown {

@@ -1,0 +1,58 @@
+/** Part C: Kafka keeps the offsets, and the ledger a receipt for each order. Each partition has a loop of its own. */
+import { type Assignment, type KafkaCluster, KafkaError, sleep } from 'faultlab/kafka';
+import { GROUP, type Ledger, TOPIC } from './contract.ts';
+import { Route, toLeader } from './routes.ts';
+
+const BEAT_MS = 700;
+const POLL_MS = 200;
+const OUTSIDE: Assignment = { epoch: 0, partitions: [] };
+const THROWN_OUT = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH'];
+
+export async function consume(
+  cluster: KafkaCluster,
+  member: string,
+  ledger: Ledger,
+): Promise<void> {
+  const coordinator = new Route(cluster, (asked) => asked.coordinator(GROUP));
+  const working = new Set<number>();
+  let given = OUTSIDE;
+
+  async function work(partition: number): Promise<void> {
+    const log = { topic: TOPIC, partition };
+    const leader = toLeader(cluster, TOPIC, partition);
+    let next = (await coordinator.send((node) => node.committed(GROUP, log))) ?? 0;
+    while (given.partitions.includes(partition)) {
+      const [record] = await leader.send((node) => node.fetch(log, next));
+      if (record === undefined) {
+        await sleep(POLL_MS);
+        continue;
+      }
+      const receipt = `${partition}@${record.offset}`;
+      await ledger.transact({
+        onlyIf: { [receipt]: 0 },
+        book: [record.value],
+        set: { [receipt]: 1 },
+      });
+      next = record.offset + 1;
+      // A commit that is refused only makes the next owner try a few receipts again.
+      const by = { group: GROUP, member, epoch: given.epoch };
+      await coordinator.send((node) => node.commit(by, log, next).catch(() => undefined));
+    }
+  }
+
+  for (;;) {
+    const beat = { group: GROUP, member, topic: TOPIC, ...given };
+    try {
+      given = await coordinator.send((node) => node.heartbeat(beat), ...THROWN_OUT);
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error;
+      given = OUTSIDE;
+    }
+    for (const partition of given.partitions) {
+      if (working.has(partition)) continue;
+      working.add(partition);
+      void work(partition).then(() => working.delete(partition));
+    }
+    await sleep(BEAT_MS);
+  }
+}
