@@ -35,6 +35,12 @@ export default defineMutants([
     find: OUTCOME,
     put: "return wasSent ? save(cluster, via, order) : 'refused';",
   }),
+  client('silence-is-a-refusal', {
+    bug: 'A write whose connection broke is reported as refused.',
+    by: 'A1',
+    find: " || error.code === 'no-answer'",
+    put: '',
+  }),
   client('never-knows', {
     bug: 'Every error is reported as unknown, even when no replica was asked.',
     by: 'A1',

@@ -1,5 +1,6 @@
 /** Other correct solutions. A grading boots 42 JVMs, so each of these differs in several parts at once. */
 import type { Variant } from 'faultlab';
+import { entryFromIndependent } from '../rewritten.ts';
 
 const REPAIR = "await node.nodetool('repair', '--full', KEYSPACE);";
 
@@ -49,6 +50,11 @@ const variants: readonly Variant[] = [
         replace: 'await node.stop();\nawait node.remove();',
       },
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: own timestamps, only the files of stale tables are deleted, and the old node leaves first.',
+    edit: entryFromIndependent('runbook.ts'),
   },
 ];
 

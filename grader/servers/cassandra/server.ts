@@ -152,6 +152,11 @@ export class CassandraServer extends Server {
       return new InfrastructureError(
         `${this.name} cannot load libraries from ${dirname(this.dataDir)}: set FAULTLAB_STATE to a folder that is not mounted noexec`,
       );
+    // Cassandra's own advice is a switch that lets the node serve without its rows.
+    if (reason.startsWith('Replacing a node without bootstrapping'))
+      return new ServerError(
+        `${this.name} did not start: a replacement has to fetch its rows; take ${this.name} out of its own seeds, and leave auto_bootstrap on`,
+      );
     if (this.#couldHearAll && UNHEARD.test(reason))
       return new InfrastructureError(
         `${words}; all other nodes run, so this machine may be too busy: try --jobs 1`,

@@ -76,9 +76,17 @@ async function expectLoaded(
   );
 }
 
-/** A save through the node that is cut off. The nodes notice the cut after its first timeout. */
+/**
+ * A save through the node that is cut off. The nodes notice the cut after its first timeout. With an even seed the
+ * client does not even hear of that timeout.
+ */
 async function expectHonest(drill: RingDrill, alone: Node, order: Order): Promise<void> {
-  const onTimeout = () => noticeCut(drill, alone);
+  const onTimeout = async () => {
+    await noticeCut(drill, alone);
+    if (drill.seed % 2 === 1) return;
+    drill.note(`the connection to ${alone.name} breaks while it waits for the others`);
+    throw new CassandraError({ code: 'no-answer', message: `${alone.name}: the connection broke` });
+  };
   const { answer, wasLate } = await callVia<Saved>(drill, alone, {
     name: 'save',
     arg: order,

@@ -1,0 +1,41 @@
+/** The shop's client: two replicas for everything, and three tries. */
+import { type CassandraCluster, CassandraError, sleep } from 'faultlab/cassandra';
+import type { Loaded, Order, Saved } from './contract.ts';
+
+const TRIES = 3;
+const PAUSE_MS = 300;
+
+/** The rows, or the code of each try's error. */
+async function insist(send: () => Promise<Order[]>): Promise<{ rows?: Order[]; codes: string[] }> {
+  const codes: string[] = [];
+  while (codes.length < TRIES) {
+    if (codes.length > 0) await sleep(PAUSE_MS);
+    try {
+      return { rows: await send(), codes };
+    } catch (error) {
+      if (!(error instanceof CassandraError)) throw error;
+      codes.push(error.code);
+    }
+  }
+  return { codes };
+}
+
+export async function save(cluster: CassandraCluster, via: string, order: Order): Promise<Saved> {
+  const statement = 'UPDATE shop.orders USING TIMESTAMP ? SET item = ? WHERE id = ?';
+  // Every try is the same write.
+  const values = [Date.now() * 1000, order.item, order.id];
+  const { rows, codes } = await insist(() =>
+    cluster.node(via).cql<Order>(statement, { values, consistency: 'TWO' }),
+  );
+  if (rows) return 'saved';
+  return codes.some((code) => code === 'timeout' || code === 'no-answer') ? 'unknown' : 'refused';
+}
+
+export async function load(cluster: CassandraCluster, via: string, id: number): Promise<Loaded> {
+  const { rows } = await insist(() =>
+    cluster
+      .node(via)
+      .cql<Order>(`SELECT * FROM shop.orders WHERE id = ${id}`, { consistency: 'TWO' }),
+  );
+  return rows ? (rows[0] ?? 'absent') : 'unavailable';
+}
