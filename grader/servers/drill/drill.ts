@@ -165,7 +165,7 @@ export class Drill<C extends Servers = Servers> {
         throw new Failed({
           kind: error.hasWaited ? 'liveness' : 'crash',
           ruleId: 'runbook-throws',
-          rule: 'A runbook finishes without an error (handout, The contract)',
+          rule: 'No error escapes from your code (handout, The contract)',
           evidence: `${name} ${error.where ? `threw at ${error.where}` : 'failed'}: ${error.message}${doing}`,
           lookAt: 'what did the server answer, and was the step before it really done?',
         });
@@ -174,7 +174,7 @@ export class Drill<C extends Servers = Servers> {
       const failure = {
         kind: 'liveness',
         ruleId: 'runbook-hangs',
-        rule: 'A runbook finishes in time (handout, The contract)',
+        rule: 'Your code finishes in time (handout, The contract)',
         evidence: `${name} had not returned after ${withinMs / 1000} s${doing}`,
         lookAt: 'what is it waiting for, and who could end that wait?',
       } as const;
