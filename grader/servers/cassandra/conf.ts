@@ -39,6 +39,8 @@ export const BASE_PROPERTIES = {
   'cassandra.approximate_time_precision_ms': 50,
   'cassandra.dehr_stripe_count': 1,
   'cassandra.size_recorder_interval': 0,
+  // No connection is encrypted, so no node has to unpack and load OpenSSL.
+  'cassandra.disable_tcactive_openssl': true,
   // Nobody logs in, so the costly hash of a first password can wait for a day.
   'cassandra.superuser_setup_delay_ms': 86_400_000,
   // A library of Cassandra would report to its makers.
