@@ -75,6 +75,7 @@ export async function build() {
         'cli/main.ts',
         'cli/histories/thread.ts',
         'cli/tla/thread.ts',
+        'tla/workers/helper.ts',
         'grader/grading/worker.ts',
         'grader/bundler/main.ts',
         'grader/authoring/bulk-worker.ts',

@@ -22,5 +22,3 @@ export { type LexOptions, lex, type Token, type TokenKind } from './syntax/lex.t
 export { parseExpression, parseModules } from './syntax/parse.ts';
 export { format } from './values/format.ts';
 export type { Value } from './values/value.ts';
-/** @internal The program of the threads that `workers` starts. */
-export { help as _help } from './workers/helper.ts';

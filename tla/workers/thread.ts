@@ -12,18 +12,19 @@ export interface Helper {
   end(): void;
 }
 
-/** A text, so that even a library that cannot be loaded is told of. */
+/** A text, so that even a program that cannot be loaded is told of. */
 const PROGRAM = `
-const { library, brief, port } = require('node:worker_threads').workerData;
-import(library)
-  .then(({ _help }) => _help(brief, (drafted) => port.postMessage(drafted)))
+const { program, brief, port } = require('node:worker_threads').workerData;
+import(program)
+  .then(({ help }) => help(brief, (drafted) => port.postMessage(drafted)))
   .catch((error) => port.postMessage({ kind: 'refused', why: 'a worker failed: ' + error.message }));
 `;
 
 /** Threads run JavaScript only, even where this one runs the sources. */
-function compiledLibrary(): string {
+function compiledHelper(): string {
   const url = pathToFileURL(createRequire(import.meta.url).resolve('faultlab/tla'));
-  return url.href.endsWith('.ts') ? new URL('../dist/tla/index.js', url).href : url.href;
+  const folder = url.href.endsWith('.ts') ? '../dist/tla' : '.';
+  return new URL(`${folder}/workers/helper.js`, url).href;
 }
 
 export function startThread(brief: Brief): Helper {
@@ -31,7 +32,7 @@ export function startThread(brief: Brief): Helper {
   const worker = new Worker(PROGRAM, {
     eval: true,
     execArgv: [],
-    workerData: { library: compiledLibrary(), brief, port },
+    workerData: { program: compiledHelper(), brief, port },
     transferList: [port],
     resourceLimits: { stackSizeMb: STACK_MB },
   });
