@@ -78,6 +78,22 @@ it('names actions that are never possible, which may be why nothing is violated'
   expect(stuck).toContain('never possible: Back');
 });
 
+it.each([
+  ['Next == x != 0', '"not equal" is #'],
+  ['Next == !x', '"not" is ~'],
+  ["Next == x' == 0", '== only defines a name'],
+  ['Next = x', 'a definition has two'],
+  ['Next == UNCHANGED x, y', 'UNCHANGED <<a, b>>'],
+  ['Next() == x', 'there are no parentheses'],
+  ['Next == x = 0;', 'no line ends with ;'],
+  ['Next == x(1) = 0', 'a part of it is x[…]'],
+  ['Next == (x = 0) && (y = 0)', '"and" is /\\'],
+  ['Next == x\n// later', 'a comment begins with \\*'],
+  ['Next == x = "idle" \\/ y = idle', 'did you mean "idle"?'],
+])('tells a programmer how TLA+ says %j', (text, advice) => {
+  expect(mistake(COUNTER + text, 'INIT Init\nNEXT Next')).toContain(advice);
+});
+
 it('limits end a search without a verdict', () => {
   const holds = (text: string) =>
     text.replace('SYMMETRY Names', '').replace('BallotMax = 1', 'BallotMax = 3');

@@ -339,6 +339,8 @@ export class Resolver {
     at: Place,
   ): Core {
     const params = paramsOf(entity);
+    if (entity.kind === 'variable' && args.length > 0)
+      throw new TlaError('meaning', `${name} is a variable: a part of it is ${name}[…]`, at);
     if (entity.kind !== 'instance' && params.length !== args.length)
       throw new TlaError(
         'meaning',
@@ -403,7 +405,7 @@ export class Resolver {
     const hint =
       libraries.length > 0
         ? `: it is defined by ${libraries.join(' and ')}; add ${libraries[0]} to EXTENDS`
-        : didYouMean(name, scope.names());
+        : didYouMean(name, scope.names()) || habitAt(name, at);
     throw new TlaError('meaning', `there is no ${name} here${hint}`, at);
   }
 }
@@ -492,6 +494,14 @@ function mentions(part: unknown, name: string): boolean {
   if ('kind' in part && part.kind === 'operation' && 'name' in part && part.name === name)
     return true;
   return Object.entries(part).some(([key, inner]) => key !== 'at' && mentions(inner, name));
+}
+
+/** Of people who come from a programming language. */
+function habitAt(name: string, { source, line, column }: Place): string {
+  const before = source.text.split('\n')[line - 1]?.slice(0, column - 1);
+  if (before?.trimEnd().endsWith('//')) return ': a comment begins with \\*';
+  if (name === '&&' || name === '||') return ': "and" is /\\, and "or" is \\/';
+  return source.text.includes(`"${name}"`) ? `; did you mean "${name}"?` : '';
 }
 
 function didYouMean(name: string, names: readonly string[]): string {

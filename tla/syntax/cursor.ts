@@ -1,5 +1,6 @@
 /** A place in the tokens of a text, with what all parsing needs: looking, taking, and saying what was expected. */
 import { TlaError } from '../errors.ts';
+import { adviceAt } from './habits.ts';
 import type { Token } from './lex.ts';
 import type { Name } from './tree.ts';
 
@@ -53,7 +54,10 @@ export class Cursor {
       at.indent <= this.margin && at.kind !== 'eof'
         ? ', which is left of the list that it would belong to'
         : '';
-    throw new TlaError('syntax', `${what}, found ${found}${hint}`, at);
+    const error = new TlaError('syntax', `${what}, found ${found}${hint}`, at);
+    const advice = adviceAt(this.tokens, this.tokens.indexOf(at));
+    if (advice !== undefined) error.notes.push(advice);
+    throw error;
   }
 
   protected name(what = 'a name'): Name {

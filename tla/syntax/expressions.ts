@@ -404,7 +404,8 @@ export abstract class ExpressionParser extends Cursor {
     const selectors: Selector[] = [];
     let part: PathPart = { ...this.name('an expression'), args: this.#arguments() };
     if (this.accept('::')) return { ...this.expression(), label: part.name };
-    while (this.is('!')) {
+    // No module defines `=`, so `x != y` is a mistake, and the place to tell of it is the `!`.
+    while (this.is('!') && !isWord(this.raw(1), '=')) {
       this.next++;
       const token = this.raw();
       if (token.kind === 'number' || isWord(token, ':')) {
