@@ -105,7 +105,14 @@ export class Explorer {
     );
     const isAboutStep = new Analysis().of(node).next.size > 0;
     const parts = { ...NO_PARTS, variables, values: [node], areValuesOfSteps: true };
-    const host = { value, id, next: new Int32Array(variables.length), found() {}, extra() {} };
+    const host = {
+      value,
+      id,
+      next: new Int32Array(variables.length),
+      found() {},
+      extra() {},
+      remembered: () => new Map(),
+    };
     const program = compile(parts, host, true);
     return (position, next) => {
       if (isAboutStep && next === undefined) fail('this has primes, and there is no next state');

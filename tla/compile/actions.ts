@@ -367,7 +367,7 @@ export abstract class Actions extends Expressions {
     const give = (rest: Piece): Piece =>
       node.primitive === EQUAL
         ? [`${variable}=${value.js};`, rest, `${variable}=undefined;`]
-        : [`for(${variable} of each(${value.js})){`, rest, `}${variable}=undefined;`];
+        : [this.loop(variable, value.js), rest, `}${variable}=undefined;`];
     if (status[index] === '-') return ['{', out, give(then(after)), '}'];
     const rest = this.#shared(run, then);
     const known = this.once(value, out).js;
@@ -377,7 +377,7 @@ export abstract class Actions extends Expressions {
       `if(${variable}===undefined){`,
       node.primitive === EQUAL
         ? [`${variable}=${known};`, rest.go(after), `${variable}=undefined;`]
-        : [`for(${variable} of each(${known})){`, rest.go(after), `}${variable}=undefined;`],
+        : [this.loop(variable, known), rest.go(after), `}${variable}=undefined;`],
       `}else if(${holds}){`,
       rest.go(after),
       '}',
@@ -406,7 +406,7 @@ export abstract class Actions extends Expressions {
     const rest = this.#shared(run, then);
     const code = [
       `if(${slot}===undefined){`,
-      isSet ? `for(${slot} of each(${value})){` : `${slot}=${value};{`,
+      isSet ? this.loop(slot, value) : `${slot}=${value};{`,
       rest.go(status),
       `}${slot}=undefined;}else if(${isSet ? `asSet(${value}).has(${slot})` : `equal(${slot},${value})`}){`,
       rest.go(status),

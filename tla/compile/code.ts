@@ -56,8 +56,12 @@ export type Binding =
       readonly mode: Mode;
       readonly block: Block;
     }
-  /** A LET definition whose functions belong to `block`. */
-  | { readonly kind: 'home'; readonly block: Block };
+  /** A LET definition whose functions belong to `block`. A short one has a variable instead, in one mode. */
+  | {
+      readonly kind: 'home';
+      readonly block: Block;
+      readonly kept?: { readonly js: string; readonly mode: Mode };
+    };
 
 export class Env {
   static readonly EMPTY = new Env();

@@ -3,12 +3,18 @@
  * evaluated when they are needed, as TLC does, or ahead where that cannot be noticed.
  */
 import { TlaError } from '../errors.ts';
-import type { Core, CoreOf, Definition, Local } from '../meaning/core.ts';
+import { type Core, type CoreOf, type Definition, type Local, partsOf } from '../meaning/core.ts';
 import { type Block, type Code, Env, type Mode, type Piece } from './code.ts';
 import type { Facts } from './facts.ts';
 import { isClosed, Names } from './names.ts';
 
+const SHORT = new Set<Core['kind']>(['literal', 'local', 'variable', 'apply', 'primitive']);
+const SHORT_STEPS_MAX = 12;
+
 export abstract class Definitions extends Names {
+  /** Of definitions that are remembered by id: one serves both states of a step. */
+  readonly #tables = new Map<Definition, string>();
+
   abstract expr(node: Core, env: Env, mode: Mode, out: Piece[]): Code;
 
   /** An operator as an argument: a JavaScript function. */
@@ -51,6 +57,13 @@ export abstract class Definitions extends Names {
       };
     const bound = env.find(definition);
     if (bound?.kind === 'known' && bound.mode === mode) return { js: bound.js, type, simple: true };
+    if (bound?.kind === 'home' && bound.kept?.mode === mode) {
+      const { js } = bound.kept;
+      const first: Piece[] = [];
+      const value = this.expr(definition.body, env, mode, first);
+      out.push(`if(${js}===undefined){`, first, `${js}=${value.js};}`);
+      return { js, type, simple: true };
+    }
     if (this.mustInline(definition, args, env)) {
       if (this.analysis.recursive(definition))
         throw new TlaError(
@@ -187,6 +200,11 @@ export abstract class Definitions extends Names {
         const { js, type } = this.once(this.expr(definition.body, inner, mode, out), out);
         const known = { kind: 'known', js, type, mode, block: this.block(out) } as const;
         inner = inner.with(definition, known);
+      } else if (own.has(definition) && settled && this.#isShort(definition)) {
+        // A function for it would be made anew each time that the LET is entered.
+        const js = this.name('m');
+        out.push(`let ${js};`);
+        inner = inner.with(definition, { kind: 'home', block, kept: { js, mode } });
       } else if (
         own.has(definition) ||
         facts.locals.size > 0 ||
@@ -195,6 +213,18 @@ export abstract class Definitions extends Names {
         inner = inner.with(definition, { kind: 'home', block });
     }
     return inner;
+  }
+
+  /** Whether its code may stand wherever it is used: a few steps such as `log[n].term`, with all that they use. */
+  #isShort({ body }: Definition): boolean {
+    let steps = 0;
+    const fits = (node: Core): boolean => {
+      if (++steps > SHORT_STEPS_MAX) return false;
+      if (this.isConstant(node)) return true;
+      if (node.kind === 'call') return node.args.length === 0 && fits(node.definition.body);
+      return SHORT.has(node.kind) && partsOf(node).every(({ part }) => fits(part));
+    };
+    return fits(body);
   }
 
   /** Whether the value stays the same while the next state is built. */
@@ -290,7 +320,7 @@ export abstract class Definitions extends Names {
       const isLet = env.find(definition)?.kind === 'home';
       if (home === this.globals && names.length === 0 && this.analysis.isCostly(definition))
         if (facts.next.size === 0 && !facts.impure && (mode === 'now' || mode === 'whole'))
-          return this.#remembered(name, [...facts.now], mode, body, js);
+          return this.#remembered(name, definition, mode, body, js);
       if (!isLet || names.length > 0 || !this.#isSettled(facts, env, mode))
         return [`function ${name}(${names}){`, body, `return ${js};}`];
       const memo = this.name('m');
@@ -308,23 +338,28 @@ export abstract class Definitions extends Names {
    */
   #remembered(
     name: string,
-    reads: readonly number[],
+    definition: Definition,
     mode: Mode,
     body: Piece[],
     js: string,
   ): Piece[] {
-    const memo = this.name('m');
+    const reads = [...this.analysis.definition(definition).now];
     const [only] = reads;
     const isNow = mode === 'now';
     if (reads.length === 1) {
       const id = isNow ? `K?c${only}:-1` : `N[${only}]`;
+      const isKnown = this.#tables.has(definition);
+      const table = this.#tables.get(definition) ?? this.name('m');
+      this.#tables.set(definition, table);
       return [
-        `const ${memo}=[];function ${name}(){const i=${id};`,
-        `if(i>=0){const known=${memo}[i];if(known!==undefined)return known;}`,
+        isKnown ? '' : `const ${table}=H.remembered();`,
+        `function ${name}(){const i=${id};`,
+        `if(i>=0){const known=${table}.get(i);if(known!==undefined)return known;}`,
         body,
-        `const value=${js};if(i>=0)${memo}[i]=value;return value;}`,
+        `const value=${js};if(i>=0)${table}.set(i,value);return value;}`,
       ];
     }
+    const memo = this.name('m');
     const age = isNow ? 'E' : 'W';
     return [
       `let ${memo},${memo}e=-1;function ${name}(){if(${memo}e===${age})return ${memo};`,

@@ -65,7 +65,7 @@ export abstract class Expressions extends Definitions {
       js = this.name('k');
       this.#kept.set(key, js);
       const body: Piece[] = [];
-      this.globals.functions.push(`let ${js};function ${js}_(){`, body, '}\n');
+      this.globals.functions.push(`var ${js};function ${js}_(){`, body, '}\n');
       const code =
         this.located && !NEVER_KEPT.has(key.kind)
           ? this.#noted(key, Env.EMPTY, 'now', body)
@@ -162,7 +162,7 @@ export abstract class Expressions extends Definitions {
         const item = this.name('x');
         const inner = this.#taken(node.binder.pattern, item, env, body);
         const holds = this.truth(node.body, inner, mode, body);
-        out.push(`let ${js};${label}:for(const ${item} of each(${set.js})){`, body);
+        out.push(`let ${js};${label}:`, this.loop(`const ${item}`, set.js), body);
         out.push(`if(${holds}){${js}=${item};break ${label};}}`);
         out.push(`if(${js}===undefined)noChoice(${set.js});`);
         return done(js, true);
@@ -344,10 +344,10 @@ export abstract class Expressions extends Definitions {
       const js = sets.get(set) ?? this.once(this.expr(set, env, mode, out), out).js;
       sets.set(set, js);
       const item = this.name('x');
-      heads.push(`for(const ${item} of each(${js}))`);
+      heads.push(this.loop(`const ${item}`, js));
       inner = this.#taken(pattern, item, inner, body);
     }
-    return [[...heads, '{', body, '}'], inner];
+    return [[...heads, '{', body, '}'.repeat(heads.length + 1)], inner];
   }
 
   /** A function of one argument, as a name. */
@@ -398,7 +398,7 @@ export abstract class Expressions extends Definitions {
     // Where the field was found last: most records at one place have the same fields.
     const site = this.name('d');
     this.globals.functions.push(
-      `let ${site}=null,${site}i=0;function ${site}_(f){if(f instanceof FunctionValue){`,
+      `var ${site}=null,${site}i=0;function ${site}_(f){if(f instanceof FunctionValue){`,
       `const i=f.domain.position(${argument.js});if(i>=0){${site}=f.domain;${site}i=i;return f.values[i];}}`,
       `return apply(f,${argument.js});}\n`,
     );

@@ -71,6 +71,17 @@ export class Names {
     return { ...code, js, simple: true };
   }
 
+  /**
+   * Opens a loop over a set, which a `}` ends. `for … of` would take V8 much longer to compile.
+   * @param item what an element is assigned to, such as `const x`
+   */
+  loop(item: string, set: string): string {
+    const [more, list, at] = ['r', 'l', 'i'].map((prefix) => this.name(prefix));
+    const begin = `var ${list}=${set},${more}=portions(${list}),${list}=${more}?${more}():${list}.items,${at}=0`;
+    const goesOn = `${at}<${list}.length||${more}&&(${list}=${more}(),${at}=0)<${list}.length`;
+    return `for(${begin};${goesOn};${at}++){${item}=${list}[${at}];`;
+  }
+
   isConstant(node: Core): boolean {
     if (NEVER_KEPT.has(node.kind)) return false;
     return isClosed(this.analysis.of(node));

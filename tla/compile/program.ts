@@ -53,6 +53,8 @@ export interface Host {
   readonly id: (value: Value) => number;
   /** A state was found, in so many ways. */
   found(times: number): void;
+  /** A new table of values by ids. */
+  remembered(): { get(id: number): Value | undefined; set(id: number, value: Value): void };
   /** States on the way that are only counted. */
   readonly extra: (count: number) => void;
 }
@@ -124,7 +126,7 @@ class Writer extends Actions {
     }
     return textOf([
       `'use strict';const {${Object.keys(RUNTIME)}}=R;const {value:V,next:N,id,extra}=H;\n`,
-      ...['let times=1,K=false,E=0,W=0;', each((i) => `let v${i},c${i}=-1,n${i};`), '\n'],
+      ...['var times=1,K=false,E=0,W=0;', each((i) => `var v${i},c${i}=-1,n${i};`), '\n'],
       `function emit(){${each((i) => `N[${i}]=n${i}===v${i}&&c${i}>=0?c${i}:id(n${i});`)}W++;H.found(times);}\n`,
       `function unset(i){fail((X[i]??i)+"' is needed before the action gives it a value");}\n`,
       `function incomplete(names,at){throw B(names,at);}\n`,
@@ -191,7 +193,13 @@ class Writer extends Actions {
         loops.push(out, `for(const ${js} of each(${set.js})){`);
         ends.push('}');
       }
-      adding.push('{', loops, `add(${info},[${leaf.shown}],()=>${name}(${params}));`, ends, '}');
+      adding.push(
+        '{',
+        loops,
+        `add(${info},[${leaf.shown}],${name}.bind(${['null', ...params]}));`,
+        ends,
+        '}',
+      );
     }
     return [functions, 'function actions(add){', adding, '}\n'];
   }

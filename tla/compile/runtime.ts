@@ -11,9 +11,11 @@ import {
   insert,
   ProductSet,
   remove,
+  sizeOf,
   union,
 } from '../values/sets.ts';
 import {
+  asListed,
   asSet,
   compare,
   domainOf,
@@ -41,22 +43,27 @@ function truth(value: Value): boolean {
 
 /** `x = "a"` */
 function isString(value: Value, expected: StringValue): boolean {
-  return value === expected || (!(value instanceof StringValue) && equal(value, expected));
+  return value === expected || (value.constructor !== StringValue && equal(value, expected));
 }
 
 function isNumber(value: Value, expected: number): boolean {
-  return value === expected || (typeof value !== 'number' && equal(value, expected));
+  return typeof value === 'number' ? value === expected : equal(value, expected);
 }
 
 function apply(of: Value, argument: Value): Value {
-  if (of instanceof FunctionValue) {
-    const { domain, values } = of;
-    const position = domain.position(argument);
-    if (position >= 0) return values[position] as Value;
-    return fail(
-      `${format(of)} has no value for ${format(argument)}: its domain is ${format(domain.set)}`,
-    );
+  if (of.constructor === FunctionValue) {
+    const position = of.domain.position(argument);
+    if (position >= 0) return of.values[position] as Value;
   }
+  return applyOther(of, argument);
+}
+
+/** Apart from `apply`, which V8 copies into each action. */
+function applyOther(of: Value, argument: Value): Value {
+  if (of instanceof FunctionValue)
+    return fail(
+      `${format(of)} has no value for ${format(argument)}: its domain is ${format(of.domain.set)}`,
+    );
   if (of instanceof LazyFunction) {
     if (of.set.has(argument)) return of.apply(argument);
     return fail(
@@ -70,7 +77,10 @@ function apply(of: Value, argument: Value): Value {
 
 /** For EXCEPT. */
 function listed(of: Value): FunctionValue {
-  if (of instanceof FunctionValue) return of;
+  return of.constructor === FunctionValue ? of : listedOther(of);
+}
+
+function listedOther(of: Value): FunctionValue {
   if (of instanceof LazyFunction) return of.list();
   return fail(`EXCEPT needs a function, not ${format(of)}`);
 }
@@ -78,18 +88,32 @@ function listed(of: Value): FunctionValue {
 /** Where EXCEPT changes something; -1 when the function has no such argument. */
 function position(of: FunctionValue, argument: Value): number {
   const found = of.domain.position(argument);
-  const [first] = of.domain.keys;
   // Asking for an argument of another kind is an error, as in TLC.
-  if (found < 0 && first !== undefined) compare(argument, first);
+  if (found < 0 && of.domain.size > 0) compare(argument, of.domain.keys[0] as Value);
   return found;
 }
 
+const NO_MORE: readonly Value[] = [];
+
+/** For a loop over a set that is not listed: gives some further elements, and none at the end. */
+function portions(set: Value): (() => readonly Value[]) | undefined {
+  return set.constructor === SetValue ? undefined : portionsOf(each(set));
+}
+
+function portionsOf(all: Iterable<Value>): () => readonly Value[] {
+  const rest = (Array.isArray(all) ? [all] : singly(all))[Symbol.iterator]();
+  return () => rest.next().value ?? NO_MORE;
+}
+
+/** So that no element is computed before the loop needs it. */
+function* singly(all: Iterable<Value>): Iterable<Value[]> {
+  for (const item of all) yield [item];
+}
+
 function makeFunction(set: Value, rule: (argument: Value) => Value): Value {
-  const domain = asSet(set);
-  if (domain instanceof LazySet) {
-    if (domain.size > EAGER_MAX) return new LazyFunction(domain, rule, false);
-    return makeFunction(domain.list(), rule);
-  }
+  if (set.constructor !== SetValue && sizeOf(asSet(set)) > EAGER_MAX)
+    return new LazyFunction(asSet(set), rule, false);
+  const domain = asListed(set);
   const { length } = domain.items;
   const values = new Array<Value>(length);
   for (let i = 0; i < length; i++) values[i] = rule(domain.items[i] as Value);
@@ -101,15 +125,18 @@ function recursiveFunction(set: Value, rule: (argument: Value) => Value): Value 
 }
 
 function filter(set: Value, test: (item: Value) => boolean): Value {
-  if (!(set instanceof SetValue)) {
-    const known = asSet(set);
-    if (known instanceof LazySet && (known.size > EAGER_MAX || known instanceof ProductSet))
-      return new FilteredSet(known, test);
-    return filter(new SetValue(items(known)), test);
-  }
+  if (set.constructor !== SetValue) return filterOther(set, test);
   const kept: Value[] = [];
-  for (const item of set.items) if (test(item)) kept.push(item);
-  return kept.length === set.items.length ? set : new SetValue(kept);
+  const all = set.items;
+  for (let i = 0; i < all.length; i++) if (test(all[i] as Value)) kept.push(all[i] as Value);
+  return kept.length === all.length ? set : new SetValue(kept);
+}
+
+function filterOther(set: Value, test: (item: Value) => boolean): Value {
+  const known = asSet(set);
+  if (known instanceof LazySet && (known.size > EAGER_MAX || known instanceof ProductSet))
+    return new FilteredSet(known, test);
+  return filter(new SetValue(items(known)), test);
 }
 
 /** One of the elements that `<<x, y>> \in S` binds. */
@@ -171,6 +198,7 @@ export const RUNTIME = {
   once,
   part,
   passOn,
+  portions,
   position,
   ProductSet,
   recursiveFunction,

@@ -45,7 +45,8 @@ export class Expander {
   readonly #steps: readonly Judged[];
   readonly #initialClaims: readonly Judged[];
   readonly #view: (() => Value) | undefined;
-  readonly #viewed = new Int32Array(1);
+  /** Of the successor that is handed over. */
+  readonly #key: Int32Array;
   readonly #symmetry: Symmetry | undefined;
   /** Whose successors are being found, -1 for none; its row; how many it has so far. */
   #current = -1;
@@ -56,6 +57,8 @@ export class Expander {
   /** Whether the program holds the current state, and the one that is handed over. */
   #hasNow = false;
   #hasNext = false;
+  /** Whether it holds no next state, as an action needs it. */
+  #isClear = false;
   /** Writes down what is found. */
   #notes: Outcomes | undefined;
   #noted = 0;
@@ -68,12 +71,17 @@ export class Expander {
         const predicate = program.predicates.get(claim.node) as Predicate;
         const { reads = [] } = predicate;
         const few = reads.length > 0 && reads.length <= Math.max(1, width - 1);
-        return { claim, predicate, verdicts: few ? new Verdicts(reads) : undefined };
+        return {
+          claim,
+          predicate,
+          verdicts: few ? new Verdicts(reads, machine.interner) : undefined,
+        };
       });
     const { together, alone } = outcomesOf(program.actions, width);
     this.machine = machine;
     this.#space = space;
     this.#row = new Int32Array(width);
+    this.#key = space.keyWidth === undefined ? machine.next : new Int32Array(space.keyWidth);
     this.#together = together;
     this.#alone = alone;
     this.#constraints = judged(model.constraints);
@@ -84,7 +92,7 @@ export class Expander {
     this.#view = model.view && program.expressions.get(model.view);
     if (model.symmetry !== undefined && !isTemporal) {
       const permutations = asListed(machine.constant(model.symmetry)).items;
-      this.#symmetry = new Symmetry(permutations, machine.interner, width);
+      this.#symmetry = new Symmetry(permutations, machine.interner);
     }
     machine.found = (times) => this.#found(times);
   }
@@ -106,9 +114,12 @@ export class Expander {
     this.#current = index;
     this.#successors = 0;
     this.#hasNow = false;
+    this.#isClear = false;
     this.#space.states.read(index, this.#row);
-    for (const outcomes of this.#together) this.#recallOrTake(outcomes);
-    for (const action of this.#alone) this.#take(action);
+    const together = this.#together;
+    for (let i = 0; i < together.length; i++) this.#recallOrTake(together[i] as Outcomes);
+    const alone = this.#alone;
+    for (let i = 0; i < alone.length; i++) this.#take(alone[i] as Action);
     if (this.#successors === 0 && this.machine.model.checkDeadlock)
       throw new Stop({ kind: 'deadlock', trace: ledger.trace() });
   }
@@ -138,21 +149,23 @@ export class Expander {
   };
 
   /** Gives the program the states that a formula is about. */
-  #settle(): void {
+  #settle(needsNow: boolean): void {
     const { program, next } = this.machine;
-    if (!this.#hasNow && this.#current >= 0) {
+    if (needsNow && !this.#hasNow && this.#current >= 0) {
       program.load(this.#row);
       this.#hasNow = true;
     }
     if (!this.#hasNext) {
       program.loadNext(next);
+      this.#isClear = false;
       this.#hasNext = true;
     }
   }
 
   #take(action: Action): void {
     const { program } = this.machine;
-    program.clearNext();
+    if (!this.#isClear) program.clearNext();
+    this.#isClear = true;
     if (!this.#hasNow) program.load(this.#row);
     this.#action = action;
     this.#hasNow = true;
@@ -174,11 +187,12 @@ export class Expander {
     const action = this.#action;
     const isInitial = action === undefined;
     ledger.count(action, times);
-    const key = this.#key();
+    const key = this.#key;
+    if (key !== next) this.#findKey();
     const known = ledger.find(key);
     if (known >= 0) {
       if (isInitial) return;
-      if (this.#steps.length > 0) this.#demand('step', this.#steps);
+      this.#demand('step', this.#steps);
       if (isTemporal && this.#allHold(this.#actionConstraints)) ledger.link(known);
       return;
     }
@@ -191,30 +205,31 @@ export class Expander {
     else this.#demand('step', this.#steps);
   }
 
-  #key(): Int32Array {
+  #findKey(): void {
     const { next, id } = this.machine;
-    if (this.#view === undefined) return this.#symmetry?.least(next) ?? next;
-    this.#settle();
-    this.#viewed[0] = id(this.#view());
-    return this.#viewed;
+    if (this.#view !== undefined) {
+      this.#settle(false);
+      this.#key[0] = id(this.#view());
+    } else this.#symmetry?.least(next, this.#key);
   }
 
   #allHold(claims: readonly Judged[]): boolean {
-    for (const judged of claims) if (!this.#holds(judged)) return false;
-    return true;
+    return claims.length === 0 || this.#broken(claims) === undefined;
   }
 
   #demand(kind: 'invariant' | 'initial' | 'step', claims: readonly Judged[]): void {
-    for (const judged of claims) {
-      if (this.#holds(judged)) continue;
-      const { name, node } = judged.claim;
-      throw new Stop({
-        kind,
-        name,
-        at: node.at,
-        trace: this.#ledger.trace(this.machine.next.slice()),
-      });
+    const broken = claims.length === 0 ? undefined : this.#broken(claims);
+    if (broken === undefined) return;
+    const trace = this.#ledger.trace(this.machine.next.slice());
+    throw new Stop({ kind, name: broken.name, at: broken.node.at, trace });
+  }
+
+  #broken(claims: readonly Judged[]): Claim | undefined {
+    for (let i = 0; i < claims.length; i++) {
+      const judged = claims[i] as Judged;
+      if (!this.#holds(judged)) return judged.claim;
     }
+    return undefined;
   }
 
   #holds({ claim, predicate, verdicts }: Judged): boolean {
@@ -223,7 +238,7 @@ export class Expander {
     if (this.#current >= 0 && verdicts?.isSameIn(this.#row, next)) return true;
     const known = verdicts?.pays ? verdicts.find(next) : 0;
     if (known > 0) return known === 2;
-    this.#settle();
+    this.#settle(predicate.reads === undefined);
     try {
       const holds = predicate.holds();
       verdicts?.note(next, holds);

@@ -8,6 +8,8 @@
 import {
   domainOf,
   FunctionValue,
+  type LazyFunction,
+  type LazySet,
   ModelValue,
   modelValue,
   SetValue,
@@ -23,9 +25,15 @@ import { Rows, type RowsMemory, rowsMemory } from './rows.ts';
 export interface SharedValues {
   readonly rows: RowsMemory;
   readonly lock: Int32Array;
+  /** As `table` has made them. */
+  readonly tables: SharedArrayBuffer[];
 }
 
-export const sharedValues = (): SharedValues => ({ rows: rowsMemory(true), lock: newLock() });
+export const sharedValues = (): SharedValues => ({
+  rows: rowsMemory(true),
+  lock: newLock(),
+  tables: [],
+});
 
 // What a row begins with.
 const BOOLEAN = 0;
@@ -41,8 +49,12 @@ const FUNCTION = 6;
 const SMALL = 2048;
 /** The first values stay objects for good: most others are made of them. */
 const LASTING = 1 << 14;
-/** Places for the objects of all others. One gives way to the next that needs its place. */
+/** Places for the objects of all other parts. One gives way to the next that needs its place. */
 const PASSING = 1 << 16;
+/** The same for values of variables. They are seldom needed again, and cost least if they are gone soon. */
+const FLEETING = 1 << 9;
+/** Ids in a table that threads share. Room that is not written to takes no memory. */
+const TABLE_IDS = 1 << 24;
 
 let interners = 0;
 
@@ -52,21 +64,42 @@ export class Interner {
   #lock: Int32Array | undefined;
   /** Strings and constants outlive a search, so a value notes whose id it has. */
   readonly #stamp = ++interners;
+  readonly #tables: SharedArrayBuffer[] | undefined;
+  #tablesTaken = 0;
   readonly #small = new Int32Array(SMALL * 2);
   readonly #objects: Value[] = [false, true];
-  readonly #objectIds = new Int32Array(LASTING + PASSING);
+  readonly #objectIds = new Int32Array(LASTING + FLEETING + PASSING);
   /** The row that is being read or written, for each depth within a value. */
   readonly #scratch: Int32Array[] = [];
 
   constructor(shared?: SharedValues) {
     this.rows = new Rows(shared?.rows);
     this.#lock = shared?.lock;
+    this.#tables = shared?.tables;
     for (const truth of [0, 1]) this.idOfRow(Int32Array.of(BOOLEAN, truth), 2);
   }
 
   /** These two are bound, since generated code calls them by themselves. */
   readonly id = (value: Value): number => this.#id(value, 0);
-  readonly value = (id: number): Value => this.#value(id, 0);
+  readonly value = (id: number): Value =>
+    this.#value(id, Math.min(id, LASTING + (id & (FLEETING - 1))), 0);
+
+  /** Like `value`, for one that is likely to be needed again. */
+  part(id: number, depth = 0): Value {
+    return this.#value(id, Math.min(id, LASTING + FLEETING + (id & (PASSING - 1))), depth);
+  }
+
+  /**
+   * Room for what is known about each value. Threads get the same tables, as they ask in the same order. They need no
+   * lock: an entry goes from 0 to the one number that is right. Who needs more room goes on with a copy of its own.
+   */
+  table(bytesEach: number): ArrayBufferLike {
+    const tables = this.#tables;
+    if (tables === undefined) return new ArrayBuffer(1024 * bytesEach);
+    if (this.#tablesTaken === tables.length)
+      tables.push(new SharedArrayBuffer(TABLE_IDS * bytesEach));
+    return tables[this.#tablesTaken++] as SharedArrayBuffer;
+  }
 
   idOfRow(row: Int32Array, width: number): number {
     const known = this.rows.find(row, width);
@@ -123,14 +156,14 @@ export class Interner {
 
   #object(value: Extract<Value, object>, depth: number): number {
     let id: number;
-    if (value instanceof FunctionValue) {
+    if (value.constructor === FunctionValue) {
       const { domain } = value;
       const kind = domain.isSequence ? TUPLE : FUNCTION + this.#id(domain.set, depth);
       id = this.#composite(kind, value.values, depth);
     } else if (value instanceof SetValue) id = this.#composite(SET, value.items, depth);
     else if (value instanceof StringValue) id = this.#text(STRING, value.text, depth);
     else if (value instanceof ModelValue) id = this.#text(MODEL_VALUE, value.name, depth);
-    else id = this.#id(value.list(), depth);
+    else id = this.#id((value as LazySet | LazyFunction).list(), depth);
     value.id = id;
     value.idFrom = this.#stamp;
     return id;
@@ -152,8 +185,7 @@ export class Interner {
 
   // --- from ids to values
 
-  #value(id: number, depth: number): Value {
-    const place = id < LASTING ? id : LASTING + (id & (PASSING - 1));
+  #value(id: number, place: number, depth: number): Value {
     return this.#objectIds[place] === id
       ? (this.#objects[place] as Value)
       : this.#revive(id, place, depth);
@@ -178,10 +210,10 @@ export class Interner {
     const kind = row[0] as number;
     if (kind < SET) return atomOf(row, width);
     const parts = new Array<Value>(width - 1);
-    for (let i = 1; i < width; i++) parts[i - 1] = this.#value(row[i] as number, depth);
+    for (let i = 1; i < width; i++) parts[i - 1] = this.part(row[i] as number, depth);
     if (kind === SET) return new SetValue(parts);
     if (kind === TUPLE) return tuple(parts);
-    return new FunctionValue(domainOf(this.#value(kind - FUNCTION, depth) as SetValue), parts);
+    return new FunctionValue(domainOf(this.part(kind - FUNCTION, depth) as SetValue), parts);
   }
 }
 

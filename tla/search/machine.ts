@@ -12,6 +12,7 @@ import { string, type Value } from '../values/value.ts';
 import { type Finding, OutOfTurn, type Taken } from './finding.ts';
 import { Interner, type SharedValues } from './interner.ts';
 import { Meter, type SearchOptions } from './meter.ts';
+import { Remembered } from './remembered.ts';
 
 /** What gives states: the initial predicate, or an action in a state. */
 export type Move =
@@ -143,6 +144,10 @@ export class Machine implements Host {
   readonly extra = (count: number): void => {
     if (!this.#isAside) this.meter.generated += count;
   };
+
+  remembered(): Remembered {
+    return new Remembered(this.interner);
+  }
 
   valuesOf(row: Int32Array): Value[] {
     return [...row].map(this.value);

@@ -4,6 +4,7 @@
  * the ids of what they read. Where that seldom helps, nothing is remembered.
  */
 import type { Action } from '../compile/program.ts';
+import type { Interner } from './interner.ts';
 
 /** Questions before it is decided whether remembering pays. Early states have little in common. */
 const TRIAL = 1 << 15;
@@ -160,8 +161,8 @@ export class Outcomes {
     notes.notes[this.#countAt] = (notes.notes[this.#countAt] as number) + 1;
     notes.add(position);
     notes.add(times);
-    for (const variable of (this.actions[position] as Action).effects.writes)
-      notes.add(next[variable] as number);
+    const { writes } = (this.actions[position] as Action).effects;
+    for (let i = 0; i < writes.length; i++) notes.add(next[writes[i] as number] as number);
   }
 
   end(): void {
@@ -190,13 +191,14 @@ export function outcomesOf(
 /** Whether a formula is true, by the ids of what it reads. */
 export class Verdicts {
   /** For a formula about one variable: 1 for false and 2 for true, by id. */
-  #byId = new Uint8Array(1024);
+  #byId: Uint8Array;
   readonly #reads: readonly number[];
   readonly #only: number;
   readonly #notes: Notes | undefined;
 
-  constructor(reads: readonly number[]) {
+  constructor(reads: readonly number[], interner: Interner) {
     this.#reads = reads;
+    this.#byId = reads.length === 1 ? new Uint8Array(interner.table(1)) : new Uint8Array();
     this.#only = reads.length === 1 ? (reads[0] as number) : -1;
     this.#notes = reads.length === 1 ? undefined : new Notes(reads);
   }
@@ -215,7 +217,10 @@ export class Verdicts {
 
   /** 0 when it is not known, 1 for false, 2 for true. */
   find(row: Int32Array): number {
-    if (this.#notes === undefined) return this.#byId[row[this.#only] as number] ?? 0;
+    if (this.#notes === undefined) {
+      const id = row[this.#only] as number;
+      return id < this.#byId.length ? (this.#byId[id] as number) : 0;
+    }
     const at = this.#notes.find(row);
     return at === 0 ? 0 : (this.#notes.notes[at] as number);
   }

@@ -1,9 +1,18 @@
-/** A list of numbers that grows without being copied. */
+/** Lists of numbers that grow. */
+
+/** The same numbers, in an array that reaches `index`. */
+export function withRoom(numbers: Int32Array, index: number): Int32Array {
+  if (index < numbers.length) return numbers;
+  const longer = new Int32Array(Math.max(numbers.length * 2, index + 1));
+  longer.set(numbers);
+  return longer;
+}
 
 /** Numbers in one chunk, as a power of two. */
 const CHUNK_BITS = 14;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 
+/** Grows without being copied. */
 export class Numbers {
   length = 0;
   #chunks: Int32Array[] = [];

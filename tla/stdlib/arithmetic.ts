@@ -6,9 +6,9 @@ import { INT, interval, NAT, REAL } from '../values/sets.ts';
 import type { Value } from '../values/value.ts';
 import { primitive } from './language.ts';
 
-function checked(value: number, text: () => string): number {
+function checked(value: number, a: number, symbol: string, b: number): number {
   if (Number.isSafeInteger(value)) return value;
-  return fail(`${text()} is beyond the integers that can be computed here (2^53)`);
+  return fail(`${a}${symbol}${b} is beyond the integers that can be computed here (2^53)`);
 }
 
 function notIntegers(symbol: string, a: Value, b: Value): never {
@@ -20,7 +20,7 @@ function notIntegers(symbol: string, a: Value, b: Value): never {
 export function add(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('+', a, b);
   const sum = a + b;
-  return sum <= 0x7fffffff && sum >= -0x7fffffff ? sum : checked(sum, () => `${a} + ${b}`);
+  return sum <= 0x7fffffff && sum >= -0x7fffffff ? sum : checked(sum, a, ' + ', b);
 }
 
 export function subtract(a: Value, b: Value): number {
@@ -28,7 +28,7 @@ export function subtract(a: Value, b: Value): number {
   const difference = a - b;
   return difference <= 0x7fffffff && difference >= -0x7fffffff
     ? difference
-    : checked(difference, () => `${a} - ${b}`);
+    : checked(difference, a, ' - ', b);
 }
 
 export function less(a: Value, b: Value): boolean {
@@ -53,7 +53,7 @@ export function atLeast(a: Value, b: Value): boolean {
 
 function multiply(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('*', a, b);
-  return checked(a * b, () => `${a} * ${b}`) + 0;
+  return checked(a * b, a, ' * ', b) + 0;
 }
 
 function divide(a: Value, b: Value): number {
@@ -72,7 +72,7 @@ function power(a: Value, b: Value): number {
   if (typeof a !== 'number' || typeof b !== 'number') return notIntegers('^', a, b);
   if (b < 0) return fail(`^ needs a natural number on its right, not ${b}`);
   if (a === 0 && b === 0) return fail('0^0 has no value');
-  return checked(a ** b, () => `${a}^${b}`);
+  return checked(a ** b, a, '^', b);
 }
 
 function negate(a: Value): number {

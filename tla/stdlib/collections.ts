@@ -21,8 +21,8 @@ type Binary = (a: Value, b: Value) => Value;
 
 /** The elements of a sequence. */
 export function sequence(value: Value, operator: string): readonly Value[] {
-  const listed = value instanceof LazyFunction ? value.list() : value;
-  if (listed instanceof FunctionValue && listed.domain.isSequence) return listed.values;
+  if (value.constructor === FunctionValue && value.domain.isSequence) return value.values;
+  if (value instanceof LazyFunction && value.list().domain.isSequence) return value.list().values;
   return fail(`${operator} needs a sequence, not ${format(value)}`);
 }
 

@@ -388,7 +388,7 @@ export function each(set: Value): Iterable<Value> {
 const LISTED_MAX = 4096;
 
 export function union(a: Value, b: Value): AnySet {
-  if (!(a instanceof SetValue && b instanceof SetValue)) {
+  if (a.constructor !== SetValue || b.constructor !== SetValue) {
     const [x, y] = [asSet(a), asSet(b)];
     if (sizeOf(x) === 0) return y;
     if (sizeOf(y) === 0) return x;
@@ -416,7 +416,7 @@ export function union(a: Value, b: Value): AnySet {
 
 /** `S \cup {x}` */
 export function insert(set: Value, value: Value): AnySet {
-  if (!(set instanceof SetValue)) return union(set, new SetValue([value]));
+  if (set.constructor !== SetValue) return union(set, new SetValue([value]));
   const position = set.position(value);
   if (position >= 0) return set;
   // `toSpliced` is several times slower.
@@ -429,7 +429,7 @@ export function insert(set: Value, value: Value): AnySet {
 
 /** `S \ {x}` */
 export function remove(set: Value, value: Value): AnySet {
-  if (!(set instanceof SetValue)) return difference(set, new SetValue([value]));
+  if (set.constructor !== SetValue) return difference(set, new SetValue([value]));
   if (set.items.length === 0) return set;
   const position = set.position(value);
   if (position < 0) return set;

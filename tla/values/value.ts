@@ -7,7 +7,8 @@
  * remembered: hashes, and the `id` that a search gives, with the search that it is from.
  *
  * Sets and functions are made by the million. Their fields are only `declare`d: a field of a class is first
- * undefined, which takes a call, and hides its type from V8.
+ * undefined, which takes a call, and hides its type from V8. For the same reason the paths that are taken most ask
+ * for the `constructor`: that is one look at the shape of a value, where `instanceof` is a loop.
  *
  * Equality is as strict as that of TLC: asking whether 1 equals "a" is an error, not false, since it
  * is nearly always a mistake in the specification.
@@ -139,19 +140,17 @@ export class SetValue {
     const { items } = this;
     const { length } = items;
     if (length === 0) return false;
-    if (length <= 8) {
-      for (let i = 0; i < length; i++) if (items[i] === value) return true;
-      if (typeof value === 'number' || value instanceof StringValue) {
-        // The last is no model value unless all are, and the rest have one type.
-        const last = items[length - 1] as Value;
-        if (typeof value === typeof last && (typeof value === 'number' || isString(last)))
-          return false;
-        return differentKinds(value, last);
-      }
-      for (let i = 0; i < length; i++) if (equal(items[i] as Value, value)) return true;
-      return false;
+    if (length > 8) return this.position(value) >= 0;
+    for (let i = 0; i < length; i++) if (isSame(items[i] as Value, value)) return true;
+    if (typeof value === 'number' || value.constructor === StringValue) {
+      // The last is no model value unless all are, and the rest have one type.
+      const last = items[length - 1] as Value;
+      const isAlike =
+        typeof value === 'number' ? typeof last === 'number' : last.constructor === StringValue;
+      return !isAlike && differentKinds(value, last);
     }
-    return this.position(value) >= 0;
+    for (let i = 0; i < length; i++) if (equal(items[i] as Value, value)) return true;
+    return false;
   }
 
   /** Where `value` is, or `-1 - i` when it belongs at `i`. */
@@ -218,13 +217,13 @@ export function isSet(value: Value): value is AnySet {
 
 /** @throws {TlaError} when it is none */
 export function asSet(value: Value): AnySet {
-  if (value instanceof SetValue || value instanceof LazySet) return value;
+  if (value.constructor === SetValue || value instanceof LazySet) return value;
   return fail(`a set is needed here, not ${format(value)}`);
 }
 
 /** With its elements listed. */
 export function asListed(value: Value): SetValue {
-  if (value instanceof SetValue) return value;
+  if (value.constructor === SetValue) return value;
   if (value instanceof LazySet) return value.list();
   return fail(`a set is needed here, not ${format(value)}`);
 }
@@ -385,7 +384,7 @@ export class FunctionValue {
   /** With another value at one position. */
   with(position: number, value: Value): FunctionValue {
     const old = this.values[position] as Value;
-    if (old === value) return this;
+    if (isSame(old, value)) return this;
     const values = this.values.slice();
     values[position] = value;
     return new FunctionValue(this.domain, values);
@@ -441,6 +440,16 @@ export function tuple(values: readonly Value[]): FunctionValue {
   return new FunctionValue(sequenceDomain(values.length), values);
 }
 
+/** `===`, which is a call where it has met both numbers and objects. */
+function isSame(a: Value, b: Value): boolean {
+  if (typeof a === 'object') return typeof b === 'object' && a === b;
+  return typeof a === 'number' && typeof b === 'number'
+    ? a === b
+    : a === true
+      ? b === true
+      : a === false && b === false;
+}
+
 function isString(value: Value): boolean {
   return value instanceof StringValue;
 }
@@ -471,15 +480,28 @@ export function kindOf(value: Value): string {
 
 /** @throws {TlaError} when the two are of different kinds */
 export function equal(a: Value, b: Value): boolean {
-  if (a === b) return true;
-  if (typeof a === 'number') return typeof b === 'number' ? false : differentKinds(a, b);
-  if (typeof a === 'boolean') return typeof b === 'boolean' ? false : differentKinds(a, b);
-  if (a instanceof StringValue) return b instanceof StringValue ? false : differentKinds(a, b);
-  if (a instanceof ModelValue) {
-    if (b instanceof ModelValue && (a.type === b.type || a.type === '' || b.type === ''))
-      return false;
-    return differentKinds(a, b);
-  }
+  if (typeof a === 'object' && typeof b === 'object') return a === b || equalObjects(a, b);
+  if (typeof a === 'number' && typeof b === 'number') return a === b;
+  if (typeof a === 'boolean' && typeof b === 'boolean') return a ? b : !b;
+  return differentKinds(a, b);
+}
+
+/** For two that are not the same object. */
+function equalObjects(a: Extract<Value, object>, b: Extract<Value, object>): boolean {
+  const kind = a.constructor;
+  const other = b.constructor;
+  if (kind === StringValue && other === StringValue) return false;
+  if (kind === FunctionValue && other === FunctionValue)
+    return equalFunctions(a as FunctionValue, b as FunctionValue);
+  if (kind === SetValue && other === SetValue)
+    return equalItems((a as SetValue).items, (b as SetValue).items);
+  if (kind === ModelValue && (a as ModelValue).type === '') return false;
+  if (other === ModelValue && (b as ModelValue).type === '') return false;
+  return equalOthers(a, b);
+}
+
+function equalOthers(a: Value, b: Value): boolean {
+  if (a instanceof ModelValue && b instanceof ModelValue && a.type === b.type) return false;
   if (a instanceof FunctionValue || a instanceof LazyFunction) {
     if (b instanceof FunctionValue || b instanceof LazyFunction)
       return equalFunctions(
@@ -488,11 +510,8 @@ export function equal(a: Value, b: Value): boolean {
       );
     return differentKinds(a, b);
   }
-  if (!isSet(b)) return differentKinds(a, b);
-  const left = a instanceof SetValue ? a : a.list();
-  const right = b instanceof SetValue ? b : b.list();
-  if (left.items.length !== right.items.length) return false;
-  return equalItems(left.items, right.items);
+  if (!isSet(a) || !isSet(b)) return differentKinds(a, b);
+  return equalItems(asListed(a).items, asListed(b).items);
 }
 
 function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
@@ -500,18 +519,14 @@ function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
     if (a.domain.size > 0 && b.domain.size > 0)
       if (a.domain.isRecord ? b.domain.isSequence : a.domain.isSequence && b.domain.isRecord)
         return differentKinds(a, b);
-    if (a.domain.size !== b.domain.size) return false;
     if (!equalItems(a.domain.keys, b.domain.keys)) return false;
   }
   return equalItems(a.values, b.values);
 }
 
 function equalItems(a: readonly Value[], b: readonly Value[]): boolean {
-  for (let i = 0; i < a.length; i++) {
-    const x = a[i] as Value;
-    const y = b[i] as Value;
-    if (x !== y && !equal(x, y)) return false;
-  }
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (!equal(a[i] as Value, b[i] as Value)) return false;
   return true;
 }
 
@@ -521,18 +536,34 @@ function equalItems(a: readonly Value[], b: readonly Value[]): boolean {
  * @throws {TlaError} when the two are of different kinds
  */
 export function compare(a: Value, b: Value): number {
-  if (a === b) return 0;
-  if (typeof a === 'number' && typeof b === 'number') return a - b;
-  if (a instanceof FunctionValue && b instanceof FunctionValue) return compareFunctions(a, b);
-  if (a instanceof StringValue && b instanceof StringValue)
-    return a.prefix - b.prefix || (a.text < b.text ? -1 : 1);
-  if (a instanceof ModelValue || b instanceof ModelValue) {
-    if (!(b instanceof ModelValue)) return differentKinds(a, b) ? 0 : -1;
-    if (!(a instanceof ModelValue)) return differentKinds(a, b) ? 0 : 1;
-    if (a.type !== b.type && a.type !== '' && b.type !== '') differentKinds(a, b);
-    return a.prefix - b.prefix || (a.name < b.name ? -1 : 1);
-  }
-  if (typeof a === 'boolean' && typeof b === 'boolean') return a ? 1 : -1;
+  if (typeof a === 'object' && typeof b === 'object') return a === b ? 0 : compareObjects(a, b);
+  return typeof a === 'number' && typeof b === 'number' ? a - b : compareOthers(a, b);
+}
+
+/** For two that are not the same object. */
+function compareObjects(a: Extract<Value, object>, b: Extract<Value, object>): number {
+  const kind = a.constructor;
+  if (kind !== b.constructor) return compareOthers(a, b);
+  if (kind === FunctionValue) return compareFunctions(a as FunctionValue, b as FunctionValue);
+  if (kind === SetValue) return compareItems((a as SetValue).items, (b as SetValue).items);
+  if (kind === StringValue) return compareStrings(a as StringValue, b as StringValue);
+  if (kind === ModelValue) return compareModelValues(a as ModelValue, b as ModelValue);
+  return compareOthers(a, b);
+}
+
+function compareStrings(a: StringValue, b: StringValue): number {
+  return a.prefix - b.prefix || (a.text < b.text ? -1 : 1);
+}
+
+function compareModelValues(a: ModelValue, b: ModelValue): number {
+  if (a.type !== b.type && a.type !== '' && b.type !== '') differentKinds(a, b);
+  return a.prefix - b.prefix || (a.name < b.name ? -1 : 1);
+}
+
+function compareOthers(a: Value, b: Value): number {
+  if (a instanceof ModelValue) return differentKinds(a, b) ? 0 : -1;
+  if (b instanceof ModelValue) return differentKinds(a, b) ? 0 : 1;
+  if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b);
   if (typeof a === 'object' && typeof b === 'object') {
     if (isSet(a) && isSet(b)) return compareItems(asListed(a).items, asListed(b).items);
     if (isFunction(a) && isFunction(b))
