@@ -60,11 +60,10 @@ function judge(
   return told(file, () => {
     const text = decodeHistory(bytes);
     const raw = readHistory(text);
-    if (raw.length === 0)
-      throw new HistoryError(
-        1,
-        'there is no operation of a client in it, so nothing can be judged',
-      );
+    if (raw.length === 0) {
+      const what = `${file}:1: there is no operation of a client in it, so nothing can be judged`;
+      throw new UsageError({ what, todo: 'give a history with at least one' });
+    }
     const history = { out, raw, json, width, consistency, stepsMax: steps };
     const first = initialOf(initial);
     if (model === 'list-append' || model === 'rw-register')

@@ -1,6 +1,6 @@
 /**
- * What a value of the model `kv` is made of, and so which append a read lacks or has twice. That is a proof without a
- * search. Appended texts can be parts of each other, as "0," is of "10,".
+ * What a value of the model `kv` is made of, and so which append a read lacks, has twice or has out of place. That is a
+ * proof without a search. Appended texts can be parts of each other, as "0," is of "10,".
  */
 import type { Core } from './core.ts';
 import { byCall, isOver, type Operation } from './history.ts';
@@ -13,6 +13,9 @@ export function appendedBy({ input }: Operation): string | undefined {
   return kind === 'append' ? value : undefined;
 }
 
+export const hasAppends = (all: readonly Operation[]) =>
+  all.some((o) => appendedBy(o) !== undefined);
+
 export type Flaw<Op> =
   /** `appends` are all that asked for the piece. */
   | {
@@ -21,7 +24,11 @@ export type Flaw<Op> =
       readonly times: number;
       readonly appends: readonly Op[];
     }
-  | { readonly kind: 'lost'; readonly appends: readonly [Op, ...Op[]] };
+  | { readonly kind: 'lost'; readonly appends: readonly [Op, ...Op[]] }
+  /** The only append of a piece began after the read was over. */
+  | { readonly kind: 'early'; readonly appends: readonly [Op] }
+  /** The first was over before the second began, and stands behind it. */
+  | { readonly kind: 'swapped'; readonly appends: readonly [Op, Op] };
 
 /** The appends and puts of one key, prepared so that a question about a read costs as much as its value is long. */
 export class Appends<Input, Output> {
@@ -72,7 +79,26 @@ export class Appends<Input, Output> {
     const [first, ...more] = this.#acknowledged
       .slice(calledBy(this.lastWipeBefore(read)), calledBy(read.callAt))
       .filter((o) => isOver(o, read) && !isIn(appendedBy(o)));
-    return first && { kind: 'lost', appends: [first, ...more] };
+    if (first !== undefined) return { kind: 'lost', appends: [first, ...more] };
+    return counts && this.#misplaced(read, counts.keys());
+  }
+
+  #misplaced(
+    read: Operation,
+    pieces: Iterable<string>,
+  ): Flaw<Operation<Input, Output>> | undefined {
+    /** Of the appends so far, the one that began last. */
+    let latest: Operation<Input, Output> | undefined;
+    for (const piece of pieces) {
+      const appends = this.#byPiece.get(piece);
+      const append = appends?.length === 1 ? appends[0] : undefined;
+      if (append === undefined) continue;
+      if (append.callAt > read.returnAt) return { kind: 'early', appends: [append] };
+      if (latest !== undefined && append.returnAt < latest.callAt)
+        return { kind: 'swapped', appends: [append, latest] };
+      if (latest === undefined || append.callAt > latest.callAt) latest = append;
+    }
+    return undefined;
   }
 
   /**

@@ -1,19 +1,24 @@
 import { expect, test } from 'vitest';
-import { MISTAKES, overlappingAppends } from '../testing/histories/appends.ts';
-import { sample } from '../testing/histories/random.ts';
+import { appends, faultyHistory, MISTAKES, WORKLOADS } from '../testing/histories/faulty.ts';
+import { isLinearizableByForce, sample } from '../testing/histories/random.ts';
 import { samplers } from '../testing/histories/samplers.ts';
 import { flawedCore } from './appends.ts';
+import { atAnyTime, prefixOf, settledAt } from './core.ts';
 import { explainIllegal } from './explain.ts';
-import type { Operation } from './history.ts';
+import type { History, Operation } from './history.ts';
 import { checkLinearizability, partition } from './linearizability.ts';
-import { casRegister, type KvInput, type KvOutput, kv, versionedKv } from './models.ts';
+import { casRegister, type KvInput, type KvOutput, kv, type Model, versionedKv } from './models.ts';
 import { staleCore } from './stale.ts';
+import { windowCore } from './window.ts';
+
+const HISTORIES = Number(process.env.HISTORIES ?? 600);
+const eachSampler = test.each(samplers.map((sampler) => [sampler.model.name, sampler] as const));
 
 test('a put that was refused but took effect is explained by the read that saw it', () => {
   const put = { kind: 'put', key: 'k', value: 'x', version: 1 } as const;
   const other = { kind: 'put', key: 'k', value: 'y', version: 0 } as const;
   const get = { kind: 'get', key: 'k' } as const;
-  const told = explainIllegal(versionedKv, [
+  const told = explained(versionedKv, [
     ok('c1', put, { ok: false, error: 'no-key' }, 1, 2),
     ok('c2', other, { ok: true, version: 1 }, 3, 4),
     ok('c2', get, { ok: true, value: 'x', version: 2 }, 5, 6),
@@ -37,13 +42,10 @@ test('the explanation of a denied write is a proof', () => {
     for (let seed = 1; seed <= 1500; seed++) {
       const history = sample(sampler, seed, { size: 3 + (seed % 6), clients: 3 });
       if (checkLinearizability(sampler.model, history).verdict !== 'illegal') continue;
-      const { pattern, core } = explainIllegal(sampler.model, history);
+      const { pattern, core } = explained(sampler.model, history);
       if (pattern !== 'denied-write') continue;
       proofs++;
-      const loose = core.relaxed.map((o) => {
-        return { ...o, outcome: 'unknown' as const, callAt: -Infinity, returnAt: Infinity };
-      });
-      const weaker = [...core.operations, ...loose];
+      const weaker = [...core.operations, ...core.relaxed.map(atAnyTime)];
       expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
         seed,
         'illegal',
@@ -60,10 +62,7 @@ test('the core of a stale read that is found without a search is a proof', () =>
       const core = staleCore(sampler.model, history);
       if (core === undefined) continue;
       proofs++;
-      const loose = core.relaxed.map((o) => {
-        return { ...o, outcome: 'unknown' as const, callAt: -Infinity, returnAt: Infinity };
-      });
-      const weaker = [...core.operations, ...loose];
+      const weaker = [...core.operations, ...core.relaxed.map(atAnyTime)];
       expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
         seed,
         'illegal',
@@ -72,7 +71,7 @@ test('the core of a stale read that is found without a search is a proof', () =>
   expect(proofs).toBeGreaterThan(20);
 });
 
-test('a read that lacks an append, or has one twice, is never part of a legal history', () => {
+test('a read that lacks an append, has one twice or out of place, is never part of a legal history', () => {
   let proofs = 0;
   for (const sampler of samplers.filter(({ model }) => model.name.startsWith('kv')))
     for (let seed = 1; seed <= 3000; seed++) {
@@ -93,7 +92,7 @@ test('of a large history, a stale read is told with what matters', () => {
     ok('a', { kind: 'write', value: i } as const, { done: true }, i, i + 0.5),
   );
   const read = ok('b', { kind: 'read' } as const, { value: 1000 }, 1002, 1003) as never;
-  const { pattern, core, legalIf } = explainIllegal(casRegister<number>(0), [...history, read]);
+  const { pattern, core, legalIf } = explained(casRegister<number>(0), [...history, read]);
   expect([pattern, core.operations.length, legalIf]).toEqual([
     'stale-read',
     3,
@@ -113,22 +112,116 @@ test.each([
       ok('b', { kind: 'get', key: 'k' }, { value }, i + 0.5, i + 0.7),
     ];
   });
-  const told = explainIllegal(kv, history.flat());
+  const told = explained(kv, history.flat());
   expect([told.pattern, told.core.operations]).toEqual([pattern, history[30]]);
   expect(told.sentence).toMatch(/(lacks|has) "30,"/);
 });
 
 test('overlapping appends that a put wipes unseen take few steps', () => {
-  const history = overlappingAppends({ length: 400, putEvery: 100 });
+  const history = faultyHistory(appends(100), { length: 400 });
   expect(checkLinearizability(kv, history, { stepsMax: 100_000 }).verdict).toBe('ok');
 });
 
-test.each(MISTAKES)('a %s among overlapping appends is explained without a search', (mistake) => {
-  const history = overlappingAppends({ length: 400, putEvery: 100, mistake });
-  const told = explainIllegal({ ...kv, step: () => expect.unreachable() }, history);
-  expect(told.pattern).toBe(mistake);
-  expect(told.sentence).toMatch(/(lacks|has) "341,"/);
+test.each([
+  ['lost', 'lost-append'],
+  ['doubled', 'duplicate-append'],
+  ['early', 'read-from-the-future'],
+] as const)('among overlapping appends, %s is explained without a search', (mistake, pattern) => {
+  const refuted = refute(kv, faultyHistory(appends(100), { length: 400, mistake }));
+  const told = explainIllegal({ ...kv, step: () => expect.unreachable() }, refuted);
+  expect([told.pattern, told.core.operations.length]).toEqual([pattern, 2]);
 });
+
+test('appends that a read has in the wrong order are named', () => {
+  const append = (value: string) => ({ kind: 'append', key: 'k', value }) as const;
+  const told = explained<string, KvInput, KvOutput>(kv, [
+    ok('a', append('x'), {}, 1, 2),
+    ok('b', append('y'), {}, 3, 4),
+    ok('c', { kind: 'get', key: 'k' }, { value: 'yx' }, 5, 6),
+  ]);
+  expect(told.sentence).toBe(
+    `c's get k → "yx" at 6 has "x" behind "y", though a's append k "x" at 2 had been acknowledged before b began, at 3.`,
+  );
+});
+
+test('a long history is told from the last moment that shows its state', () => {
+  const { model } = WORKLOADS.counter!;
+  const history = Array.from({ length: 1000 }, (_, i) => [
+    ok('a', { kind: 'add', by: 1 }, {}, i, i + 0.2),
+    ok('b', { kind: 'read' }, { value: i === 900 ? 7 : i + 1 }, i + 0.5, i + 0.7),
+  ]);
+  expect(explained(model, history.flat() as History).sentence).toBe(
+    "b's read → 7 at 900.7 cannot follow b's read → 900 at 899.7, whatever took effect between them.",
+  );
+});
+
+eachSampler('a %s: no order gets past where the search is stuck', { timeout: 0 }, (_, sampler) => {
+  const { model } = sampler;
+  let proofs = 0;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const history = sample(sampler, seed, { size: 3 + (seed % 6), clients: 1 + (seed % 4) });
+    const result = checkLinearizability(model, history, { lookAheadAfterSteps: 0 });
+    if (result.verdict !== 'illegal') continue;
+    proofs++;
+    const { operations, stuck } = result;
+    const isLegalBy = (time: number) => isLinearizableByForce(model, upTo(operations, time));
+    expect([seed, isLegalBy(settledAt(operations, stuck))]).toEqual([seed, false]);
+    const { pattern, core } = explainIllegal(model, result);
+    if (pattern === 'denied-write') continue;
+    // Times are whole numbers.
+    const { returnAt } = core.culprit;
+    expect([seed, isLegalBy(returnAt - 1), isLegalBy(returnAt)]).toEqual([seed, true, false]);
+  }
+  expect(proofs).toBeGreaterThan(HISTORIES / 50);
+});
+
+eachSampler('a %s: no window of a legal history is illegal', { timeout: 0 }, (_, sampler) => {
+  const { model } = sampler;
+  let proofs = 0;
+  for (let seed = 1; seed <= HISTORIES; seed++) {
+    const history = sample(sampler, seed, { size: 5 + (seed % 4), clients: 1 + (seed % 3) });
+    const [operations = []] = partition(model, history).values();
+    const stuck = operations.findLast(({ outcome }) => outcome === 'ok');
+    if (!stuck || !windowCore(model, { operations, stuck, steps: 0 }, { left: 10_000 })) continue;
+    proofs++;
+    expect([seed, isLinearizableByForce(model, operations)]).toEqual([seed, false]);
+  }
+  expect(proofs > 0).toBe(model.needs !== undefined || model.leaves !== undefined);
+});
+
+test.each(Object.entries(WORKLOADS))(
+  'in a long history (%s) an operation near the mistake is blamed, and cannot be placed',
+  { timeout: 0 },
+  (name, workload) => {
+    const { model, clients } = workload;
+    const length = name.startsWith('appends') ? 250 : 1000;
+    let violations = 0;
+    for (let seed = 1; seed <= Math.max(12, HISTORIES / 500); seed++) {
+      const mistake = MISTAKES[seed % MISTAKES.length];
+      const history = faultyHistory(workload, { length, mistake, seed });
+      const result = checkLinearizability(model, history);
+      if (result.verdict !== 'illegal') continue;
+      violations++;
+      const { culprit } = explainIllegal(model, result).core;
+      const { verdict } = checkLinearizability(model, upTo(history, settledAt(history, culprit)));
+      expect([seed, verdict]).toEqual([seed, 'illegal']);
+      expect(culprit.returnAt, `seed ${seed}`).toBeGreaterThanOrEqual(length - 4 * clients - 12);
+    }
+    expect(violations).toBeGreaterThan(0);
+  },
+);
+
+const upTo = <I, O>(history: History<I, O>, time: number) =>
+  prefixOf(history, time).map(({ now }) => now);
+
+function refute<S, I, O>(model: Model<S, I, O>, history: History<I, O>) {
+  const result = checkLinearizability(model, history);
+  if (result.verdict !== 'illegal') throw new Error(`the history is ${result.verdict}`);
+  return result;
+}
+
+const explained = <S, I, O>(model: Model<S, I, O>, history: History<I, O>) =>
+  explainIllegal(model, refute(model, history));
 
 function ok<Input, Output>(
   client: string,

@@ -46,7 +46,7 @@ const linearizable: Judge = (history, { model, stepsMax, width, showTime }) => {
     const size = `${result.operations} operations, up to ${result.concurrency} at once`;
     return gaveUp(`${what} (${size}) was not decided in ${stepsMax} steps`, steps);
   }
-  const { core, ...told } = explainIllegal(model, result.operations, { showTime });
+  const { core, ...told } = explainIllegal(model, result, { showTime });
   const { operations, culprit } = core;
   return contradicted({ type: 'contradiction', key, ...told, operations, culprit }, width);
 };

@@ -111,7 +111,7 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
   const sightChars = APPENDS_IN_SIGHT * lengthMax;
   let looks = 0;
   let lastImpossible: (typeof gets)[number] | undefined;
-  return (state: string, isPlaced: (operation: number) => boolean): boolean => {
+  return (state: string, isPlaced: (i: number) => boolean, blame?: (i: number) => void) => {
     const isLeft = ({ operations: same, count }: Needed) => {
       let left = 0;
       for (const i of same) if (!isPlaced(i)) left++;
@@ -134,7 +134,10 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
       }
       return anew.some(({ same, called, parts }) => isAnyLeft(same, called) && parts.every(isLeft));
     };
-    if (lastImpossible !== undefined && !isPossible(lastImpossible)) return false;
+    if (lastImpossible !== undefined && !isPossible(lastImpossible)) {
+      blame?.(lastImpossible.i);
+      return false;
+    }
     // Only about right: gets that overlap are placed in any order.
     const now = countWhile(gets, ({ i }) => isPlaced(i));
     const sight =
@@ -142,7 +145,9 @@ export function appendLookAhead(operations: readonly Operation<KvInput, KvOutput
     const impossible = gets
       .slice(Math.max(0, now - sight), now + sight)
       .find((get) => !isPossible(get));
-    lastImpossible = impossible ?? lastImpossible;
-    return impossible === undefined;
+    if (impossible === undefined) return true;
+    lastImpossible = impossible;
+    blame?.(impossible.i);
+    return false;
   };
 }

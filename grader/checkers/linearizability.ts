@@ -15,6 +15,15 @@ export const STEPS_MAX = 2_000_000;
 /** On easy histories, looking ahead costs more than it saves. */
 const LOOK_AHEAD_AFTER_STEPS = 100;
 
+/** What a search knows when it has failed. */
+export interface Refuted<Input, Output> {
+  /** Those of one key, which no order explains. */
+  readonly operations: History<Input, Output>;
+  /** No order gets past its return, if what is not over then is as it turned out later. */
+  readonly stuck: Operation<Input, Output>;
+  readonly steps: number;
+}
+
 export type Linearizability<Input = unknown, Output = unknown> =
   | {
       readonly verdict: 'ok';
@@ -22,13 +31,7 @@ export type Linearizability<Input = unknown, Output = unknown> =
       readonly orders: ReadonlyMap<string, History<Input, Output>>;
       readonly steps: number;
     }
-  | {
-      readonly verdict: 'illegal';
-      /** The key whose operations no order explains, and these operations. */
-      readonly key: string;
-      readonly operations: History<Input, Output>;
-      readonly steps: number;
-    }
+  | ({ readonly verdict: 'illegal'; readonly key: string } & Refuted<Input, Output>)
   | {
       readonly verdict: 'undecided';
       readonly key: string;
@@ -68,14 +71,16 @@ export function checkLinearizability<State, Input, Output>(
   for (const [key, operations] of parts) {
     const inTurn = oneAfterAnother(operations);
     if (inTurn !== undefined) {
-      if (!isLegal(model, inTurn)) return { verdict: 'illegal', key, operations, steps };
+      const stuck = firstImpossible(model, inTurn);
+      if (stuck !== undefined) return { verdict: 'illegal', key, operations, stuck, steps };
       orders.set(key, inTurn);
       continue;
     }
     const search = new Search(model, operations);
     const result = search.run({ stepsMax: Math.max(1, stepsMax - steps), lookAheadAfterSteps });
     steps += search.steps;
-    if (result === 'illegal') return { verdict: 'illegal', key, operations, steps };
+    if (result === 'illegal')
+      return { verdict: 'illegal', key, operations, stuck: search.stuck!, steps };
     if (result === 'undecided') {
       const { concurrency } = search;
       undecided ??= {
@@ -100,14 +105,14 @@ function oneAfterAnother<Input, Output>(
   return overlaps ? undefined : inTurn;
 }
 
-function isLegal<State, Input, Output>(
+function firstImpossible<State, Input, Output>(
   model: Model<State, Input, Output>,
   order: readonly Operation<Input, Output>[],
-): boolean {
+): Operation<Input, Output> | undefined {
   let state: State | undefined = model.initial;
-  for (const { input, output } of order) {
-    state = model.step(state, input, output);
-    if (state === undefined) return false;
+  for (const operation of order) {
+    state = model.step(state, operation.input, operation.output);
+    if (state === undefined) return operation;
   }
-  return true;
+  return undefined;
 }

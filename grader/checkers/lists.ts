@@ -11,7 +11,7 @@ export function countWhile<T>(list: readonly T[], holds: (item: T) => boolean): 
   return low;
 }
 
-export function addTo<T>(lists: Map<string, T[]>, key: string, item: T): void {
+export function addTo<Key, T>(lists: Map<Key, T[]>, key: Key, item: T): void {
   const list = lists.get(key);
   if (list) list.push(item);
   else lists.set(key, [item]);

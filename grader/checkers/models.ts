@@ -24,11 +24,12 @@ export interface Model<State, Input, Output> {
    * operations of unknown outcome easy; when in doubt, false.
    */
   isBlind?(input: Input): boolean;
-  /** The only state in which this answer is possible, if there is only one. Needs `leaves`. */
+  /** The only state in which this answer is possible, if there is only one. */
   needs?(input: Input, output: Output | undefined): State | undefined;
   /**
    * The state after an operation that changes it, whatever it was before. Together with `needs`, this shows at once
    * that a state is gone for good. Undefined for one operation switches that off for the whole history.
+   * With either of the two, a long history is explained from a moment at which its state is known.
    */
   leaves?(input: Input, output: Output | undefined): State | undefined;
   /**
@@ -55,9 +56,13 @@ export interface Model<State, Input, Output> {
 
 /**
  * False when the operations that are left cannot be placed from `state`. `isPlaced(i)` tells which
- * are already placed.
+ * are already placed. `blame(i)` may be told of one that has become impossible: explanations begin there.
  */
-export type LookAhead<State> = (state: State, isPlaced: (operation: number) => boolean) => boolean;
+export type LookAhead<State> = (
+  state: State,
+  isPlaced: (operation: number) => boolean,
+  blame?: (operation: number) => void,
+) => boolean;
 
 const text = (value: unknown): string =>
   typeof value === 'string' || value instanceof Structure
@@ -259,6 +264,7 @@ export const mutex: Model<string | null, LockInput, unknown> = {
     if (kind === 'acquire') return state === null ? owner : undefined;
     return state === owner ? null : undefined;
   },
+  leaves: ({ kind, owner }) => (kind === 'acquire' ? owner : null),
   describe: ({ kind, owner }) => `${kind} by ${owner}`,
 };
 
@@ -276,6 +282,8 @@ export const fencedLock: Model<
     const token = output?.token ?? state.token;
     return output === undefined || token > state.token ? { owner, token } : undefined;
   },
+  leaves: ({ kind, owner }, output) =>
+    kind === 'acquire' && output !== undefined ? { owner, token: output.token } : undefined,
   describe: ({ kind, owner }, output) =>
     kind === 'acquire'
       ? `acquire by ${owner} → token ${output?.token ?? '?'}`
@@ -298,6 +306,7 @@ export const queue: Model<readonly string[], QueueInput, { readonly value: strin
     return output === undefined || output.value === first ? rest : undefined;
   },
   isRead: (input, output) => input.kind === 'dequeue' && output?.value === null,
+  needs: (input, output) => (input.kind === 'dequeue' && output?.value === null ? [] : undefined),
   describe: (input, output) =>
     input.kind === 'enqueue'
       ? `enqueue ${input.value}`
@@ -317,6 +326,7 @@ export const counter: Model<number, CounterInput, { readonly value: number }> = 
     return output === undefined || output.value === state ? state : undefined;
   },
   isRead: (input) => input.kind === 'read',
+  needs: (input, output) => (input.kind === 'read' ? output?.value : undefined),
   describe: (input, output) =>
     input.kind === 'add' ? `add ${input.by}` : `read → ${output?.value ?? '?'}`,
 };

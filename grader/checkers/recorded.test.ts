@@ -90,7 +90,7 @@ test.each([
   const operations = readOperations(read, readHistory(porcupine.get(path) ?? ''));
   const result = checkLinearizability(model, operations);
   if (result.verdict !== 'illegal') throw new Error(result.verdict);
-  const told = explainIllegal(model, result.operations, { showTime: (time) => `#${time}` });
+  const told = explainIllegal(model, result, { showTime: (time) => `#${time}` });
   const text = [told.pattern, told.sentence, told.legalIf, ...told.picture, ''].join('\n');
   const name = path.replace(/.*\//, '').replace(/\.\w+$/, '');
   await expect(text).toMatchFileSnapshot(`testdata/explained/${name}.txt`);

@@ -20,6 +20,7 @@
  * - **Look-ahead**, where the model has it, drops a state from which the rest cannot be placed.
  */
 import { byCall, type History, type Operation } from './history.ts';
+import { addTo } from './lists.ts';
 import type { LookAhead, Model } from './models.ts';
 import { Moves } from './moves.ts';
 import { VisitedStates } from './visited.ts';
@@ -37,12 +38,12 @@ const NONE = -1;
 /** A search that gets this many returns further has earned its steps without look-ahead once more. */
 const PLAIN_RETURNS = 5;
 
-/** One search: `run` it once, then read `steps`, `culprit` and `concurrency`, the most operations open at once. */
+/** One search: `run` it once, then read `steps`, `stuck` and `concurrency`, the most operations open at once. */
 export class Search<State, Input, Output> {
   steps = 0;
   concurrency = 0;
-  /** After `illegal`, without look-ahead: the first return that no order gets past. */
-  culprit: Operation<Input, Output> | undefined;
+  /** After `illegal`: a return that no order gets past. Without look-ahead, it is the first such. */
+  stuck: Operation<Input, Output> | undefined;
 
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
@@ -86,6 +87,8 @@ export class Search<State, Input, Output> {
   /** state → how many of the operations that are left need it, and leave it */
   readonly #needed: number[] = [];
   readonly #left: number[] = [];
+  /** state → the operations that need it, in the order of their returns */
+  readonly #needers = new Map<number, number[]>();
 
   readonly #placed: Uint8Array;
   readonly #order: number[] = [];
@@ -141,6 +144,8 @@ export class Search<State, Input, Output> {
     this.#needs = new Int32Array(n).fill(NONE);
     this.#leaves = new Int32Array(n).fill(NONE);
     this.#countStates();
+    for (const i of byReturn)
+      if (this.#needs[i] !== NONE) addTo(this.#needers, this.#needs[i] as number, i);
   }
 
   /** Says nothing if any operation may lead to a state that it does not name. */
@@ -173,6 +178,11 @@ export class Search<State, Input, Output> {
   /** Whether something that is left needs this state, and nothing leads to it any more. */
   #isMissed(state: number): boolean {
     return (this.#needed[state] ?? 0) > 0 && (this.#left[state] ?? 0) === 0;
+  }
+
+  /** The rank of the first return that is impossible once a state is missed. */
+  #missedBy(state: number): number {
+    return this.#rank(this.#needers.get(state)?.find((i) => this.#placed[i] === 0) as number);
   }
 
   /** Events of one instant say that operations are concurrent; those of one client are not. */
@@ -392,7 +402,19 @@ export class Search<State, Input, Output> {
       if (this.steps < lookAheadAfterSteps * (1 + furthest / PLAIN_RETURNS)) return true;
       if (!isPrepared) lookAhead = this.#model.lookAhead?.(this.#operations);
       isPrepared = true;
-      return lookAhead === undefined || lookAhead(this.#states[state] as State, isPlaced);
+      let rank = byRank.length - 1;
+      const blame = (i: number) => {
+        rank = this.#rank(i);
+      };
+      if (lookAhead?.(this.#states[state] as State, isPlaced, blame) ?? true) return true;
+      horizon = Math.max(horizon, rank);
+      return false;
+    };
+    /** No branch that was dropped early would have got past this return. */
+    let horizon = 0;
+    const illegal = (rank: number) => {
+      this.stuck = this.#operations[byRank[Math.min(rank, byRank.length - 1)] as number];
+      return 'illegal' as const;
     };
     const isPlaced = (i: number) => this.#placed[i] === 1;
     const rankNow = (entry: number) => (entry === 0 ? byRank.length : this.#rank((entry - 2) >> 1));
@@ -416,13 +438,14 @@ export class Search<State, Input, Output> {
     };
     let state = this.#intern(this.#model.initial);
     this.#placeReads(state);
-    if (this.#needed.some((_, needed) => needed !== state && this.#isMissed(needed)))
-      return 'illegal';
+    const looksAhead = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
+    const missed = [...this.#needers.keys()].filter((one) => one !== state && this.#isMissed(one));
+    if (looksAhead && missed.length > 0)
+      return illegal(missed.reduce((rank, one) => Math.min(rank, this.#missedBy(one)), Infinity));
     let firstReturn = this.#firstReturn();
     let rank = rankNow(firstReturn);
     this.#updateMask(0, 0, rank, byRank);
     let entry = this.#next[0] as number;
-    const looksAhead = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
     let furthest = rank;
     /** Of `#open`, which one to try next, once the list has no more calls before the first return. */
     let openAt = 0;
@@ -455,6 +478,7 @@ export class Search<State, Input, Output> {
         const nextRank = rankNow(nextReturn);
         this.#updateMask(frame.placedBefore, rank, nextRank, byRank);
         const isGone = looksAhead && to !== state && this.#isMissed(state);
+        if (isGone) horizon = Math.max(horizon, this.#missedBy(state));
         if (!isGone && isHopeful(to) && memory.add(nextRank, to, this.#mask)) {
           stack.push(frame);
           state = to;
@@ -472,10 +496,7 @@ export class Search<State, Input, Output> {
       }
       // An operation has returned that could not be placed: an earlier choice was wrong.
       const frame = stack.pop();
-      if (frame === undefined) {
-        this.culprit = this.#operations[byRank[furthest] as number];
-        return 'illegal';
-      }
+      if (frame === undefined) return illegal(Math.max(furthest, horizon));
       this.#undo(frame);
       ({ state, rank, entry, openAt } = frame);
       firstReturn = this.#firstReturn();

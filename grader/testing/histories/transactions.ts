@@ -1,0 +1,52 @@
+/** Long histories of transactions: 20 clients, up to four micro-operations, 32 writes to a key. */
+import type { TransactionHistory } from '../../checkers/transactions/check.ts';
+import type { MicroOperation } from '../../checkers/transactions/columns.ts';
+
+const CLIENTS = 20;
+const WRITES_PER_KEY = 32;
+const KEYS_OPEN = 8;
+
+/** Strictly serializable, except for the share of its reads that are stale. */
+export function transactionsOf(
+  count: number,
+  write: 'append' | 'w',
+  staleShare: number,
+): TransactionHistory {
+  let seed = 1;
+  const below = (n: number) => {
+    seed = (Math.imul(seed, 1664525) + 1013904223) >>> 0;
+    return Math.floor((seed / 4294967296) * n);
+  };
+  const lists = new Map<number, number[]>();
+  let firstKey = 0;
+  const visible = (list: readonly number[]) =>
+    write === 'append' ? [...list] : (list.at(-1) ?? null);
+  return Array.from({ length: count }, (_, t) => {
+    const micros: MicroOperation[] = [];
+    for (let i = 1 + below(4); i > 0; i--) {
+      const key = firstKey + below(KEYS_OPEN);
+      const list = lists.get(key) ?? [];
+      lists.set(key, list);
+      const isStale = below(1e6) < staleShare * 1e6;
+      const met = micros.some(([, k]) => k === key);
+      const read: MicroOperation = ['r', key, visible(isStale && !met ? list.slice(0, -2) : list)];
+      if (below(2) === 0) micros.push(read);
+      else {
+        // Registers are read before they are written.
+        if (write === 'w') micros.push(['r', key, visible(list)]);
+        list.push(list.length + 1);
+        micros.push([write, key, list.length]);
+        if (list.length === WRITES_PER_KEY) firstKey++;
+      }
+    }
+    const callAt = t * 10 - below(CLIENTS * 4);
+    return {
+      client: `c${t % CLIENTS}`,
+      input: micros,
+      output: micros,
+      outcome: 'ok',
+      callAt,
+      returnAt: t * 10 + 1,
+    };
+  });
+}
