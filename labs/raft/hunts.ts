@@ -3,7 +3,6 @@
  * as a fault that is everywhere hides what another would show.
  */
 import {
-  type Actions,
   type Cast,
   type Cluster,
   type Draw,
@@ -12,38 +11,14 @@ import {
   planned,
   type StepOf,
 } from 'faultlab';
-import { restartAll } from '../kit/faults.ts';
 import { type Draws, drawStep } from '../kit/plans.ts';
-import { anyNode, FAULTS as KNOWN, actions as known } from './plans.ts';
+import { expectOthersResigned } from './hunting/extensions.ts';
+import { actions } from './hunting/faults.ts';
+import { drawFollowerTrouble, expectUndisturbed, followerActions } from './hunting/follower.ts';
+import { drawReigns, reignActions, skewClocks } from './hunting/reigns.ts';
+import { anyNode, FAULTS as KNOWN } from './plans.ts';
 import { expectServed } from './scenarios/extensions.ts';
 import { raft } from './workload.ts';
-
-interface OnNode {
-  readonly node: NodeId;
-}
-
-const actions = {
-  ...known,
-  oneWay: (cluster, { from, to }: { from: NodeId; to: NodeId }) => cluster.cut(from, to),
-  slowDisk: (cluster, { node, fsyncMs }: OnNode & { fsyncMs: number }) =>
-    cluster.disk(node, { fsyncMs }),
-  /** Off and on again at once: what was in memory is gone while the others still count on it. */
-  bounce(cluster, { node }: OnNode) {
-    cluster.crash(node);
-    cluster.restart(node);
-  },
-  /** Only a bare majority is ever up, and never the same one for long (Figure 8). */
-  replaceLeader(cluster, { node }: OnNode) {
-    const leader = raft(cluster).leader();
-    const up = cluster.nodes.filter((id) => cluster.isUp(id));
-    const bare = Math.floor(cluster.nodes.length / 2) + 1;
-    if (leader !== undefined) cluster.crash(leader);
-    if (up.length > bare) return;
-    const down = cluster.nodes.filter((id) => id !== leader && !cluster.isUp(id));
-    cluster.restart(down.find((id) => id === node) ?? down[0] ?? node);
-  },
-  revive: (cluster) => restartAll(cluster),
-} satisfies Actions;
 
 type HuntStep = StepOf<typeof actions>;
 
@@ -101,8 +76,11 @@ const IN_ELECTIONS: readonly Fault[] = [
 /** From one fault to the next: shorter than an election, or several. */
 const PACES_MS = [60, 200, 600];
 
-function drawPlan(draw: Draw, cast: Cast, faults = draw.int(2, 12)): HuntStep[] {
-  const kinds = draw.shuffle(KINDS).slice(0, draw.int(1, 4));
+/** What can happen to a node that has no peers. */
+const ALONE: readonly Fault[] = ['pause', 'bounce', 'crashAt', 'slowDisk', 'jumpClock'];
+
+function drawPlan(draw: Draw, cast: Cast, faults = draw.int(2, 12), among = KINDS): HuntStep[] {
+  const kinds = draw.shuffle(among).slice(0, draw.int(1, 4));
   const steps: HuntStep[] = [];
   const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
   if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
@@ -165,12 +143,17 @@ function drawPromises(draw: Draw, cast: Cast): HuntStep[] {
   return steps;
 }
 
-/** With reads at random times. */
+/** With reads and further commands at random times. */
 function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
   const endMs = Math.max(...plan.map(({ atMs }) => atMs)) + 500;
   return [
-    ...plan,
-    ...Array.from({ length: 60 }, () => ({ atMs: draw.int(300, endMs), do: 'read' as const })),
+    ...plan.map(
+      (step): HuntStep => (step.do === 'repair' ? { ...step, do: 'repairAndRead' } : step),
+    ),
+    ...Array.from({ length: 90 }, (_, i) => ({
+      atMs: draw.int(300, endMs),
+      do: i % 3 === 0 ? ('propose' as const) : ('read' as const),
+    })),
   ];
 }
 
@@ -185,6 +168,21 @@ const ofAll = {
   lookAt: 'which rule of Figure 2 would have prevented this?',
   run: (cluster) => void recover(cluster),
 } satisfies Partial<Hunt>;
+
+const withPartE = {
+  ...ofAll,
+  needs: [...ofAll.needs, 'E'],
+  run(cluster) {
+    const majority = recover(cluster);
+    expectServed(cluster, majority);
+    expectOthersResigned(cluster, majority);
+  },
+} satisfies Partial<Hunt>;
+
+function recoverSkewed(cluster: Cluster): void {
+  skewClocks(cluster);
+  recover(cluster);
+}
 
 export const hunts: readonly Hunt[] = [
   {
@@ -245,12 +243,49 @@ export const hunts: readonly Hunt[] = [
     ...planned(actions, drawPromises),
   },
   {
-    ...ofAll,
+    ...withPartE,
     id: 'H8',
-    needs: [...ofAll.needs, 'E'],
     title: 'reads through a few kinds of faults',
     nodes: 3,
     ...planned(actions, (draw, cast) => withReads(draw, drawPlan(draw, cast))),
-    run: (cluster) => expectServed(cluster, recover(cluster)),
+  },
+  {
+    ...ofAll,
+    id: 'H9',
+    title: 'short reigns among three nodes, whose entries reach few',
+    nodes: 3,
+    ...planned(reignActions(false), drawReigns),
+    run: recoverSkewed,
+  },
+  {
+    ...ofAll,
+    id: 'H10',
+    title: 'short reigns among five nodes, whose entries reach few',
+    nodes: 5,
+    ...planned(reignActions(false), drawReigns),
+    run: recoverSkewed,
+  },
+  {
+    ...withPartE,
+    id: 'H11',
+    title: 'pre-votes between short reigns',
+    nodes: 3,
+    ...planned(reignActions(true), drawReigns),
+    run: recoverSkewed,
+  },
+  {
+    ...withPartE,
+    id: 'H12',
+    title: 'one follower is in trouble, and the leader stays',
+    nodes: 3,
+    ...planned(followerActions, drawFollowerTrouble),
+    run: expectUndisturbed,
+  },
+  {
+    ...withPartE,
+    id: 'H13',
+    title: 'a node that is alone in its cluster',
+    nodes: 1,
+    ...planned(actions, (draw, cast) => withReads(draw, drawPlan(draw, cast, 6, ALONE))),
   },
 ];
