@@ -40,4 +40,5 @@ const NOWHERE: Host = {
   id: () => 0,
   found: () => {},
   extra: () => {},
+  remembered: () => new Map(),
 };
