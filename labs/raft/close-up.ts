@@ -1,6 +1,10 @@
 /** Which steps of which node decided a failure. The broken rule says where to look; the trace says what is there. */
 import type { CloseUp, FailedRun, NodeId } from 'faultlab';
 import { between, LATE_MS, mentions, withoutRepeats } from '../kit/exchanges.ts';
+import { unsafeReplacement } from '../kit/files.ts';
+import { s } from '../kit/words.ts';
+import type { AppendEntriesArgs } from './contract.ts';
+import { firstSlip } from './slips.ts';
 import { type Step, stepsOf, toldStep } from './steps.ts';
 
 type Topic = (step: Step) => boolean;
@@ -37,10 +41,25 @@ const lastOf = (steps: readonly Step[], topic: Topic, count: number) => [
   ...steps.slice(-1),
 ];
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+/** A slip goes before the steps at which the rule broke, and has the better question. */
+export function closeUp(run: FailedRun): CloseUp | undefined {
+  const steps = stepsOf(run.trace);
+  const late = atTheEnd(run, steps);
+  const slip = firstSlip(steps);
+  if (slip === undefined) return late;
+  const moment = toldStep(slip.step);
+  const others = late?.moments.filter(({ text }) => !text.startsWith(moment.text)) ?? [];
+  return {
+    title: `A step against the rules (>)${late ? `. ${late.title}` : ''}`,
+    moments: [...others.slice(-5), { ...moment, text: `> ${moment.text}` }],
+    lookAt: slip.lookAt,
+  };
+}
+
+function atTheEnd({ finding, about }: FailedRun, all: readonly Step[]): CloseUp | undefined {
   // An entry that a later leader lacks: the story goes on to that leader, but its commit has decided.
   const decidedMs = finding.ruleId === 'leader-completeness' ? about.sinceMs : about.atMs;
-  const steps = stepsOf(trace).filter(between(0, decidedMs));
+  const steps = all.filter(between(0, decidedMs));
   const of = (node: NodeId | undefined) => steps.filter((step) => step.node === node);
   // An invariant ends the run in the step that breaks it.
   const node = steps.findLast((step) => about.nodes.includes(step.node))?.node;
@@ -48,6 +67,7 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
   const title = `The last steps of ${node} that bear on this`;
   switch (finding.ruleId) {
     case 'one-vote-per-term':
+      return shown(title, lastOf(own, ofVotes, 7), secondVote(own));
     case 'leader-without-majority':
     case 'election-safety':
       return shown(title, lastOf(own, ofVotes, 7));
@@ -73,11 +93,15 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
     case 'conflict-kept':
     case 'commits-too-far':
     case 'vote-for-older-log':
-      return shown(title, [
-        ...own.filter(isSnapshot).slice(-1),
-        ...sinceRestart(own).filter(ofLog).slice(0, 2),
-        ...lastOf(own, ofLog, 3),
-      ]);
+      return shown(
+        title,
+        [
+          ...own.filter(isSnapshot).slice(-1),
+          ...sinceRestart(own).filter(ofLog).slice(0, 2),
+          ...lastOf(own, ofLog, 3),
+        ],
+        afterLastStep(finding.ruleId, own),
+      );
     case 'committed-without-majority':
       return earlyCommit(steps, about.keys[0]);
     case 'stale-read':
@@ -107,6 +131,38 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
     default:
       return undefined;
   }
+}
+
+/** What became of the first vote. */
+function secondVote(own: readonly Step[]): string | undefined {
+  const life = sinceRestart(own);
+  const read = life.findIndex(({ cause }) => cause.facts.request?.kind === 'read');
+  if (life.slice(0, Math.max(read, 0)).some((step) => has(step, 'requestVote')))
+    return 'this request was handled before the disk had been read: what do handlers wait for after a boot?';
+  const term = own.slice(own.findLastIndex(({ changes }) => 'term' in changes));
+  if (life.includes(term[0] as Step) && term[0]?.cause.kind === 'disk')
+    return 'its vote was not read after the restart: is it in all that is written, also when a file is written anew?';
+  return undefined;
+}
+
+/** Several handlers can break each of these rules. The one that ran last has. */
+function afterLastStep(ruleId: string, own: readonly Step[]): string | undefined {
+  const last = own.at(-1);
+  if (last === undefined) return undefined;
+  const { node, cause, changes } = last;
+  const request = cause.facts.wire?.kind === 'request' ? cause.facts.wire : undefined;
+  const life = sinceRestart(own);
+  const isUntold = life.length > 0 && life.every(({ cause }) => cause.kind !== 'deliver');
+  if (isUntold && 'commitIndex' in changes)
+    return `${node} has heard from nobody since its restart, and moves its commitIndex: how much of a log on the disk is known to be committed?`;
+  if (request?.method !== 'appendEntries') return undefined;
+  const { term, prevLogIndex } = request.body as AppendEntriesArgs;
+  const ownTerm = own.findLast(({ changes }) => changes.term)?.changes.term ?? 0;
+  if (term < ownTerm)
+    return `${node} is in term ${ownTerm}, and acts on an appendEntries of term ${term}: what does the handler compare first?`;
+  return ruleId === 'state-machine-safety'
+    ? `${node} applied it when it took an appendEntries: was its own entry at prevLogIndex ${prevLogIndex} that of the leader, and where is that compared?`
+    : undefined;
 }
 
 function sinceRestart(own: readonly Step[]): Step[] {
@@ -147,7 +203,33 @@ function acrossCrash(own: readonly Step[], lookAt?: string): CloseUp | undefined
     isWhole && hasVoted
       ? 'its log is as long as before the crash: what does it compare before it votes?'
       : undefined;
-  return shown(`${own[0]?.node} before and after its last crash`, steps, lookAt ?? vote);
+  const lengths = [lastChange('lastLogIndex')?.changes.lastLogIndex, found?.lastLogIndex];
+  const longer =
+    Number(lengths[1]) > Number(lengths[0])
+      ? `its log ended at ${lengths[0]} before the crash, and at ${lengths[1]} after it: how does start read entries that were replaced?`
+      : undefined;
+  return shown(
+    `${own[0]?.node} before and after its last crash`,
+    steps,
+    longer ?? vote ?? unsafeWrite(before) ?? lookAt ?? unsavedTerm(hasLostTerm && newTerm, before),
+  );
+}
+
+/** Of the steps up to a crash. */
+function unsafeWrite(before: readonly Step[]): string | undefined {
+  const requests = before.flatMap(({ cause }) => cause.facts.request ?? []);
+  return unsafeReplacement(requests, before.at(-1)?.cause.facts.undoneNames ?? []);
+}
+
+/** `step` has raised a term that is gone after the crash. */
+function unsavedTerm(step: Step | false | undefined, before: readonly Step[]): string | undefined {
+  if (!step) return undefined;
+  const since = before.slice(before.indexOf(step));
+  if (since.some(({ cause }) => cause.facts.request?.kind === 'fsync'))
+    return `term ${step.changes.term} came at ${s(step.atMs)}, and later fsyncs did not save it: does this way to a new term write it?`;
+  return step.changes.role === 'candidate'
+    ? `${step.node} asked for votes in term ${step.changes.term} before an fsync: what must a campaign wait for?`
+    : undefined;
 }
 
 function muteSinceRestart(nodes: readonly Step[][]): CloseUp | undefined {

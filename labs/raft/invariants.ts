@@ -187,6 +187,8 @@ function durableBeforeReply(): Invariant {
   const arrived = new Map<string, number>();
   /** Snapshots that reached a node; one that is durable covers the entries up to its index. */
   const snapshots = new Map<NodeId, { index: number; since: number }[]>();
+  /** A failed fsync stays among those begun, so the one that repeats it saves nothing new. */
+  const failedAtMs = new Map<NodeId, number>();
   let order = 0;
   const first = (key: string) => {
     if (!arrived.has(key)) arrived.set(key, ++order);
@@ -195,11 +197,16 @@ function durableBeforeReply(): Invariant {
     since === undefined || since === 0 || (lastSynced.get(node) ?? 0) > since;
   const demand = (node: NodeId, key: string, what: string, watch: Watch) => {
     if (isSyncedSince(node, arrived.get(key))) return;
+    const failedMs = failedAtMs.get(node);
+    const why =
+      failedMs === undefined
+        ? 'with no fsync done since the request arrived'
+        : `though its fsync failed at ${s(failedMs)}, and no later one makes up for that`;
     watch.fail({
       kind: 'safety',
       ruleId: 'durable-before-reply',
       rule: 'Durable before the reply (Raft Figure 2, persistent state): what a reply promises must survive a crash',
-      evidence: `at ${s(watch.nowMs)} ${node} ${what}, with no fsync since the request arrived`,
+      evidence: `at ${s(watch.nowMs)} ${node} ${what}, ${why}`,
       lookAt:
         'which state does this reply promise to remember, and is its fsync done when the reply leaves?',
     });
@@ -212,8 +219,10 @@ function durableBeforeReply(): Invariant {
       if (phase === 'begin') queue.push(++order);
       else lastSynced.set(node, queue.shift() ?? 0);
     },
+    onFsyncFailed: (node, watch) => void failedAtMs.set(node, watch.nowMs),
     onCrash(node) {
       begun.set(node, []);
+      failedAtMs.delete(node);
       // What the next life reads is what the crash left: durable, if it is there at all.
       for (const key of arrived.keys()) if (key.startsWith(`${node} `)) arrived.set(key, 0);
       for (const snapshot of snapshots.get(node) ?? []) snapshot.since = 0;
