@@ -1,14 +1,16 @@
 /** Close-ups that stores on a Raft share: the way of a write that is lost or doubled, and where two replicas part. */
 import type { CloseUp, FailedRun, Moment } from 'faultlab';
 
-import { between, type Exchange, mentions, withoutRepeats } from './exchanges.ts';
-import { type Applied, type Called, requestIn, type StoreTrace } from './store-trace.ts';
-
-/** Not a mere step in the search for the leader or the owner. */
-export const isTaken = ({ arrivedMs, reply, args }: Exchange): boolean =>
-  arrivedMs !== undefined &&
-  (reply?.body as { error?: string } | undefined)?.error !== 'not-leader' &&
-  requestIn(args)?.operation.kind !== 'query';
+import { between, type Exchange, LATE_MS, mentions, withoutRepeats } from './exchanges.ts';
+import { causeIn } from './store-causes.ts';
+import {
+  type Applied,
+  type Called,
+  isOk,
+  isTaken,
+  requestIn,
+  type StoreTrace,
+} from './store-trace.ts';
 
 /** `301.305.` has the pieces `301.` and `305.`; each is written once in a run. */
 const piecesOf = (value: unknown): string[] => JSON.stringify(value)?.match(/\d+\./g) ?? [];
@@ -22,8 +24,7 @@ export function wayOf(
   const requests = calls.flatMap((call) => store.requestsOf(call).filter(isTaken));
   const unfounded = calls.flatMap((call) => {
     const own = store.requestsOf(call);
-    const isOk = own.some(({ reply, isLost }) => !isLost && (reply?.body as { ok?: boolean })?.ok);
-    if (isOk || !Number.isFinite(call.returnAtMs)) return [];
+    if (own.some((one) => isOk(one) && !one.isLost) || !Number.isFinite(call.returnAtMs)) return [];
     const why =
       own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
     return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${why}` };
@@ -84,17 +85,18 @@ export function contradiction(
   return {
     title: 'What became of these operations',
     moments: [...wayOf(store, calls, [...beforeSkipped, ...entries]), ...lags],
+    lookAt: causeIn(store, calls),
   };
 }
 
 /** For a get that a server answers while others of its group are ahead. */
-function lagAt(store: StoreTrace, { to, args, atMs, reply }: Exchange): Moment[] {
+function lagAt(store: StoreTrace, { to, args, atMs, arrivedMs = atMs, reply }: Exchange): Moment[] {
   if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
   const ownAt = (ms: number) =>
     store.applied.findLast((one) => one.node === to && one.atMs <= ms)?.index ?? 0;
   const ahead = store.entries.findLast((one) => one.node[0] === to[0] && one.atMs <= atMs);
   if (ahead === undefined || ahead.index <= ownAt(atMs)) return [];
-  const text = `${to} answers, having applied ${ownAt(reply.atMs)}; when the get was sent it was at ${ownAt(atMs)}, and ${ahead.node} at ${ahead.index}`;
+  const text = `${to} answers, having applied ${ownAt(reply.atMs)}; when the get was sent it was at ${ownAt(atMs)}, and ${ahead.node} at ${ahead.index}; ${store.heardWords(to, arrivedMs, reply.atMs)}`;
   return [{ atMs: reply.atMs, text }];
 }
 
@@ -139,14 +141,55 @@ function parting({ about: { nodes } }: FailedRun, store: StoreTrace): CloseUp | 
   const pending = ofGroup.filter(
     ({ index, command }) => index <= odd.index && command && !requestIn(command),
   );
+  const restored = own.filter((one) => one.isRestored && one.atMs <= odd.atMs).slice(-1);
   const steps = odd.isRestored
     ? store.told([], [...pending.slice(-2), odd])
-    : store.told(answered.slice(-2), [...earlier, ...previous, first, odd]);
-  const lookAt =
-    earlier.length > 0
-      ? 'this request is in the log twice: which replicas notice that, and where?'
-      : undefined;
+    : store.told(answered.slice(-2), [...earlier, ...restored, ...previous, first, odd]);
+  const lookAt = odd.isRestored
+    ? whyRestoredOddly(odd, same)
+    : whyAppliedOddly(first, {
+        isRepeated: earlier.length > 0,
+        isFresh: restored.length === 0,
+      });
   return { title, moments: [...steps, ...like], lookAt };
+}
+
+/** `same` is where another replica had the state that `odd` has restored. */
+function whyRestoredOddly(odd: Applied, same: Applied | undefined): string | undefined {
+  const offset = (same?.index ?? Number.POSITIVE_INFINITY) - odd.index;
+  if (Math.abs(offset) < 10)
+    return `the snapshot of index ${odd.index} has the state after entry ${same?.index}: when is its text made, and which index goes with it?`;
+  return odd.before !== undefined && odd.state !== odd.before && same === undefined
+    ? `${odd.node} had a state of its own before: what does restore keep of that?`
+    : undefined;
+}
+
+function whyAppliedOddly(
+  first: Applied,
+  { isRepeated, isFresh }: { isRepeated: boolean; isFresh: boolean },
+): string | undefined {
+  if (isRepeated)
+    return 'this request is in the log twice: which replicas notice that, and is it in apply?';
+  if (!isFresh) return undefined;
+  if (first.command === null)
+    return `entry ${first.index} is no command, and ${first.node} holds more after it: what changes the state outside of apply?`;
+  return undefined;
+}
+
+/** What a server had applied, and was last asked. */
+function beforeThrow(
+  { about: { nodes, atMs } }: FailedRun,
+  store: StoreTrace,
+): CloseUp | undefined {
+  const [node = ''] = nodes;
+  const own = store.applied.filter((one) => one.node === node);
+  const steps = own.filter(({ command }) => command && !requestIn(command));
+  const asked = store.exchanges.filter(
+    (one) =>
+      one.to === node && isTaken(one) && one.reply === undefined && one.atMs > atMs - LATE_MS,
+  );
+  const moments = store.told(asked.slice(-1), [...steps.slice(-3), ...own.slice(-1)]);
+  return moments.length === 0 ? undefined : { title: `The last steps of ${node}`, moments };
 }
 
 /** The end of a conversation, with refusals and repetitions. */
@@ -165,17 +208,26 @@ export function storeCloseUp(run: FailedRun, store: StoreTrace): CloseUp | undef
   const calls = store.calls.filter((one) => client === undefined || one.client === client);
   const last = calls.at(-1);
   if (run.finding.ruleId === 'one-state') return parting(run, store);
+  if (run.finding.ruleId === 'node-threw') return beforeThrow(run, store);
   if (last === undefined) return undefined;
   switch (run.finding.ruleId) {
     case 'linearizability':
       return contradiction(store, suspectsOf(run, store));
     case 'one-client': {
       const ofKey = calls.filter(({ args }) => args[0] === last.args[0]).slice(-4);
-      return { title: 'The requests that led there', moments: wayOf(store, ofKey) };
+      return {
+        title: 'The requests that led there',
+        moments: wayOf(store, ofKey),
+        lookAt: causeIn(store, ofKey),
+      };
     }
     case 'not-logged':
     case 'minority-answered':
-      return { title: `The ${last.method} of ${last.client}`, moments: wayOf(store, [last]) };
+      return {
+        title: `The ${last.method} of ${last.client}`,
+        moments: wayOf(store, [last]),
+        lookAt: causeIn(store, [last]),
+      };
     case 'no-answer':
       return lastRequests(
         store,

@@ -46,6 +46,7 @@ export interface Applied {
   readonly isFirst: boolean;
 }
 
+const FIELDS_MAX = 5;
 const WRITES = new Set(['put', 'append', 'cas', 'decide']);
 const RAFT = new Set(['appendEntries', 'requestVote', 'preVote', 'installSnapshot']);
 
@@ -55,6 +56,17 @@ export function requestIn(value: unknown): Request | undefined {
   if ('seq' in value && (value as Request).operation?.kind) return value as Request;
   return Object.values(value).map(requestIn).find(Boolean);
 }
+
+/** Not a mere step in the search for the leader or the owner. */
+export const isTaken = ({ arrivedMs, reply, args }: Exchange): boolean =>
+  arrivedMs !== undefined &&
+  (reply?.body as { error?: string } | undefined)?.error !== 'not-leader' &&
+  requestIn(args)?.operation.kind !== 'query';
+
+export const isOk = ({ reply }: Exchange): boolean =>
+  (reply?.body as { ok?: boolean } | undefined)?.ok === true;
+
+export const hasEffect = ({ state, before }: Applied): boolean => state !== before;
 
 /** As JSON, if it is any. */
 export function parsed(command: string | undefined): unknown {
@@ -117,9 +129,42 @@ function callsIn(trace: Trace): Called[] {
   });
 }
 
-function carries(command: unknown, args: unknown): boolean {
+export function carries(command: unknown, args: unknown): boolean {
   const [logged, asked] = [requestIn(command), requestIn(args)];
   return asked !== undefined && logged?.client === asked.client && logged.seq === asked.seq;
+}
+
+/** The texts in JSON that are JSON themselves, and no commands. */
+function statesIn(json: string): object[] {
+  const texts = json.match(/"\{(?:\\.|[^"\\])*"/g) ?? [];
+  return texts
+    .map((text) => parsed(parsed(text) as string))
+    .filter((one): one is object => typeof one === 'object' && one !== null && !requestIn(one));
+}
+
+/** `keys: 4, such as …; sessions: none`: the outline of the last snapshot that a node was sent or wrote, if it is JSON. */
+function snapshotWords(trace: Trace, node: NodeId): string {
+  const texts = trace.flatMap(({ node: own, kind, facts: { request, wire } }) => {
+    if (own !== node) return [];
+    if (kind === 'deliver' && wire?.method === 'installSnapshot') return JSON.stringify(wire.body);
+    return request?.kind === 'write' ? request.data : [];
+  });
+  const state = texts.map((text) => statesIn(text)[0]).findLast(Boolean);
+  if (state === undefined) return '';
+  const fields = Object.entries(state).map(([field, value]) => `${field}: ${partWords(value)}`);
+  return `, whose text has ${fields.join('; ')}`;
+}
+
+/** Of a record its fields and numbers; of a list or a table, its size and an example. */
+function partWords(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return valueWords(value);
+  const members = Object.entries(value);
+  if (members.length === 0) return 'none';
+  if (!Array.isArray(value) && members.length <= FIELDS_MAX)
+    return `{${members.map(([name, one]) => (typeof one === 'number' ? `${name}: ${one}` : name)).join(', ')}}`;
+  const examples = members.map(([, one]) => valueWords(one)).filter(({ length }) => length < 50);
+  const [example] = examples.sort((a, b) => b.length - a.length);
+  return `${members.length}${example ? `, such as ${example}` : ''}`;
 }
 
 function effectWords({ state, before, node, command }: Applied): string {
@@ -138,6 +183,7 @@ export class StoreTrace {
   readonly applied: readonly Applied[];
   /** Each entry where it was applied first. */
   readonly entries: readonly Applied[];
+  readonly #trace: Trace;
   readonly #gist: (value: unknown) => unknown;
 
   /** `gist` keeps of a request, a reply or a command what a reader needs. */
@@ -146,6 +192,7 @@ export class StoreTrace {
     this.exchanges = exchangesOf(trace, (method) => !RAFT.has(method));
     this.applied = appliedIn(trace);
     this.entries = this.applied.filter(({ isFirst }) => isFirst);
+    this.#trace = trace;
     this.#gist = gist;
   }
 
@@ -175,6 +222,15 @@ export class StoreTrace {
     return [...rows, ...rest.map((one) => this.#toldApplied(one))];
   }
 
+  /** Whether a node can have made sure in this time that it leads. */
+  heardWords(node: NodeId, fromMs: number, untilMs: number): string {
+    const replies = exchangesOf(this.#trace, (method) => method === 'appendEntries').filter(
+      ({ from, reply, isLost }) => from === node && !isLost && reply && reply.atMs <= untilMs,
+    );
+    const heard = new Set(replies.filter(between(fromMs)).map(({ to }) => to));
+    return `its heartbeats since the get came were answered by ${[...heard].join(', ') || 'nobody'}`;
+  }
+
   #entryOf({ args, to, arrivedMs, reply }: Exchange): Applied | undefined {
     if (arrivedMs === undefined || reply === undefined) return undefined;
     return this.applied
@@ -184,7 +240,10 @@ export class StoreTrace {
 
   #toldApplied(applied: Applied): Moment {
     const { atMs, node, index, isRestored, command } = applied;
-    if (isRestored) return { atMs, text: `${node} restores the snapshot of index ${index}` };
+    if (isRestored) {
+      const text = snapshotWords(this.#trace.filter(between(0, atMs)), node);
+      return { atMs, text: `${node} restores the snapshot of index ${index}${text}` };
+    }
     const whose = requestIn(command)?.client ?? '';
     const what =
       command === undefined

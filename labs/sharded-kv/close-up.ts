@@ -3,13 +3,20 @@ import type { CloseUp, FailedRun } from 'faultlab';
 import { between, mentions, withoutRepeats } from '../kit/exchanges.ts';
 import {
   contradiction,
-  isTaken,
   lastRequests,
   storeCloseUp,
   suspectsOf,
   wayOf,
 } from '../kit/store-close-ups.ts';
-import { type Applied, type Called, parsed, requestIn, StoreTrace } from '../kit/store-trace.ts';
+import {
+  type Applied,
+  type Called,
+  isTaken,
+  parsed,
+  requestIn,
+  StoreTrace,
+} from '../kit/store-trace.ts';
+import { whyAtOtherTime, whyLost, whyNotArrived, whyNotDeleted } from './causes.ts';
 import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from './contract.ts';
 import { t } from './timed.ts';
 import { groupOf, inWords } from './view.ts';
@@ -26,7 +33,9 @@ export function closeUp(run: FailedRun): CloseUp | undefined {
   switch (finding.ruleId) {
     case 'linearizability': {
       const suspects = suspectsOf(run, store);
-      return contradiction(store, suspects, movesOf(store, [String(suspects[0]?.args[0])]));
+      const steps = movesOf(store, [String(suspects[0]?.args[0])]);
+      const told = contradiction(store, suspects, steps);
+      return { ...told, lookAt: told.lookAt ?? lastStep(suspects, steps) };
     }
     case 'not-once':
       return repeatedChange(store);
@@ -34,9 +43,9 @@ export function closeUp(run: FailedRun): CloseUp | undefined {
     case 'not-deleted':
     case 'two-owners':
     case 'sent-again':
-      return moves(store, about.keys[0]);
+      return moves(run, store);
     case 'no-answer':
-      return about.keys.length > 0 ? moves(store, about.keys[0]) : storeCloseUp(run, store);
+      return about.keys.length > 0 ? moves(run, store) : storeCloseUp(run, store);
     case 'not-quiet':
       return lastRequests(
         store,
@@ -136,6 +145,18 @@ function movesOf(store: StoreTrace, keys: readonly string[]): Applied[] {
   });
 }
 
+/** For a write that took effect, and that a later get lacks: the last step of its shard between the two. */
+function lastStep(calls: readonly Called[], steps: readonly Applied[]): string | undefined {
+  const write = calls.findLast(({ method }) => method !== 'get');
+  const get = calls.findLast(({ method }) => method === 'get');
+  const step = write && get && steps.findLast(between(write.returnAtMs, get.atMs));
+  if (step === undefined) return undefined;
+  const what = `entry ${step.index} of ${groupOf(step.node)} came between the write and the get`;
+  return configIn(step.command)
+    ? `${what}: which keys does apply put into which shard when a configuration splits or moves one?`
+    : `${what}: is this shard awaited when it is installed, and does it have all that was written?`;
+}
+
 /** The attempts of a transaction, if its requests name them as the contract proposes. */
 const attemptsOf = (store: StoreTrace, call: Called) => [
   ...new Set(
@@ -147,7 +168,7 @@ const attemptsOf = (store: StoreTrace, call: Called) => [
 
 /** The operations that a finding names, as far as they concern its keys. */
 function operations(
-  { about: { keys, atMs } }: FailedRun,
+  { about: { keys, atMs }, finding }: FailedRun,
   store: StoreTrace,
   calls: readonly Called[],
 ): CloseUp {
@@ -183,14 +204,23 @@ function operations(
       .slice(0, 1),
     ...[...movesOf(store, keys), ...restores].filter(isMeanwhile),
   ];
+  const causes = calls.flatMap((call) =>
+    keys.map((key) =>
+      finding.ruleId === 'not-serializable'
+        ? whyLost(store, { call, key, moves: movesOf(store, [key]) })
+        : whyAtOtherTime(store, call, key),
+    ),
+  );
   return {
     title: `What these operations did to ${keys.join(', ')}`,
     moments: withoutRepeats(store.told([...own, ...others], entries)),
+    lookAt: causes.find(Boolean),
   };
 }
 
 /** The last steps in the move of the shard of a key; without one, of the shard that was asked for last. */
-function moves(store: StoreTrace, key?: string): CloseUp {
+function moves({ finding, about }: FailedRun, store: StoreTrace): CloseUp {
+  const [key] = about.keys;
   const all = store.exchanges.filter(
     ({ from, to }) => !from.startsWith('c') && !to.startsWith('k'),
   );
@@ -207,8 +237,12 @@ function moves(store: StoreTrace, key?: string): CloseUp {
   const asked = all
     .filter(({ args }) => named(args) === shard)
     .map((one) => (isTaken(one) ? one : { ...one, to: groupOf(one.to) }));
+  const entries = own.filter(({ command }) => shard !== undefined && named(command) === shard);
+  const move = { asked, entries, nowMs: finding.atMs };
+  const isStuck = ['no-answer', 'not-settled'].includes(finding.ruleId);
+  const stuck = isStuck ? whyNotArrived(move) : undefined;
   const told = store.told(asked, [
-    ...own.filter(({ command }) => shard !== undefined && named(command) === shard),
+    ...entries,
     ...lastOfEachGroup(configs),
     ...lastOfEachGroup(store.applied.filter(({ isRestored }) => isRestored)),
   ]);
@@ -219,6 +253,7 @@ function moves(store: StoreTrace, key?: string): CloseUp {
         ? `No group has asked another${topic}. Their last steps`
         : `The last steps of the groups${topic}`,
     moments: withoutRepeats(told).slice(-12),
+    lookAt: finding.ruleId === 'not-deleted' ? whyNotDeleted(move, store) : stuck,
   };
 }
 

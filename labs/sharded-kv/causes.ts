@@ -1,0 +1,177 @@
+/** Which question leads on when a move is stuck, or a transaction has gone wrong: the step that is missing decides. */
+import { timeOf } from '../kit/calls.ts';
+import { between, type Exchange, mentions } from '../kit/exchanges.ts';
+import {
+  type Applied,
+  type Called,
+  hasEffect,
+  isOk,
+  isTaken,
+  requestIn,
+  type StoreTrace,
+} from '../kit/store-trace.ts';
+import type { MoveArgs, Result, Snapshot, Step, TransactionPart } from './contract.ts';
+import { groupOf } from './view.ts';
+
+/** Who has not asked for so long has stopped. */
+const LATELY_MS = 1000;
+
+const resultOf = (one: Exchange | undefined) =>
+  (one?.reply?.body as { result?: Result } | undefined)?.result;
+
+/** The last requests and entries about one shard. */
+export interface Move {
+  readonly asked: readonly Exchange[];
+  readonly entries: readonly Applied[];
+  readonly nowMs: number;
+}
+
+const numIn = (move: unknown) => (move as MoveArgs).num;
+
+/** For a shard that its new owner does not serve. */
+export function whyNotArrived({ asked, entries, nowMs }: Move): string {
+  const fetches = asked.filter(({ method }) => method === 'fetchShard');
+  const last = fetches.at(-1);
+  if (last === undefined)
+    return 'nobody has asked for it: when does a leader fetch a shard, and in which configuration does it look up whom to ask?';
+  // Later moves wait for the earliest.
+  const [open] = fetches
+    .filter(between(nowMs - LATELY_MS))
+    .sort((a, b) => numIn(a.args) - numIn(b.args));
+  if (open === undefined)
+    return `${groupOf(last.from)} has not asked since ${timeOf(last.atMs)}: what makes its leader ask again, also a new one?`;
+  const [owner, giver] = [groupOf(open.from), groupOf(open.to)];
+  const step = entries.findLast((one) => groupOf(one.node) === giver && hasEffect(one));
+  const num = step && numIn(step.command);
+  const isTold = asked.some(
+    ({ method, to, args }) =>
+      method === 'deleteShard' && groupOf(to) === giver && numIn(args) === num,
+  );
+  if (num === numIn(open.args))
+    return isTold
+      ? `${owner} sent deleteShard, and asks for the shard again: was it in its log before that?`
+      : `${giver} gave the shard up at entry ${step?.index}, without a deleteShard: when may an old owner delete?`;
+  return isTold
+    ? `${giver} applied the deleteShard of config ${num} at entry ${step?.index}, and is asked for the shard of config ${numIn(open.args)}: which move does a delete name?`
+    : `${owner} asks again and again: what does the handler of fetchShard demand before it gives a shard?`;
+}
+
+/** For keys that their old owner still has. */
+export function whyNotDeleted({ asked, entries }: Move, store: StoreTrace): string {
+  const last = asked.findLast(({ method }) => method === 'deleteShard');
+  if (last === undefined) return 'nobody has sent deleteShard: who is to send it, and when?';
+  if (!isOk(last)) {
+    const isRestored = store.applied.some(
+      (one) => one.isRestored && one.node[0] === last.from[0] && one.atMs >= last.atMs,
+    );
+    return isRestored
+      ? `${groupOf(last.from)} has not asked since it restored a snapshot: is it in there who has yet to delete?`
+      : `no deleteShard got ok, and ${groupOf(last.from)} has stopped asking: when may it forget that the old owner has yet to delete?`;
+  }
+  return entries.some((one) => one.node[0] === last.to[0] && one.atMs >= last.atMs)
+    ? 'the delete was applied: which shard holds these keys, and should they have left it earlier?'
+    : `${last.to} said ok to deleteShard, and its group has applied no entry for it: what does that handler wait for?`;
+}
+
+/** A request, or its entry, as the contract proposes it for transactions. */
+function operationIn(value: unknown) {
+  const { kind, attempt, part, at } = requestIn(value)?.operation ?? { kind: '' };
+  const id = (attempt as { id?: string } | undefined)?.id;
+  return { kind, id, part: part as TransactionPart | undefined, at };
+}
+
+/** A snapshot that names one time, and has read a key at another. */
+export function whyAtOtherTime(store: StoreTrace, call: Called, key: string): string | undefined {
+  const read = store.requestsOf(call).findLast((one) => isOk(one) && mentions(one.args, key));
+  const { at } = (call.value ?? {}) as Partial<Snapshot>;
+  return call.method === 'snapshot' && read && at !== operationIn(read.args).at
+    ? `${call.client} gives another time for its snapshot than it has read ${key} at: which shards does it read again when one is uncertain?`
+    : undefined;
+}
+
+/** Why what a call has appended to a key may be lost. `moves` are the entries that moved or split its shard. */
+export function whyLost(
+  store: StoreTrace,
+  { call, key, moves }: { call: Called; key: string; moves: readonly Applied[] },
+): string | undefined {
+  const steps = (call.method === 'transact' ? call.args[0] : []) as readonly Step[];
+  const isWrite = (kind: string, of: unknown) => kind === 'append' && of === key;
+  if (!isWrite(call.method, call.args[0]) && !steps.some((step) => isWrite(step.kind, step.key)))
+    return undefined;
+  const begin = store.requestsOf(call).findLast((one) => operationIn(one.args).id && isOk(one));
+  const { id } = operationIn(begin?.args);
+  const isOf = (kind: string, value: unknown) =>
+    operationIn(value).kind === kind && mentions(value, key);
+  if (id === undefined) {
+    const isLocked = store.entries
+      .filter(between(0, call.returnAtMs))
+      .findLast(({ command }) => isOf('prepare', command) || isOf('decide', command));
+    return isOf('prepare', isLocked?.command)
+      ? `a transaction held ${key} when this ${call.method} was applied: where does a plain write look at locks?`
+      : undefined;
+  }
+  if (resultOf(begin)?.done === false)
+    return `${call.client} was told that attempt ${id} is not done: what does the client make of that answer?`;
+  const answers = store.exchanges.filter((one) => operationIn(one.args).id === id && isOk(one));
+  if (answers.some((one) => isOf('prepare', one.args) && resultOf(one)?.done === false))
+    return `a part refused to promise for ${id}, and it was committed: which answers does the anchor need for a commit?`;
+  const own = (kind: string) =>
+    store.entries.filter(({ command }) => isOf(kind, command) && operationIn(command).id === id);
+  const [prepared] = own('prepare');
+  const [decided] = own('decide');
+  if (prepared === undefined || decided === undefined) return undefined;
+  if (operationIn(decided.command).at === null) return whyAborted(store, id, decided);
+  if (!hasEffect(decided)) {
+    const move = moves.find(between(prepared.atMs, decided.atMs));
+    return (
+      move &&
+      `the commit of ${id} changes nothing, after entry ${move.index} of ${groupOf(move.node)}: where does a promise about ${key} go when its shard is split, or moves?`
+    );
+  }
+  const committed = new Set(
+    store.entries
+      .filter((one) => isOf('decide', one.command) && hasEffect(one))
+      .map(({ command }) => operationIn(command).id),
+  );
+  const rival = store.entries.find(
+    ({ command, atMs }) =>
+      isOf('prepare', command) &&
+      operationIn(command).id !== id &&
+      atMs >= prepared.atMs - LATELY_MS &&
+      committed.has(operationIn(command).id) &&
+      operationIn(command).part?.writes.some(([one]) => one === key) &&
+      versionRead(command, key) === versionRead(prepared.command, key),
+  );
+  if (rival === undefined) return undefined;
+  return rival.atMs < decided.atMs
+    ? `entries ${prepared.index} and ${rival.index} both promise ${key}, with no decision between them: what does prepare lock, and look at?`
+    : `entry ${rival.index} promises ${key} though what it had read was overwritten: what does prepare compare with the versions that were read?`;
+}
+
+const versionRead = (command: unknown, key: string) =>
+  operationIn(command).part?.reads.find(([one]) => one === key)?.[1];
+
+/** A part has aborted what its client was told is committed. */
+function whyAborted(store: StoreTrace, id: string, abort: Applied): string {
+  const isInquiry = (value: unknown) =>
+    operationIn(value).kind === 'inquire' && operationIn(value).id === id;
+  const what = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
+  const inquiry = store.entries
+    .filter(between(0, abort.atMs))
+    .findLast((one) => isInquiry(one.command));
+  if (inquiry === undefined)
+    return `${what}, without asking its anchor: who may decide a transaction?`;
+  const answer = store.exchanges.findLast(
+    (one) => isInquiry(one.args) && isTaken(one) && one.atMs <= abort.atMs,
+  );
+  if (resultOf(answer)?.done !== false)
+    return `${what}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;
+  const isEnded = store.entries
+    .filter(between(0, inquiry.atMs))
+    .filter(({ command }) => !requestIn(command) && mentions(command, id))
+    .slice(1)
+    .at(0);
+  return isEnded
+    ? `${what}, as the anchor no longer knew it after entry ${isEnded.index}: when may a record go?`
+    : `${what}, as ${groupOf(inquiry.node)} did not know its record: does that move with the shard of the anchor?`;
+}
