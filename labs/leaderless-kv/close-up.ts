@@ -12,6 +12,8 @@ import {
   outcomeWords,
   withoutRepeats,
 } from '../kit/exchanges.ts';
+import { changesOf, firstSlip, type RowChange } from './rows.ts';
+import { whyFailed } from './symptoms.ts';
 
 /** Nodes that do the same within this time share a line. */
 const TOGETHER_MS = 50;
@@ -27,10 +29,12 @@ interface Deed {
 
 export function closeUp(run: FailedRun): CloseUp | undefined {
   const { finding, trace } = run;
-  const calls = trace.flatMap(({ atMs, facts: { called } }) =>
+  const calls = trace.flatMap(({ atMs, node, facts: { called } }) =>
     called?.method === 'put' || called?.method === 'get'
       ? {
           atMs,
+          node,
+          isPut: called.method === 'put',
           key: String(called.args[0]),
           value: called.method === 'put' ? (called.args[1] as string | null) : null,
         }
@@ -54,7 +58,8 @@ export function closeUp(run: FailedRun): CloseUp | undefined {
       const rest = `${one.method} ${gist(one.args)} ⇒ ${outcomeWords(one, gist)}`;
       return { atMs: one.atMs, node: one.to, words: (nodes) => `${one.from} → ${nodes} ${rest}` };
     });
-  const rows = together(changesOf(run, key));
+  const changes = changesOf(trace, key);
+  const rows = together(changes.map((change) => deedOf(change, run.epochMs)));
   const earlier = rows.filter((row) => !isSince(row)).slice(-2);
   const quietMs = (messages.at(-1) ?? first).atMs + 1;
   const instead =
@@ -66,31 +71,39 @@ export function closeUp(run: FailedRun): CloseUp | undefined {
   const context = put
     ? [{ atMs: put.atMs, text: `${put.node} is given the context ${put.facts.called?.args[2]}` }]
     : [];
+  const moments = [...context, ...earlier, ...rows.filter(isSince), ...together(messages)];
+  const title = `Rows with ${key}, and the values in messages that name it`;
+  const [marked] = finding.core ?? [];
+  const subject = calls.find(
+    ({ atMs, node, isPut }) => isPut && atMs === marked?.callAtMs && node === marked.client,
+  );
+  const shown = values.filter((value) => mentions(finding.evidence, value));
+  const slip = firstSlip(trace, { key, changes, named: shown });
+  if (slip !== undefined) {
+    const { change, lookAt } = slip;
+    const sofar = changes.slice(0, changes.indexOf(change) + 1);
+    const lastOfEach = new Map(sofar.slice(0, -1).map((one) => [one.node, one]));
+    const last = sofar.filter((one) => one === change || lastOfEach.get(one.node) === one);
+    const got = messages.filter(({ node, atMs }) => node === change.node && atMs <= change.atMs);
+    const given = context.filter(between(0, change.atMs));
+    const deeds = [...got.slice(-2), ...last.map((one) => deedOf(one, run.epochMs))];
+    return { title, moments: [...given, ...together(deeds)], lookAt };
+  }
   return {
-    title: `Rows with ${key}, and the values in messages that name it`,
-    moments: withoutRepeats([
-      ...context,
-      ...earlier,
-      ...rows.filter(isSince),
-      ...together(messages),
-      ...instead,
-    ]),
+    title,
+    moments: withoutRepeats([...moments, ...instead]),
+    lookAt: whyFailed(run, {
+      key,
+      value: (subject ?? named.at(-1))?.value ?? null,
+      changes,
+      exchanges,
+    }),
   };
 }
 
-/** From the lines that the given `storage.ts` appends to its file. */
-function changesOf({ trace, epochMs }: FailedRun, key: string): Deed[] {
-  return trace.flatMap(({ atMs, node = '', facts: { request } }) => {
-    if (request?.kind !== 'append') return [];
-    return request.data
-      .split('\n')
-      .filter((line) => mentions(line, key))
-      .map((line) => {
-        const [table, , row] = JSON.parse(line) as [string, string, unknown];
-        const what = row === undefined ? 'deleted' : rowWords(row, epochMs);
-        return { atMs, node, words: (nodes: string) => `${table} of ${nodes}: ${what}` };
-      });
-  });
+function deedOf({ atMs, node, table, row }: RowChange, epochMs: number): Deed {
+  const what = row === undefined ? 'deleted' : rowWords(row, epochMs);
+  return { atMs, node, words: (nodes) => `${table} of ${nodes}: ${what}` };
 }
 
 function together(deeds: readonly Deed[]): Moment[] {

@@ -1,15 +1,10 @@
 /** What the code did at the moment that decided a failure: a store to its files, or replicas at a failover. */
 import type { CloseUp, FailedRun, NodeId } from 'faultlab';
-import { valueWords } from '../kit/calls.ts';
-import {
-  between,
-  type Exchange,
-  exchangesOf,
-  type Trace,
-  toldEvent,
-  toldExchange,
-  withoutRepeats,
-} from '../kit/exchanges.ts';
+import { between, exchangesOf, type Trace, withoutRepeats } from '../kit/exchanges.ts';
+import { disagreement } from './agreement.ts';
+import type { AppendArgs, AppendReply, InstallArgs } from './contract.ts';
+import { files } from './files.ts';
+import { toldCopy } from './words.ts';
 
 /** What a node lacks so soon after a restart, its files may have lacked. */
 const JUST_MS = 200;
@@ -24,16 +19,23 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
         (one) => one.node === node && one.kind === 'restart' && finding.atMs - one.atMs < JUST_MS,
       )
         ? files(trace, node)
-        : undefined;
+        : replication(trace, node);
     case 'agreement':
+      return disagreement(trace);
+    case 'commit-too-early':
+    case 'too-few-copies':
+    case 'not-on-disk':
+      return replication(trace, node);
+    case 'no-contents':
+      return gap(trace, node) ?? files(trace, node);
     case 'lost-in-failover':
     case 'no-failover':
     case 'no-put':
     case 'not-caught-up':
-      return replication(trace, finding.ruleId === 'agreement' ? about.nodes.at(-1) : undefined);
+      return replication(trace, undefined);
     case 'done-twice': {
       const puts = exchangesOf(trace, (method) => method === 'put');
-      return { title: 'The last puts', moments: withoutRepeats(puts.slice(-8).map(told)) };
+      return { title: 'The last puts', moments: withoutRepeats(puts.slice(-8).map(toldCopy)) };
     }
     case 'linearizability': {
       const get = finding.core?.find(({ isCulprit }) => isCulprit);
@@ -44,67 +46,43 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
   }
 }
 
-/** Its disk operations around the last error or torn write, the last rename, and the last crash. */
-function files(trace: Trace, node: NodeId | undefined): CloseUp | undefined {
-  const own = trace.filter(
-    (one) => one.node === node && ['disk', 'crash', 'restart'].includes(one.kind),
-  );
-  const around = (i: number, before: number, after: number) =>
-    i < 0 ? [] : own.slice(Math.max(0, i - before), i + after + 1);
-  const error = own.findLastIndex(({ facts }) => facts.error);
-  const shown = new Set([
-    ...(error < 0
-      ? around(
-          own.findLastIndex(({ facts }) => facts.lostOperations),
-          1,
-          3,
-        )
-      : around(error, 2, 3)),
-    ...around(
-      own.findLastIndex(({ kind }) => kind === 'crash'),
-      error < 0 ? 4 : 1,
-      3,
-    ),
-    ...around(
-      own.findLastIndex(({ facts }) => facts.request?.kind === 'rename'),
-      2,
-      1,
-    ),
-  ]);
-  if (shown.size === 0) return undefined;
-  const failed = own[error];
-  const answer =
-    failed &&
-    trace
-      .slice(trace.indexOf(failed))
-      .find((one) => one.node === node && one.facts.answered?.method === 'put');
-  return {
-    title: `What ${node} did to its files (only around errors, renames and crashes)`,
-    moments: trace.filter((one) => shown.has(one) || one === answer).map(toldEvent),
-  };
-}
-
-/** Of lists, such as entries, only how long they are. */
-function told(exchange: Exchange) {
-  const json = JSON.stringify(exchange.args ?? null, (_, value) =>
-    Array.isArray(value) ? value.length : value,
-  );
-  return toldExchange(exchange, `${exchange.method} ${valueWords(JSON.parse(json))}`);
-}
-
 function replication(trace: Trace, node: NodeId | undefined): CloseUp {
+  // What is sent as the run ends may be what has ended it.
+  const endMs = trace.at(-1)?.atMs;
   const arrived = (...methods: string[]) =>
-    exchangesOf(trace, (method) => methods.includes(method)).filter(
-      ({ arrivedMs }) => arrivedMs !== undefined,
-    );
+    exchangesOf(trace, (method) => methods.includes(method))
+      .filter(({ arrivedMs, atMs }) => arrivedMs !== undefined || (atMs === endMs && node))
+      .sort((a, b) => (a.arrivedMs ?? a.atMs) - (b.arrivedMs ?? b.atMs));
   const fences = arrived('fence').slice(-3);
   const copies = arrived('append', 'install').filter(
     ({ from, to }) => node === undefined || from === node || to === node,
   );
   return {
-    title: 'The last fences, appends and installs that arrived',
-    moments: withoutRepeats([...fences, ...copies.slice(-4)].map(told)),
+    title: 'The last fences, appends and installs',
+    moments: withoutRepeats([...fences, ...copies.slice(-4)].map(toldCopy)),
   };
+}
+
+/** An append that a follower took in this life, though the end of its log lay before `prev`. */
+function gap(trace: Trace, node: NodeId | undefined): CloseUp | undefined {
+  const taken = exchangesOf(trace, (method) => method === 'append' || method === 'install').filter(
+    ({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok,
+  );
+  let end = 0;
+  for (const [i, { method, args }] of taken.entries()) {
+    const { prev, entries } = args as AppendArgs;
+    if (method === 'append' && prev.index > end)
+      return {
+        title: `What ${node} had taken`,
+        moments: taken.slice(Math.max(0, i - 1), i + 1).map(toldCopy),
+        lookAt: `${node} said ok to what follows index ${prev.index}, having taken only up to ${end}: what does the handler of append check about prev?`,
+      };
+    end = Math.max(
+      end,
+      method === 'append' ? prev.index + entries.length : (args as InstallArgs).snapshot.index,
+    );
+  }
+  return undefined;
 }
 
 /** What the replica that answered a get had sent and heard meanwhile. */
@@ -124,6 +102,6 @@ function duringGet(trace: Trace, isDuring: ReturnType<typeof between>): CloseUp 
   );
   return {
     title: `The get, and the requests whose replies reached ${get.to} before it answered${asked.length === 0 ? ' (none)' : ''}`,
-    moments: [get, ...asked.slice(-3)].map(told),
+    moments: [get, ...asked.slice(-3)].map(toldCopy),
   };
 }

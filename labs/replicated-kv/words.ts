@@ -1,5 +1,6 @@
 /** Messages in a few words: the fields that decide what their receiver does. */
-import type { SimulatedLab, WireMessage } from 'faultlab';
+import type { Moment, SimulatedLab, WireMessage } from 'faultlab';
+import { type Exchange, outcomeWords, toldExchange } from '../kit/exchanges.ts';
 import type {
   AppendArgs,
   AppendReply,
@@ -14,7 +15,7 @@ import type {
   View,
 } from './contract.ts';
 
-const place = ({ index, epoch }: Place) => `${index}/e${epoch}`;
+export const place = ({ index, epoch }: Place) => `${index}/e${epoch}`;
 
 /** One tells the request, the other the reply. */
 const both =
@@ -54,3 +55,12 @@ export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
     ({ epoch, primary }: View) => `e${epoch}, primary ${primary}`,
   ),
 };
+
+/** `n4 → n3 append (e2 prev 5/e2 +1 commit 4) ⇒ e2 ok` */
+export function toldCopy(exchange: Exchange): Moment {
+  const { method, args } = exchange;
+  const words = (kind: WireMessage['kind'], body: unknown) =>
+    messageWords[method]?.({ kind, body } as WireMessage) ?? '…';
+  const outcome = outcomeWords(exchange, (body) => words('reply', body));
+  return toldExchange(exchange, `${method} (${words('request', args)})`, outcome);
+}
