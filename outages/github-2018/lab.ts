@@ -119,7 +119,7 @@ export default defineOutage({
     {
       id: 'F6',
       title:
-        'in a cut of five minutes the West takes over; no write is forgotten, and the East returns',
+        'in a cut of five minutes the West takes over; no write is forgotten, and the East follows',
       points: 8,
       nodes: CREW,
       seeds: SEEDS,
