@@ -1,5 +1,6 @@
 /** Clocks: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { closeUp } from './close-up.ts';
 import { invariants } from './invariants.ts';
 import { explain } from './questions.ts';
 import { outputWords } from './rules/words.ts';
@@ -35,6 +36,7 @@ export default defineLab({
   outputWords,
   explain,
   prepare: (cluster) => void happened(cluster),
+  closeUp,
   invariants,
   parts: [
     { id: 'A', title: 'Lamport clocks', scenarios: lamport },

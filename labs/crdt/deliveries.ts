@@ -92,7 +92,7 @@ export class Deliveries {
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
         evidence: `${now}, without ${missing}; ${from}, after ${missing}`,
         lookAt: 'what does a node know of the operations that a new one depends on?',
-        picture: talksOf(this.#cluster, node),
+        about: { nodes: [node, published.node], keys: [operation, missing] },
       });
     delivered.add(operation);
     this.#sinceLast.get(node)?.push(operation);

@@ -1,6 +1,7 @@
 /** Replicated data: the definition of the lab. */
 import { type Cluster, defineLab } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
+import { closeUp } from './close-up.ts';
 import { deliveries } from './deliveries.ts';
 import { explain } from './questions.ts';
 import { deltas } from './scenarios/deltas.ts';
@@ -51,6 +52,7 @@ export default defineLab({
   explain,
   // Each watches all that is reported, from the start.
   prepare: (cluster) => void watchers[kindOf(cluster)]?.(cluster),
+  closeUp,
   invariants: ({ id }) => (id.startsWith('B') ? [keepCalls()] : []),
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },

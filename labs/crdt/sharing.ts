@@ -98,6 +98,7 @@ export class Sharing {
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
       evidence: `nothing has changed and nothing was cut since ${s(fromMs)}, and at ${s(this.#cluster.nowMs)} ${has} has ${odd} and ${lacks} lacks it; ${this.#lastChange(odd)}${this.#cluster.silence(has, lacks)}`,
       lookAt: 'what did the message look like that should have told one of them?',
+      about: { nodes: [has, lacks], keys: [odd] },
     });
   }
 

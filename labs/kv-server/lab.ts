@@ -1,5 +1,6 @@
 /** A key-value server and a lock: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { closeUp } from './close-up.ts';
 import { invariants } from './invariants.ts';
 import { explain } from './questions.ts';
 import { lease } from './scenarios/lease.ts';
@@ -21,6 +22,7 @@ export default defineLab({
   },
   hours: '5–10',
   varies: { names: ['c'], clocksApartMs: 60_000 },
+  closeUp,
   invariants,
   explain,
   parts: [

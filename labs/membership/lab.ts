@@ -1,6 +1,7 @@
 /** Membership: the definition of the lab. */
 import { defineLab } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
+import { closeUp } from './close-up.ts';
 import { group } from './group.ts';
 import { hearts } from './hearts.ts';
 import { explain } from './questions.ts';
@@ -28,6 +29,7 @@ export default defineLab({
   explain,
   // Each watches all that is reported, from the start.
   prepare: (cluster) => void ('w1' in cluster.cast ? hearts(cluster) : group(cluster)),
+  closeUp,
   invariants: ({ id }) => (id.startsWith('A') ? [] : [keepCalls()]),
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector },

@@ -1,5 +1,6 @@
 /** Reads of replicas, judged when they are answered. */
 import type { Cluster, NodeId } from 'faultlab';
+import { lastCalls } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import { ledgerOf } from './ledger.ts';
 import { call, describe, WITHIN_MS } from './workload.ts';
@@ -26,11 +27,18 @@ export function read(cluster: Cluster, node: NodeId): Read {
       evidence: `${said}; it has applied ${own}`,
       lookAt: 'can a slot that is only proposed still get another value?',
     });
-    cluster.expect((answer as number) >= before, {
+    if ((answer as number) >= before) return;
+    cluster.fail({
       kind: 'safety',
       ruleId: 'stale-read',
       rule: 'A read covers all that any replica had applied before it (contract, ReplicaLike.read)',
       evidence: `${said}; before the call, ${ahead} had applied ${before} slots`,
+      picture: lastCalls(cluster, {
+        title: `of ${node} in phase 1 or 2 since the read`,
+        pick: ({ from, method, atMs }) =>
+          from === node && ['prepare', 'accept'].includes(method) && atMs >= calledMs,
+        rowsMax: 3,
+      }),
     });
   });
   return asked;

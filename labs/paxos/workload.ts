@@ -7,6 +7,7 @@ import {
   type Ballot,
   isBelow,
   NO_BALLOT,
+  type Proposal,
   type ReplicaState,
   type Slot,
   type Value,
@@ -197,7 +198,7 @@ export function expectApplied(
 ): void {
   if (cluster.runUntil(() => lacking(cluster, command, among).length === 0, withinMs)) return;
   const [behind] = lacking(cluster, command, among);
-  const [stage, lookAt] = stageOf(cluster, command);
+  const [stage, lookAt, open] = stageOf(cluster, command);
   cluster.fail({
     kind: 'liveness',
     ruleId: 'not-applied',
@@ -205,28 +206,36 @@ export function expectApplied(
     evidence: `${valueWords(command)} is not applied by ${lacking(cluster, command, among)}; ${stage}; ${describe(cluster, among)}`,
     lookAt,
     picture: lastCalls(cluster, {
-      title: `from and to ${behind}`,
-      pick: ({ from, to }) => from === behind || to === behind,
+      title: open === undefined ? `from and to ${behind}` : 'of replicas for the open slot',
+      pick: ({ from, to, method, args }) =>
+        open === undefined
+          ? from === behind || to === behind
+          : method === 'accept' && from.startsWith('r') && open(args as Proposal),
       rowsMax: 3,
     }),
   });
 }
 
-/** How far a command has come, and the question that fits. */
-function stageOf(cluster: Cluster, command: string): [stage: string, lookAt: string] {
+/** How far a command has come, the question that fits, and which proposals it waits for. */
+function stageOf(
+  cluster: Cluster,
+  command: string,
+): [stage: string, lookAt: string, open?: (proposal: Proposal) => boolean] {
   const { chosen } = ledgerOf(cluster);
   const slot = [...chosen.values()].find(({ value }) => value === command)?.slot;
   if (slot === undefined)
     return [
       'it is not chosen',
       'what does a leader do when its accept is lost, and what when it is refused?',
+      ({ value }) => value === command,
     ];
   let hole = 0;
   while (chosen.has(hole)) hole++;
   return hole < slot
     ? [
         `it is chosen for slot ${slot}, but nothing is for slot ${hole}`,
-        'who closes a slot that was left open?',
+        'who proposes for an open slot: a new leader, or the old one again?',
+        (proposal) => proposal.slot === hole,
       ]
     : [`it is chosen for slot ${slot}`, 'how does a replica learn the slots that it lacks?'];
 }

@@ -1,6 +1,7 @@
 /** Cloudflare, 18 November 2025, in miniature: a generated file that nobody expected to be wrong. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
+import { closeUp } from './close-up.ts';
 import { questions } from './questions.ts';
 import {
   judgesByEffect,
@@ -29,6 +30,7 @@ export default defineOutage({
     date: '2025-11-18',
     source: 'https://blog.cloudflare.com/18-november-2025-outage/',
   },
+  closeUp,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('load', 'health')]),
   open: ['bots.ts', 'rollout.ts'],
   given: ['contract.ts', 'system/edge.ts', 'system/generator.ts', 'system/database.ts'],

@@ -1,6 +1,7 @@
 /** Google Cloud's Service Control, 12 June 2025, in miniature: poison data, and the herd after it. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
+import { closeUp } from './close-up.ts';
 import { questions } from './questions.ts';
 import {
   blankIsCorrected,
@@ -26,6 +27,7 @@ export default defineOutage({
     date: '2025-06-12',
     source: 'https://status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW',
   },
+  closeUp,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('mayStart', 'started')]),
   open: ['check.ts', 'start.ts', 'admit.ts'],
   given: ['contract.ts', 'system/task.ts', 'system/datastore.ts'],

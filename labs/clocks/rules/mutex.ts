@@ -2,7 +2,6 @@
 import type { Invariant, NodeId, Watch } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Causality, Moment } from '../causality.ts';
-import { messagesOf } from './links.ts';
 
 export function mutexRules(causality: Causality): Invariant {
   const waiting = new Map<NodeId, Moment>();
@@ -16,7 +15,6 @@ export function mutexRules(causality: Causality): Invariant {
         rule: 'Mutual exclusion (Lamport 1978, condition I): the holder must release it first',
         evidence: `${holder.node} has held it since ${s(holder.sinceMs)};  ${node} enters at ${s(watch.nowMs)}`,
         lookAt: 'which requests may exist that this node has not heard of yet?',
-        picture: messagesOf(watch, node),
       });
     }
     const own = waiting.get(node) as Moment;
@@ -28,7 +26,6 @@ export function mutexRules(causality: Causality): Invariant {
         rule: 'Requests are granted in the order in which they were made (Lamport 1978, condition II)',
         evidence: `${other} asked at ${s(request.atMs)}, and ${node} had heard from it when it asked at ${s(own.atMs)}; at ${s(watch.nowMs)} ${node} enters while ${other} still waits`,
         lookAt: 'how does a node that gets two requests know which was made first?',
-        picture: messagesOf(watch, node),
       });
     }
     waiting.delete(node);

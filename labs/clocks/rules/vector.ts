@@ -1,5 +1,5 @@
 /** Part B: vector stamps tell exactly what happened before what. */
-import type { Finding, Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, NodeId, Watch } from 'faultlab';
 import type { Causality } from '../causality.ts';
 import type { CausalRelation, VectorStamp } from '../contract.ts';
 import { clockInvariant, Events, type Happened, nameOf } from './events.ts';
@@ -11,6 +11,7 @@ const isCount = (count: unknown) => Number.isSafeInteger(count) && (count as num
 
 export function vectorRules(causality: Causality): Invariant {
   const events = new Events<VectorStamp>(causality);
+  let oddity: Oddity | undefined;
   const truth = (a: Event, b: Event): CausalRelation => {
     if (a === b) return 'same';
     if (events.isBefore(a, b)) return 'before';
@@ -25,7 +26,9 @@ export function vectorRules(causality: Causality): Invariant {
         ? ''
         : 'it must hold whole numbers, by node';
     },
-    onEvent() {},
+    onEvent(event, last) {
+      if (oddity === undefined && !isMerged(event, last)) oddity = { event, last };
+    },
     onEmit(node, name, value, watch) {
       if (name !== 'compared') return;
       const { ids, relations } = value as { ids: string[]; relations: CausalRelation[][] };
@@ -33,37 +36,64 @@ export function vectorRules(causality: Causality): Invariant {
       for (const [i, a] of list.entries()) {
         for (const [j, b] of list.entries()) {
           const answer = relations[i]?.[j];
-          if (answer !== truth(a, b)) tellWrong({ a, b, answer, truth: truth(a, b) }, node, watch);
+          if (answer !== truth(a, b))
+            tellWrong({ a, b, answer, truth: truth(a, b), oddity }, node, watch);
         }
       }
     },
   });
 }
 
+/** The first stamp that is not what Mattern's rules make. Other schemes are allowed, so it only explains a failure. */
+interface Oddity {
+  readonly event: Event;
+  readonly last: Event | undefined;
+}
+
+function isMerged({ stamp, sent = {}, moment }: Event, last: Event | undefined): boolean {
+  const before = last?.stamp ?? {};
+  return Object.keys({ ...before, ...sent, ...stamp, [moment.node]: 0 }).every((node) => {
+    const known = Math.max(before[node] ?? 0, sent[node] ?? 0);
+    const count = stamp[node] ?? 0;
+    return node === moment.node ? count > known : count === known;
+  });
+}
+
+/** Either a stamp is wrong, or the comparison of two that are right. */
+function blamed(oddity: Oddity | undefined): { picture?: string[]; lookAt: string } {
+  if (oddity === undefined)
+    return {
+      lookAt:
+        'all stamps are right: how does the comparison go through the entries, and what does it take a missing one for?',
+    };
+  const { event, last } = oddity;
+  const picture = [
+    `The first stamp that does not follow from those before it: ${event.id}`,
+    `  before       ${last === undefined ? 'no event' : show(last.stamp)}`,
+    ...(event.sent === undefined ? [] : [`  the message  ${show(event.sent)}`]),
+    `  afterwards   ${show(event.stamp)}`,
+  ];
+  const method = event.sent === undefined ? 'tick' : 'receive';
+  return { picture, lookAt: `what does ${method} make of each entry, and of its own?` };
+}
+
 interface Wrong {
+  readonly oddity: Oddity | undefined;
   readonly a: Event;
   readonly b: Event;
   readonly answer: unknown;
   readonly truth: CausalRelation;
 }
 
-const ORDERED = {
-  ruleId: 'vector-before',
-  lookAt: 'what must the stamp of the later event know of the earlier one?',
-};
-
 /** By what would have been right. */
-const WRONG: Readonly<Record<CausalRelation, Pick<Finding, 'ruleId' | 'lookAt'>>> = {
-  before: ORDERED,
-  after: ORDERED,
-  concurrent: {
-    ruleId: 'vector-concurrent',
-    lookAt: 'does one of these stamps know of the other event, and from where?',
-  },
-  same: { ruleId: 'vector-same', lookAt: 'how does a stamp compare with itself?' },
+const RULE_IDS: Readonly<Record<CausalRelation, string>> = {
+  before: 'vector-before',
+  after: 'vector-before',
+  concurrent: 'vector-concurrent',
+  same: 'vector-same',
 };
 
-function tellWrong({ a, b, answer, truth }: Wrong, node: NodeId, watch: Watch): never {
+function tellWrong({ a, b, answer, truth, oddity }: Wrong, node: NodeId, watch: Watch): never {
   const told = JSON.stringify(answer) ?? String(answer);
   const evidence =
     truth === 'same'
@@ -71,7 +101,8 @@ function tellWrong({ a, b, answer, truth }: Wrong, node: NodeId, watch: Watch): 
       : `${nameOf(a)} has ${show(a.stamp)}, ${nameOf(b)} has ${show(b.stamp)}; ${node} calls the first ${told}, and in truth it is ${truth}`;
   return watch.fail({
     kind: 'safety',
-    ...WRONG[truth],
+    ruleId: RULE_IDS[truth],
+    ...(truth === 'same' ? { lookAt: 'how does a stamp compare with itself?' } : blamed(oddity)),
     rule: 'Two events are compared as they happened: before, after or concurrent (Mattern 1989)',
     evidence,
   });

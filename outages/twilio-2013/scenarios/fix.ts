@@ -171,7 +171,7 @@ function watch(cluster: Cluster, books: Books, ms: number, what?: 'only charges'
       ruleId: 'not-recharged',
       rule: `Nobody has less than 0 left in normal operation, nor from ${at(BACK_WITHIN_MS)} after a fault onwards (handout, The limits)`,
       evidence: `at ${at(cluster.nowMs)} ${first.name} has ${first.left} left: ${sumsOf(first)}; ${more.length} others are below 0, ${books.waiting} usages wait`,
-      lookAt: questionAbout(first),
+      lookAt: questionAbout(cluster, first),
       picture: whereSumsPart(cluster, first),
     });
   }
@@ -202,14 +202,41 @@ const sumsOf = ({ used, deducted, charges, added }: Account) =>
   `it has used ${used}, and the store has deducted ${deducted}; its card has paid ${charges * RECHARGE}, and the store has added ${added}`;
 
 /** Points at the step whose sum is wrong. */
-function questionAbout({ used, deducted, charges, added }: Account): string {
+function questionAbout(
+  cluster: Cluster,
+  { name, used, deducted, charges, added }: Account,
+): string {
   const paid = charges * RECHARGE;
   if (added > paid)
-    return 'when is money added without a new charge: twice, ahead of it, after an error, or with a used key?';
+    return unpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
   if (added < paid) return 'how can a usage end with the card charged, and nothing added?';
   if (deducted > used) return 'how does the store know that it has deducted this usage before?';
   if (deducted < used) return 'what becomes of a usage whose first try has failed?';
   return 'the store knows that this account is low: what keeps a worker from charging it?';
+}
+
+/** Asks about the first credit to an account that no new charge stands behind. */
+function unpaidCredit(cluster: Cluster, account: string): string | undefined {
+  const credits = new Set<unknown>();
+  const credited = new Set<unknown>();
+  let charge: ReturnType<typeof callsOf>[number] | undefined;
+  for (const call of callsOf(cluster).filter(({ args }) => accountIn(args) === account)) {
+    if (call.method === 'charge') charge = call;
+    const { amount, id } = call.args as { amount?: number; id?: string | null };
+    if (call.method !== 'add' || amount !== RECHARGE || credits.has(id)) continue;
+    if (id === null) return 'money is added without an id: how does the store know a repetition?';
+    const when = `money was added at ${at(call.atMs)}`;
+    if (charge === undefined)
+      return `${when}, before the card was charged: what if the worker ends in between?`;
+    if (charge.reply === undefined || charge.atMs + charge.reply.afterMs > call.atMs)
+      return `${when}, after a charge without an answer: what does a worker know then?`;
+    if (credited.has(charge.reply.body))
+      return `${when} for ${charge.reply.body} again, as its key ${JSON.stringify((charge.args as { key: unknown }).key)} was used before: what is a key made of?`;
+    credits.add(id);
+    credited.add(charge.reply.body);
+    charge = undefined;
+  }
+  return undefined;
 }
 
 /** In the end the store says what everybody has. */
@@ -231,7 +258,7 @@ function settle(cluster: Cluster, books: Books): void {
       ruleId: 'wrong-balance',
       rule: 'In the end the store says what each account has paid and not used (handout, The limits)',
       evidence: `${first.name} has ${first.left} left, and the store says ${first.said}: ${sumsOf(first)}; ${more.length} other balances are wrong`,
-      lookAt: questionAbout(first),
+      lookAt: questionAbout(cluster, first),
       picture: whereSumsPart(cluster, first),
     });
   cluster.sometimes('cards were charged', books.charges > books.accounts.length);
