@@ -3,8 +3,8 @@ import type { CloseUp, FailedRun, NodeId } from 'faultlab';
 import { between, LATE_MS, mentions, withoutRepeats } from '../kit/exchanges.ts';
 import { unsafeReplacement } from '../kit/files.ts';
 import { s } from '../kit/words.ts';
-import type { AppendEntriesArgs } from './contract.ts';
-import { firstSlip } from './slips.ts';
+import type { AppendEntriesArgs, AppendEntriesReply } from './contract.ts';
+import { firstSlip, termIn } from './slips.ts';
 import { type Step, stepsOf, toldStep } from './steps.ts';
 
 type Topic = (step: Step) => boolean;
@@ -155,6 +155,9 @@ function afterLastStep(ruleId: string, own: readonly Step[]): string | undefined
   const isUntold = life.length > 0 && life.every(({ cause }) => cause.kind !== 'deliver');
   if (isUntold && 'commitIndex' in changes)
     return `${node} has heard from nobody since its restart, and moves its commitIndex: how much of a log on the disk is known to be committed?`;
+  const end = own.findLast(({ changes }) => changes.lastLogIndex)?.changes.lastLogIndex;
+  if (ruleId === 'vote-for-older-log' && end !== undefined && snapshotIndex(own) === end)
+    return `the whole log of ${node} is in its snapshot: which last index and term does it compare with?`;
   if (request?.method !== 'appendEntries') return undefined;
   const { term, prevLogIndex } = request.body as AppendEntriesArgs;
   const ownTerm = own.findLast(({ changes }) => changes.term)?.changes.term ?? 0;
@@ -164,6 +167,9 @@ function afterLastStep(ruleId: string, own: readonly Step[]): string | undefined
     ? `${node} applied it when it took an appendEntries: was its own entry at prevLogIndex ${prevLogIndex} that of the leader, and where is that compared?`
     : undefined;
 }
+
+const snapshotIndex = (own: readonly Step[]) =>
+  Number(own.findLast(isSnapshot)?.cause.facts.called?.args[0] ?? 0);
 
 function sinceRestart(own: readonly Step[]): Step[] {
   const i = own.findLastIndex(({ cause }) => cause.kind === 'restart');
@@ -261,12 +267,19 @@ function earlyCommit(steps: readonly Step[], command: string | undefined): Close
   const replies = term.filter((step) => isReply(step) && has(step, 'appendEntries'));
   const lastOfEach = new Map(replies.map((step) => [step.cause.facts.wire?.from, step]));
   const late = replies.filter(({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_MS);
-  return shown(`What ${commit.node} had heard in this term when it committed`, [
-    ...term.slice(0, 1),
-    ...late.slice(-2),
-    ...lastOfEach.values(),
-    ...lastOf(term, (step) => isReply(step) || ofLog(step), 4),
-  ]);
+  const hasLed = own.filter(({ changes }) => changes.role === 'leader').length > 1;
+  return shown(
+    `What ${commit.node} had heard in this term when it committed`,
+    [
+      ...term.slice(0, 1),
+      ...late.slice(-2),
+      ...lastOfEach.values(),
+      ...lastOf(term, (step) => isReply(step) || ofLog(step), 4),
+    ],
+    hasLed
+      ? `${commit.node} has led before: what does it count, and is any of that left from its earlier term?`
+      : undefined,
+  );
 }
 
 function unyielding(nodes: readonly Step[][]): CloseUp | undefined {
@@ -322,7 +335,16 @@ function campaigns(nodes: readonly Step[][]): CloseUp {
       ...own.filter((step) => ofCampaigns(step) && step.cause.kind === 'timer').slice(-1),
       ...own.filter((step) => step.cause.facts.wire?.kind === 'request').slice(-1),
     ]);
-  return shown('What these nodes last became, asked, and were asked', steps);
+  const unmoved = steps.find(({ cause: { facts }, effects }) => {
+    const reply = effects.find((one) => one.facts.wire?.args === facts.wire?.args)?.facts.wire;
+    return facts.method === 'requestVote' && termIn(reply?.body) < termIn(facts.wire?.args);
+  });
+  return shown(
+    'What these nodes last became, asked, and were asked',
+    steps,
+    unmoved &&
+      `${unmoved.node} refuses a vote, and stays below the term of the request: when does a request raise the term of its receiver? (§5.1)`,
+  );
 }
 
 function replication(steps: readonly Step[], leader: NodeId | undefined): CloseUp {
@@ -336,5 +358,18 @@ function replication(steps: readonly Step[], leader: NodeId | undefined): CloseU
   return {
     title: `The last steps of ${leader}`,
     moments: withoutRepeats([...snapshots.slice(-1), ...own.slice(-6)].map(toldStep)),
+    lookAt: refusedInSnapshot(steps, own),
   };
+}
+
+/** A follower refuses to go on from an entry that it has compacted. `own` are the steps of its leader. */
+function refusedInSnapshot(steps: readonly Step[], own: readonly Step[]): string | undefined {
+  const wire = own.findLast(isReply)?.cause.facts.wire;
+  if (wire?.method !== 'appendEntries' || (wire.body as AppendEntriesReply).success)
+    return undefined;
+  const { prevLogIndex } = wire.args as AppendEntriesArgs;
+  const index = snapshotIndex(steps.filter(({ node }) => node === wire.from));
+  return prevLogIndex < index
+    ? `${wire.from} refuses what comes after index ${prevLogIndex}, which its snapshot of ${index} covers: how does it check such a prevLogIndex, and what does it tell the leader?`
+    : undefined;
 }

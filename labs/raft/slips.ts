@@ -19,7 +19,7 @@ interface Seen extends Step {
 type Check = (step: Seen) => string | false | undefined;
 
 /** Messages of a student's own may have none. */
-const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
+export const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
 const received = ({ cause }: Step, kind: 'request' | 'reply') =>
   cause.facts.wire?.kind === kind ? cause.facts.wire : undefined;
 const sent = ({ effects }: Step) => effects.flatMap(({ facts }) => facts.wire ?? []);

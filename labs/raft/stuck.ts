@@ -24,12 +24,6 @@ export function whyNoLeader(cluster: Cluster, nodes: readonly NodeId[]): string 
   const deaf = refused.find(({ node, term }) => (stateOf(cluster, node)?.term ?? 0) < term);
   if (deaf !== undefined)
     return `${deaf.by} refuses ${deaf.node}, as it is in term ${deaf.term}: what does ${deaf.node} learn from a higher term in a reply? (§5.1)`;
-  const unmoved = refused.find(
-    ({ method, asked, by }) =>
-      method === 'requestVote' && (stateOf(cluster, by)?.term ?? 0) < asked,
-  );
-  if (unmoved !== undefined)
-    return `${unmoved.by} refuses ${unmoved.node}, and stays below its term ${unmoved.asked}: when does a request raise the term of its receiver? (§5.1)`;
   const idle = nodes.find((node) => campaigns.every((campaign) => campaign.node !== node));
   const [first] = refused;
   if (first !== undefined && idle !== undefined)
@@ -47,8 +41,8 @@ export function whyNoLeader(cluster: Cluster, nodes: readonly NodeId[]): string 
   return 'who starts an election, who refuses its vote, and what resets the election timer?';
 }
 
-function refusalsOf({ node, method, args, refusals }: Campaign & { readonly node: NodeId }) {
-  return [...refusals].map(([by, term]) => ({ node, method, asked: args.term, by, term }));
+function refusalsOf({ node, method, refusals }: Campaign & { readonly node: NodeId }) {
+  return [...refusals].map(([by, term]) => ({ node, method, by, term }));
 }
 
 /** Asks about an entry of `leader` that some of `nodes` have not applied. */
