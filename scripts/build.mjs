@@ -89,9 +89,8 @@ export async function build() {
         ...entries('solutions', 'mutants.ts'),
       ].filter((path) => existsSync(join(root, path))),
       splitting: true,
-      // For the size of the package. Names stay, and lines stay short, for stack traces.
-      minifyWhitespace: true,
-      minifySyntax: true,
+      // For the size of the package. Lines stay short for stack traces; a checkout has source maps for them.
+      minify: true,
       lineLimit: 1000,
       sourcemap: 'linked',
     }),
