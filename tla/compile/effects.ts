@@ -153,3 +153,18 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
     writes: [...writes].sort((a, b) => a - b),
   };
 }
+
+/** The condition that an action begins with, if that is a plain one about one variable. */
+export function guardOf(
+  action: Core,
+  env: Env,
+  analysis: Analysis,
+): { readonly node: Core; readonly variable: number } | undefined {
+  let node: Core | undefined = action;
+  while (node?.kind === 'and') [node] = node.items;
+  if (node?.kind !== 'primitive') return undefined;
+  const { reads = [], writes } = effectsOf(node, env, analysis);
+  const [variable] = reads;
+  if (variable === undefined || reads.length > 1 || writes.length > 0) return undefined;
+  return analysis.of(node).next.size > 0 ? undefined : { node, variable };
+}

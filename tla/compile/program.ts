@@ -6,7 +6,7 @@ import { format } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
 import { Actions, type Run } from './actions.ts';
 import { Env, type Mode, type Piece, textOf } from './code.ts';
-import { type Effects, effectsOf } from './effects.ts';
+import { type Effects, effectsOf, guardOf } from './effects.ts';
 import { isClosed } from './names.ts';
 import { RUNTIME } from './runtime.ts';
 
@@ -28,6 +28,8 @@ export interface Action {
   /** What its parameters are, as people read them. */
   readonly args: readonly string[];
   readonly effects: Effects;
+  /** What has to be true of the current state first of all. */
+  readonly guard: { readonly variable: number; readonly holds: () => boolean } | undefined;
   /** Hands over each successor. */
   readonly run: () => void;
 }
@@ -185,6 +187,7 @@ class Writer extends Actions {
         at: leaf.at,
         effects,
       });
+      const guard = this.#guardOf(leaf, params, functions);
       const loops: Piece[] = [];
       const ends: string[] = [];
       for (const { binder, js, env } of leaf.binders) {
@@ -196,12 +199,23 @@ class Writer extends Actions {
       adding.push(
         '{',
         loops,
-        `add(${info},[${leaf.shown}],${name}.bind(${['null', ...params]}));`,
+        `add(${info},[${leaf.shown}],${name}.bind(${['null', ...params]}),${guard});`,
         ends,
         '}',
       );
     }
     return [functions, 'function actions(add){', adding, '}\n'];
+  }
+
+  /** Code that makes the `guard` of an action. */
+  #guardOf({ node, env }: Leaf, params: readonly string[], functions: Piece[]): string {
+    const guard = guardOf(node, env, this.analysis);
+    if (guard === undefined) return 'undefined';
+    const name = this.name('guard');
+    const out: Piece[] = [];
+    const holds = this.truth(guard.node, env, 'now', out);
+    functions.push(`function ${name}(${params}){`, out, `return ${holds};}\n`);
+    return `{variable:${guard.variable},holds:${name}.bind(${['null', ...params]})}`;
   }
 
   /** Takes the next-state relation apart, so that each step can be named and its effects be known. */
@@ -359,6 +373,7 @@ type Add = (
   info: { readonly name: string; readonly at: Place; readonly effects: Effects },
   args: readonly Value[],
   run: () => void,
+  guard: Action['guard'],
 ) => void;
 
 interface Compiled {
@@ -391,9 +406,9 @@ export function compile(parts: Parts, host: Host, located = false): Program {
   ) => Compiled;
   const made = make(RUNTIME, writer.constants, host, parts.variables, incomplete);
   const actions: Action[] = [];
-  made.actions(({ name, at, effects }, args, run) => {
+  made.actions(({ name, at, effects }, args, run, guard) => {
     // With a spread, V8 would give each action a shape of its own.
-    actions.push({ name, at, effects, index: actions.length, args: args.map(format), run });
+    actions.push({ name, at, effects, index: actions.length, args: args.map(format), run, guard });
   });
   const predicates = new Map<Core, Predicate>();
   [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {

@@ -6,6 +6,7 @@ import type { Action, Predicate } from '../compile/program.ts';
 import type { Claim } from '../model.ts';
 import { asListed, type Value } from '../values/value.ts';
 import { Stop, type Trace } from './finding.ts';
+import { Gates, isClosed } from './gates.ts';
 import type { Machine } from './machine.ts';
 import { type Outcomes, outcomesOf, Verdicts } from './memory.ts';
 import type { Space } from './space.ts';
@@ -39,6 +40,7 @@ export class Expander {
 
   readonly #together: readonly Outcomes[];
   readonly #alone: readonly Action[];
+  readonly #gates: Gates;
   readonly #constraints: readonly Judged[];
   readonly #actionConstraints: readonly Judged[];
   readonly #invariants: readonly Judged[];
@@ -84,6 +86,10 @@ export class Expander {
     this.#key = space.keyWidth === undefined ? machine.next : new Int32Array(space.keyWidth);
     this.#together = together;
     this.#alone = alone;
+    this.#gates = new Gates([
+      ...together.map(({ actions }) => actions),
+      ...alone.map((one) => [one]),
+    ]);
     this.#constraints = judged(model.constraints);
     this.#actionConstraints = judged(model.actionConstraints);
     this.#invariants = judged(model.invariants);
@@ -116,10 +122,13 @@ export class Expander {
     this.#hasNow = false;
     this.#isClear = false;
     this.#space.states.read(index, this.#row);
+    const mask = this.#gates.maskOf(this.#row, this.#loadNow);
     const together = this.#together;
-    for (let i = 0; i < together.length; i++) this.#recallOrTake(together[i] as Outcomes);
+    for (let i = 0; i < together.length; i++)
+      if (!isClosed(mask, i)) this.#recallOrTake(together[i] as Outcomes);
     const alone = this.#alone;
-    for (let i = 0; i < alone.length; i++) this.#take(alone[i] as Action);
+    for (let i = 0; i < alone.length; i++)
+      if (!isClosed(mask, together.length + i)) this.#take(alone[i] as Action);
     if (this.#successors === 0 && this.machine.model.checkDeadlock)
       throw new Stop({ kind: 'deadlock', trace: ledger.trace() });
   }
@@ -148,13 +157,15 @@ export class Expander {
     this.#found(times);
   };
 
+  readonly #loadNow = (): void => {
+    if (!this.#hasNow) this.machine.program.load(this.#row);
+    this.#hasNow = true;
+  };
+
   /** Gives the program the states that a formula is about. */
   #settle(needsNow: boolean): void {
     const { program, next } = this.machine;
-    if (needsNow && !this.#hasNow && this.#current >= 0) {
-      program.load(this.#row);
-      this.#hasNow = true;
-    }
+    if (needsNow && this.#current >= 0) this.#loadNow();
     if (!this.#hasNext) {
       program.loadNext(next);
       this.#isClear = false;
@@ -166,9 +177,8 @@ export class Expander {
     const { program } = this.machine;
     if (!this.#isClear) program.clearNext();
     this.#isClear = true;
-    if (!this.#hasNow) program.load(this.#row);
+    this.#loadNow();
     this.#action = action;
-    this.#hasNow = true;
     this.#hasNext = true;
     try {
       action.run();

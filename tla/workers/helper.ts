@@ -1,5 +1,5 @@
 /** What each further thread of a search does: it compiles the model for itself, and drafts the states that it claims. */
-import { loadTranslated } from '../pluscal/load.ts';
+import { loadModel } from '../model.ts';
 import { Expander } from '../search/expander.ts';
 import type { SharedValues } from '../search/interner.ts';
 import { Machine } from '../search/machine.ts';
@@ -27,7 +27,7 @@ export interface Brief extends Pick<SearchOptions, 'seed' | 'environment'> {
 }
 
 export function drafterFor({ texts, space: memory, ...options }: Brief): Drafter {
-  const model = loadTranslated({ ...texts, read: (module) => texts.modules.get(module) });
+  const model = loadModel({ ...texts, read: (module) => texts.modules.get(module) });
   const machine = new Machine(model, options);
   const space = new Space(machine, memory);
   return new Drafter(new Expander(machine, space), space);
