@@ -1,7 +1,7 @@
 /** The command as it is called. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { command } from './tla.ts';
@@ -105,7 +105,7 @@ test('says what cannot work, before any work is done', async () => {
     await refusal({ tlcOutput: file('Ring.cfg') }),
   ];
   vi.stubEnv('JAVA_HOME', scratch);
-  for (const jar of ['', join(scratch, 'none.jar'), file('Ring.cfg')]) {
+  for (const jar of ['', join(scratch, 'none.jar'), file('Ring.cfg') + delimiter + scratch]) {
     vi.stubEnv('TLA2TOOLS_JAR', jar);
     told.push(await refusal({ engine: 'tlc' }));
   }

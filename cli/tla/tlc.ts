@@ -1,7 +1,7 @@
 /** `--engine tlc` hands a model to TLC. `--tlc-output` reads what TLC has printed somewhere else. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -77,7 +77,9 @@ export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
 
 function classPath(): string {
   const jars = process.env.TLA2TOOLS_JAR ?? '';
-  const missing = jars.split(delimiter).find((jar) => !isFile(jar));
+  const entries = jars.split(delimiter);
+  // Beside a jar there may be folders, with modules.
+  const missing = entries.some(isFile) ? entries.find((entry) => !existsSync(entry)) : entries[0];
   if (missing === undefined) return jars;
   throw new UsageError({
     what:
