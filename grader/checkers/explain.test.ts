@@ -132,6 +132,11 @@ test.each([
   expect([told.pattern, told.core.operations.length]).toEqual([pattern, 2]);
 });
 
+test('among overlapping appends, two reads that have forked are told alone', () => {
+  const told = explained(kv, faultyHistory(appends(), { length: 400, mistake: 'forked' }));
+  expect([told.pattern, told.core.operations.length]).toEqual(['split-brain', 2]);
+});
+
 test('appends that a read has in the wrong order are named', () => {
   const append = (value: string) => ({ kind: 'append', key: 'k', value }) as const;
   const told = explained<string, KvInput, KvOutput>(kv, [

@@ -136,10 +136,11 @@ function resurrection<S, I, O>(subject: Subject<S, I, O>): Told | undefined {
 
 /** One acknowledged write and this answer contradict each other. */
 function lostWrite<S, I, O>(subject: Subject<S, I, O>): Told | undefined {
-  const { core } = subject;
+  const { model, core } = subject;
   // A window has its start whether that matters or not.
   const [write, ...others] = core.operations.filter((o) => o !== core.culprit && o !== core.start);
   if (write === undefined || others.length > 0 || !isOver(write, core.culprit)) return undefined;
+  if (core.start !== undefined && model.isRead?.(write.input, write.output)) return undefined;
   return {
     pattern: 'lost-write',
     witnesses: [write],
