@@ -96,9 +96,9 @@ it.each([
 
 it('a mistake in the first condition of an action is found, although such conditions are looked up', () => {
   const actions = ["x < 2 /\\ x' = x + 1 /\\ y' = y", "<<1, 1>>[x + 1] = 0 /\\ x' = y /\\ y' = x"];
-  expect(mistake(`${COUNTER}Next == ${actions.join(' \\/ ')}`, 'INIT Init\nNEXT Next')).toContain(
-    '<<1, 1>> has no value for 3',
-  );
+  expect(
+    mistake(`${COUNTER}Next == (${actions.join(') \\/ (')})`, 'INIT Init\nNEXT Next'),
+  ).toContain('<<1, 1>> has no value for 3');
 });
 
 it('limits end a search without a verdict', () => {
