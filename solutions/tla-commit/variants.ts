@@ -1,5 +1,8 @@
 /** Two-phase commit and its claims in other words than those of the solution. None may be accused. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Variant } from 'faultlab';
+import { solutionFolder } from '../../grader/os/paths.ts';
 
 const commit = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
 
@@ -54,5 +57,14 @@ Unused ==`,
         String.raw`<>[](\A p \in Participant : state[p] \in Outcome)`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: coordinator and backup share one action, and all claims are without primes.',
+    edit: ['Commit.tla', 'Commit.cfg'].map((file) => ({
+      file,
+      find: '',
+      replace: readFileSync(join(solutionFolder('tla-commit'), 'independent', file), 'utf8'),
+    })),
   },
 ] satisfies Variant[];

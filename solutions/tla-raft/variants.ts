@@ -1,5 +1,8 @@
 /** Raft and its invariants in other words than those of the solution. None may be accused. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Variant } from 'faultlab';
+import { solutionFolder } from '../../grader/os/paths.ts';
 
 const raft = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
 
@@ -57,5 +60,14 @@ TypeOK ==`,
         String.raw`\A n, m \in Node : \A i \in 1..Min(commit[n], commit[m]) : TermAt(n, i) = TermAt(m, i)`,
       ),
     ],
+  },
+  {
+    name: 'independent',
+    what: 'Written from the handout alone: quorums as sets, a candidate that yields even when it refuses an entry, and invariants that count.',
+    edit: ['Raft.tla', 'Raft.cfg'].map((file) => ({
+      file,
+      find: '',
+      replace: readFileSync(join(solutionFolder('tla-raft'), 'independent', file), 'utf8'),
+    })),
   },
 ] satisfies Variant[];
