@@ -25,6 +25,7 @@ const OLD = {
   root: old,
   session: 'session',
   shrink: 'explore/shrink',
+  keeper: '',
   // Each engine runs as in the workers of its commit.
   flags: ['--max-semi-space-size=32', '--no-lazy-feedback-allocation'] as readonly string[],
 };
@@ -34,6 +35,8 @@ const NEW = {
   root: join(scratch, 'new'),
   session: 'run/session',
   shrink: 'run/shrink',
+  // Both load with the old bundler, which lacks this step.
+  keeper: 'bundler/kept-code',
   flags: SIMULATION_FLAGS,
 };
 type Side = typeof OLD;
@@ -47,15 +50,17 @@ async function buildProgram(side: Side): Promise<void> {
     import { MEASURES } from ${JSON.stringify(join(ROOT, 'bench', 'parts', 'engine.ts'))};
     import { Session } from ${JSON.stringify(own(side.session))};
     import { shrink } from ${JSON.stringify(own(side.shrink))};
+    ${side.keeper ? `import { withKeptCode } from ${JSON.stringify(own(side.keeper))};` : 'const withKeptCode = () => {};'}
     import { loadBoot } from './grader/realm/load.ts';
     import { loadSubmission } from './grader/submission/load.ts';
     import raft from './labs/raft/lab.ts';
     import outage from './outages/aws-dynamodb-2015/lab.ts';
     import mutants from './solutions/raft/mutants.ts';
     const bootCode = await loadBoot(${JSON.stringify(own('realm/boot'))});
+    const keep = (it) => it && { ...it, keptCode: withKeptCode(it.code), shipped: keep(it.shipped) };
     async function open(lab, edits = []) {
       const { loaded } = await loadSubmission(lab, 'solutions/' + lab.slug, { edits });
-      return new Session({ lab, loaded, bootCode });
+      return new Session({ lab, loaded: keep(loaded), bootCode });
     }
     console.log(String(await MEASURES[process.argv[2]]({ open, shrink, raft, mutants, outage })));`;
   await build({

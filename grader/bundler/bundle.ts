@@ -8,6 +8,7 @@ import { dirname, extname, join, relative, resolve, sep } from 'node:path';
 import vm from 'node:vm';
 import { type BuildFailure, build, type Message, type Plugin, transform } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
+import { withKeptCode } from './kept-code.ts';
 import { applyEdit, BUNDLE_NAME, type Loaded, type LoadOptions, makeLocator } from './load.ts';
 import { hasPlainName, NAMES_ALLOWED } from './names.ts';
 
@@ -170,7 +171,9 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
     const hash = createHash('sha256').update(code).digest('hex').slice(0, 16);
     const loaded = { code, map: text('.map'), hash };
     const problem = refusedByV8(loaded);
-    return problem === undefined ? { loaded } : { problems: [problem] };
+    if (problem !== undefined) return { problems: [problem] };
+    const isNode = (options.api ?? NODE_API) === NODE_API;
+    return { loaded: { ...loaded, keptCode: isNode ? withKeptCode(code) : undefined } };
   } catch (error) {
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;

@@ -12,6 +12,8 @@ export const BUNDLE_NAME = 'submission.js';
 export interface Loaded {
   /** JavaScript of an expression: `(require, module, exports) => …`. */
   readonly code: string;
+  /** The same with classes that all lives share, where that can be had: see `kept-code.ts`. */
+  readonly keptCode?: string | undefined;
   readonly map: string;
   /** SHA-256 of the code, 16 hex digits. */
   readonly hash: string;

@@ -1,4 +1,4 @@
-/** Inside a realm: evaluates the modules of the submission for a life, anew or with kept code (`kept-code.ts`). */
+/** Inside a realm: evaluates the modules of the submission for a life, anew or with kept code (`bundler/kept-code.ts`). */
 import { DiskError, RpcError, sleep } from '../node.ts';
 import { freezeAll } from './globals.ts';
 

@@ -26,7 +26,7 @@ export interface HostFunctions {
 export interface RealmApi {
   readonly meter: Float64Array;
   copy(value: unknown): unknown;
-  /** Before a run: whether its lives share classes and functions, see `kept-code.ts`. */
+  /** Before a run: whether its lives share classes and functions, see `bundler/kept-code.ts`. */
   keepCode(isKept: boolean): void;
   /** In a realm of several nodes: the life that all later calls concern. The others are untouched. */
   select(slot: number): void;

@@ -16,7 +16,7 @@ export interface RealmCode {
   readonly bootCode: string;
   /** The bundle of the submission. */
   readonly code: string;
-  /** The same with classes that all lives share, see `kept-code.ts`. */
+  /** The same with classes that all lives share, see `bundler/kept-code.ts`. */
   readonly keptCode?: string | undefined;
   /** The source map as a URL, for a debugger. */
   readonly mapUrl?: string | undefined;

@@ -8,7 +8,6 @@ import { framesOf, type Loaded, makeLocator, sourceLines } from '../bundler/load
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Change } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { withKeptCode } from '../realm/kept-code.ts';
 import { stacksOf } from '../realm/loop.ts';
 import { LocalRealms, REALMS_MAX, type Realms, type Uncaught } from '../realm/realms.ts';
 import type { Finding, Step } from '../results/report.ts';
@@ -248,7 +247,7 @@ interface Program {
 
 function programOf(loaded: Loaded, { bootCode, debugging, house }: SessionOptions): Program {
   const { code } = loaded;
-  const keptCode = debugging || house ? undefined : withKeptCode(code);
+  const keptCode = debugging || house ? undefined : loaded.keptCode;
   const mapUrl = debugging && mapWithin(debugging, loaded.map);
   const realms = house?.(code) ?? new LocalRealms({ bootCode, code, keptCode, mapUrl });
   return { realms, hasKeptCode: keptCode !== undefined, locate: makeLocator(loaded) };

@@ -3,7 +3,7 @@
  * a method for the classes that it has met; if each life brings new ones, the program runs a third slower.
  *
  * No data may last, or pass from one node to another. So:
- * - What is kept is frozen at once (`modules.ts`), and a class that could hold data all the same is not kept.
+ * - What is kept is frozen at once (`realm/modules.ts`), and a class that could hold data all the same is not kept.
  * - All other statements run for each life, as before.
  * - The variables that kept code mentions move out of the bundle's function. Each life has its own values of them,
  *   which are put in place when its turn comes.
@@ -22,7 +22,7 @@ import { full } from 'acorn-walk';
 
 /** Reading more than this would take longer than it saves. */
 const CODE_CHARS_MAX = 500_000;
-/** The name of `Keep` in `modules.ts`. */
+/** The name of `Keep` in `realm/modules.ts`. */
 const KEEP = 'faultlab$keep';
 /** Kept code would see those of the first life. */
 const PARAMETERS = ['module', 'exports'];

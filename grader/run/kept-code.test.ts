@@ -1,7 +1,6 @@
 /** Lives that share classes behave as if each had its own: nothing lasts, nothing is shared, nothing is refused. */
 import { describe, expect, test } from 'vitest';
 import { loadText, nodeSource, openSession, scenarioOf } from '../testing/run.ts';
-import { withKeptCode } from './kept-code.ts';
 
 /** A node that says what `count()` returns: at its start, and once more after the other node has had its turn. */
 const counting = (before: string, body = '') =>
@@ -14,7 +13,7 @@ const counting = (before: string, body = '') =>
 async function keptTextOf(files: Record<string, string>) {
   const result = await loadText(files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  return { code: result.loaded.code, kept: withKeptCode(result.loaded.code) };
+  return { code: result.loaded.code, kept: result.loaded.keptCode };
 }
 
 /** What two nodes say in two lives each, in each of two runs in the same realm. */
