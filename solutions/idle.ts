@@ -82,7 +82,10 @@ function idleNodes(lab: SimulatedLab, own: Idlers, solution: Loaded): Record<str
       `{ methods: ${sourceOf(methods)}, handlers: ${sourceOf(handlers)} }`,
     );
   }
-  const loaded = Object.entries(programs).map(([does, code]) => [does, { ...solution, code }]);
+  const loaded = Object.entries(programs).map(([does, code]) => [
+    does,
+    { ...solution, code, keptCode: undefined },
+  ]);
   return Object.fromEntries(loaded);
 }
 

@@ -86,11 +86,11 @@ interface Wrong {
 }
 
 /** By what would have been right. */
-const RULE_IDS: Readonly<Record<CausalRelation, string>> = {
-  before: 'vector-before',
-  after: 'vector-before',
-  concurrent: 'vector-concurrent',
-  same: 'vector-same',
+const WRONG: Readonly<Record<CausalRelation, { ruleId: string }>> = {
+  before: { ruleId: 'vector-before' },
+  after: { ruleId: 'vector-before' },
+  concurrent: { ruleId: 'vector-concurrent' },
+  same: { ruleId: 'vector-same' },
 };
 
 function tellWrong({ a, b, answer, truth, oddity }: Wrong, node: NodeId, watch: Watch): never {
@@ -101,7 +101,7 @@ function tellWrong({ a, b, answer, truth, oddity }: Wrong, node: NodeId, watch: 
       : `${nameOf(a)} has ${show(a.stamp)}, ${nameOf(b)} has ${show(b.stamp)}; ${node} calls the first ${told}, and in truth it is ${truth}`;
   return watch.fail({
     kind: 'safety',
-    ruleId: RULE_IDS[truth],
+    ...WRONG[truth],
     ...(truth === 'same' ? { lookAt: 'how does a stamp compare with itself?' } : blamed(oddity)),
     rule: 'Two events are compared as they happened: before, after or concurrent (Mattern 1989)',
     evidence,
