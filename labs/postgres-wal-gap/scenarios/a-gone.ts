@@ -39,6 +39,8 @@ async function gap(drill: Drill, where: 'archive' | 'nowhere'): Promise<void> {
   await lost.start();
   await drill.assume(`${lost.name} to miss WAL`, async () => LOG_GAP.test(await lost.logTail(20)));
   drill.note(`${lost.name} is up again, and what it needs is no longer on ${primary.name}`);
+  // A base backup ends a segment and recycles it at once. The standby that is well must not lose it in that moment.
+  await primary.configure({ wal_keep_size: '2MB' });
   const before = { primary: await identityOf(primary), well: await identityOf(well) };
   await nameOrigins(drill);
 
