@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Loaded } from '../bundler/load.ts';
 import type { ServerLab } from '../lab/lab.ts';
+import type { AnyServerScenario } from '../lab/scenario.ts';
 import type { Isolation } from '../os/isolation.ts';
 import type { SeedResult } from '../results/report.ts';
 import { runOnServers, undecided } from '../run/servers/run.ts';
@@ -38,14 +39,16 @@ export class ServersRunner implements Runner {
     this.#free = Math.max(1, jobs ?? Math.min(fitting, CLUSTERS_MAX));
   }
 
-  runSeeds(
-    scenario: string,
+  async runSeeds(
+    id: string,
     seeds: readonly number[],
     { onSeed }: { onSeed: (result: SeedResult) => void },
   ): Promise<SeedResult[]> {
+    const scenario = this.#options.lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === id);
+    if (scenario === undefined) throw new Error(`${this.#options.lab.slug} has no scenario ${id}`);
     return Promise.all(
       seeds.map(async (seed) => {
-        const run = this.#inTurn(() => this.#run(scenario, seed));
+        const run = this.#inTurn(scenario, () => this.#run(scenario, seed));
         this.#running.add(run);
         const result = await run.finally(() => this.#running.delete(run));
         onSeed(result);
@@ -54,8 +57,9 @@ export class ServersRunner implements Runner {
     );
   }
 
-  async #inTurn<T>(act: () => Promise<T>): Promise<T> {
-    while (this.#free === 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  async #inTurn<T>({ mostlyWaits }: AnyServerScenario, act: () => Promise<T>): Promise<T> {
+    const enter = mostlyWaits ? 'unshift' : 'push';
+    while (this.#free === 0) await new Promise<void>((resolve) => this.#waiting[enter](resolve));
     this.#free--;
     try {
       return await act();
@@ -65,11 +69,9 @@ export class ServersRunner implements Runner {
     }
   }
 
-  async #run(id: string, seed: number): Promise<SeedResult> {
+  async #run(scenario: AnyServerScenario, seed: number): Promise<SeedResult> {
     const { lab, loaded, recordsIn, isolation } = this.#options;
     if (this.#closed.signal.aborted) return undecided(seed, 'the grading was ended');
-    const scenario = lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === id);
-    if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
     try {
       return await runOnServers({
         system: await loadSystem(lab.on),
@@ -79,7 +81,7 @@ export class ServersRunner implements Runner {
         seed,
         signal: this.#closed.signal,
         ...(isolation ? { isolation } : {}),
-        ...(recordsIn ? { keepIn: join(recordsIn, `${lab.slug}-${id}-${seed}`) } : {}),
+        ...(recordsIn ? { keepIn: join(recordsIn, `${lab.slug}-${scenario.id}-${seed}`) } : {}),
       });
     } catch (error) {
       return undecided(seed, (error as Error).message);

@@ -49,6 +49,8 @@ export interface AnyServerScenario<C extends Servers = Servers, Spec = ServersSp
   readonly requires?: readonly Capability[];
   /** Can be solved in a shell: `run` calls `drill.repair()`, where `lab up` stops for a person. */
   readonly byHand?: boolean;
+  /** It leaves the cores idle. Its runs get the next free turn, so that a grading does not end with them alone. */
+  readonly mostlyWaits?: boolean;
   run(drill: Drill<C>): Promise<void>;
 }
 

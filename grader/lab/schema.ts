@@ -65,6 +65,7 @@ const serverScenario = z.strictObject({
   cluster: z.unknown().optional(),
   requires: texts.optional(),
   byHand: z.boolean().optional(),
+  mostlyWaits: z.boolean().optional(),
 } satisfies Members<AnyServerScenario>);
 
 const constants = z.record(z.string(), z.string());

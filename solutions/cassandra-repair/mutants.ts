@@ -87,6 +87,12 @@ export default defineMutants([
     find: 'Math.min(...graces)',
     put: 'graces[0]',
   }),
+  runbook('ignores-the-absence', {
+    bug: 'A node is wiped only if a grace period is short, however long it was away.',
+    by: 'B2',
+    find: IS_STALE,
+    put: 'MARGIN_S > Math.min(...graces)',
+  }),
   runbook('trusts-the-replacement', {
     bug: 'No repair follows a replacement, though the other replicas differ.',
     by: 'B2',

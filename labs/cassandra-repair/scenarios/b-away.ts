@@ -16,6 +16,7 @@ const HINT_WINDOW_MS = 1000;
 const BEYOND_HINTS = { forMs: HINT_WINDOW_MS + 200 };
 const SHORT_GRACE_S = 1;
 const ONE_DAY_S = 86_400;
+const TWO_DAYS_MS = 2 * ONE_DAY_S * 1000;
 /** A row of the script, which is not judged. */
 const PROBE_ID = 0;
 const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
@@ -103,7 +104,9 @@ const beyondGrace: ServerScenario<'cassandra'> = {
       consistency: 'QUORUM',
       when: `while ${late.name} was cut off`,
     });
-    const awaySince = new Date().toISOString();
+    // Then only the ticket tells this scenario from B1.
+    const passesDays = brief === 'carts';
+    const awaySince = new Date(Date.now() - (passesDays ? TWO_DAYS_MS : 0)).toISOString();
     await away.crash();
     links.heal();
     drill.note(`${late.name} was cut off for a while; then ${away.name} has lost its power`);
@@ -115,6 +118,10 @@ const beyondGrace: ServerScenario<'cassandra'> = {
     });
     await forgetDeletions(drill, [via, late], `${KEYSPACE}.${brief}`);
     drill.note(`rows were deleted, and ${brief} has dropped its tombstones`);
+    if (passesDays) {
+      await shop.setGrace(via, brief, ONE_DAY_S);
+      drill.note(`${away.name} has been away for two days; the grace of ${brief} is one day`);
+    }
     await handOver(drill, { task: 'return', node: away.name, awaySince });
     await expectMembers(drill, cast);
     await shop.expectStored(cast);

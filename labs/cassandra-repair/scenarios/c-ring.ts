@@ -13,6 +13,7 @@ const takesOver: ServerScenario<'cassandra'> = {
   nodes: 3,
   cluster: (seed) => ({ spare: nameBySeed(seed) }),
   byHand: true,
+  mostlyWaits: true,
   lookAt: 'from whom does each new owner get its rows, and what becomes of the old copies?',
   async run(drill) {
     const [newcomer, leaver, stayer] = castOf(drill);

@@ -51,6 +51,13 @@ export class Shop {
     return shop;
   }
 
+  async setGrace(via: Node, table: string, seconds: number): Promise<void> {
+    await this.#drill.cluster.changeSchema(
+      `ALTER TABLE ${KEYSPACE}.${table} WITH gc_grace_seconds = ${seconds}`,
+    );
+    this.#schema = await schemaOn(via);
+  }
+
   async write(ids: readonly number[], route: Route): Promise<void> {
     for (const id of ids) {
       const item = `item-${this.#drill.draw.int(1000, 9999)}`;
