@@ -11,7 +11,10 @@ const HELP = new URL('../dist/cli/help.txt', import.meta.url);
 const READ_ONLY = ['EACCES', 'EPERM', 'EROFS'];
 
 async function run() {
-  if (isStale()) {
+  const args = process.argv.slice(2);
+  const asksForHelp = args.length === 1 && args[0] === '--help';
+  // Only the commands have a part in the help.
+  if (asksForHelp ? isStale(['cli']) : isStale()) {
     const { build } = await import('../scripts/build.mjs');
     try {
       await build();
@@ -22,8 +25,7 @@ async function run() {
       }
     }
   }
-  const args = process.argv.slice(2);
-  if (args.length === 1 && args[0] === '--help' && existsSync(HELP)) {
+  if (asksForHelp && existsSync(HELP)) {
     process.stdout.write(readFileSync(HELP));
     return 0;
   }

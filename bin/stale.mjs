@@ -28,14 +28,14 @@ function isNewer(folder, sinceMs) {
 
 const isSource = (name) => name.endsWith('.ts') && !name.endsWith('.test.ts');
 
-export function isStale() {
+export function isStale(folders = SOURCES) {
   // An installed package comes compiled, and is nobody's to change.
   if (root.includes(`${sep}node_modules${sep}`)) return false;
   const script = changedMs(join(root, 'scripts', 'build.mjs'));
   if (script === 0) return false;
   const stamp = changedMs(join(root, 'dist', '.stamp'));
   if (script > stamp) return true;
-  return SOURCES.some(
+  return folders.some(
     (name) => changedMs(join(root, name)) > 0 && isNewer(join(root, name), stamp),
   );
 }
