@@ -1,35 +1,50 @@
 /**
- * ▲ A primary and two standbys that stream, on local binaries, from a cached template: ready in less than
- * 2 s at the median, and gone again. Run: npm run bench -- servers
+ * ▲ How soon three members take writes, on local binaries and from a cached template, and how soon they are gone
+ * again. `ONLY=etcd,kafka` for some; a system that is not installed is left out. Run: npm run bench -- servers
  */
 
 import { openBackend } from '../grader/servers/backend.ts';
-import { PgServers } from '../grader/servers/postgres/cluster.ts';
+import { loadSystem, SYSTEM_NAMES, type SystemName } from '../grader/servers/systems.ts';
 
-const ROUNDS = 9;
-const READY_MS_MAX = 2000;
+const ROUNDS = 5;
+const BARS_MS: Record<SystemName, number> = {
+  postgres: 2000,
+  etcd: 1500,
+  redis: 1500,
+  // Redis lets no master of a cluster serve in its first two seconds.
+  'redis-cluster': 2500,
+  kafka: 30_000,
+  cassandra: 30_000,
+};
+const SENTINELS = 3;
 
-const backend = await openBackend('postgres', 'local').catch((error: Error) => {
-  console.log(`skipped: ${error.message}`);
-  process.exit();
-});
 const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
-// The first one makes the template, which is not to be measured.
-await (await PgServers.create(backend, { nodes: 3 })).destroy();
-const readyMs: number[] = [];
-const goneMs: number[] = [];
-for (let round = 0; round < ROUNDS; round++) {
-  const startMs = performance.now();
-  const cluster = await PgServers.create(backend, { nodes: 3 });
-  readyMs.push(performance.now() - startMs);
-  const endMs = performance.now();
-  await cluster.destroy();
-  goneMs.push(performance.now() - endMs);
+const print = (name: string, ...cells: readonly unknown[]) =>
+  console.log(name.padEnd(16) + cells.map((cell) => `${cell}`.padStart(12)).join(''));
+
+print(`medians of ${ROUNDS}`, 'ready, ms', 'bar', 'gone, ms');
+for (const name of SYSTEM_NAMES) {
+  if (process.env.ONLY?.split(',').includes(name) === false) continue;
+  const backend = await openBackend(name, 'local').catch(() => undefined);
+  if (backend === undefined) {
+    print(name, 'left out');
+    continue;
+  }
+  const system = await loadSystem(name);
+  const spec = { nodes: name === 'redis' ? 3 + SENTINELS : 3 };
+  // The first one makes the template, which is not to be measured.
+  await (await system.create(backend, spec)).destroy();
+  const readyMs: number[] = [];
+  const goneMs: number[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    const startMs = performance.now();
+    const cluster = await system.create(backend, spec);
+    readyMs.push(performance.now() - startMs);
+    const endMs = performance.now();
+    await cluster.destroy();
+    goneMs.push(performance.now() - endMs);
+  }
+  print(name, median(readyMs).toFixed(0), BARS_MS[name], median(goneMs).toFixed(0));
+  if (median(readyMs) > BARS_MS[name]) process.exitCode = 1;
 }
-const ready = median(readyMs);
-console.log(backend.words);
-console.log(
-  `3 nodes streaming    ${ready.toFixed(0)} ms   (median of ${ROUNDS}; bar ${READY_MS_MAX} ms)`,
-);
-console.log(`gone again           ${median(goneMs).toFixed(0)} ms`);
-process.exit(ready < READY_MS_MAX ? 0 : 1);
+process.exit();
