@@ -1,11 +1,22 @@
 /**
- * The CPU time of explaining a violation, beside that of the verdict. Bar: twice as much. A history of under 200 operations
- * is the exception: it gets a fixed amount of work, whatever its verdict took, and its time is shown. `ONLY=queue` for some.
+ * The CPU time of explaining a violation, beside that of the verdict. Bar: twice as much. `ONLY=queue` for some.
+ * Long histories are timed in this process. The search of a short one takes a millisecond, so there the verdict is
+ * what a user waits for: `lab check-history` on the same history without its mistake.
  */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { execaSync } from 'execa';
 import { explainIllegal } from '../grader/checkers/explain.ts';
 import { judgeHistory } from '../grader/checkers/judge.ts';
 import { checkLinearizability } from '../grader/checkers/linearizability.ts';
-import { faultyHistory, MISTAKES, WORKLOADS } from '../grader/testing/histories/faulty.ts';
+import { ROOT } from '../grader/os/root.ts';
+import {
+  faultyHistory,
+  MISTAKES,
+  type Shape,
+  WORKLOADS,
+} from '../grader/testing/histories/faulty.ts';
 import { transactionsOf } from '../grader/testing/histories/transactions.ts';
 
 const { ONLY = '' } = process.env;
@@ -24,7 +35,7 @@ function timed<Result>(work: () => Result): [result: Result, ms: number] {
 }
 
 const inMs = (ms: number) => `${ms.toFixed(0).padStart(5)} ms`;
-let [worstRatio, worstShortMs] = [0, 0];
+let worstRatio = 0;
 
 function show(what: string, verdictMs: number, explainingMs: number, said: string): void {
   const ratio = explainingMs / verdictMs;
@@ -49,15 +60,11 @@ function measure(name: string, length: number, mistake: (typeof MISTAKES)[number
 console.log(`${''.padEnd(39)}verdict, explaining, operations told`);
 for (const name of Object.keys(WORKLOADS).filter((one) => one.includes(ONLY))) {
   // A value that no put shortens makes a history grow with the square of its length.
-  const [short, long] = name.startsWith('appends') ? [150, 1500] : [150, 5000];
+  const long = name.startsWith('appends') ? 1500 : 5000;
   for (const mistake of MISTAKES) {
     const found = measure(name, long, mistake);
     if (found) show(`${name}, ${long}, ${mistake}`, found.verdictMs, found.ms, found.said);
   }
-  const ms = measure(name, short, 'swapped')?.ms;
-  if (ms === undefined) continue;
-  worstShortMs = Math.max(worstShortMs, ms);
-  console.log(`${`${name}, ${short}, swapped`.padEnd(38)}${inMs(ms)} to explain`);
 }
 
 // These checkers find and explain in one go. So explaining is what a violation adds to the time without one.
@@ -71,6 +78,53 @@ for (const model of (['list-append', 'rw-register'] as const).filter((one) => on
     show(`${model}, ${consistency}`, verdictMs, Math.max(0, ms - verdictMs), verdict);
   }
 }
-console.log(
-  `at most ${worstRatio.toFixed(2)} ×; short histories at most ${worstShortMs.toFixed(0)} ms`,
-);
+
+const scratch = mkdtempSync(join(tmpdir(), 'faultlab-explain-'));
+process.on('exit', () => rmSync(scratch, { recursive: true }));
+
+/** The workloads that the command has a model for. */
+const OPTIONS = {
+  appends: '--model kv',
+  register: '--model register --initial 0',
+  'cas, five values': '--model cas --initial 0',
+  counter: '--model counter',
+  queue: '--model queue',
+};
+
+/** With the CPU time of the whole process, which only a shell tells. */
+function byCommand(name: keyof typeof OPTIONS, shape: Shape) {
+  const history = faultyHistory(WORKLOADS[name]!, shape);
+  const events = history.flatMap(({ client, input, output, callAt, returnAt }) => {
+    const { kind: f, key, value: asked, by, from, to } = input;
+    const value = f === 'cas' ? [from, to] : (asked ?? by ?? null);
+    const isAnswered = value === null;
+    const type = f === 'cas' && !output.done ? 'fail' : 'ok';
+    const both = { process: Number(client.slice(1)), f, key };
+    return [
+      { ...both, type: 'invoke', value, time: callAt },
+      { ...both, type, value: isAnswered ? output.value : value, time: returnAt },
+    ];
+  });
+  const file = join(scratch, 'history.json');
+  writeFileSync(file, JSON.stringify(events.sort((a, b) => a.time - b.time)));
+  const command = [join(ROOT, 'bin', 'lab.mjs'), 'check-history', file];
+  const { exitCode, stderr } = execaSync(
+    'bash',
+    ['-c', 'time "$@"', 'bash', process.execPath, ...command, ...OPTIONS[name].split(' ')],
+    { env: { TIMEFORMAT: '%U %S', LC_NUMERIC: 'C' }, reject: false },
+  );
+  if (exitCode !== 0 && exitCode !== 1) throw new Error(stderr);
+  const [user, system] = stderr.split(/\s/).slice(-2);
+  return { isViolated: exitCode === 1, ms: 1000 * (Number(user) + Number(system)) };
+}
+
+for (const name of Object.keys(OPTIONS) as (keyof typeof OPTIONS)[]) {
+  for (const length of name.includes(ONLY) ? [99, 199, 400] : []) {
+    const verdictMs = byCommand(name, { length }).ms;
+    const found = MISTAKES.map((mistake) => byCommand(name, { length, mistake }));
+    const times = found.flatMap(({ isViolated, ms }) => (isViolated ? [ms - verdictMs] : []));
+    const said = `the worst of ${times.length} mistakes`;
+    if (times.length > 0) show(`${name}, ${length}, command`, verdictMs, Math.max(...times), said);
+  }
+}
+console.log(`at most ${worstRatio.toFixed(2)} ×`);

@@ -31,6 +31,8 @@ export interface ExplainOptions {
 
 /** So many operations that only a part of them is asked about. */
 const LONG = 200;
+/** Each question about appends reads all values, which grow with the history. */
+const LONG_WITH_APPENDS = 100;
 
 /** For the operations of one key that `checkLinearizability` has found illegal. */
 export function explainIllegal<State, Input, Output>(
@@ -39,7 +41,7 @@ export function explainIllegal<State, Input, Output>(
   { showTime = String }: ExplainOptions = {},
 ): Contradiction<Input, Output> {
   const all = refuted.operations;
-  const isLong = all.length >= LONG;
+  const isLong = all.length >= (hasAppends(all) ? LONG_WITH_APPENDS : LONG);
   const budget = isLong ? budgetOfLong(refuted) : budgetOfShort();
   const questions = new Questions(model, budget);
   const denied = deniedWrite(model, all);

@@ -19,8 +19,8 @@ const WORK_PER_OPEN = 1 / 10;
 /** One question alone may use up a part of what is left. */
 const SHARE = 1 / 4;
 
-/** Enough to cut a short history down to what matters, in a fraction of a second. */
-export const budgetOfShort = (): Budget => ({ left: 200_000 });
+/** Enough to cut a short history down to what matters, in less time than the command takes to start. */
+export const budgetOfShort = (): Budget => ({ left: 45_000 });
 
 /** Enough for a few dozen operations, in milliseconds. */
 const WORK_OF_CORE = 8000;
