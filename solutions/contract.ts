@@ -211,10 +211,13 @@ function pointsAreEarned(
 
   test('the solution passes, and one seed gives one run', QUICK, async () => {
     const again = await open(lab, solution);
-    // Realms in which other scenarios have run before, and the trace kept: the run is the same.
+    // Realms in which other scenarios have run before, the trace kept and the code not: the run is the same.
     for (const [scenario, { first }] of [...(await solved())].reverse()) {
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
-      const { result: second } = await again.run(scenario, FIRST_SEED, { keepTrace: true });
+      const { result: second } = await again.run(scenario, FIRST_SEED, {
+        keepTrace: true,
+        isPlain: true,
+      });
       expect([scenario.id, second.traceHash]).toEqual([scenario.id, first.traceHash]);
     }
     again.close();

@@ -22,12 +22,13 @@ import { ChartRecorder } from './chart.ts';
 import { Delivery } from './delivery.ts';
 import { FaultMethods } from './fault-methods.ts';
 import { type ArgumentsOf, type FaultName, type Scene, strike } from './faults.ts';
-import type { Cluster, CpuUse, Invariant, Measure, RequestOutcome, Watch } from './interface.ts';
+import type { Cluster, CpuUse, Invariant, Measure, RequestOutcome } from './interface.ts';
 import type { NodeRules } from './node-rules.ts';
 import { Observer } from './observer.ts';
 import { Process } from './process.ts';
 import { Recorder } from './recorder.ts';
 import type { CrashPoint } from './surroundings.ts';
+import { ClusterWatch } from './watch.ts';
 import { RunEnded, Watchers } from './watchers.ts';
 
 /** Where the date varies, it is one of the three years from the usual one on. */
@@ -108,7 +109,7 @@ export class SimCluster extends FaultMethods implements Cluster {
     this.nodes = names.filter((id) => !isClient(id));
     this.clients = names.filter(isClient);
     this.#network = new Network(seed, names.length);
-    this.#watchers = new Watchers(options.invariants, this.#watch());
+    this.#watchers = new Watchers(options.invariants, new ClusterWatch(this));
     this.#delivery = new Delivery({
       simulation: this.simulation,
       network: this.#network,
@@ -149,19 +150,6 @@ export class SimCluster extends FaultMethods implements Cluster {
       reorder: (messages, picks) => {
         this.#delivery.turnstile = new Turnstile(this.simulation, messages, picks);
       },
-    };
-  }
-
-  /** What invariants may do. */
-  #watch(): Watch {
-    const { simulation } = this;
-    return {
-      get nowMs() {
-        return simulation.nowMs;
-      },
-      state: (name, make) => this.state(name, make),
-      fail: (failure) => this.fail(failure),
-      note: (text) => this.note(text),
     };
   }
 

@@ -110,12 +110,12 @@ export class Delivery {
     const { api } = to.realm;
     // The only time that the sender's object is read: a getter in it could say something else later.
     const body = api.copy(value);
-    const sizeBytes = api.meter[0] as number;
+    const sizeBytes = api.meter.sizeBytes;
     if (sizeBytes === -1) return 'not plain';
     if (sizeBytes > MESSAGE_BYTES_MAX) {
       return `the message has ${sizeBytes} bytes; at most ${MESSAGE_BYTES_MAX} are allowed`;
     }
-    const hash = (api.meter[1] as number) | 0;
+    const hash = api.meter.hash;
     this.#recorder.tally(kind, method, sizeBytes);
     let wire: WireMessage | undefined;
     if (this.#watchers.seeMessages || this.#network.filter || this.#recorder.trace.keeping) {

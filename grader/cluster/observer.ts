@@ -54,7 +54,7 @@ export class Observer implements Surroundings<Process> {
   }
 
   get recorded(): number {
-    return this.#given.recorder.trace.records.length;
+    return this.#given.recorder.trace.length;
   }
 
   methodsOf(node: NodeId): string {
@@ -94,7 +94,7 @@ export class Observer implements Surroundings<Process> {
   emitted(from: Process, name: string, value: unknown): void {
     const { recorder, watchers, lab } = this.#given;
     const inWords = lab.outputWords !== undefined && Object.hasOwn(lab.outputWords, name);
-    const detail = from.realm.api.meter[1] as number;
+    const detail = from.realm.api.meter.hash;
     recorder.mark(
       { kind: 'emit', emitted: { name, value, inWords }, cause: from.cause },
       from,
@@ -142,7 +142,7 @@ export class Observer implements Surroundings<Process> {
 
   #look(process: Process): unknown {
     this.#isLooking = !this.#given.watchers.seeStates;
-    const state = process.inspect();
+    const state = process.inspect(true);
     this.#isLooking = false;
     return state;
   }

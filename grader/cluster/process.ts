@@ -13,10 +13,11 @@ import { NodeClock } from '../sim/clock.ts';
 import { CpuQueue } from '../sim/cpu.ts';
 import { type CrashMode, SimDisk } from '../sim/disk.ts';
 import { DiskQueue } from '../sim/disk-queue.ts';
-import { type DiskRequest, isSync, perform, performUnsynced } from '../sim/disk-request.ts';
+import { performUnsynced } from '../sim/disk-request.ts';
 import { Pending } from '../sim/pending.ts';
 import { Choice, keyed, keyedBits } from '../sim/prng.ts';
 import { EventGroup, type SimEvent } from '../sim/queue.ts';
+import { DiskCalls } from './disk-calls.ts';
 import type { RequestOutcome } from './interface.ts';
 import type { CrashPoint, Origin, Surroundings } from './surroundings.ts';
 
@@ -26,14 +27,9 @@ interface Request {
   readonly done: (outcome: RequestOutcome) => void;
 }
 
-/** An operation of the disk, from its call to its answer. */
-interface DiskOperation {
-  readonly request: DiskRequest;
-  readonly life: number;
-  /** The record that led to it; once it is done, its own. */
-  cause: number | undefined;
-  error: string;
-  data: string | undefined;
+interface Work {
+  readonly operation: number;
+  readonly costMs: number;
 }
 
 const TIMER = { kind: 'timer' } as const;
@@ -41,7 +37,7 @@ const TIMER = { kind: 'timer' } as const;
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
 
-export class Process {
+export class Process implements HostFunctions, Tenant {
   readonly id: NodeId;
   readonly index: number;
   readonly realm: NodeRealm;
@@ -66,7 +62,7 @@ export class Process {
   origins = new Pending<Origin<Process>>();
 
   readonly #around: Surroundings<Process>;
-  readonly #tenant: Tenant;
+  readonly #diskCalls: DiskCalls<Process>;
   /** The CPUs of the node, and what waits for them. */
   readonly cpu: CpuQueue;
   #timers = new Pending<SimEvent>();
@@ -100,8 +96,16 @@ export class Process {
     this.#around = around;
     this.clock = new NodeClock(startMs);
     this.diskQueue = new DiskQueue(around.simulation, index);
+    this.#diskCalls = new DiskCalls<Process>(this, around);
     this.cpu = new CpuQueue(around.simulation, { workers: 1 });
-    this.#tenant = { host: this.#hostFunctions(), slot: index };
+  }
+
+  get host(): HostFunctions {
+    return this;
+  }
+
+  get slot(): number {
+    return this.index;
   }
 
   /** What part of the submission is running at this moment, if any. */
@@ -222,14 +226,14 @@ export class Process {
     this.#around.tell({ kind: 'call', called: { method, args }, call }, this);
   }
 
-  inspect(): unknown {
+  inspect(mayRepeat = false): unknown {
     if (!this.up) return undefined;
     const { entries } = this.#around;
-    const before = this.realm.attach(this.#tenant);
-    const state = this.realm.api.inspect();
+    const before = this.realm.attach(this);
+    const state = this.realm.api.inspect(mayRepeat);
     // A microtask that it leaves behind would run in the next life, or in that of another node.
     if (entries.underWay === 0) this.realm.drain();
-    else if (before !== undefined && before !== this.#tenant) {
+    else if (before !== undefined && before !== this) {
       entries.haveNested = true;
       this.realm.attach(before);
     }
@@ -264,7 +268,7 @@ export class Process {
     this.#isRunning = true;
     const { entries } = this.#around;
     if (entries.underWay++ > 0) entries.haveNested = true;
-    return this.realm.attach(this.#tenant);
+    return this.realm.attach(this);
   }
 
   /** After a piece of the submission: runs its microtasks. */
@@ -278,7 +282,7 @@ export class Process {
   }
 
   /** Counts down to the crash point; true when this was it. */
-  #passes(boundary: CrashPoint['boundary'], method = '', ending = ''): boolean {
+  passes(boundary: CrashPoint['boundary'], method = '', ending = ''): boolean {
     this.passed[boundary]++;
     const point = this.crashPoint;
     if (point === undefined || point.boundary !== boundary) return false;
@@ -286,82 +290,84 @@ export class Process {
     return --point.remaining <= 0;
   }
 
-  #hostFunctions(): HostFunctions {
-    const { simulation } = this.#around;
-    const send: HostFunctions['send'] = (peer, method, args, callId, timeoutMs) => {
-      if (this.#doomed) return '';
-      // Frames of the grader are left out, so that Node's limit counts only those of the submission.
-      if (this.#around.keepsStacks) {
-        this.site = {};
-        Error.captureStackTrace(this.site, send);
-      }
-      const problem = this.#around.sendRequest(this, peer, method, args, callId, timeoutMs);
-      this.site = undefined;
-      if (problem === '' && this.#passes('send', method)) this.#doomed = true;
-      return problem;
-    };
-    return {
-      wallMs: () => this.clock.wallMs(simulation.nowUs),
-      monotonicMs: () => this.clock.monotonicMs(simulation.nowUs),
-      setTimer: (id, delayMs) => this.#setTimer(id, delayMs),
-      clearTimer: (id) => this.#timers.take(id)?.cancel(),
-      send,
-      reply: (token, value) => {
-        const origin = this.origins.take(token);
-        if (origin === undefined || this.#doomed) return '';
-        const problem = this.#around.sendReply(this, origin, value);
-        if (problem === '' && this.#passes('send', origin.method, '.reply')) this.#doomed = true;
-        return problem;
-      },
-      disk: (operation, kind, file, data, size) => {
-        if (!this.#doomed) this.#startDisk({ operation, kind, file, data, size });
-      },
-      work: (operation, costMs) => {
-        if (this.#doomed) return;
-        const job = { operation, costMs };
-        this.cpu.offer(costMs * 1000, () => this.deliver(this.life, this.#finishWork, job));
-      },
-      emit: (name, value) => {
-        if (!this.#doomed) this.#around.emitted(this, name, value);
-      },
-      answer: (token, ok, value, stack) => {
-        const request = this.#requests.get(token);
-        this.#requests.delete(token);
-        if (this.#doomed || request === undefined) return;
-        const answered = { method: request.method, ok, value };
-        this.#around.tell({ kind: 'return', call: token, answered, cause: this.cause }, this);
-        const where = this.#around.placeOf(stack);
-        request.done(ok ? { ok, value } : { ok, error: String(value), where });
-      },
-      log: (text) => {
-        if (++this.#logLines > LOG_LINES_MAX) return;
-        this.#around.mark({ kind: 'log', words: text }, this, text.length);
-      },
-      failed: (kind, doing, text, stack) => {
-        if (!this.#doomed) this.#around.programFailed(this, kind, doing, text, stack);
-      },
-    };
+  // What the realm calls.
+
+  wallMs(): number {
+    return this.clock.wallMs(this.#around.simulation.nowUs);
   }
 
-  readonly #finishWork = ({ operation, costMs }: { operation: number; costMs: number }): void => {
+  monotonicMs(): number {
+    return this.clock.monotonicMs(this.#around.simulation.nowUs);
+  }
+
+  send(peer: NodeId, method: string, args: unknown, callId: number, timeoutMs: number): string {
+    if (this.#doomed) return '';
+    // Frames of the grader are left out, so that Node's limit counts only those of the submission.
+    if (this.#around.keepsStacks) {
+      this.site = {};
+      Error.captureStackTrace(this.site, this.send);
+    }
+    const problem = this.#around.sendRequest(this, peer, method, args, callId, timeoutMs);
+    this.site = undefined;
+    if (problem === '' && this.passes('send', method)) this.#doomed = true;
+    return problem;
+  }
+
+  reply(token: number, value: unknown): string {
+    const origin = this.origins.take(token);
+    if (origin === undefined || this.#doomed) return '';
+    const problem = this.#around.sendReply(this, origin, value);
+    if (problem === '' && this.passes('send', origin.method, '.reply')) this.#doomed = true;
+    return problem;
+  }
+
+  emit(name: string, value: unknown): void {
+    if (!this.#doomed) this.#around.emitted(this, name, value);
+  }
+
+  answer(token: number, ok: boolean, value: unknown, stack: string): void {
+    const request = this.#requests.get(token);
+    this.#requests.delete(token);
+    if (this.#doomed || request === undefined) return;
+    const answered = { method: request.method, ok, value };
+    this.#around.tell({ kind: 'return', call: token, answered, cause: this.cause }, this);
+    const where = this.#around.placeOf(stack);
+    request.done(ok ? { ok, value } : { ok, error: String(value), where });
+  }
+
+  log(text: string): void {
+    if (++this.#logLines > LOG_LINES_MAX) return;
+    this.#around.mark({ kind: 'log', words: text }, this, text.length);
+  }
+
+  failed(kind: 'crash' | 'contract', doing: string, text: string, stack: string): void {
+    if (!this.#doomed) this.#around.programFailed(this, kind, doing, text, stack);
+  }
+
+  work(operation: number, costMs: number): void {
+    if (!this.#doomed) this.cpu.offer(costMs * 1000, this.#workIsDone, { operation, costMs });
+  }
+
+  readonly #workIsDone = (job: Work) => this.deliver(this.life, this.#finishWork, job);
+
+  readonly #finishWork = ({ operation, costMs }: Work): void => {
     this.#around.mark({ kind: 'work', costMs }, this, operation);
     this.realm.api.workDone(operation);
   };
 
-  #setTimer(id: number, delayMs: number): void {
+  setTimer(id: number, delayMs: number): void {
     if (this.#timers.size >= TIMERS_MAX) {
-      this.#around.programFailed(
-        this,
-        'contract',
-        'setTimeout',
-        `more than ${TIMERS_MAX} timers are waiting`,
-        '',
-      );
+      const text = `more than ${TIMERS_MAX} timers are waiting`;
+      this.#around.programFailed(this, 'contract', 'setTimeout', text, '');
       return;
     }
     const { simulation } = this.#around;
     const delayUs = this.clock.toSimulationUs(delayMs);
     this.#timers.add(id, simulation.schedule(delayUs, this.#timerIsDue, id, this.#alarms));
+  }
+
+  clearTimer(id: number): void {
+    this.#timers.take(id)?.cancel();
   }
 
   readonly #timerIsDue = (id: number) => this.deliver(this.life, this.#fireTimer, id);
@@ -373,34 +379,7 @@ export class Process {
     this.realm.api.fireTimer(id);
   };
 
-  #startDisk(request: DiskRequest): void {
-    if (isSync(request)) this.#around.fsync(this, 'begin');
-    const { life, cause } = this;
-    const operation = { request, life, cause, error: '', data: undefined };
-    const delayUs = this.diskQueue.begin(request, life);
-    this.#around.simulation.schedule(delayUs, this.#finishDisk, operation);
+  useDisk(operation: number, kind: string, file: string, data: string, size: number): void {
+    if (!this.#doomed) this.#diskCalls.begin({ operation, kind, file, data, size });
   }
-
-  readonly #finishDisk = (operation: DiskOperation): void => {
-    const { request, life, cause } = operation;
-    if (!this.up || this.life !== life) return;
-    this.diskQueue.end();
-    const { error, data } = perform(this.disk, request);
-    operation.error = error;
-    operation.data = data;
-    operation.cause = this.#around.recorded;
-    const detail = request.data.length + (error === '' ? 0 : 1);
-    this.#around.mark({ kind: 'disk', request, error, cause }, this, detail);
-    if (isSync(request)) this.#around.fsync(this, error === '' ? 'done' : 'failed');
-    const boundary = isSync(request) ? 'fsync' : 'write';
-    if (request.kind !== 'read' && request.kind !== 'list' && this.#passes(boundary)) {
-      this.crash();
-      this.#around.stepped(this);
-    } else this.deliver(life, this.#answerDisk, operation);
-  };
-
-  readonly #answerDisk = ({ request, cause, error, data }: DiskOperation): void => {
-    this.cause = cause;
-    this.realm.api.diskDone(request.operation, error, data);
-  };
 }

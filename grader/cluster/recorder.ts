@@ -46,7 +46,7 @@ export class Recorder {
 
   /** For what is told but not hashed: a call of the workload, say. */
   tell(event: TraceEvent, process?: Process): void {
-    if (this.trace.keeping) this.trace.keep(this.#simulation.nowMs, process?.id, event);
+    if (this.trace.keeping) this.trace.keep(this.#simulation.nowUs, process?.id, event);
   }
 
   /** A call that never left; of those of one node, the first is told. */
@@ -78,7 +78,7 @@ export class Recorder {
   delivered(to: Process, { hash, number, wire }: Recorded, isCopy: boolean): void {
     this.trace.mark(HASHED.deliver, this.#simulation.nowUs, to.index, hash);
     if (!this.trace.keeping || wire === undefined) return;
-    to.cause = this.trace.records.length;
+    to.cause = this.trace.length;
     this.tell({ kind: 'deliver', message: number, method: wire.method, wire, isCopy }, to);
   }
 
@@ -91,7 +91,7 @@ export class Recorder {
 
   /** The state of a node after an event, for a trace. */
   state(process: Process, state: unknown): void {
-    if (!this.trace.keeping) return;
+    if (!this.trace.keeping || (state && state === this.#lastState[process.index])) return;
     this.#noteRole(process, state);
     this.changes(process, state);
   }

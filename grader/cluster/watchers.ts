@@ -67,14 +67,17 @@ export class Watchers {
   }
 
   emitted(node: NodeId, name: string, value: unknown): void {
-    if (this.#ended === undefined) {
-      this.observe(() => {
+    try {
+      if (this.#ended === undefined)
         for (const hook of this.#onEmit) hook(node, name, value, this.#watch);
-      });
+    } catch (error) {
+      this.#ended ??= error;
     }
-    this.observe(() => {
+    try {
       for (const listener of this.emits) listener(node, name, value);
-    });
+    } catch (error) {
+      this.#ended ??= error;
+    }
   }
 
   notify(tell: (invariant: Invariant, watch: Watch) => void): void {

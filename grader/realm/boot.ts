@@ -13,9 +13,9 @@
 
 import type { NodeId } from '../node.ts';
 import { kindOf } from '../sim/names.ts';
-import { Pending } from '../sim/pending.ts';
+import { bareList, Pending } from '../sim/pending.ts';
 import { mix } from '../sim/prng.ts';
-import { copy, meter, whyNotPlain } from './copy.ts';
+import { copy, isAsSeen, meter, whyNotPlain } from './copy.ts';
 import { settleDisk } from './disk.ts';
 import { hardenGlobals, installGlobals, type Timers } from './globals.ts';
 import type { Life } from './life.ts';
@@ -92,7 +92,9 @@ export function install(
       nextId: firstId,
       node: {},
       randomState: randomSeed,
-      variables: [],
+      variables: bareList(0),
+      state: undefined,
+      stateSeen: bareList(0),
       isOneProgram: true,
     };
     lives[slot] = born;
@@ -108,26 +110,23 @@ export function install(
     host.failed('contract', `its handler of ${method}`, `the reply cannot be sent: ${why}`, '');
   }
 
-  /** Calls a method of the node, and gives a copy of what it returns. */
-  function invoke(method: string, args: unknown[]): unknown {
-    try {
-      const result = (life.node[method] as (...args: unknown[]) => unknown).apply(life.node, args);
-      if (isThenable(result)) {
-        PromiseResolve(result).then(undefined, (error: unknown) => crashed(`${method}()`, error));
-        return undefined;
-      }
-      const plain = copy(result);
-      if (meter[0] === -1) {
-        const why =
-          whyNotPlain(result, `what ${method}() returns`) ?? 'it returns something unreadable';
-        host.failed('contract', `${method}()`, why, '');
-      }
-      return plain;
-    } catch (error) {
-      crashed(`${method}()`, error);
+  /** A copy of what a method of the node has returned. */
+  function resultOf(method: string, result: unknown): unknown {
+    if (isThenable(result)) {
+      PromiseResolve(result).then(undefined, (error: unknown) => crashed(`${method}()`, error));
       return undefined;
     }
+    const plain = copy(result);
+    if (meter.sizeBytes === -1) {
+      const why =
+        whyNotPlain(result, `what ${method}() returns`) ?? 'it returns something unreadable';
+      host.failed('contract', `${method}()`, why, '');
+    }
+    return plain;
   }
+
+  const called = (method: string, argsJson: string): unknown =>
+    (life.node[method] as (...args: unknown[]) => unknown).apply(life.node, JSON.parse(argsJson));
 
   /** Evaluates the submission's modules and makes the node. Returns '' or what is wrong. */
   function load(id: NodeId, context: unknown, methods: readonly string[]): string {
@@ -238,18 +237,21 @@ export function install(
       if (pending) settleDisk(pending, error, data);
     },
 
-    invoke: (method, argsJson) => invoke(method, JSON.parse(argsJson)),
+    invoke(method, argsJson) {
+      try {
+        return resultOf(method, called(method, argsJson));
+      } catch (error) {
+        crashed(`${method}()`, error);
+        return undefined;
+      }
+    },
 
     request(method, argsJson, token) {
       try {
-        const result = (life.node[method] as (...args: unknown[]) => unknown).apply(
-          life.node,
-          JSON.parse(argsJson),
-        );
-        PromiseResolve(result).then(
+        PromiseResolve(called(method, argsJson)).then(
           (value) => {
             const plain = copy(value);
-            if (meter[0] === -1) {
+            if (meter.sizeBytes === -1) {
               host.failed(
                 'contract',
                 `${method}()`,
@@ -265,9 +267,18 @@ export function install(
       }
     },
 
-    inspect() {
-      if (typeof life.node.inspect !== 'function') return undefined;
-      return invoke('inspect', []);
+    inspect(mayRepeat) {
+      const { node } = life;
+      if (typeof node.inspect !== 'function') return undefined;
+      try {
+        const state = node.inspect();
+        if (!mayRepeat) return resultOf('inspect', state);
+        if (!isAsSeen(state, life.stateSeen)) life.state = resultOf('inspect', state);
+        return life.state;
+      } catch (error) {
+        crashed('inspect()', error);
+        return undefined;
+      }
     },
   };
 }

@@ -4,8 +4,8 @@
  */
 import { charCodeAt } from './text.ts';
 
-/** What the last `copy` saw: [size in bytes, hash of the content]. Read by the host. */
-export const meter = new Float64Array(2);
+/** What the last `copy` saw. Read by the host. */
+export const meter = { sizeBytes: 0, hash: 0 };
 
 const DEPTH_MAX = 64;
 /** Of all arrays in a value together. No message holds as many, but a Proxy can claim any length. */
@@ -40,12 +40,12 @@ export function copy(value: unknown): unknown {
   items = 0;
   try {
     const result = copyValue(value, 0);
-    meter[0] = size;
-    meter[1] = hash;
+    meter.sizeBytes = size;
+    meter.hash = hash;
     return result;
   } catch {
-    meter[0] = -1;
-    meter[1] = 0;
+    meter.sizeBytes = -1;
+    meter.hash = 0;
     return undefined;
   } finally {
     size = outerSize;
@@ -131,6 +131,28 @@ function isPlain(value: object): boolean {
 
 function isBytes(value: object): value is Uint8Array {
   return ArrayBuffer.isView(value) && BYTES.includes(apply(tagOf, value, []));
+}
+
+/**
+ * Whether an object has the members that it had the last time, and none of them could have changed inside.
+ * `seen` holds their names and values side by side, and is brought up to date.
+ */
+export function isAsSeen(value: unknown, seen: unknown[]): boolean {
+  let at = 0;
+  let isSame = typeof value === 'object' && !isArray(value);
+  for (const name in isSame ? (value as object) : undefined) {
+    const member = (value as Record<string, unknown>)[name];
+    const isOpen = typeof member === 'object' && member !== null;
+    if (isOpen || seen[at] !== name || !Object.is(seen[at + 1], member)) {
+      isSame = false;
+      seen[at] = name;
+      seen[at + 1] = member;
+    }
+    at += 2;
+  }
+  if (seen.length === at) return isSame && at > 0;
+  seen.length = at;
+  return false;
 }
 
 /** Says what the first thing is that cannot travel, and where. Never throws. */

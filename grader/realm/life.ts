@@ -25,6 +25,9 @@ export interface Life {
   randomState: number;
   /** Its values of the variables that kept code mentions, while another life has its turn. */
   readonly variables: unknown[];
+  /** The last copy of what `inspect` gave, and the members that it was made of. */
+  state: unknown;
+  readonly stateSeen: unknown[];
   /** All nodes run the same class: a method that one of them does not serve, none does. */
   isOneProgram: boolean;
 }

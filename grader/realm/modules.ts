@@ -37,24 +37,25 @@ export function keptModules(factory: KeptFactory): Modules {
 
 /** Evaluates the modules, and gives the default export. */
 export function defaultExportOf({ evaluate }: Modules): unknown {
-  const module = newModule();
+  const module = Object.freeze(new Module());
   evaluate(requireGiven, module, module.exports);
   return module.exports.default;
 }
 
 /** A bundle sets its exports before any of its files runs. So none of them can replace a given program. */
-function newModule(): { exports: Exports } {
-  const none: Exports = {};
-  let exports = none;
-  return Object.freeze({
-    get exports() {
-      return exports;
-    },
-    set exports(given) {
-      if (exports !== none) throw new Error('module.exports is set already: use export instead');
-      exports = given;
-    },
-  });
+class Module {
+  #exports: Exports = {};
+  #isSet = false;
+
+  get exports(): Exports {
+    return this.#exports;
+  }
+
+  set exports(given) {
+    if (this.#isSet) throw new Error('module.exports is set already: use export instead');
+    this.#isSet = true;
+    this.#exports = given;
+  }
 }
 
 const GIVEN = Object.freeze({ RpcError, DiskError, sleep });
@@ -67,4 +68,4 @@ function requireGiven(name: string): unknown {
 }
 
 /** What the modules of all lives can reach. */
-export const OF_ALL_MODULES: readonly object[] = [GIVEN, requireGiven];
+export const OF_ALL_MODULES: readonly object[] = [GIVEN, requireGiven, Module];

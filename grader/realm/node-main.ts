@@ -39,7 +39,7 @@ const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
 const plain = (value: unknown) => {
   const copied = realm.api.copy(value);
   // A function: the wire packs it as "cannot be copied".
-  return realm.api.meter[0] === -1 ? does : copied;
+  return realm.api.meter.sizeBytes === -1 ? does : copied;
 };
 const host: HostFunctions = {
   wallMs: () => clocks[0],
@@ -49,7 +49,7 @@ const host: HostFunctions = {
   send: (peer, method, args, callId, timeoutMs) =>
     ask('send', [peer, method, plain(args), callId, timeoutMs]),
   reply: (token, value) => ask('reply', [token, plain(value)]),
-  disk: does('disk'),
+  useDisk: does('useDisk'),
   work: does('work'),
   emit: does('emit'),
   answer: does('answer'),

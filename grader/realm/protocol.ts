@@ -11,7 +11,7 @@ export interface HostFunctions {
   send(peer: NodeId, method: string, args: unknown, callId: number, timeoutMs: number): string;
   /** '' or what is wrong. */
   reply(token: number, value: unknown): string;
-  disk(operation: number, kind: string, file: string, data: string, size: number): void;
+  useDisk(operation: number, kind: string, file: string, data: string, size: number): void;
   /** Keeps a CPU of the node busy; `workDone` follows. */
   work(operation: number, costMs: number): void;
   emit(name: string, value: unknown): void;
@@ -24,7 +24,7 @@ export interface HostFunctions {
 
 /** What the host can call. */
 export interface RealmApi {
-  readonly meter: Float64Array;
+  readonly meter: { readonly sizeBytes: number; readonly hash: number };
   copy(value: unknown): unknown;
   /** Before a run: whether its lives share classes and functions, see `bundler/kept-code.ts`. */
   keepCode(isKept: boolean): void;
@@ -40,7 +40,8 @@ export interface RealmApi {
   workDone(operation: number): void;
   invoke(method: string, argsJson: string): unknown;
   request(method: string, argsJson: string, token: number): void;
-  inspect(): unknown;
+  /** `mayRepeat`: if nothing has changed, the last such copy will do. */
+  inspect(mayRepeat: boolean): unknown;
   /** JSON of { text, stack, own }; `own` when the error was made in this realm. */
   describe(error: unknown): string;
 }

@@ -92,7 +92,8 @@ export class Realm implements NodeRealm {
       send: (peer, method, args, callId, timeoutMs) =>
         host().send(peer, method, args, callId, timeoutMs),
       reply: (token, value) => host().reply(token, value),
-      disk: (operation, kind, file, data, size) => host().disk(operation, kind, file, data, size),
+      useDisk: (operation, kind, file, data, size) =>
+        host().useDisk(operation, kind, file, data, size),
       work: (operation, costMs) => host().work(operation, costMs),
       emit: (name, value) => host().emit(name, value),
       answer: (token, ok, value, stack) => host().answer(token, ok, value, stack),

@@ -152,8 +152,8 @@ export class RemoteRealm implements NodeRealm {
     const [a, b, c, d, e] = values;
     if (effect === 'setTimer') host.setTimer(number(a), number(b));
     else if (effect === 'clearTimer') host.clearTimer(number(a));
-    else if (effect === 'disk')
-      host.disk(number(a), String(b), String(c), String(d ?? ''), number(e ?? 0));
+    else if (effect === 'useDisk')
+      host.useDisk(number(a), String(b), String(c), String(d ?? ''), number(e ?? 0));
     else if (effect === 'work') host.work(number(a), number(b));
     else if (effect === 'answer') host.answer(number(a), b === true, copy(c), String(d ?? ''));
     else if (effect === 'log') host.log(String(a));
@@ -163,7 +163,7 @@ export class RemoteRealm implements NodeRealm {
     else {
       // Copied on this side for its hash, which goes into that of the run.
       const value = copy(b);
-      if (meter[0] !== -1) host.emit(String(a), value);
+      if (meter.sizeBytes !== -1) host.emit(String(a), value);
     }
   }
 

@@ -12,7 +12,7 @@ export function servicesOf(host: HostFunctions, current: () => Life) {
   const disk = diskOf((pending, kind, data, size) => {
     const id = current().nextId++;
     current().diskOperations.add(id, pending);
-    host.disk(id, kind, pending.file, data, size);
+    host.useDisk(id, kind, pending.file, data, size);
   });
 
   function call(
@@ -66,7 +66,7 @@ export function servicesOf(host: HostFunctions, current: () => Life) {
 
   function emit(name: string, value: unknown): void {
     const plain = copy(value);
-    if (meter[0] === -1)
+    if (meter.sizeBytes === -1)
       throw new TypeError(`emit("${name}"): ${whyNotPlain(value, 'value') ?? 'not plain data'}`);
     host.emit(String(name), plain);
   }

@@ -39,6 +39,8 @@ interface RunChoice {
   readonly findsLoops?: boolean;
   /** A longer run is of no interest. */
   readonly eventsMax?: number;
+  /** Without kept code: a run that is known to fail would only be made twice. */
+  readonly isPlain?: boolean;
   /** One of many tries, of which the last is run again: a failure need not be confirmed. */
   readonly isTentative?: boolean;
   /** What is to be different. */
@@ -148,8 +150,8 @@ export class Session {
       this.#housed(scenario, seed, options, { count, isShared, keepsCode });
     const isFleet = count > REALMS_MAX;
     if (this.#isApart || this.#nesting.has(scenario)) return housed(isFleet);
-    // Whoever keeps a trace mostly looks at a failure.
-    const keepsCode = !options.keepTrace && this.#programOf(scenario).hasKeptCode;
+    const keepsCode =
+      !(options.isPlain || options.keepStacks) && this.#programOf(scenario).hasKeptCode;
     let run = await housed(true, keepsCode);
     // Kept classes are frozen. No program fails because it wants to change one.
     const isFailure = run.result.verdict !== 'passed' && !run.realmsSpoiled && !run.hasNested;

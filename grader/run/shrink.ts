@@ -20,6 +20,8 @@ const SINGLES_MAX = 200;
 /** The shares of a wait between two steps that are tried, in this order. */
 const WAITS = [0, 0.25, 0.5, 0.75];
 
+const TOLD = { keepTrace: true, isPlain: true };
+
 /** Undefined when the run does not fail. With a budget of 0, it is told as it was drawn. */
 export async function shrink(
   session: Session,
@@ -27,7 +29,7 @@ export async function shrink(
   seed: number,
   budget = SHRINK_BUDGET,
 ): Promise<Shrunk | undefined> {
-  const before = await session.run(scenario, seed, { keepTrace: true, findsLoops: true });
+  const before = await session.run(scenario, seed, { ...TOLD, findsLoops: true });
   const { finding } = before.result;
   if (finding === undefined) return undefined;
   // Each run with an endless loop takes seconds, and its place says more than a shorter story.
@@ -41,7 +43,7 @@ export async function shrink(
   await search.closeUp();
 
   const told = async (plan: readonly Step[]): Promise<Shrunk | undefined> => {
-    const { result, trace } = await session.run(scenario, seed, { plan, keepTrace: true });
+    const { result, trace } = await session.run(scenario, seed, { ...TOLD, plan });
     const { finding, traceHash } = result;
     return (
       finding && {

@@ -21,7 +21,8 @@ export interface CpuQueueOptions {
 interface Job {
   /** What it costs; once it is in service, what it takes. */
   serviceUs: number;
-  readonly done: () => void;
+  readonly done: (subject: never) => void;
+  readonly subject: unknown;
 }
 
 export class CpuQueue {
@@ -89,8 +90,8 @@ export class CpuQueue {
   }
 
   /** Takes a job, into service at once or into the line; false when the line is full. */
-  offer(serviceUs: number, done: () => void): boolean {
-    const job = { serviceUs, done };
+  offer<T>(serviceUs: number, done: (subject: T) => void, subject?: T): boolean {
+    const job = { serviceUs, done, subject };
     if (this.#busy < this.#workers) this.#serve(job);
     else if (this.waiting < this.#waitingMax) this.#line.push(job);
     else {
@@ -120,7 +121,7 @@ export class CpuQueue {
     this.#workedUs += job.serviceUs;
     this.#served++;
     this.#admit();
-    job.done();
+    job.done(job.subject as never);
   };
 
   #admit(): void {

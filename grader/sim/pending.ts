@@ -7,10 +7,17 @@
 /** A power of two, as all later sizes are. */
 const FIRST_SIZE = 4;
 
+/**
+ * An array without methods. In a realm the prototypes are frozen, and V8 then stores into an ordinary array by its
+ * slowest path.
+ */
+export const bareList = <T>(length: number): (T | undefined)[] =>
+  Object.setPrototypeOf(new Array(length).fill(undefined), null);
+
 export class Pending<T extends object> {
   size = 0;
   /** Number and value of each place, side by side. */
-  #ring = new Array<number | T | undefined>(2 * FIRST_SIZE).fill(undefined);
+  #ring = bareList<number | T>(2 * FIRST_SIZE);
   #overtaken: Map<number, T> | undefined;
 
   /** `id` is not waiting yet. */
@@ -51,7 +58,7 @@ export class Pending<T extends object> {
 
   #grow(): void {
     const old = this.#ring;
-    this.#ring = new Array(2 * old.length).fill(undefined);
+    this.#ring = bareList(2 * old.length);
     for (let at = 0; at < old.length; at += 2)
       if (old[at] !== undefined) this.#put(old[at] as number, old[at + 1] as T);
   }

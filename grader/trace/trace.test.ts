@@ -16,6 +16,16 @@ test('a trace has the same hash whether it is kept or not', () => {
   expect(other.hash).not.toBe(hashes[0]);
 });
 
+test('a long trace gives all its events in order, also when it is read meanwhile', () => {
+  const trace = new Trace(true);
+  const all = Array.from({ length: 1500 }, (_, i) => [i / 1000, `n${i % 3}`, `${i}`] as const);
+  for (const [i, [, node, words]] of all.entries()) {
+    trace.keep(i, node, { kind: 'log', words });
+    if (i === 700) expect(trace.records).toHaveLength(701);
+  }
+  expect(trace.records.map(({ atMs, node, facts }) => [atMs, node, facts.words])).toEqual(all);
+});
+
 const wire = { kind: 'reply', from: 'n1', to: 'n2', method: 'fetch shard' } as const;
 const message = {
   message: 7,

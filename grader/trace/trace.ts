@@ -38,11 +38,23 @@ export class TraceRecord {
   }
 }
 
+/**
+ * Events of one page. A single long list would soon be moved among the old objects, and from there keep the events of
+ * a run that is over alive, to be copied again and again.
+ */
+const PAGE_EVENTS = 512;
+const FIELDS = 3;
+
 export class Trace {
-  readonly records: TraceRecord[] = [];
   readonly keeping: boolean;
+  /** How many events are kept. */
+  length = 0;
   readonly #outputWords: OutputWords;
   readonly #hash = new RunHash();
+  /** Time, node and facts of each event, side by side. */
+  readonly #pages: unknown[][] = [];
+  #page: unknown[] = [];
+  readonly #records: TraceRecord[] = [];
 
   constructor(keeping: boolean, outputWords: OutputWords = {}) {
     this.keeping = keeping;
@@ -55,8 +67,27 @@ export class Trace {
   }
 
   /** Call it only when `keeping`. */
-  keep(atMs: number, node: string | undefined, facts: TraceEvent): void {
-    this.records.push(new TraceRecord(atMs, node, facts, this.#outputWords));
+  keep(atUs: number, node: string | undefined, facts: TraceEvent): void {
+    const at = FIELDS * (this.length++ % PAGE_EVENTS);
+    if (at === 0) {
+      this.#page = new Array(FIELDS * PAGE_EVENTS);
+      this.#pages.push(this.#page);
+    }
+    this.#page[at] = atUs;
+    this.#page[at + 1] = node;
+    this.#page[at + 2] = facts;
+  }
+
+  get records(): readonly TraceRecord[] {
+    for (let i = this.#records.length; i < this.length; i++) {
+      const page = this.#pages[Math.floor(i / PAGE_EVENTS)] as unknown[];
+      const at = FIELDS * (i % PAGE_EVENTS);
+      const [atMs, node, facts] = [(page[at] as number) / 1000, page[at + 1], page[at + 2]];
+      this.#records.push(
+        new TraceRecord(atMs, node as string | undefined, facts as TraceEvent, this.#outputWords),
+      );
+    }
+    return this.#records;
   }
 
   /** 16 hex digits. */
