@@ -1,4 +1,7 @@
 /** For variants that do a whole step or file in another way: edits that need no copy of what they replace. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { solutionFolder } from '../grader/os/paths.ts';
 
 /**
  * `code` takes the place of the function or method that begins as it does, up to the first bracket. That one
@@ -20,4 +23,14 @@ export function fromIndependent(...repaired: readonly string[]) {
 /** For a lab: all that its entry exports comes from the solution's folder `independent`. */
 export function entryFromIndependent(file: string) {
   return [{ file, find: '', replace: `export * from './independent/${file}';` }];
+}
+
+/** For files that cannot import: each is replaced by the one in the solution's folder `independent`. */
+export function copiesOfIndependent(slug: string, files: readonly string[]) {
+  const folder = join(solutionFolder(slug), 'independent');
+  return files.map((file) => ({
+    file,
+    find: '',
+    replace: readFileSync(join(folder, file), 'utf8'),
+  }));
 }

@@ -1,8 +1,6 @@
 /** Two-phase commit and its claims in other words than those of the solution. None may be accused. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Variant } from 'faultlab';
-import { solutionFolder } from '../../grader/os/paths.ts';
+import { copiesOfIndependent } from '../rewritten.ts';
 
 const commit = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
 
@@ -61,10 +59,6 @@ Unused ==`,
   {
     name: 'independent',
     what: 'Written from the handout alone: coordinator and backup share one action, and all claims are without primes.',
-    edit: ['Commit.tla', 'Commit.cfg'].map((file) => ({
-      file,
-      find: '',
-      replace: readFileSync(join(solutionFolder('tla-commit'), 'independent', file), 'utf8'),
-    })),
+    edit: copiesOfIndependent('tla-commit', ['Commit.tla', 'Commit.cfg']),
   },
 ] satisfies Variant[];

@@ -1,8 +1,6 @@
 /** Raft and its invariants in other words than those of the solution. None may be accused. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Variant } from 'faultlab';
-import { solutionFolder } from '../../grader/os/paths.ts';
+import { copiesOfIndependent } from '../rewritten.ts';
 
 const raft = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
 
@@ -64,10 +62,6 @@ TypeOK ==`,
   {
     name: 'independent',
     what: 'Written from the handout alone: quorums as sets, a candidate that yields even when it refuses an entry, and invariants that count.',
-    edit: ['Raft.tla', 'Raft.cfg'].map((file) => ({
-      file,
-      find: '',
-      replace: readFileSync(join(solutionFolder('tla-raft'), 'independent', file), 'utf8'),
-    })),
+    edit: copiesOfIndependent('tla-raft', ['Raft.tla', 'Raft.cfg']),
   },
 ] satisfies Variant[];
