@@ -61,6 +61,8 @@ export interface SimulatedLab extends Lab, NodeRules {
    * that a failure can be shown on the system as it was, whatever has been repaired since.
    */
   readonly shipped?: readonly string[];
+  /** Given files whose classes the grader believes: no submission can replace their methods. @default in an outage, all */
+  readonly sealed?: readonly string[];
   /** Called at the very start of every run, before the nodes boot: the place to subscribe. */
   readonly prepare?: (cluster: Cluster) => void;
   /**

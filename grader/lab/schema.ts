@@ -121,6 +121,7 @@ const simulated = z.strictObject({
   messageWords: byName.optional(),
   closeUp: calls.optional(),
   shipped: texts.optional(),
+  sealed: texts.optional(),
   peers: z.record(z.string(), texts).optional(),
   varies: z
     .strictObject({

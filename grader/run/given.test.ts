@@ -1,4 +1,4 @@
-/** The given system of an outage is in one bundle with the submission, which must not change it. */
+/** The given system of an outage or a lab is in one bundle with the submission, which must not change it. */
 import { expect, test } from 'vitest';
 import { simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
@@ -6,13 +6,12 @@ import type { Scenario } from '../lab/scenario.ts';
 import { solutionFolder } from '../os/paths.ts';
 import { openSession } from './open.ts';
 
-const lab = simulated(await loadLab('cloudflare-2020'));
+const OUTAGE = { slug: 'cloudflare-2020', file: 'trigger.ts' };
 
-/** The first scenario, with this code before the solution's trigger. */
-async function runWith(code: string) {
-  const edits = [
-    { file: 'trigger.ts', find: 'export default', replace: `${code}\nexport default` },
-  ];
+/** The first scenario, with this code in a file of the solution. */
+async function runWith(code: string, { slug, file } = OUTAGE) {
+  const lab = simulated(await loadLab(slug));
+  const edits = [{ file, find: 'export default', replace: `${code}\nexport default` }];
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
   const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1);
   session.close();
@@ -28,4 +27,11 @@ test('a submission cannot replace a method of the given system', async () => {
   const patched = await runWith(`import { Member } from './system/member.ts';
     Reflect.set(Member.prototype, 'start', () => {});`);
   expect(patched).toEqual(await runWith(''));
+});
+
+test('nor one of a service that a lab has sealed', async () => {
+  const where = { slug: 'mapreduce', file: 'worker.ts' };
+  const patch = `import Files from './files.ts';
+    Reflect.set(Files.prototype, 'take', () => 'forged');`;
+  expect(await runWith(patch, where)).toEqual(await runWith('', where));
 });

@@ -49,7 +49,7 @@ export async function loadSubmission(
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
   const shipped = isSimulated(lab) ? (lab.shipped ?? []) : [];
   // An outage is judged by what its given system reports.
-  const sealed = shipped.length > 0 ? lab.given : [];
+  const sealed = (isSimulated(lab) && lab.sealed) || (shipped.length > 0 ? lab.given : []);
   const shape = isSimulated(lab)
     ? { entry: lab.program ?? lab.entry, sealed }
     : { entry: lab.entry, api: `faultlab/${lab.on}` };

@@ -20,6 +20,7 @@ export default defineLab({
   entry: 'store.ts',
   program: 'main.ts',
   given: ['contract.ts', 'crc32.ts', 'main.ts', 'view.ts'],
+  sealed: ['view.ts'],
   methods: {
     s: ['start', 'put', 'get'],
     n: ['start', 'contents', 'inspect'],
