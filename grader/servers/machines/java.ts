@@ -1,6 +1,6 @@
 /** For systems on the JVM: finds Java and an unpacked distribution, and makes a JVM small and quick to start. */
 import { execFile } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 
@@ -88,6 +88,12 @@ export interface JvmOptions {
   readonly classArchive?: string | undefined;
 }
 
+const HUGE_PAGES = '/sys/kernel/mm/transparent_hugepage/enabled';
+
+/** Elsewhere a JVM refuses their option, or warns of it. */
+const hasHugePages = () =>
+  existsSync(HUGE_PAGES) && !readFileSync(HUGE_PAGES, 'utf8').includes('[never]');
+
 /** A server of a lab lives for seconds, beside others: its start counts, and its top speed does not. */
 export function quickJvmFlags({ heapMb, classArchive }: JvmOptions): string[] {
   return [
@@ -95,6 +101,13 @@ export function quickJvmFlags({ heapMb, classArchive }: JvmOptions): string[] {
     `-Xmx${heapMb}m`,
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
+    // Compiling takes a quarter of a start, most of it for inlining.
+    '-XX:C1MaxInlineSize=10',
+    '-XX:C1MaxInlineLevel=2',
+    // At its own address the archive of classes is shared by all JVMs, instead of copied and patched by each.
+    '-XX:+UnlockDiagnosticVMOptions',
+    '-XX:ArchiveRelocationMode=0',
+    ...(hasHugePages() ? ['-XX:+UseTransparentHugePages'] : []),
     // It would be a file in /tmp, which a killed JVM leaves behind.
     '-XX:-UsePerfData',
     '-Djava.net.preferIPv4Stack=true',
