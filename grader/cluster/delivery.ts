@@ -210,8 +210,8 @@ export class Delivery {
 function snapshotOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {
-    const items: unknown[] = [];
-    for (let i = 0; i < value.length; i++) items.push(snapshotOf(value[i]));
+    const items = new Array<unknown>(value.length);
+    for (let i = 0; i < value.length; i++) items[i] = snapshotOf(value[i]);
     return items;
   }
   if (ArrayBuffer.isView(value)) return new Uint8Array(value as Uint8Array);

@@ -54,8 +54,7 @@ export class DiskCalls<P extends Caller> {
     call.error = error;
     call.data = data;
     call.cause = around.recorded;
-    const detail = request.data.length + (error === '' ? 0 : 1);
-    around.mark({ kind: 'disk', request, error, cause }, process, detail);
+    around.usedDisk(process, request, error, cause);
     if (isSync(request)) around.fsync(process, error === '' ? 'done' : 'failed');
     const boundary = isSync(request) ? 'fsync' : 'write';
     if (request.kind !== 'read' && request.kind !== 'list' && process.passes(boundary)) {

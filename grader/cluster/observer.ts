@@ -4,6 +4,7 @@
  */
 import type { NodeId } from '../node.ts';
 import type { Failure } from '../results/report.ts';
+import type { DiskRequest } from '../sim/disk-request.ts';
 import { kindOf, peersOf } from '../sim/names.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
@@ -92,15 +93,13 @@ export class Observer implements Surroundings<Process> {
   }
 
   emitted(from: Process, name: string, value: unknown): void {
-    const { recorder, watchers, lab } = this.#given;
-    const inWords = lab.outputWords !== undefined && Object.hasOwn(lab.outputWords, name);
-    const detail = from.realm.api.meter.hash;
-    recorder.mark(
-      { kind: 'emit', emitted: { name, value, inWords }, cause: from.cause },
-      from,
-      detail,
-    );
+    const { recorder, watchers } = this.#given;
+    recorder.emitted(from, name, value, from.realm.api.meter.hash);
     watchers.emitted(from.id, name, value);
+  }
+
+  usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void {
+    this.#given.recorder.usedDisk(process, request, error, cause);
   }
 
   fsync({ id }: Process, phase: 'begin' | 'done' | 'failed'): void {

@@ -4,11 +4,22 @@
  * must not depend on being looked at.
  */
 
+import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import { HASHED, type HashedEvent, hashOf } from '../trace/hash.ts';
-import { Trace } from '../trace/trace.ts';
+import {
+  changing,
+  delivering,
+  emitting,
+  emittingInWords,
+  type Fields,
+  hasChanged,
+  sending,
+  usingDisk,
+} from '../trace/makers.ts';
+import { type Maker, Trace } from '../trace/trace.ts';
 import type { OutputWords } from '../trace/words.ts';
 import type { Process } from './process.ts';
 
@@ -27,14 +38,16 @@ export interface Recorded {
 export class Recorder {
   readonly trace: Trace;
   readonly #simulation: Simulation;
+  readonly #outputWords: OutputWords;
   readonly #counts = new Map<string, { messages: number; requests: number; bytes: number }>();
   readonly #hits = new Map<string, number>();
   readonly #lastRole: string[] = [];
   /** What `inspect` of each node last returned; kept for a trace only. */
-  readonly #lastState: (Record<string, unknown> | undefined)[] = [];
+  readonly #lastState: (Fields | undefined)[] = [];
 
   constructor(simulation: Simulation, keepTrace: boolean, outputWords: OutputWords) {
     this.#simulation = simulation;
+    this.#outputWords = outputWords;
     this.trace = new Trace(keepTrace, outputWords);
   }
 
@@ -66,20 +79,39 @@ export class Recorder {
     this.mark(event, undefined, hashOf(event.words));
   }
 
-  // Messages are the most frequent events by far: for the hash alone, no object is made.
+  // The most frequent events by far: no object is made for them.
+
+  #keep<A, B, C>({ id }: Process, make: Maker<A, B, C>, a: A, b: B, c: C): void {
+    this.trace.keepParts(this.#simulation.nowUs, id, make, a, b, c);
+  }
+
+  usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void {
+    const detail = request.data.length + (error === '' ? 0 : 1);
+    this.trace.mark(HASHED.disk, this.#simulation.nowUs, process.index, detail);
+    if (this.trace.keeping) this.#keep(process, usingDisk, request, error, cause);
+  }
+
+  emitted(from: Process, name: string, value: unknown, hash: number): void {
+    this.trace.mark(HASHED.emit, this.#simulation.nowUs, from.index, hash);
+    if (!this.trace.keeping) return;
+    const make = Object.hasOwn(this.#outputWords, name) ? emittingInWords : emitting;
+    this.#keep(from, make, name, value, from.cause);
+  }
 
   sent(from: Process, { hash, number, wire }: Recorded): void {
     this.trace.mark(HASHED.send, this.#simulation.nowUs, from.index, hash);
     if (!this.trace.keeping || wire === undefined) return;
     const { cause, site: stack } = from;
-    this.tell({ kind: 'send', message: number, method: wire.method, wire, cause, stack }, from);
+    if (stack === undefined) this.#keep(from, sending, number, wire, cause);
+    else
+      this.tell({ kind: 'send', message: number, method: wire.method, wire, cause, stack }, from);
   }
 
   delivered(to: Process, { hash, number, wire }: Recorded, isCopy: boolean): void {
     this.trace.mark(HASHED.deliver, this.#simulation.nowUs, to.index, hash);
     if (!this.trace.keeping || wire === undefined) return;
     to.cause = this.trace.length;
-    this.tell({ kind: 'deliver', message: number, method: wire.method, wire, isCopy }, to);
+    this.#keep(to, delivering, number, wire, isCopy);
   }
 
   lost(to: Process, { hash, number, wire }: Recorded, why: string): void {
@@ -110,17 +142,11 @@ export class Recorder {
 
   /** For readers of a trace: not hashed, as a run must not depend on being looked at. */
   changes(process: Process, state: unknown): void {
-    const now = (state ?? {}) as Record<string, unknown>;
+    const now = (state ?? {}) as Fields;
     const before = this.#lastState[process.index] ?? {};
-    let changes: Record<string, unknown> | undefined;
-    for (const field in now) {
-      if (isSame(now[field], before[field])) continue;
-      changes ??= {};
-      changes[field] = now[field];
-    }
-    if (changes === undefined) return;
+    if (!hasChanged(before, now)) return;
     this.#lastState[process.index] = now;
-    this.tell({ kind: 'change', changes, before }, process);
+    this.#keep(process, changing, before, now, undefined);
   }
 
   tally(kind: 'request' | 'reply', method: string, size: number): void {
@@ -157,10 +183,4 @@ export class Recorder {
   hits(fault: string): number {
     return this.#hits.get(fault) ?? 0;
   }
-}
-
-/** Of plain data. Most fields of a state are numbers and strings, which need no text. */
-function isSame(one: unknown, other: unknown): boolean {
-  if (Object.is(one, other)) return true;
-  return typeof one === 'object' && JSON.stringify(one) === JSON.stringify(other);
 }

@@ -11,7 +11,7 @@ async function seenAfter(first: string, steps: readonly string[]): Promise<unkno
   await tryOut({
     files: { 'node.ts': files['node.ts']!.replace('return {};', 'return state;') },
     nodes: 1,
-    invariants: [{ onState: (_, state) => void seen.push(state) }],
+    invariants: [{ name: 'watching', onState: (_, state) => void seen.push(state) }],
     run: (cluster) => cluster.run(1000),
   });
   return JSON.parse(JSON.stringify(seen));
@@ -50,7 +50,7 @@ test('a watch can be spread, and tells the time of then', async () => {
   await tryOut({
     files: nodeSource('start() { setTimeout(() => {}, 5); }'),
     nodes: 1,
-    invariants: [{ onState: (_, __, watch) => void watches.push({ ...watch }) }],
+    invariants: [{ name: 'watching', onState: (_, __, watch) => void watches.push({ ...watch }) }],
     run: (cluster) => cluster.run(10),
   });
   expect(watches.map(({ nowMs }) => nowMs)).toEqual([0, 5]);

@@ -3,6 +3,7 @@
  * on this file.
  */
 import type { NodeId } from '../node.ts';
+import type { DiskRequest } from '../sim/disk-request.ts';
 import type { SimEvent } from '../sim/queue.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
@@ -41,6 +42,7 @@ export interface Surroundings<Process> {
   ): string;
   sendReply(from: Process, origin: Origin<Process>, value: unknown): string;
   emitted(from: Process, name: string, value: unknown): void;
+  usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void;
   fsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
   /** After every piece of the submission that has run. */
   stepped(process: Process): void;

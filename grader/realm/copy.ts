@@ -138,9 +138,13 @@ function isBytes(value: object): value is Uint8Array {
  * `seen` holds their names and values side by side, and is brought up to date.
  */
 export function isAsSeen(value: unknown, seen: unknown[]): boolean {
+  if (typeof value !== 'object' || value === null || isArray(value)) {
+    seen.length = 0;
+    return false;
+  }
   let at = 0;
-  let isSame = typeof value === 'object' && !isArray(value);
-  for (const name in isSame ? (value as object) : undefined) {
+  let isSame = true;
+  for (const name in value) {
     const member = (value as Record<string, unknown>)[name];
     const isOpen = typeof member === 'object' && member !== null;
     if (isOpen || seen[at] !== name || !Object.is(seen[at + 1], member)) {

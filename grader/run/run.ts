@@ -3,7 +3,6 @@
  * no files, no processes, no wall clock, except the one limit that stops an endless loop.
  */
 
-import vm from 'node:vm';
 import { SimCluster } from '../cluster/cluster.ts';
 import { FAULT_NAMES } from '../cluster/faults.ts';
 import { RunEnded } from '../cluster/watchers.ts';
@@ -22,7 +21,8 @@ import { Stream } from '../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../sim/simulation.ts';
 import type { Turn } from '../sim/turnstile.ts';
 import { explained } from '../trace/close-up.ts';
-import type { TraceRecord } from '../trace/trace.ts';
+import { type TraceRecord, withTrace } from '../trace/trace.ts';
+import { withTimeout } from './timeout.ts';
 
 /**
  * How long one run may take in real time. A run takes some milliseconds; only code that never returns
@@ -171,7 +171,7 @@ export function runScenario(options: RunOptions): Run {
       finding = explained({ finding, about, trace: trace.records, epochMs }, lab.closeUp);
     }
   }
-  return {
+  const run: Omit<Run, 'trace'> = {
     result: {
       seed,
       verdict: finding ? 'failed' : undecided ? 'undecided' : 'passed',
@@ -185,7 +185,6 @@ export function runScenario(options: RunOptions): Run {
     },
     names,
     plan,
-    trace: cluster.trace.records,
     noise: cluster.noise,
     crashPoints: crashPointsOf(cluster, scenario),
     turns: cluster.turns,
@@ -193,6 +192,7 @@ export function runScenario(options: RunOptions): Run {
     hasNested: cluster.hasNested,
     realmsSpoiled,
   };
+  return withTrace(run, cluster.trace);
 }
 
 /** What was thrown, and the calls that led there; with source maps, a stack begins with lines of code. */
@@ -242,23 +242,6 @@ function act(cluster: SimCluster, step: Step, actions: Scenario['actions'] = {})
   else {
     const known = [...Object.keys(actions), ...FAULT_NAMES].join(', ');
     throw new Error(`there is no step "${step.do}"; there are: ${known}`);
-  }
-}
-
-const RUN = new vm.Script('globalThis.faultlabRun()');
-
-/** One timeout around the whole run costs nothing; one per event would cost more than the events. */
-function withTimeout(script: () => void, timeoutMs: number): void {
-  if (timeoutMs === Number.POSITIVE_INFINITY) {
-    script();
-    return;
-  }
-  const holder = globalThis as unknown as { faultlabRun?: () => void };
-  holder.faultlabRun = script;
-  try {
-    RUN.runInThisContext({ timeout: Math.ceil(timeoutMs) });
-  } finally {
-    delete holder.faultlabRun;
   }
 }
 

@@ -43,7 +43,12 @@ export class TraceRecord {
  * a run that is over alive, to be copied again and again.
  */
 const PAGE_EVENTS = 512;
-const FIELDS = 3;
+const FIELDS = 6;
+
+/** Makes the facts of an event from three values. */
+export type Maker<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
+
+const asItIs = (facts: TraceEvent) => facts;
 
 export class Trace {
   readonly keeping: boolean;
@@ -51,7 +56,7 @@ export class Trace {
   length = 0;
   readonly #outputWords: OutputWords;
   readonly #hash = new RunHash();
-  /** Time, node and facts of each event, side by side. */
+  /** Time, node, maker and values of each event, side by side. */
   readonly #pages: unknown[][] = [];
   #page: unknown[] = [];
   readonly #records: TraceRecord[] = [];
@@ -68,23 +73,41 @@ export class Trace {
 
   /** Call it only when `keeping`. */
   keep(atUs: number, node: string | undefined, facts: TraceEvent): void {
+    this.keepParts(atUs, node, asItIs, facts, undefined, undefined);
+  }
+
+  /** For the most frequent events: an object for each would cost more in collection of garbage than the event. */
+  keepParts<A, B, C>(
+    atUs: number,
+    node: string | undefined,
+    make: Maker<A, B, C>,
+    a: A,
+    b: B,
+    c: C,
+  ): void {
     const at = FIELDS * (this.length++ % PAGE_EVENTS);
     if (at === 0) {
       this.#page = new Array(FIELDS * PAGE_EVENTS);
       this.#pages.push(this.#page);
     }
-    this.#page[at] = atUs;
-    this.#page[at + 1] = node;
-    this.#page[at + 2] = facts;
+    const page = this.#page;
+    page[at] = atUs;
+    page[at + 1] = node;
+    page[at + 2] = make;
+    page[at + 3] = a;
+    page[at + 4] = b;
+    page[at + 5] = c;
   }
 
   get records(): readonly TraceRecord[] {
     for (let i = this.#records.length; i < this.length; i++) {
       const page = this.#pages[Math.floor(i / PAGE_EVENTS)] as unknown[];
       const at = FIELDS * (i % PAGE_EVENTS);
-      const [atMs, node, facts] = [(page[at] as number) / 1000, page[at + 1], page[at + 2]];
+      const make = page[at + 2] as Maker<unknown, unknown, unknown>;
+      const facts = make(page[at + 3], page[at + 4], page[at + 5]);
+      const node = page[at + 1] as string | undefined;
       this.#records.push(
-        new TraceRecord(atMs, node as string | undefined, facts as TraceEvent, this.#outputWords),
+        new TraceRecord((page[at] as number) / 1000, node, facts, this.#outputWords),
       );
     }
     return this.#records;
@@ -94,4 +117,20 @@ export class Trace {
   get hash(): string {
     return this.#hash.text;
   }
+}
+
+const SOURCE = Symbol('trace');
+
+/** One getter for all: V8 would keep each new one, and all that it can reach, until a full collection of garbage. */
+const ON_DEMAND = {
+  enumerable: true,
+  get(this: { readonly [SOURCE]: Trace }) {
+    return this[SOURCE].records;
+  },
+};
+
+/** Gives an object the member `trace`, whose records are made when it is first read. */
+export function withTrace<T extends object>(holder: T, trace: Trace) {
+  const members = { [SOURCE]: { value: trace }, trace: ON_DEMAND };
+  return Object.defineProperties(holder, members) as T & { readonly trace: readonly TraceRecord[] };
 }
