@@ -83,7 +83,7 @@ function electionSafety(): Invariant {
  * this life. And what a follower has confirmed to a leader is in its log for as long as that leader's term lasts.
  */
 function statesMatchMessages(): Invariant {
-  const told = new Map<NodeId, { term: number; end: number; by: string }>();
+  const told = new Map<NodeId, { term: number; end: number; to: NodeId; atMs: number }>();
   return {
     name: 'states match messages',
     onBoot(node) {
@@ -98,7 +98,7 @@ function statesMatchMessages(): Invariant {
       const before = known?.term === term ? known.end : 0;
       const end = Math.max(confirmedBy(m), before);
       if (known?.term === term && end === before) return;
-      told.set(m.from, { term, end, by: `told ${m.to} at ${s(watch.nowMs)}` });
+      told.set(m.from, { term, end, to: m.to, atMs: watch.nowMs });
     },
     onState(node, state, watch) {
       const known = told.get(node);
@@ -110,7 +110,7 @@ function statesMatchMessages(): Invariant {
           kind: 'contract',
           ruleId: 'inspect-outdated',
           rule: 'inspect returns the state as of now (contract, RaftNode.inspect)',
-          evidence: `${node} ${known.by} that it is in term ${known.term}; at ${s(watch.nowMs)} it says of itself that it is in term ${term}`,
+          evidence: `${node} told ${known.to} at ${s(known.atMs)} that it is in term ${known.term}; at ${s(watch.nowMs)} it says of itself that it is in term ${term}`,
           lookAt: 'does inspect read the same fields as the code that answers other nodes?',
         });
       }
@@ -119,7 +119,7 @@ function statesMatchMessages(): Invariant {
         kind: 'safety',
         ruleId: 'confirmed-entry-gone',
         rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
-        evidence: `${node} ${known.by} that it has the log of term ${term} up to index ${known.end}; at ${s(watch.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
+        evidence: `${node} told ${known.to} at ${s(known.atMs)} that it has the log of term ${term} up to index ${known.end}; at ${s(watch.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
         lookAt: 'what has just cut the log, and what did it conflict with?',
       });
     },
