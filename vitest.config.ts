@@ -8,6 +8,7 @@ export default defineConfig({
   },
   test: {
     execArgv: [...SIMULATION_FLAGS],
+    setupFiles: ['grader/testing/setup.ts'],
     // For what hangs. What is only slow, on a machine that is busy, is right all the same.
     testTimeout: 120_000,
     hookTimeout: 120_000,

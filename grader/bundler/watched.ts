@@ -57,15 +57,6 @@ function tooMuch(where: string, error: unknown): Bundled {
 
 /** Resolves as `work` does. @throws {TooMuch} when esbuild died of it, or had to be ended */
 async function watched<T>(work: () => Promise<T>): Promise<T> {
-  // One death may have another cause.
-  return withinLimits(work)
-    .catch((error) => (error instanceof TooMuch ? Promise.reject(error) : withinLimits(work)))
-    .catch((error) => {
-      throw error instanceof TooMuch ? error : new TooMuch('is nested too deeply');
-    });
-}
-
-async function withinLimits<T>(work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
     let looks = 0;
@@ -80,7 +71,7 @@ async function withinLimits<T>(work: () => Promise<T>): Promise<T> {
   } catch (error) {
     // Whoever is next gets a new one.
     await stop();
-    throw error;
+    throw error instanceof TooMuch ? error : new TooMuch('is nested too deeply');
   } finally {
     clearInterval(timer);
   }
