@@ -141,7 +141,8 @@ export class Observer implements Surroundings<Process> {
 
   #look(process: Process): unknown {
     this.#isLooking = !this.#given.watchers.seeStates;
-    const state = process.inspect(true);
+    // An invariant may change what it is given, so it gets a new copy each time.
+    const state = process.inspect(this.#isLooking);
     this.#isLooking = false;
     return state;
   }
