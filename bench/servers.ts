@@ -11,8 +11,8 @@ const BARS_MS: Record<SystemName, number> = {
   postgres: 2000,
   etcd: 1500,
   redis: 1500,
-  // Redis lets no master of a cluster serve in its first two seconds.
-  'redis-cluster': 2500,
+  // It is missed: Redis lets no master of a cluster serve in its first two seconds.
+  'redis-cluster': 1500,
   kafka: 30_000,
   cassandra: 30_000,
 };
@@ -25,9 +25,9 @@ const print = (name: string, ...cells: readonly unknown[]) =>
 print(`medians of ${ROUNDS}`, 'ready, ms', 'bar', 'gone, ms');
 for (const name of SYSTEM_NAMES) {
   if (process.env.ONLY?.split(',').includes(name) === false) continue;
-  const backend = await openBackend(name, 'local').catch(() => undefined);
-  if (backend === undefined) {
-    print(name, 'left out');
+  const backend = await openBackend(name, 'local').catch((error: Error) => error);
+  if (backend instanceof Error) {
+    console.log(`${name} is left out: ${backend.message}`);
     continue;
   }
   const system = await loadSystem(name);
