@@ -42,7 +42,10 @@ export function defaultExportOf({ evaluate }: Modules): unknown {
   return module.exports.default;
 }
 
-/** A bundle sets its exports before any of its files runs. So none of them can replace a given program. */
+/**
+ * A bundle sets its exports before any of its files runs. So none of them can replace a given program.
+ * It is a class for the reason that `cluster/watch.ts` gives.
+ */
 class Module {
   #exports: Exports = {};
   #isSet = false;

@@ -101,7 +101,7 @@ export function quickJvmFlags({ heapMb, classArchive }: JvmOptions): string[] {
     `-Xmx${heapMb}m`,
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
-    // Compiling takes a quarter of a start, most of it for inlining.
+    // Compiling takes a quarter of the time, and less with little inlining.
     '-XX:C1MaxInlineSize=10',
     '-XX:C1MaxInlineLevel=2',
     // At its own address the archive of classes is shared by all JVMs, instead of copied and patched by each.
