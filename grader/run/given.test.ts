@@ -13,7 +13,10 @@ async function runWith(code: string, { slug, file } = OUTAGE) {
   const lab = simulated(await loadLab(slug));
   const edits = [{ file, find: 'export default', replace: `${code}\nexport default` }];
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
-  const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1);
+  // Kept code is frozen in any case, but a submission can make its run be repeated without it.
+  const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1, {
+    isPlain: true,
+  });
   session.close();
   return result;
 }
