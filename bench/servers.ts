@@ -11,7 +11,6 @@ const BARS_MS: Record<SystemName, number> = {
   postgres: 2000,
   etcd: 1500,
   redis: 1500,
-  // It is missed: Redis lets no master of a cluster serve in its first two seconds.
   'redis-cluster': 1500,
   kafka: 30_000,
   cassandra: 30_000,

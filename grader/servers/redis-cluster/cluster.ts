@@ -1,14 +1,12 @@
-/** A Redis Cluster. Its nodes begin with a finished `nodes.conf`, which spares them seconds of gossip. */
+/** A Redis Cluster, with a door for the clients and one for the bus of each node. */
 import { onNewGround, type ServersSpec } from '../cluster/servers.ts';
 import type { Address, Backend } from '../machines/machine.ts';
 import { type Place, placesOn, serverSettings } from '../redis/places.ts';
-import { BOOT, NEVER_MS, RedisServers } from '../redis/servers.ts';
-import { waitFor } from '../wait.ts';
-import { type Reply, SLOTS, type Word } from './api.ts';
+import { NEVER_MS, RedisServers } from '../redis/servers.ts';
+import type { Reply, Word } from './api.ts';
 import { listsOfWrites, send } from './client.ts';
+import { found, type Seat, SHARDS } from './founding.ts';
 import { ShardServer } from './server.ts';
-
-const SHARDS = 3;
 
 /** `n1`, `n2` and `n3` own a third of the slots each. */
 export interface ShardsSpec extends ServersSpec {
@@ -18,16 +16,11 @@ export interface ShardsSpec extends ServersSpec {
   readonly downAfterMs?: number;
 }
 
-interface Seat extends Place {
-  readonly busDoor: Address;
-  readonly master: Place | undefined;
-}
-
 export class ShardedServers extends RedisServers<ShardServer> {
   readonly system = 'redis-cluster';
   readonly writes = listsOfWrites(this.nodes, (name) => this.node(name));
 
-  /** Boots a cluster; resolves when all nodes serve, which Redis lets no master do in its first two seconds. */
+  /** Boots a cluster; resolves when all nodes serve. */
   static async create(backend: Backend, spec: ShardsSpec): Promise<ShardedServers> {
     if (spec.nodes < SHARDS)
       throw new Error(`nodes is ${spec.nodes}: a Redis Cluster needs at least ${SHARDS}`);
@@ -37,19 +30,9 @@ export class ShardedServers extends RedisServers<ShardServer> {
         (place) => new ShardServer({ place, places, settings: settingsOf(place, spec) }),
       );
       const cluster = new ShardedServers(ground, nodes);
-      await Promise.all(places.map((seat) => cluster.#boot(seat, places)));
+      await found(places, ({ machine }) => cluster.node(machine.name));
       return cluster;
     });
-  }
-
-  async #boot(seat: Seat, seats: readonly Seat[]): Promise<void> {
-    const node = this.node(seat.machine.name);
-    await node.provide('nodes.conf', viewOf(seat, seats));
-    await node.start();
-    await waitFor(`${node.name} to serve`, () => node.isServing(), { ...BOOT, everyMs: 200 });
-    if (seat.master === undefined) return;
-    const master = this.node(seat.master.machine.name);
-    await waitFor(`${node.name} to follow ${master.name}`, () => node.follows(master), BOOT);
   }
 
   /** A command as a client sends it that asks `first`, and follows redirects. @throws {RedisError} */
@@ -87,14 +70,4 @@ function settingsOf(seat: Seat, { downAfterMs = NEVER_MS }: ShardsSpec): string[
     // A master that gives away its last slot stays a master.
     'cluster-allow-replica-migration no',
   ];
-}
-
-function viewOf(own: Seat, seats: readonly Seat[]): string[] {
-  const firstSlot = (shard: number) => Math.round((shard * SLOTS) / SHARDS);
-  const lines = seats.map(({ id, door, busDoor, master }, i) => {
-    const role = `${id === own.id ? 'myself,' : ''}${master ? `slave ${master.id}` : 'master -'}`;
-    const slots = i < SHARDS ? ` ${firstSlot(i)}-${firstSlot(i + 1) - 1}` : '';
-    return `${id} ${door.host}:${door.port}@${busDoor.port} ${role} 0 0 ${master ? 0 : i + 1} connected${slots}`;
-  });
-  return [...lines, `vars currentEpoch ${seats.length} lastVoteEpoch 0`];
 }
