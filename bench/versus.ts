@@ -1,6 +1,7 @@
 /**
  * The last commit beside commit 6739a97, on the same machine in one run. Old and new take turns, and a ratio is the
- * median of those of the pairs. Needs the history of the repository. Run: PAIRS=3 npm run bench -- versus
+ * median of those of the pairs. Needs the history of the repository. `ONLY=fleet,test` takes the rows that have one of
+ * these words. Run: PAIRS=3 npm run bench -- versus
  */
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -113,6 +114,7 @@ for (const side of [OLD, NEW]) {
 
 print(`medians of ${PAIRS} pairs`, [COMMIT, 'now', 'ratio', 'goal']);
 for (const [title, measure, goal] of ROWS) {
+  if (process.env.ONLY?.split(',').some((word) => title.includes(word)) === false) continue;
   const pairs: { before: number; now: number; ratio: number }[] = [];
   while (pairs.length < PAIRS) {
     const [before, now] = [await measure(OLD), await measure(NEW)];

@@ -16,6 +16,7 @@ import type {
   RequestVoteReply,
 } from './contract.ts';
 import { membersOf } from './members.ts';
+import { Table } from './table.ts';
 import { type Applied, Witness } from './witness.ts';
 
 const show = (entry: LogEntry) => `${entry.command ?? 'no-op'} (term ${entry.term})`;
@@ -183,20 +184,30 @@ function durableBeforeReply(): Invariant {
   /** Per node: when each fsync under way began, and when the latest one that has succeeded began. */
   const begun = new Map<NodeId, number[]>();
   const lastSynced = new Map<NodeId, number>();
-  /** When something that must be durable first reached a node: `n2 vote 3 n1`, `n2 entry 7 3`. */
-  const arrived = new Map<string, number>();
+  /** Per node, by term: when the request of a candidate, or the entry at an index, first reached it. */
+  const arrived = new Map<NodeId, Table<number, NodeId | number, number>>();
+  /** What the next life reads is what the crash left: durable, if it is there at all. */
+  const crashed = new Map<NodeId, number>();
   /** Snapshots that reached a node; one that is durable covers the entries up to its index. */
   const snapshots = new Map<NodeId, { index: number; since: number }[]>();
   /** A failed fsync stays among those begun, so the one that repeats it saves nothing new. */
   const failedAtMs = new Map<NodeId, number>();
   let order = 0;
-  const first = (key: string) => {
-    if (!arrived.has(key)) arrived.set(key, ++order);
+  const arrivedAt = (node: NodeId) => {
+    const table = arrived.get(node) ?? new Table();
+    arrived.set(node, table);
+    return table;
   };
-  const isSyncedSince = (node: NodeId, since: number | undefined) =>
-    since === undefined || since === 0 || (lastSynced.get(node) ?? 0) > since;
-  const demand = (node: NodeId, key: string, what: string, watch: Watch) => {
-    if (isSyncedSince(node, arrived.get(key))) return;
+  /** @param since 0 for what the node has had before */
+  const noteEntries = (node: NodeId, args: AppendEntriesArgs, since: number) => {
+    const table = arrivedAt(node);
+    let index = args.prevLogIndex;
+    for (const { term } of args.entries)
+      if (table.get(term, ++index) === undefined) table.set(term, index, since);
+  };
+  const isDurable = (node: NodeId, since = 0) =>
+    since <= Math.max(crashed.get(node) ?? 0, lastSynced.get(node) ?? 0);
+  const fail = (node: NodeId, what: string, watch: Watch) => {
     const failedMs = failedAtMs.get(node);
     const why =
       failedMs === undefined
@@ -223,20 +234,16 @@ function durableBeforeReply(): Invariant {
     onCrash(node) {
       begun.set(node, []);
       failedAtMs.delete(node);
-      // What the next life reads is what the crash left: durable, if it is there at all.
-      for (const key of arrived.keys()) if (key.startsWith(`${node} `)) arrived.set(key, 0);
-      for (const snapshot of snapshots.get(node) ?? []) snapshot.since = 0;
+      crashed.set(node, order);
     },
     onDeliver(m) {
       if (m.kind !== 'request') return;
       if (m.method === 'requestVote') {
         const { term, candidateId } = m.body as RequestVoteArgs;
-        first(`${m.to} vote ${term} ${candidateId}`);
+        const table = arrivedAt(m.to);
+        table.set(term, candidateId, table.get(term, candidateId) ?? ++order);
       } else if (m.method === 'appendEntries') {
-        const { prevLogIndex, entries } = m.body as AppendEntriesArgs;
-        entries.forEach((entry, i) => {
-          first(`${m.to} entry ${prevLogIndex + 1 + i} ${entry.term}`);
-        });
+        noteEntries(m.to, m.body as AppendEntriesArgs, ++order);
       } else if (m.method === 'installSnapshot') {
         const { lastIncludedIndex } = m.body as InstallSnapshotArgs;
         const list = snapshots.get(m.to) ?? [];
@@ -246,36 +253,23 @@ function durableBeforeReply(): Invariant {
     },
     onSend(m, watch) {
       if (m.kind === 'request') {
-        if (m.method !== 'appendEntries') return;
         // The sender had the entry before; whether durably matters for its commit, not here.
-        const { prevLogIndex, entries } = m.body as AppendEntriesArgs;
-        entries.forEach((entry, i) => {
-          const key = `${m.from} entry ${prevLogIndex + 1 + i} ${entry.term}`;
-          if (!arrived.has(key)) arrived.set(key, 0);
-        });
+        if (m.method === 'appendEntries') noteEntries(m.from, m.body as AppendEntriesArgs, 0);
         return;
       }
       if (m.method === 'requestVote' && (m.body as RequestVoteReply).voteGranted) {
         const { term, candidateId } = m.args as RequestVoteArgs;
-        demand(
-          m.from,
-          `${m.from} vote ${term} ${candidateId}`,
-          `grants its vote of term ${term} to ${candidateId}`,
-          watch,
-        );
+        if (!isDurable(m.from, arrivedAt(m.from).get(term, candidateId)))
+          fail(m.from, `grants its vote of term ${term} to ${candidateId}`, watch);
       } else if (m.method === 'appendEntries' && (m.body as AppendEntriesReply).success) {
         const { prevLogIndex, entries } = m.args as AppendEntriesArgs;
         const last = entries.at(-1);
         if (last === undefined) return;
         const index = prevLogIndex + entries.length;
+        if (isDurable(m.from, arrivedAt(m.from).get(last.term, index))) return;
         const covering = snapshots.get(m.from)?.filter((snapshot) => snapshot.index >= index);
-        if (covering?.some(({ since }) => isSyncedSince(m.from, since))) return;
-        demand(
-          m.from,
-          `${m.from} entry ${index} ${last.term}`,
-          `acknowledges index ${index} (term ${last.term})`,
-          watch,
-        );
+        if (!covering?.some(({ since }) => isDurable(m.from, since)))
+          fail(m.from, `acknowledges index ${index} (term ${last.term})`, watch);
       }
     },
   };
@@ -317,8 +311,12 @@ function termsSurviveCrashes(): Invariant {
 }
 
 /** §5.3: log matching and leader append-only, as far as the wire shows them. */
-function logMatching(byLeader: Map<string, { entry: LogEntry; atMs: number }>): Invariant {
-  const entries = new Map<string, { command: string | null; before: number; from: NodeId }>();
+function logMatching(byLeader: Witness['sent']): Invariant {
+  const entries = new Table<
+    number,
+    number,
+    { command: string | null; before: number; from: NodeId }
+  >();
   return {
     name: 'log matching',
     onSend(m, watch) {
@@ -327,9 +325,9 @@ function logMatching(byLeader: Map<string, { entry: LogEntry; atMs: number }>): 
       let before = args.prevLogTerm;
       args.entries.forEach((entry, i) => {
         const index = args.prevLogIndex + 1 + i;
-        const key = `${index} ${entry.term}`;
-        const known = entries.get(key);
-        if (known === undefined) entries.set(key, { command: entry.command, before, from: m.from });
+        const known = entries.get(entry.term, index);
+        if (known === undefined)
+          entries.set(entry.term, index, { command: entry.command, before, from: m.from });
         else if (known.command !== entry.command || known.before !== before) {
           watch.fail({
             kind: 'safety',
@@ -342,9 +340,8 @@ function logMatching(byLeader: Map<string, { entry: LogEntry; atMs: number }>): 
                 : 'did a follower accept entries without having the one before them?',
           });
         }
-        const own = `${args.term} ${index}`;
-        const sent = byLeader.get(own);
-        if (sent === undefined) byLeader.set(own, { entry, atMs: watch.nowMs });
+        const sent = byLeader.get(args.term, index);
+        if (sent === undefined) byLeader.set(args.term, index, { entry, atMs: watch.nowMs });
         else if (sent.entry.term !== entry.term) {
           watch.fail({
             kind: 'safety',
@@ -476,8 +473,7 @@ const DURABLE_PARTS = ['C', 'D', 'H'];
 /** Fresh ones for each run. */
 export function invariants({ id }: Pick<Scenario, 'id'>): Invariant[] {
   const isDurable = DURABLE_PARTS.some((part) => id.startsWith(part));
-  const byLeader = new Map<string, { entry: LogEntry; atMs: number }>();
-  const witness = new Witness(byLeader);
+  const witness = new Witness();
   return [
     witness.invariant,
     wellFormed(),
@@ -485,7 +481,7 @@ export function invariants({ id }: Pick<Scenario, 'id'>): Invariant[] {
     statesMatchMessages(),
     oneVotePerTerm(),
     ...(isDurable ? [durableBeforeReply(), termsSurviveCrashes()] : []),
-    logMatching(byLeader),
+    logMatching(witness.sent),
     committedForever(witness),
   ];
 }

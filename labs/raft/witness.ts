@@ -9,6 +9,7 @@ import type {
   AppendEntriesReply,
   InstallSnapshotArgs,
   InstallSnapshotReply,
+  LogEntry,
   LogIndex,
   RaftOutputs,
   RaftState,
@@ -17,6 +18,7 @@ import type {
   Term,
 } from './contract.ts';
 import { membersOf } from './members.ts';
+import { Table } from './table.ts';
 
 /** The last index that a message speaks of. */
 export const endOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
@@ -78,14 +80,10 @@ export class Witness {
   readonly #crashes = new Map<NodeId, number>();
   readonly #votes = new Map<string, Vote[]>();
   readonly #doubts = new Map<string, Failure>();
-  readonly #exchanges = new Map<string, Exchange>();
+  readonly #exchanges = new Table<NodeId, NodeId, Exchange>();
   readonly campaigns = new Map<NodeId, Campaign>();
-  /** The term of each entry that a leader has sent: `${term of the leader} ${index}`. */
-  readonly sent: ReadonlyMap<string, { readonly entry: { readonly term: Term } }>;
-
-  constructor(sent: Witness['sent']) {
-    this.sent = sent;
-  }
+  /** Each entry that a leader has sent, by the term of that leader and the index. Log matching fills it. */
+  readonly sent = new Table<Term, LogIndex, { entry: LogEntry; atMs: number }>();
 
   /** That of the run, once a node has booted. */
   static of(run: Pick<Watch, 'state'>): Witness | undefined {
@@ -158,7 +156,7 @@ export class Witness {
     } else if (m.method === 'appendEntries') {
       const args = m.args as AppendEntriesArgs;
       const reply = m.body as AppendEntriesReply;
-      this.#exchanges.set(`${m.to} ${m.from}`, { args, reply, atMs });
+      this.#exchanges.set(m.to, m.from, { args, reply, atMs });
       if (reply.success) this.#lead(m.to, m.from, args);
     } else if (m.method === 'requestVote' || m.method === 'preVote') {
       const reply = m.body as RequestVoteReply;
@@ -224,7 +222,7 @@ export class Witness {
         lookAt: 'up to which entry has this AppendEntries shown that the logs agree?',
       };
     }
-    const own = this.sent.get(`${last.term} ${index}`)?.entry.term;
+    const own = this.sent.get(last.term, index)?.entry.term;
     if (own === undefined || own === term) return undefined;
     return {
       kind: 'safety',
@@ -299,6 +297,6 @@ export class Witness {
 
   /** The last AppendEntries of `leader` that `follower` has answered. */
   exchange(leader: NodeId, follower: NodeId): Exchange | undefined {
-    return this.#exchanges.get(`${leader} ${follower}`);
+    return this.#exchanges.get(leader, follower);
   }
 }
