@@ -1,6 +1,6 @@
 /**
  * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it stands what the
- * machine can give: the gain of two checks at once, each with one worker. It needs two idle cores.
+ * machine can give: the gain of two checks at once, each with one worker. It needs two idle cores, and four minutes.
  *
  *     npm run ts -- scripts/tla-workers.ts [Spec.tla, and options of lab tla check]
  */
@@ -15,12 +15,15 @@ import { sample } from '../tla/testing/models.ts';
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-workers-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
+/** The most that the goal names. Fewer gain less: each worker compiles for itself. */
+const STATES = 3_000_000;
+
 /** The arguments for the first states of a model of tla/testdata, made larger. */
-function enlarged(name: string, states: number, change: (config: string) => string): string[] {
+function enlarged(name: string, change: (config: string) => string): string[] {
   const config = join(scratch, `${name}.cfg`);
   writeFileSync(config, sample(name, change).config.text);
   const spec = join(ROOT, 'tla', 'testdata', `${name}.tla`);
-  return [spec, '--config', config, '--max-states', `${states}`];
+  return [spec, '--config', config, '--max-states', `${STATES}`];
 }
 
 async function timed(args: readonly string[], workers: number) {
@@ -42,12 +45,10 @@ const models =
   given.length > 0
     ? [given]
     : [
-        enlarged('Paxos', 400_000, (config) =>
+        enlarged('Paxos', (config) =>
           config.replace('Max = 1', 'Max = 3').replace('SYMMETRY Names', ''),
         ),
-        enlarged('Commit', 1_000_000, (config) =>
-          config.replace('m3', 'm3, m4, m5, m6, m7, m8, m9, m10'),
-        ),
+        enlarged('Commit', (config) => config.replace('m3', 'm3, m4, m5, m6, m7, m8, m9, m10')),
       ];
 
 const print = (name: string, ...cells: readonly string[]) =>
