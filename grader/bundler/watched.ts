@@ -71,7 +71,7 @@ async function watched<T>(work: () => Promise<T>): Promise<T> {
   } catch (error) {
     // Whoever is next gets a new one.
     await stop();
-    throw error instanceof TooMuch ? error : new TooMuch('is nested too deeply');
+    throw error instanceof TooMuch ? error : new TooMuch('makes it crash, as deep nesting does');
   } finally {
     clearInterval(timer);
   }
