@@ -10,6 +10,7 @@ import type { SeedResult } from '../results/report.ts';
 import { runOnServers, undecided } from '../run/servers/run.ts';
 import { findBackend } from '../servers/backend.ts';
 import { loadSystem } from '../servers/systems.ts';
+import { Places } from './places.ts';
 import type { Runner } from './runner.ts';
 
 export interface ServersRunnerOptions {
@@ -28,15 +29,14 @@ export class ServersRunner implements Runner {
   readonly #options: ServersRunnerOptions;
   readonly #closed = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
-  readonly #waiting: (() => void)[] = [];
-  #free: number;
+  readonly #places: Places;
 
   constructor(options: ServersRunnerOptions) {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
     const { jobs, lab } = options;
     const fitting = availableParallelism() * (lab.clustersPerCore ?? 1);
-    this.#free = Math.max(1, jobs ?? Math.min(fitting, CLUSTERS_MAX));
+    this.#places = new Places(Math.max(1, jobs ?? Math.min(fitting, CLUSTERS_MAX)));
   }
 
   async runSeeds(
@@ -46,27 +46,16 @@ export class ServersRunner implements Runner {
   ): Promise<SeedResult[]> {
     const scenario = this.#options.lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === id);
     if (scenario === undefined) throw new Error(`${this.#options.lab.slug} has no scenario ${id}`);
+    const goesFirst = scenario.mostlyWaits ?? false;
     return Promise.all(
       seeds.map(async (seed) => {
-        const run = this.#inTurn(scenario, () => this.#run(scenario, seed));
+        const run = this.#places.use(() => this.#run(scenario, seed), { goesFirst });
         this.#running.add(run);
         const result = await run.finally(() => this.#running.delete(run));
         onSeed(result);
         return result;
       }),
     );
-  }
-
-  async #inTurn<T>({ mostlyWaits }: AnyServerScenario, act: () => Promise<T>): Promise<T> {
-    const enter = mostlyWaits ? 'unshift' : 'push';
-    while (this.#free === 0) await new Promise<void>((resolve) => this.#waiting[enter](resolve));
-    this.#free--;
-    try {
-      return await act();
-    } finally {
-      this.#free++;
-      this.#waiting.shift()?.();
-    }
   }
 
   async #run(scenario: AnyServerScenario, seed: number): Promise<SeedResult> {
