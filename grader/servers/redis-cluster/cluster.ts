@@ -1,11 +1,12 @@
 /** A Redis Cluster, with a door for the clients and one for the bus of each node. */
 import { onNewGround, type ServersSpec } from '../cluster/servers.ts';
+import { sleep } from '../common.ts';
 import type { Address, Backend } from '../machines/machine.ts';
 import { type Place, placesOn, serverSettings } from '../redis/places.ts';
 import { NEVER_MS, RedisServers } from '../redis/servers.ts';
 import type { Reply, Word } from './api.ts';
 import { listsOfWrites, send } from './client.ts';
-import { found, type Seat, SHARDS } from './founding.ts';
+import { found, GUARD_MS, type Seat, SHARDS } from './founding.ts';
 import { ShardServer } from './server.ts';
 
 /** `n1`, `n2` and `n3` own a third of the slots each. */
@@ -19,6 +20,7 @@ export interface ShardsSpec extends ServersSpec {
 export class ShardedServers extends RedisServers<ShardServer> {
   readonly system = 'redis-cluster';
   readonly writes = listsOfWrites(this.nodes, (name) => this.node(name));
+  #foundedAtMs = 0;
 
   /** Boots a cluster; resolves when all nodes serve. */
   static async create(backend: Backend, spec: ShardsSpec): Promise<ShardedServers> {
@@ -31,8 +33,17 @@ export class ShardedServers extends RedisServers<ShardServer> {
       );
       const cluster = new ShardedServers(ground, nodes);
       await found(places, ({ machine }) => cluster.node(machine.name));
+      cluster.#foundedAtMs = performance.now();
       return cluster;
     });
+  }
+
+  /**
+   * Waits until the nodes are two seconds old. A younger master that lacks the owner of a slot, even for a moment,
+   * answers `CLUSTERDOWN` until then. So this comes before any submission that may change owners.
+   */
+  matured(): Promise<void> {
+    return sleep(Math.max(0, this.#foundedAtMs + GUARD_MS - performance.now()));
   }
 
   /** A command as a client sends it that asks `first`, and follows redirects. @throws {RedisError} */

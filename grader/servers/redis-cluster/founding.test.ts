@@ -32,3 +32,18 @@ test.skipIf(!backend).each([
     }
   },
 );
+
+test.skipIf(!backend)(
+  'once it has matured, a master that has lacked a slot serves again at once',
+  { timeout: 90_000 },
+  async () => {
+    const cluster = await ShardedServers.create(backend as Backend, { nodes: 3 });
+    onTestFinished(() => cluster.destroy());
+    const node = cluster.node('n1');
+    await cluster.matured();
+    await node.command('CLUSTER', 'DELSLOTS', 0);
+    expect(await node.isServing()).toBe(false);
+    await node.command('CLUSTER', 'ADDSLOTS', 0);
+    expect(await node.isServing()).toBe(true);
+  },
+);

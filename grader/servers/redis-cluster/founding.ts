@@ -15,6 +15,9 @@ import type { ShardServer } from './server.ts';
 /** So many of the first nodes own equal parts of the slots. */
 export const SHARDS = 3;
 
+/** For so long after its start, a master that does not serve cannot begin to. */
+export const GUARD_MS = 2000;
+
 export interface Seat extends Place {
   readonly busDoor: Address;
   readonly master: Place | undefined;

@@ -11,6 +11,7 @@ const move: ServerScenario<'redis-cluster'> = {
   nodes: 3,
   lookAt: 'after each of your commands: where is a client sent, and is it served there?',
   async run(drill) {
+    await drill.cluster.matured();
     const [source, target] = castOf(drill);
     const slot = await Slot.on(drill, source, 250);
     drill.note(`slot ${slot.number} has to go from ${source.name} to ${target.name}`);
@@ -35,6 +36,7 @@ const died: ServerScenario<'redis-cluster'> = {
   byHand: true,
   lookAt: 'what does each node say about itself in CLUSTER NODES?',
   async run(drill) {
+    await drill.cluster.matured();
     const [source, target] = castOf(drill);
     const [split, begun] = [await Slot.on(drill, source, 20), await Slot.on(drill, source, 5)];
     await split.begin(target, [20, 10, 1][drill.seed % 3] as number);
@@ -54,6 +56,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
   byHand: true,
   lookAt: `which key does the list "${COMPLAINTS}" name, and who else could have keys of its slot?`,
   async run(drill) {
+    await drill.cluster.matured();
     const [source, target] = castOf(drill);
     const slot = await Slot.on(drill, source, 20);
     await slot.begin(target, 10);
@@ -78,6 +81,7 @@ const leaves: ServerScenario<'redis-cluster'> = {
   nodes: 4,
   lookAt: 'what does the node own besides keys, and who still knows it?',
   async run(drill) {
+    await drill.cluster.matured();
     const rest = castOf(drill);
     const leaver = drill.node('n4');
     const id = await idOf(leaver);
