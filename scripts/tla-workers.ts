@@ -15,7 +15,7 @@ import { sample } from '../tla/testing/models.ts';
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-workers-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
-/** The most that the goal names. Fewer gain less: each worker compiles for itself. */
+/** A shorter check gains less, as each worker compiles for itself. */
 const STATES = 3_000_000;
 
 /** The arguments for the first states of a model of tla/testdata, made larger. */
