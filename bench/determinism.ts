@@ -2,17 +2,19 @@
  * ▲ 1,000 seeds of every lab on Node 20, 22 and 24: 0 differences. Runs the solutions and prints one
  * hash of all trace hashes; `.ci/run` compares it between versions of Node. Whether the runs passed is
  * printed, but checked elsewhere (`npm run soundness`).
- * Run: SEEDS=1000 npm run bench -- determinism
+ * Run: SEEDS=1000 [LABS=raft,paxos] npm run bench -- determinism
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
+import { course } from '../grader/lab/catalog.ts';
 import { isSimulated } from '../grader/lab/lab.ts';
 import { ROOT } from '../grader/os/paths.ts';
-import { openSession } from '../grader/run/open.ts';
-import { course } from '../labs/course.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
 
 const SEEDS = Number(process.env.SEEDS ?? 3);
+const LABS = process.env.LABS?.split(',');
 for (const entry of course) {
+  if (LABS?.includes(entry.slug) === false) continue;
   const lab = await entry.load();
   if (!isSimulated(lab)) continue;
   const session = await openSession(lab, join(ROOT, 'solutions', lab.slug));

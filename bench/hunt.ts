@@ -7,11 +7,11 @@
 
 import { readFileSync } from 'node:fs';
 import { turnsOf } from '../grader/grading/hunt.ts';
+import { syllabus } from '../grader/lab/catalog.ts';
 import { huntsOf, simulated } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
-import { openSession } from '../grader/run/open.ts';
-import type { Session } from '../grader/run/session.ts';
-import { syllabus } from '../labs/index.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
+import type { Session } from '../grader/runners/simulation/session.ts';
 
 const { LAB = 'raft', MUTANTS, HUNTS, LIMIT = '60', SEED = '1' } = process.env;
 const entry = syllabus.find(({ slug }) => slug === LAB);

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { ROOT } from '../grader/os/paths.ts';
-import { openSession } from '../grader/run/open.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
 import lab from '../labs/raft/lab.ts';
 
 const SEEDS = Number(process.env.SEEDS ?? 10_000);

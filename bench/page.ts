@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
-import { pageOf } from '../grader/report/page/page.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../grader/testing/chromium.ts';
 import { TraceRecord } from '../grader/trace/trace.ts';
-import { CHROMIUM, launch, NO_CHROMIUM } from '../scripts/chromium.ts';
+import { pageOf } from '../grader/viewer/run/page.ts';
 
 const EVENTS = 20_000;
 const RUNS = 5;

@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { ROOT } from '../grader/os/paths.ts';
-import { openSession } from '../grader/run/open.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
 import lab from '../labs/sharded-kv/lab.ts';
 import { ALL_SHARDS, keyIn, sharded } from '../labs/sharded-kv/workload.ts';
 

@@ -5,12 +5,12 @@
  * fifth mutant, `VERBOSE=1` to print each run.
  */
 
+import { syllabus } from '../grader/lab/catalog.ts';
 import { simulated } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import type { Shrunk } from '../grader/results/report.ts';
-import { openSession } from '../grader/run/open.ts';
-import { shrink } from '../grader/run/shrink.ts';
-import { syllabus } from '../labs/index.ts';
+import { openSession } from '../grader/runners/simulation/open.ts';
+import { shrink } from '../grader/runners/simulation/shrink.ts';
 
 const SLUG = process.env.LAB ?? 'raft';
 const EVERY = Number(process.env.EVERY ?? 1);

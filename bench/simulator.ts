@@ -5,7 +5,7 @@
 import type { Scenario } from 'faultlab';
 import { load } from '../grader/bundler/load.ts';
 import { labFolder, ROOT } from '../grader/os/paths.ts';
-import { openLoaded } from '../grader/run/open.ts';
+import { openLoaded } from '../grader/runners/simulation/open.ts';
 import { lab, workload } from './parts/raft.ts';
 
 const submission = await load({

@@ -3,8 +3,8 @@
  * tla/testdata. CPU seconds of this process, with reading and compiling.
  * Run: npm run bench -- tla, or with TLA_STATES=10000000 for one large search and the memory that it takes.
  */
-import { type CheckOptions, check, type ModelSources } from '../tla/index.ts';
-import { sample } from '../tla/testing/models.ts';
+import { type CheckOptions, check, type ModelSources } from '../grader/tla/index.ts';
+import { sample } from '../grader/tla/testing/models.ts';
 
 const MB = 2 ** 20;
 

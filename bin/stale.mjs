@@ -4,7 +4,7 @@ import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const SOURCES = ['grader', 'cli', 'labs', 'solutions', 'outages', 'tla'];
+const SOURCES = ['grader', 'cli', 'labs', 'solutions', 'outages'];
 
 /** When a file was last changed; 0 if it does not exist. */
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;

@@ -64,7 +64,7 @@ it.each([
   const old = jsonOf(stored(name));
   expect(schedule).toEqual({ ...old, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
-  const unvaried: SimulatedLab = { ...lab, varies: { names: [], clocksApartMs: 0 } };
+  const unvaried: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
   expect(planFor(schedule, unvaried)).toEqual(old.plan);
   expect(old.plan).toHaveLength(steps);
 });
@@ -74,7 +74,7 @@ it('a shrunk run means the same nodes when the seed decides what they are called
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
   const names = namesFor(nodes, schedule.seed, ['v']);
-  const varied: SimulatedLab = { ...lab, varies: { names: ['v'], clocksApartMs: 0 } };
+  const varied: SimulatedLab = { ...lab, randomize: { names: ['v'], clocksApartMs: 0 } };
   const [calm, off, message] = planFor(schedule, varied);
   expect(calm).toEqual(schedule.plan[0]);
   expect(off).toEqual({ atMs: 0, do: 'off', node: names[2] });

@@ -24,15 +24,30 @@ export {
   type TransactionHistory,
   type TransactionResult,
 } from './checkers/transactions/check.ts';
-export { tellTransactions } from './checkers/transactions/tell.ts';
+export { describeTransactionResult } from './checkers/transactions/tell.ts';
 export { checkWeak, type WeakModel, type WeakResult } from './checkers/weak/check.ts';
-export { StrongConvergence, setFaults, whyNotConverged } from './checkers/weak/convergence.ts';
+export { StrongConvergence, setAnomalies, whyNotConverged } from './checkers/weak/convergence.ts';
 export { type Staleness, stalenessOf } from './checkers/weak/staleness.ts';
+export type {
+  Contract,
+  Emitted,
+  MessageFormattersOf,
+  MessageOf,
+  OutputFormattersOf,
+} from './cluster/contract.ts';
 export { endAfter, endFaults } from './cluster/ends.ts';
 export type { FaultStep } from './cluster/faults.ts';
-export type { Cluster, Invariant, Measure, RequestOutcome, Watch } from './cluster/interface.ts';
-export type { Varies } from './cluster/node-rules.ts';
-export { alias } from './lab/aliases.ts';
+export type {
+  ChartSeries,
+  Cluster,
+  Invariant,
+  InvariantContext,
+  RequestOutcome,
+} from './cluster/interface.ts';
+export type { Randomization } from './cluster/node-rules.ts';
+export * from './deprecated.ts';
+export { randomName } from './lab/aliases.ts';
+export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';
 export {
   defineLab,
   isSimulated,
@@ -45,28 +60,28 @@ export {
 export {
   type AnyContext,
   defineMutants,
-  type Idlers,
   type Mutant,
-  plantIn,
+  mutantsIn,
+  type NoOpPrograms,
   type Variant,
 } from './lab/mutant.ts';
 export {
-  type Budget,
   callTrigger,
   countOf,
   defineOutage,
-  fleet,
   type Incident,
+  nodesOfKind,
   type Outage,
   readTrigger,
+  type TriggerBudget,
   type TriggerEvent,
   type TriggerStep,
 } from './lab/outage.ts';
 export { type Actions, planned, type StepOf } from './lab/plan.ts';
 export type {
-  Draft,
   DraftAnswer,
   Explain,
+  QuestionDraft,
   QuestionMaker,
   RunEvent,
   RunRecord,
@@ -95,20 +110,21 @@ export {
   whatIfCrashed,
   whatIfLost,
 } from './questions/what-if.ts';
-export { at, bodyOf, listed, named, told } from './questions/words.ts';
-export type { Failure, Finding, Report, Step, ToldOperation } from './results/report.ts';
+export { at, bodyOf, citeEvent, describeEvent, formatList } from './questions/words.ts';
+export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
 export { seconds } from './results/text.ts';
-export { CassandraError } from './servers/cassandra/api.ts';
-export type { Workload, Write } from './servers/cluster/workload.ts';
-export type { Broken } from './servers/drill/failed.ts';
-export type { Members } from './servers/drill/members.ts';
-export { EtcdError } from './servers/etcd/api.ts';
-export { KafkaError } from './servers/kafka/api.ts';
-export type { PgServer } from './servers/postgres/server.ts';
-export { lsnToBytes, SqlError, sleep } from './servers/postgres.ts';
-export { fieldsOf, MASTER_NAME, RedisError, slotOf } from './servers/redis-cluster/api.ts';
+export type { Workload, Write } from './servers/harness/cluster/workload.ts';
+export type { Violation } from './servers/harness/drill/failed.ts';
+export type { Members } from './servers/harness/drill/members.ts';
+export { CassandraError } from './servers/systems/cassandra/api.ts';
+export { EtcdError } from './servers/systems/etcd/api.ts';
+export { KafkaError } from './servers/systems/kafka/api.ts';
+export { lsnToBytes, SqlError, sleep } from './servers/systems/postgres/api.ts';
+export type { PgServer } from './servers/systems/postgres/server.ts';
+export { fieldsOf, MASTER_NAME, RedisError, slotOf } from './servers/systems/redis-cluster/api.ts';
 export type { ServerOf } from './servers/systems.ts';
-export { type Cast, clientsOf } from './sim/names.ts';
+export { clientsOf, type NodeIds } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Draw } from './sim/prng.ts';
-export type { CloseUp, FailedRun, Moment } from './trace/close-up.ts';
+export type { Diagnosis, FailedRun, TimelineEntry } from './trace/close-up.ts';
+export type { TraceRecord } from './trace/trace.ts';

@@ -10,7 +10,7 @@ import { simulated } from './lab/lab.ts';
 import { loadLab } from './lab/load.ts';
 import { findWorkspace } from './os/workspace.ts';
 import type { Finding } from './results/report.ts';
-import { openLoaded } from './run/open.ts';
+import { openLoaded } from './runners/simulation/open.ts';
 import { loadSubmission } from './submission/load.ts';
 
 /** Defines the tests of a lab; only says so when the lab has not been started. */

@@ -24,15 +24,15 @@ import { isStale } from '../bin/stale.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const out = join(root, 'dist');
+const EXECA = join(out, 'vendor', 'execa.js');
 
 /** What others import: `exports` in package.json names the compiled form of each. */
 const API = [
   'grader/index.ts',
   'grader/node.ts',
-  'grader/servers/postgres.ts',
-  ...entries('grader/servers', 'api.ts').filter((path) => existsSync(join(root, path))),
+  ...entries('grader/servers/systems', 'api.ts').filter((path) => existsSync(join(root, path))),
   'grader/vitest.ts',
-  'tla/index.ts',
+  'grader/tla/index.ts',
 ];
 
 /** `file` in each folder below `folder`, as entry points. */
@@ -63,7 +63,8 @@ export async function build() {
     platform: 'node',
     target: 'node20',
     packages: 'external',
-    alias: { faultlab: './grader/index.ts', 'faultlab/node': './grader/node.ts' },
+    alias: { faultlab: './grader/index.ts', 'faultlab/node': './grader/node.ts', execa: '#execa' },
+    external: ['#execa'],
     write: false,
     logLevel: 'silent',
   };
@@ -75,18 +76,19 @@ export async function build() {
         'cli/main.ts',
         'cli/histories/thread.ts',
         'cli/tla/thread.ts',
-        'tla/workers/helper.ts',
-        'grader/grading/worker.ts',
+        'grader/tla/workers/helper.ts',
+        'grader/runners/simulation/worker.ts',
         'grader/bundler/main.ts',
         'grader/authoring/bulk-worker.ts',
-        'grader/servers/machines/reaper.ts',
-        ...entries('grader/servers', 'child.ts'),
-        'grader/servers/live/main.ts',
-        'grader/run/servers/keeper.ts',
-        'grader/run/specification/thread.ts',
+        'grader/servers/harness/machines/reaper.ts',
+        ...entries('grader/servers/systems', 'child.ts'),
+        'grader/servers/harness/live/main.ts',
+        'grader/runners/servers/keeper.ts',
+        'grader/runners/specification/thread.ts',
         ...entries('labs', 'lab.ts'),
         ...entries('outages', 'lab.ts'),
         ...entries('solutions', 'mutants.ts'),
+        ...entries('solutions', 'variants.ts'),
       ].filter((path) => existsSync(join(root, path))),
       splitting: true,
       // For the size of the package. Lines stay short for stack traces; a checkout has source maps for them.
@@ -99,7 +101,8 @@ export async function build() {
   ]);
   const outputFiles = built.flatMap((result) => result.outputFiles);
   for (const { path, contents } of outputFiles) put(path, Buffer.from(contents));
-  const kept = new Set(outputFiles.map(({ path }) => path));
+  await bundleExeca();
+  const kept = new Set([EXECA, ...outputFiles.map(({ path }) => path)]);
   for (const entry of readdirSync(out, { withFileTypes: true, recursive: true })) {
     const path = join(entry.parentPath, entry.name);
     if (entry.isFile() && /\.js(\.map)?$/.test(path) && !kept.has(path)) rmSync(path);
@@ -116,6 +119,45 @@ export async function build() {
   const stamp = join(out, '.stamp');
   put(stamp, Buffer.from(`${startedAt.toISOString()}\n`));
   utimesSync(stamp, startedAt, startedAt);
+}
+
+/**
+ * Bundles execa, with the licences of all that it contains: as a dependency it would add 23 packages to each
+ * installation. A checkout without development packages keeps the last bundle, or gets one that says what is missing.
+ */
+async function bundleExeca() {
+  const names = 'execa, execaSync';
+  if (!existsSync(join(root, 'node_modules', 'execa'))) {
+    const error =
+      'labs on real servers need the development packages: run npm ci without --omit=dev';
+    const stub = `const execa = () => { throw new Error('${error}'); }, execaSync = execa;`;
+    if (!existsSync(EXECA)) put(EXECA, Buffer.from(`${stub}\nexport { ${names} };\n`));
+    return;
+  }
+  const { outputFiles, metafile } = await bundle({
+    absWorkingDir: root,
+    stdin: { contents: `export { ${names} } from 'execa';`, resolveDir: root },
+    // cross-spawn is CommonJS.
+    banner: {
+      js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
+    },
+    bundle: true,
+    minify: true,
+    lineLimit: 1000,
+    format: 'esm',
+    platform: 'node',
+    metafile: true,
+    write: false,
+  });
+  put(EXECA, Buffer.from(outputFiles[0].contents));
+  const packages = Object.keys(metafile.inputs).flatMap(
+    (path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? [],
+  );
+  const licences = [...new Set(packages)].sort().map((folder) => {
+    const file = readdirSync(join(root, folder)).find((name) => /^licen[cs]e/i.test(name));
+    return `${folder.replace(/^.*node_modules\//, '')}\n\n${readFileSync(join(root, folder, file), 'utf8')}`;
+  });
+  put(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
 }
 
 /** Stores what cli/declarations.ts and bin/run.mjs read, so that help and mistakes load no command. */
@@ -142,8 +184,11 @@ function equip() {
   if (!existsSync(compiler)) return;
   const settings = join(out, 'tsconfig.json');
   const compilerOptions = {
-    ...{ noEmit: false, declaration: true, emitDeclarationOnly: true },
-    ...{ rootDir: '..', outDir: 'types' },
+    noEmit: false,
+    declaration: true,
+    emitDeclarationOnly: true,
+    rootDir: '..',
+    outDir: 'types',
   };
   const files = API.map((file) => `../${file}`);
   const text = { extends: '../tsconfig.json', compilerOptions, files, include: [] };

@@ -20,7 +20,7 @@ const OF_THE_GRADER = [
   npm('fuzz'),
   npm('bench', 'repeat memory'),
   ...['raft', 'kv-raft'].map((lab) => `npx lab hunt ${lab} --solution --seed 1 --for 40s`),
-  npm('ts', 'scripts/conformance.ts --every 4'),
+  npm('ts', 'scripts/verify/conformance.ts --every 4'),
 ];
 
 /** All its bugs against all its scenarios take most of an hour: `npm run mutants`, by hand, when they change. */
@@ -39,7 +39,7 @@ export function suitesOf(turn) {
   const on = (kind) => share(labs.filter((lab) => kindOf(lab) === kind).map(({ slug }) => slug));
   const jarsOf = (lab) => {
     const system = labs.find(({ slug }) => slug === lab).on;
-    return ON_THE_JVM.includes(system) ? `sh scripts/with-jars.sh ${system} ` : '';
+    return ON_THE_JVM.includes(system) ? `sh scripts/setup/with-jars.sh ${system} ` : '';
   };
   return [
     ...on('simulation').map((lab) => npm('soundness', `--lab ${lab} ${seedsOf(lab)}`)),

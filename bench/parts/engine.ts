@@ -3,8 +3,8 @@
  * old commit for both engines, so that they do the same work.
  */
 import type { Mutant, Scenario, SimulatedLab } from 'faultlab';
-import type { Session } from '../../grader/run/session.ts';
-import type { shrink } from '../../grader/run/shrink.ts';
+import type { Session } from '../../grader/runners/simulation/session.ts';
+import type { shrink } from '../../grader/runners/simulation/shrink.ts';
 import { lab as unwatched, workload } from './raft.ts';
 
 interface Subject {

@@ -1,6 +1,7 @@
 /** Which submissions does a folder hold, and of which labs? In words for whoever named the folder. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { course } from '../../grader/lab/catalog.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import { plainLine } from '../../grader/results/plain.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type Submission,
   type SubmissionSearch,
 } from '../../grader/submission/find.ts';
-import { course } from '../../labs/course.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
 import { shown } from '../workspace/workspace.ts';

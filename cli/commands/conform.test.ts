@@ -1,4 +1,4 @@
-/** `lab conform` on the solution of `raft` and on its planted bugs. `scripts/conformance.ts` tries all of them. */
+/** `lab conform` on the solution of `raft` and on its planted bugs. `scripts/verify/conformance.ts` tries all of them. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';

@@ -1,50 +1,70 @@
-/** `lab conform raft`: is each event in the runs of one's Raft a step that the specification allows? */
-import { scenariosOf } from '../../grader/lab/lab.ts';
+/** `lab conform <lab>`: is each event in the runs of a submission a step that the specification allows? */
+
+import { type CatalogEntry, course, outages, syllabus } from '../../grader/lab/catalog.ts';
+import type { Conformance } from '../../grader/lab/conformance.ts';
+import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
-import { openLoaded } from '../../grader/run/open.ts';
+import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
-import { course } from '../../labs/course.ts';
 import { defineCommand } from '../command.ts';
-import { conformance, DESIGN_LAB, deviationLines, labelled } from '../runs/conformance.ts';
+import { conformance, deviationLines, labelled } from '../runs/conformance.ts';
 import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/runs.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
 
-const CODE_LAB = 'raft';
 /** How much of the run before the event the replay shows. */
 const BEFORE_MS = 300;
 
 export const command = defineCommand({
-  summary: 'check runs of your Raft against its specification',
+  summary: 'check runs of your solution against a specification',
   arguments: {
-    lab: { type: 'required', help: CODE_LAB },
+    lab: { type: 'required', help: 'a lab that has a specification' },
     which: { type: 'any', help: 'parts, scenarios or hunts: A B4 H1 (default: all parts)' },
   },
   options: RUN_OPTIONS,
   async run(ui, { lab: slug, which, ...choice }) {
-    requireDesign(slug);
+    const specification = await specificationOf(slug);
     const lab = await findLab(slug).load();
     const named = (id: string): readonly { id: string }[] =>
       lab.parts.find((part) => part.id === id.toUpperCase())?.scenarios ?? [{ id }];
     const wanted = which.length === 0 ? scenariosOf(lab) : which.flatMap(named);
-    return conform(ui, await Promise.all(wanted.map(({ id }) => chooseRun(slug, id, choice))));
+    return conform(
+      ui,
+      specification,
+      await Promise.all(wanted.map(({ id }) => chooseRun(slug, id, choice))),
+    );
   },
 });
 
-function requireDesign(slug: string): void {
-  if (slug !== CODE_LAB) {
+async function specificationOf(slug: string): Promise<Conformance> {
+  const entry = course.find((each) => each.slug === slug);
+  const specification = entry && (await conformanceOf(entry));
+  if (specification === undefined) {
+    const entries = [...syllabus, ...outages];
+    const all = await Promise.all(entries.map(conformanceOf));
+    const allowed = entries.filter((_, i) => all[i] !== undefined).map((each) => each.slug);
     const what = `there is no specification for runs of ${JSON.stringify(slug)}`;
-    throw new UsageError({ what, allowed: [CODE_LAB], todo: `lab conform ${CODE_LAB}` });
+    const todo = allowed[0] === undefined ? 'lab list' : `lab conform ${allowed[0]}`;
+    throw new UsageError({ what, allowed, todo });
   }
-  if (course.some((entry) => entry.slug === DESIGN_LAB)) return;
-  const what = `the specification is in the lab ${DESIGN_LAB}, which this copy of the course lacks`;
+  if (course.some((each) => each.slug === specification.lab)) return specification;
+  const what = `the specification is in the lab ${specification.lab}, which this copy of the course lacks`;
   throw new UsageError({ what, todo: 'ask your instructor for a copy with that lab' });
 }
 
+async function conformanceOf({ load }: CatalogEntry): Promise<Conformance | undefined> {
+  const lab = await load();
+  return isSimulated(lab) ? lab.conformance : undefined;
+}
+
 /** Runs of one submission, up to the first that deviates. Gives the exit code. */
-async function conform(ui: Ui, runs: readonly ChosenRun[]): Promise<number> {
+async function conform(
+  ui: Ui,
+  specification: Conformance,
+  runs: readonly ChosenRun[],
+): Promise<number> {
   const { lab, options } = runs[0] as ChosenRun;
   const submission = await loadSubmission(lab, options.submission, options);
   if ('problems' in submission) {
@@ -63,7 +83,7 @@ async function conform(ui: Ui, runs: readonly ChosenRun[]): Promise<number> {
       // Of a scenario that varies its run, this is the plan that fails, as in a replay.
       const { plan } = await session.run(scenario, seed);
       const run = await session.run(scenario, seed, { plan, keepTrace: true, keepStacks: true });
-      const { steps, deviation } = conformance(run);
+      const { steps, deviation } = conformance(specification, run);
       const head = `${scenario.id.padEnd(4)}seed ${seed}: ${plural(steps, 'step')} allowed`;
       if (deviation !== undefined) {
         const untilMs = Math.ceil(deviation.event.atMs);

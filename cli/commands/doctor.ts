@@ -6,7 +6,7 @@ import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { type Backend, inWords } from '../../grader/servers/machines/machine.ts';
+import { type Backend, inWords } from '../../grader/servers/harness/machines/machine.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -77,7 +77,7 @@ const CHECKS: readonly Check[] = [
   [
     'Labs',
     async () => {
-      const { course } = await import('../../labs/course.ts');
+      const { course } = await import('../../grader/lab/catalog.ts');
       const labs = await Promise.all(course.map(({ slug }) => labOrLast('', slug).load()));
       return labs.map((lab) => lab.slug).join(', ');
     },
@@ -103,7 +103,7 @@ export const command = defineCommand({
 
 async function showServers(ui: Ui): Promise<void> {
   const { green, yellow, bold } = ui.style.colours;
-  const { canBeCaged } = await import('../../grader/servers/machines/cage.ts');
+  const { canBeCaged } = await import('../../grader/servers/harness/machines/cage.ts');
   const words = canBeCaged()
     ? 'what runs on a node cannot write outside of its cluster'
     : 'not for local binaries: commands that name a file outside are refused, but what a server is told to run is not held back (Linux does that, and containers)';
@@ -156,7 +156,7 @@ function marked(mark: string, name: string, text: string, columns = SERVER_COLUM
 async function labsOn(
   system: SystemName,
 ): Promise<{ slug: string; scenarios: readonly AnyServerScenario[] }[]> {
-  const { course } = await import('../../labs/course.ts');
+  const { course } = await import('../../grader/lab/catalog.ts');
   const labs = await Promise.all(course.map(({ load }) => load()));
   return labs
     .filter(isOnServers)

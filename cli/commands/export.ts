@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { studentFiles } from '../../grader/authoring/students.ts';
-import { course } from '../../labs/course.ts';
+import { course } from '../../grader/lab/catalog.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireWholeCourse } from '../workspace/root.ts';

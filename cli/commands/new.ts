@@ -1,8 +1,8 @@
 /** `lab new <slug>`: the files of a new lab, which works at once. */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { newLab, withSyllabusLine } from '../../grader/authoring/new.ts';
-import { course } from '../../labs/course.ts';
+import { newLab } from '../../grader/authoring/new.ts';
+import { course } from '../../grader/lab/catalog.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { writeTypeSettings } from '../workspace/editor.ts';
@@ -30,18 +30,13 @@ export const command = defineCommand({
       throw new UsageError({ what, todo: 'choose another name' });
     }
     const isInCourse = home === ROOT;
-    const index = join(ROOT, 'labs', 'index.ts');
-    const syllabus = isInCourse ? withSyllabusLine(readFileSync(index, 'utf8'), slug) : '';
     for (const [name, text] of newLab(slug, { isInCourse })) {
       const file = join(home, name);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text, { flag: 'wx' });
       ui.out(`  new      ${shown(file)}`);
     }
-    if (isInCourse) {
-      writeFileSync(index, syllabus);
-      ui.out(`  changed  ${shown(index)}`);
-    } else writeTypeSettings(home, ['labs', 'solutions']);
+    if (!isInCourse) writeTypeSettings(home, ['labs', 'solutions']);
     ui.out(
       `  then     ${ui.command} check ${slug}`,
       `  read     ${shown(join(ROOT, 'labs', 'AUTHORING.md'))}`,

@@ -1,7 +1,7 @@
 /** `lab replay <lab> <scenario> --seed S`: one run again, event by event. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
-import { namesIn } from '../../grader/run/run.ts';
+import { namesIn } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { laneLines } from '../runs/lanes.ts';

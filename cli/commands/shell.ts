@@ -2,9 +2,9 @@
 import { createInterface } from 'node:readline/promises';
 import { findWorkspace } from '../../grader/os/workspace.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { FAULTS, isFault } from '../../grader/servers/cluster/faults.ts';
 import type { ToolResult } from '../../grader/servers/common.ts';
-import { NoProgram } from '../../grader/servers/machines/machine.ts';
+import { FAULTS, isFault } from '../../grader/servers/harness/cluster/faults.ts';
+import { NoProgram } from '../../grader/servers/harness/machines/machine.ts';
 import type { Shell } from '../../grader/servers/system.ts';
 import { loadSystem } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';

@@ -14,8 +14,7 @@ import { todosIn } from '../workspace/todos.ts';
 import { findWorkspace, shown, start, workFolder } from '../workspace/workspace.ts';
 
 function apiOf(lab: Lab): string[] {
-  if (!isOnServers(lab)) return ['node.ts'];
-  return lab.on === 'postgres' ? ['servers', 'postgres.ts'] : ['servers', lab.on, 'api.ts'];
+  return isOnServers(lab) ? ['servers', 'systems', lab.on, 'api.ts'] : ['node.ts'];
 }
 
 /** What helps besides the handout: all that a program may use, or a tool. */

@@ -1,6 +1,7 @@
 /** `lab status [lab]`: best points by part, the TODO markers that are left, and how a cluster is. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { course } from '../../grader/lab/catalog.ts';
 import {
   isOnServers,
   isSimulated,
@@ -10,7 +11,6 @@ import {
 } from '../../grader/lab/lab.ts';
 import { isExplained } from '../../grader/questions/sheet.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
-import { course } from '../../labs/course.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labOrLast } from '../workspace/select.ts';

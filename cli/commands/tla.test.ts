@@ -6,7 +6,7 @@ import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
 import { command } from './tla.ts';
 
-const file = (name: string) => resolve(ROOT, 'tla', 'testdata', name);
+const file = (name: string) => resolve(ROOT, 'grader', 'tla', 'testdata', name);
 
 const scratch = mkdtempSync(join(tmpdir(), 'tla-'));
 afterAll(() => rmSync(scratch, { recursive: true }));

@@ -2,6 +2,7 @@
 import { totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
+import type { PageData } from '../../grader/viewer/tla/data.ts';
 import { defineCommand } from '../command.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -9,7 +10,6 @@ import type { Ui } from '../terminal/ui.ts';
 import { runApart } from '../tla/apart.ts';
 import { type Ending, type Job, OPTIONS } from '../tla/job.ts';
 import { refuseMisfits } from '../tla/misfits.ts';
-import type { PageData } from '../tla/page-data.ts';
 import { isFile } from '../tla/sources.ts';
 
 const TRANSLATE_OPTIONS = {
@@ -66,7 +66,7 @@ async function work(ui: Ui, job: Job): Promise<Ending> {
 }
 
 async function writePage(ui: Ui, { file, options }: Job, data: PageData): Promise<void> {
-  const { pageOf } = await import('../tla/page.ts');
+  const { pageOf } = await import('../../grader/viewer/tla/page.ts');
   const { findWorkspace, shown } = await import('../workspace/workspace.ts');
   const path =
     options.page ?? shown(join(findWorkspace(), '.lab', 'view', `${basename(file, '.tla')}.html`));

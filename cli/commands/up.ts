@@ -4,7 +4,7 @@ import type { ServerLab } from '../../grader/lab/lab.ts';
 import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
-import type { KeeperOptions } from '../../grader/run/servers/keeper.ts';
+import type { KeeperOptions } from '../../grader/runners/servers/keeper.ts';
 import {
   isSystemName,
   loadSystem,

@@ -4,7 +4,7 @@ import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import { RecordedRun } from '../../grader/questions/record.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { inSeconds } from '../../grader/results/text.ts';
-import { namesIn } from '../../grader/run/run.ts';
+import { namesIn } from '../../grader/runners/simulation/run.ts';
 import { chosenEvents, type TraceChoice, uncut } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
+import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
 import { conformance } from './conformance.ts';
 
 function travel(wire: WireMessage): TraceRecord[] {
@@ -55,6 +56,6 @@ test.each([
     'term is "1", and must be a whole number of at least 0',
   ],
 ])('%s', (_, events, evidence) => {
-  const { deviation } = conformance({ trace: events.flat(), names: ['a', 'b', 'c'] });
+  const { deviation } = conformance(raft, { trace: events.flat(), names: ['a', 'b', 'c'] });
   expect(deviation?.evidence).toBe(evidence);
 });

@@ -1,15 +1,13 @@
-/** Holds a run of Raft against the specification of `tla-raft`, and tells the first event that it does not allow. */
+/** Checks a run against the specification that its lab names, and describes the first event that it does not allow. */
 import { framesOf, type Loaded, sourceLines } from '../../grader/bundler/load.ts';
+import type { Conformance } from '../../grader/lab/conformance.ts';
 import { plain } from '../../grader/results/plain.ts';
 import { seconds, wrap } from '../../grader/results/text.ts';
-import type { Run } from '../../grader/run/run.ts';
-import { firstRefused } from '../../grader/run/specification/follow.ts';
-import { modulesOf } from '../../grader/run/specification/open.ts';
+import type { Run } from '../../grader/runners/simulation/run.ts';
+import { firstRefused } from '../../grader/runners/specification/follow.ts';
+import { modulesOf } from '../../grader/runners/specification/open.ts';
 import type { TraceRecord } from '../../grader/trace/trace.ts';
-import { raftSteps } from './raft-steps.ts';
 
-export const DESIGN_LAB = 'tla-raft';
-const MODULE = 'LabWire';
 /** Of the text behind a label. */
 const [COLUMN, WIDTH] = [15, 65];
 const LINES_MAX = 3;
@@ -24,18 +22,21 @@ interface Deviation {
 }
 
 /** `steps` counts those that are allowed. The run must have its trace. */
-export function conformance({ trace, names }: Pick<Run, 'trace' | 'names'>): {
+export function conformance(
+  specification: Conformance,
+  { trace, names }: Pick<Run, 'trace' | 'names'>,
+): {
   steps: number;
   deviation?: Deviation;
 } {
-  const { steps, malformed } = raftSteps(trace);
-  const modules = modulesOf(DESIGN_LAB);
+  const { steps, malformed } = specification.stepsOf(trace);
+  const modules = modulesOf(specification.lab);
   const read = (module: string) => {
     const text = modules[`${module}.tla`];
     return text === undefined ? undefined : { name: `${module}.tla`, text };
   };
   const refused = firstRefused(
-    { module: MODULE, constants: { Node: names }, read },
+    { module: specification.module, constants: specification.constants(names), read },
     steps.map(({ call }) => call),
   );
   const step = refused && steps[refused.index];
@@ -44,8 +45,8 @@ export function conformance({ trace, names }: Pick<Run, 'trace' | 'names'>): {
     return { steps: steps.length, ...(malformed && { deviation: { ...malformed, rule } }) };
   }
   const { index, rule, evidence } = refused;
-  const line = read(MODULE)?.text.split(rule)[0]?.split('\n').length;
-  const action = `${step.call[0]}, labs/${DESIGN_LAB}/modules/${MODULE}.tla:${line}`;
+  const line = read(specification.module)?.text.split(rule)[0]?.split('\n').length;
+  const action = `${step.call[0]}, labs/${specification.lab}/modules/${specification.module}.tla:${line}`;
   return {
     steps: index,
     deviation: { event: step.event, request: step.request, rule, evidence, action },

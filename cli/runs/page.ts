@@ -1,7 +1,7 @@
 /** Runs as pages for a browser, in `.lab/view/`. */
 import { join } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
-import { type PageOptions, pageOf } from '../../grader/report/page/page.ts';
+import { type PageOptions, pageOf } from '../../grader/viewer/run/page.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 /** Where the page of a run is written by default. */

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { type Replay, type ReplayOptions, replay } from '../../grader/grading/replay.ts';
+import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { findScenario as runnable, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { shrunkWords } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
-import { isShorter } from '../../grader/run/shrink.ts';
-import type { SyllabusEntry } from '../../labs/index.ts';
+import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -115,7 +115,7 @@ function lastSeed(root: string, slug: string, scenario: string): number {
   return readState(root).labs[slug]?.failing?.[scenario]?.seed ?? 1;
 }
 
-async function mutantOf(entry: SyllabusEntry, name: string): Promise<Mutant> {
+async function mutantOf(entry: CatalogEntry, name: string): Promise<Mutant> {
   const mutants = await entry.mutants();
   const mutant = mutants.find((m) => m.name === name);
   if (mutant) return mutant;

@@ -10,7 +10,7 @@ import type { SeedChoice } from '../../grader/grading/options.ts';
 import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { readText, writeWhole } from '../../grader/os/files.ts';
 import type { Report, ScenarioResult, Step } from '../../grader/results/report.ts';
-import { isShorter } from '../../grader/run/shrink.ts';
+import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import { castOf, namesFor } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { keepIfPossible, tellDamage } from '../workspace/damage.ts';
@@ -105,7 +105,7 @@ export function planFor(
 ): readonly Step[] {
   if (!byPlace || !isSimulated(lab)) return plan;
   const crew = findScenario(lab, id)?.nodes ?? 0;
-  const cast: Record<string, string> = castOf(crew, namesFor(crew, seed, lab.varies?.names));
+  const cast: Record<string, string> = castOf(crew, namesFor(crew, seed, lab.randomize?.names));
   const renamed = (_: string, value: unknown) =>
     typeof value === 'string' && Object.hasOwn(cast, value) ? cast[value] : value;
   return JSON.parse(JSON.stringify(plan), renamed);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { NodeHealth } from '../../grader/servers/cluster/health.ts';
+import type { NodeHealth } from '../../grader/servers/harness/cluster/health.ts';
 import { boardLines } from './board.ts';
 
 const nodes: NodeHealth[] = [

@@ -1,10 +1,10 @@
 /** A cluster that is up, as a table: once, or live. */
 
 import { wrap } from '../../grader/results/text.ts';
-import type { Overview } from '../../grader/run/servers/keeper.ts';
-import type { NodeHealth } from '../../grader/servers/cluster/health.ts';
-import type { Tally } from '../../grader/servers/cluster/traffic.ts';
+import type { Overview } from '../../grader/runners/servers/keeper.ts';
 import { sleep } from '../../grader/servers/common.ts';
+import type { NodeHealth } from '../../grader/servers/harness/cluster/health.ts';
+import type { Tally } from '../../grader/servers/harness/cluster/traffic.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { overviewOf, type UpState } from './keepers.ts';
 

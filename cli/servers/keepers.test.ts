@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
 import { openBackend } from '../../grader/servers/backend.ts';
-import { clusterFolders } from '../../grader/servers/machines/registry.ts';
-import { startOf } from '../../grader/servers/machines/tree.ts';
+import { clusterFolders } from '../../grader/servers/harness/machines/registry.ts';
+import { startOf } from '../../grader/servers/harness/machines/tree.ts';
 import { waitFor } from '../../grader/servers/wait.ts';
 import { allUp, findUp, raise } from './keepers.ts';
 
@@ -76,7 +76,7 @@ test.skipIf(why)(
   async () => {
     const keepIn = join(folder, 'kept');
     const options = { lab: 'postgres-isolation', scenario: 'A1', seed: 1, keepIn };
-    const file = join(ROOT, 'dist', 'grader', 'run', 'servers', 'keeper.js');
+    const file = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'keeper.js');
     const keeper = fork(file, [JSON.stringify(options)], {
       detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -14,14 +14,14 @@ import type {
   Kept,
   Overview,
   ToKeeper,
-} from '../../grader/run/servers/keeper.ts';
-import type { Reply } from '../../grader/servers/drill/requests.ts';
-import { errorOf } from '../../grader/servers/drill/requests.ts';
-import { startOf } from '../../grader/servers/machines/tree.ts';
+} from '../../grader/runners/servers/keeper.ts';
+import type { Reply } from '../../grader/servers/harness/drill/requests.ts';
+import { errorOf } from '../../grader/servers/harness/drill/requests.ts';
+import { startOf } from '../../grader/servers/harness/machines/tree.ts';
 import { waitFor } from '../../grader/servers/wait.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 
-const KEEPER_FILE = join(ROOT, 'dist', 'grader', 'run', 'servers', 'keeper.js');
+const KEEPER_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'keeper.js');
 const GONE_WITHIN_MS = 20_000;
 
 export interface UpState extends Kept {

@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { plural } from '../../grader/results/text.ts';
-import { localFolders } from '../../grader/servers/postgres/binaries.ts';
-import type { SqlResult } from '../../grader/servers/postgres.ts';
+import type { SqlResult } from '../../grader/servers/systems/postgres/api.ts';
+import { localFolders } from '../../grader/servers/systems/postgres/binaries.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { operate, type UpState } from './keepers.ts';
@@ -73,8 +73,8 @@ async function prompt(
   passFile?: string,
 ): Promise<number> {
   // Only now: the driver takes longer to load than psql takes to answer.
-  const { openSqlSession } = await import('../../grader/servers/postgres/sql.ts');
-  const { passwordIn } = await import('../../grader/servers/postgres/secret.ts');
+  const { openSqlSession } = await import('../../grader/servers/systems/postgres/sql.ts');
+  const { passwordIn } = await import('../../grader/servers/systems/postgres/secret.ts');
   const secret = passFile ? { password: passwordIn(passFile) } : {};
   const session = await openSqlSession({ host: '127.0.0.1', port }, secret);
   ui.err('psql is not installed; statements end with ;   exit quits');

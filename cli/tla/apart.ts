@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { ROOT } from '../../grader/os/root.ts';
-import { STACK_MB } from '../../tla/workers/limits.ts';
+import { STACK_MB } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { afterSeconds, cutOff, type Ending, type Job, type ThreadMessage } from './job.ts';

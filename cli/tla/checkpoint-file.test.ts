@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { Checkpoint } from '../../tla/index.ts';
+import type { Checkpoint } from '../../grader/tla/index.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tla-'));

@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
 import { writeWhole } from '../../grader/os/files.ts';
-import type { Checkpoint, Checkpoints } from '../../tla/index.ts';
+import type { Checkpoint, Checkpoints } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 const FORMAT_NAME = 'faultlab tla checkpoint';

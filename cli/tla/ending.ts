@@ -1,15 +1,15 @@
 /** An answer becomes what the command ends with: lines to print, an exit code, the data of a page. */
-import type { Answer } from '../../tla/check.ts';
+import type { Answer } from '../../grader/tla/check.ts';
 import {
   type Covered,
   explainError,
   resultJson,
   tellCoverage,
   tellResult,
-} from '../../tla/index.ts';
-import { countsText, coverageJson, headline } from '../../tla/report.ts';
+} from '../../grader/tla/index.ts';
+import { countsText, coverageJson, headline } from '../../grader/tla/report.ts';
+import { lineOf, type PageData, type PageModel, pageStep } from '../../grader/viewer/tla/data.ts';
 import type { Ending, Job } from './job.ts';
-import { lineOf, type PageData, type PageModel, pageStep } from './page-data.ts';
 import type { Sources } from './sources.ts';
 
 export function endingOf(

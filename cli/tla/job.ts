@@ -1,6 +1,7 @@
 /** What `lab tla check` and `lab tla explore` are asked to do, and what they end with, whoever does the work. */
+
+import type { PageData } from '../../grader/viewer/tla/data.ts';
 import type { ValuesOf } from '../command.ts';
-import type { PageData } from './page-data.ts';
 
 export const OPTIONS = {
   config: {

@@ -1,5 +1,5 @@
 /** Options that would do nothing where they stand. Whoever asks for a checkpoint must not learn later that there is none. */
-import { WORKERS_MAX } from '../../tla/workers/limits.ts';
+import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Job } from './job.ts';
 

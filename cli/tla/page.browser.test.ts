@@ -1,12 +1,12 @@
 /** The page in a real browser. Skipped where there is none, and the title says so. */
 import { expect, onTestFinished, test } from 'vitest';
-import { CHROMIUM, launch, NO_CHROMIUM } from '../../scripts/chromium.ts';
-import { check } from '../../tla/index.ts';
-import { sample } from '../../tla/testing/models.ts';
+import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
+import { check } from '../../grader/tla/index.ts';
+import { sample } from '../../grader/tla/testing/models.ts';
+import type { PageData } from '../../grader/viewer/tla/data.ts';
+import { pageOf } from '../../grader/viewer/tla/page.ts';
 import { endingOf } from './ending.ts';
 import type { Job } from './job.ts';
-import { pageOf } from './page.ts';
-import type { PageData } from './page-data.ts';
 
 const why = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 

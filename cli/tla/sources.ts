@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';
-import type { ModelSources, Source } from '../../tla/index.ts';
+import type { ModelSources, Source } from '../../grader/tla/index.ts';
 import type { Job } from './job.ts';
 
 export interface Sources extends ModelSources {

@@ -1,7 +1,7 @@
 /** The program of the thread that checks a specification, with a stack for deep recursion. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { Explorer } from '../../tla/explorer.ts';
-import { check, explainError, type Progress, TlaError } from '../../tla/index.ts';
+import { Explorer } from '../../grader/tla/explorer.ts';
+import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
 import { endingOf, unchecked } from './ending.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
-import { explainError, TlaError, type Translation, translate } from '../../tla/index.ts';
+import { explainError, TlaError, type Translation, translate } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 

@@ -2,6 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SeedChoice } from '../../grader/grading/options.ts';
+import type { CatalogEntry } from '../../grader/lab/catalog.ts';
+import { course } from '../../grader/lab/catalog.ts';
 import {
   huntsOf,
   isSimulated,
@@ -13,14 +15,12 @@ import {
   seedCounts,
 } from '../../grader/lab/lab.ts';
 import type { AnyScenario } from '../../grader/lab/scenario.ts';
-import { course } from '../../labs/course.ts';
-import type { SyllabusEntry } from '../../labs/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
 import { changeState, labState, readState } from './state.ts';
 import { findWorkspace, shown, workFolder } from './workspace.ts';
 
-export function findLab(slug: string): SyllabusEntry {
+export function findLab(slug: string): CatalogEntry {
   const entry = course.find((l) => l.slug === slug);
   if (entry) return entry;
   throw new UsageError({
@@ -32,7 +32,7 @@ export function findLab(slug: string): SyllabusEntry {
 }
 
 /** The lab that was named, or else the one last worked on, or else the only one started. */
-export function labOrLast(root: string, slug: string | undefined): SyllabusEntry {
+export function labOrLast(root: string, slug: string | undefined): CatalogEntry {
   if (slug !== undefined) return findLab(slug);
   const started = course.filter((l) => existsSync(workFolder(root, l.slug)));
   const { last } = readState(root);

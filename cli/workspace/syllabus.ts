@@ -1,11 +1,10 @@
 /** The syllabus with what has been reached in each lab: for a terminal, and as a table to share. */
 import { existsSync } from 'node:fs';
+import type { CatalogEntry } from '../../grader/lab/catalog.ts';
+import { additions, course, outages } from '../../grader/lab/catalog.ts';
 import { type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
 import { LabProblem } from '../../grader/lab/problem.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { additions, course } from '../../labs/course.ts';
-import type { SyllabusEntry } from '../../labs/index.ts';
-import { outages } from '../../outages/index.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { pointsEarned, readState, type State } from './state.ts';
 import { workFolder } from './workspace.ts';
@@ -43,7 +42,7 @@ export async function rows(root: string): Promise<Row[]> {
 }
 
 /** One lab of somebody's own that does not load hides no other. */
-async function loadOrTell({ slug, load }: SyllabusEntry): Promise<Lab | undefined> {
+async function loadOrTell({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
   try {
     return await load();
   } catch (error) {

@@ -14,6 +14,6 @@ COPY outages outages
 COPY solutions solutions
 COPY scripts/build.mjs scripts/build.mjs
 COPY tsconfig.json ./
-RUN npm ci --omit=dev && chown -R node:node .
+RUN npm ci && npm prune --omit=dev --ignore-scripts && chown -R node:node .
 USER node
 ENTRYPOINT ["node", "bin/lab.mjs"]

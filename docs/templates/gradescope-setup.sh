@@ -3,4 +3,4 @@
 set -eu
 apt-get update && apt-get install -y --no-install-recommends npm
 npm install --global n@10 && n 22 && hash -r
-cd /autograder/source/faultlab && npm ci --omit=dev
+cd /autograder/source/faultlab && npm ci

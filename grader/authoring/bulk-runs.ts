@@ -11,7 +11,7 @@ import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { BULK_WORKER_FILE, solutionFolder } from '../os/paths.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
-import { openSession } from '../run/open.ts';
+import { openSession } from '../runners/simulation/open.ts';
 
 export interface BadSeed {
   readonly seed: number;

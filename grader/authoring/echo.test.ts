@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
-import { openSession } from '../run/open.ts';
+import { openSession } from '../runners/simulation/open.ts';
 import lab from '../testdata/echo/lab.ts';
 import mutants from '../testdata/echo/solution/mutants.ts';
 

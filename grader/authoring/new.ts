@@ -42,22 +42,10 @@ export function newLab(
     [join(lab, `${slug}.test.ts`), asTests(slug)],
     [join(solution, `${slug}.ts`), named(read('solution', 'echo.ts'))],
     [join(solution, 'mutants.ts'), named(read('solution', 'mutants.ts'))],
-    ...(isInCourse ? [[`${solution}.test.ts`, asContract(slug)] as const] : []),
+    ...(isInCourse
+      ? [[join('tests', 'contract', `${slug}.test.ts`), asContract(slug)] as const]
+      : []),
   ]);
-}
-
-/** `labs/index.ts` with the lab at the end of the course. */
-export function withSyllabusLine(index: string, slug: string): string {
-  const entry = [
-    '  lab(',
-    `    '${slug}',`,
-    `    () => import('./${slug}/lab.ts'),`,
-    `    () => import('../solutions/${slug}/mutants.ts'),`,
-    '  ),',
-  ].join('\n');
-  const end = index.lastIndexOf('\n];');
-  if (end < 0) throw new Error('labs/index.ts does not end with a list of labs');
-  return `${index.slice(0, end)}\n${entry}${index.slice(end)}`;
 }
 
 /** Filled in by `npm run docs`, which only the course has. */

@@ -5,7 +5,6 @@
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { homeOf, labFolder, ROOT, solutionFolder, testsTheGrader } from '../os/paths.ts';
-import { withSyllabusLine } from './new.ts';
 
 export interface StudentsOptions {
   /** Labs to hand out. */
@@ -41,10 +40,6 @@ export function studentFiles({ labs, references }: StudentsOptions): ReadonlyMap
       if (!testsTheGrader(relative(folder, join(homeOf(slug), file)))) copy(file, homeOf(slug));
     }
   }
-  // A lab of the workspace becomes one of this course.
-  const own = labs.filter((slug) => homeOf(slug) !== ROOT);
-  put('labs/index.ts', indexOf(own.reduce(withSyllabusLine, textOf('labs/index.ts')), labs));
-  put('outages/index.ts', indexOf(textOf('outages/index.ts'), labs));
   put('package.json', packageOf(JSON.parse(textOf('package.json'))));
   put('README.md', readme(labs));
   put('.gitignore', 'node_modules/\ndist/\n.lab/\n*.log\n');
@@ -57,11 +52,10 @@ const WHOLE = [
   'bin',
   'cli',
   'grader',
-  'labs/course.ts',
+  'labs/syllabus.json',
   'labs/hints.md',
   'labs/kit',
   'scripts/build.mjs',
-  'tla',
   'tsconfig.json',
   'vitest.config.ts',
   LOCK,
@@ -95,17 +89,6 @@ function filesBelow(from: string, name: string): string[] {
     .filter((entry) => !entry.name.startsWith('.') && entry.name !== 'node_modules')
     .flatMap((entry) => filesBelow(from, `${name}/${entry.name}`))
     .filter((file) => KEPT_TESTS.test(file) || !LEFT.test(file));
-}
-
-/** The syllabus of these labs, without their planted bugs. */
-function indexOf(text: string, labs: readonly string[]): string {
-  const entry = /^ {2}[\w]+\(\n(?: {4}.*\n)*? {2}\),\n/gm;
-  return text
-    .replace(entry, (call) => (labs.some((slug) => call.includes(`'${slug}'`)) ? call : ''))
-    .replace(
-      /\(\) => import\('[^']*\/(mutants|variants)\.ts'\)/g,
-      '() => Promise.resolve({ default: [] })',
-    );
 }
 
 function packageOf(own: Record<string, unknown>): string {

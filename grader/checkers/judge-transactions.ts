@@ -3,7 +3,7 @@ import { indented, plural, wrap } from '../results/text.ts';
 import type { Judgement, JudgeOptions, TransactionGrounds } from './judgement.ts';
 import { checkListAppend, checkRwRegister, type TransactionHistory } from './transactions/check.ts';
 import { included, LEVELS, type Level, strongest } from './transactions/levels.ts';
-import { tellTransactions, verdictSentence } from './transactions/tell.ts';
+import { describeTransactionResult, verdictSentence } from './transactions/tell.ts';
 import { checkWeak } from './weak/check.ts';
 import { isWeak, WEAK_MODELS, type WeakModel } from './weak/models.ts';
 
@@ -42,7 +42,9 @@ function judgeIsolation(
   const holds = strongest(LEVELS.filter((one) => provable.includes(one) && isHeld(one)));
   const result = { ...found, holds };
   const summary = verdictSentence(result);
-  const lines = tellTransactions(result, { width, whole }).slice(wrap(summary, width).length);
+  const lines = describeTransactionResult(result, { width, whole }).slice(
+    wrap(summary, width).length,
+  );
   return { verdict: result.verdict, summary, lines, grounds: { type: 'isolation', result } };
 }
 

@@ -6,7 +6,7 @@
 
 import type { Chart } from '../results/report.ts';
 import type { Simulation } from '../sim/simulation.ts';
-import type { Measure } from './interface.ts';
+import type { ChartSeries } from './interface.ts';
 
 /** Four digits say all that a picture can show. */
 const rounded = (value: number) => Number(value.toPrecision(4));
@@ -14,13 +14,13 @@ const rounded = (value: number) => Number(value.toPrecision(4));
 export class ChartRecorder {
   readonly #simulation: Simulation;
   readonly #everyMs: number;
-  readonly #measures: readonly Measure[];
+  readonly #measures: readonly ChartSeries[];
   readonly #values: number[][];
   readonly #marks: { atMs: number; text: string }[] = [];
   /** What the counters last said. */
   readonly #counted: number[];
 
-  constructor(simulation: Simulation, everyMs: number, measures: readonly Measure[]) {
+  constructor(simulation: Simulation, everyMs: number, measures: readonly ChartSeries[]) {
     this.#simulation = simulation;
     this.#everyMs = everyMs;
     this.#measures = measures;
@@ -53,7 +53,7 @@ export class ChartRecorder {
     });
   }
 
-  #read(measure: Measure, i: number): number {
+  #read(measure: ChartSeries, i: number): number {
     const value = measure.read();
     if (measure.of === 'level') return value;
     const increase = value - (this.#counted[i] as number);

@@ -92,13 +92,13 @@ test('a node that runs but sends nothing is silent since its last message or its
     nodes: 3,
     run: (c) => {
       c.run(900);
-      told.push(c.silence('n1', 'n2', 'n3'));
+      told.push(c.describeSilence('n1', 'n2', 'n3'));
       c.run(600);
-      told.push(c.silence('n1', 'n2', 'n3'));
+      told.push(c.describeSilence('n1', 'n2', 'n3'));
       c.crash('n2');
       c.restart('n3');
       c.pause('n1');
-      told.push(c.silence('n1', 'n2', 'n3'));
+      told.push(c.describeSilence('n1', 'n2', 'n3'));
     },
   });
   expect(told[0]).toBe('');

@@ -12,7 +12,7 @@ import type { NodeRealm } from '../realm/realm.ts';
 import type { Chart, Failure, Finding, Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 import { EPOCH_MS } from '../sim/clock.ts';
-import { type Cast, isClient, kindOf } from '../sim/names.ts';
+import { isClient, kindOf, type NodeIds } from '../sim/names.ts';
 import { type Fate, Network, type WireMessage } from '../sim/network.ts';
 import { Choice, type Draw, keyed, Stream } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
@@ -20,9 +20,9 @@ import { type Turn, Turnstile } from '../sim/turnstile.ts';
 import type { Trace } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
 import { Delivery } from './delivery.ts';
-import { FaultMethods } from './fault-methods.ts';
+import { DeprecatedMembers } from './deprecated-members.ts';
 import { type ArgumentsOf, type FaultName, type Scene, strike } from './faults.ts';
-import type { Cluster, CpuUse, Invariant, Measure, RequestOutcome } from './interface.ts';
+import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
 import type { NodeRules } from './node-rules.ts';
 import { Observer } from './observer.ts';
 import { Process } from './process.ts';
@@ -46,7 +46,7 @@ export interface ClusterOptions {
   readonly eventsMax: number;
   readonly names: readonly NodeId[];
   /** The same by their places. */
-  readonly cast: Cast;
+  readonly cast: NodeIds;
   readonly realms: readonly NodeRealm[];
   readonly lab: NodeRules;
   readonly invariants: readonly Invariant[];
@@ -63,13 +63,13 @@ export interface ClusterOptions {
   readonly locate: (stack: string) => string | undefined;
 }
 
-export class SimCluster extends FaultMethods implements Cluster {
+export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly seed: number;
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
   /** Nodes and clients. */
   readonly names: readonly NodeId[];
-  readonly cast: Cast;
+  readonly ids: NodeIds;
   readonly epochMs: number;
   readonly draw: Draw;
   readonly simulation: Simulation;
@@ -98,12 +98,12 @@ export class SimCluster extends FaultMethods implements Cluster {
     const { seed, lab, names, keepTrace } = options;
     this.seed = seed;
     this.simulation = new Simulation(seed, options.eventsMax, options.pulse);
-    this.#recorder = new Recorder(this.simulation, keepTrace, lab.outputWords ?? {});
+    this.#recorder = new Recorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
     this.trace = this.#recorder.trace;
     this.draw = new Stream(seed ^ 0x2545f491);
     this.names = names;
-    this.cast = options.cast;
-    this.epochMs = lab.varies
+    this.ids = options.cast;
+    this.epochMs = lab.randomize
       ? EPOCH_MS + DATES_MS * keyed(seed, Choice.wallClock, 0, 0, 0)
       : EPOCH_MS;
     this.nodes = names.filter((id) => !isClient(id));
@@ -131,7 +131,7 @@ export class SimCluster extends FaultMethods implements Cluster {
       locate: options.locate,
       fail: (failure) => this.fail(failure),
     });
-    const { clocksApartMs = 0 } = lab.varies ?? {};
+    const { clocksApartMs = 0 } = lab.randomize ?? {};
     const apartMs = (id: NodeId) =>
       typeof clocksApartMs === 'number' ? clocksApartMs : (clocksApartMs[kindOf(id)] ?? 0);
     this.#processes = names.map((id, i) => {
@@ -214,7 +214,7 @@ export class SimCluster extends FaultMethods implements Cluster {
     return this.#live(node).paused;
   }
 
-  silence(...nodes: readonly NodeId[]): string {
+  describeSilence(...nodes: readonly NodeId[]): string {
     const groups = new Map<string, NodeId[]>();
     for (const node of nodes) {
       const { up, paused, bootedMs, sentMs } = this.#process(node);
@@ -234,7 +234,7 @@ export class SimCluster extends FaultMethods implements Cluster {
     return this.#process(node).disk.sizeBytes;
   }
 
-  hits(fault: string): number {
+  faultCount(fault: string): number {
     return this.#recorder.hits(fault);
   }
 
@@ -282,7 +282,7 @@ export class SimCluster extends FaultMethods implements Cluster {
     return this.#network.noise;
   }
 
-  passed(node: NodeId, boundary: Boundary): number {
+  boundaryCount(node: NodeId, boundary: Boundary): number {
     return this.#process(node).passed[boundary];
   }
 
@@ -314,11 +314,11 @@ export class SimCluster extends FaultMethods implements Cluster {
     else this.fail(failure);
   }
 
-  chart(everyMs: number, measures: readonly Measure[]): void {
+  chart(everyMs: number, measures: readonly ChartSeries[]): void {
     this.#chart = new ChartRecorder(this.simulation, everyMs, measures);
   }
 
-  mark(text: string): void {
+  markChart(text: string): void {
     this.#recorder.announce({ kind: 'note', words: text, tells: true });
     this.#chart?.mark(text);
   }
@@ -328,7 +328,7 @@ export class SimCluster extends FaultMethods implements Cluster {
     return this.#chart?.chart;
   }
 
-  tell(line: string): void {
+  reportMetric(line: string): void {
     this.notes.push(line);
   }
 

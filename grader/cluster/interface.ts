@@ -9,32 +9,43 @@ import type { Model } from '../checkers/models.ts';
 import type { NodeId } from '../node.ts';
 import type { Failure, FindingKind, Step } from '../results/report.ts';
 import type { DiskProfile } from '../sim/disk.ts';
-import type { Cast } from '../sim/names.ts';
-import type { NetworkProfile, WireMessage } from '../sim/network.ts';
+import type { NodeIds } from '../sim/names.ts';
+import type { NetworkProfile } from '../sim/network.ts';
 import type { Draw } from '../sim/prng.ts';
+import type {
+  AnyContract,
+  ArgumentsOfMethod,
+  Contract,
+  Emitted,
+  MessageOf,
+  MethodOf,
+  ResultOfMethod,
+  StateOf,
+} from './contract.ts';
+import type { DeprecatedClusterMembers, DeprecatedInvariantFields } from './deprecated.ts';
 
-/** Watches one run. Each hook is called right at its event; call `watch.fail` to end the run. */
-export interface Invariant {
+/** Watches one run. Each hook is called right at its event; call `context.fail` to end the run. */
+export interface Invariant<C extends Contract = AnyContract> extends DeprecatedInvariantFields {
   readonly name: string;
   /** It judges nothing, and collects what a finding shows. So it is left out until a failure is run again with a trace. */
-  readonly isForReaders?: boolean;
+  readonly isDiagnostic?: boolean;
   /** A message leaves its sender. */
-  onSend?(message: WireMessage, watch: Watch): void;
+  onSend?(message: MessageOf<C>, context: InvariantContext): void;
   /** A message is about to be delivered. */
-  onDeliver?(message: WireMessage, watch: Watch): void;
+  onDeliver?(message: MessageOf<C>, context: InvariantContext): void;
   /** A node called `emit`. */
-  onEmit?(node: NodeId, name: string, value: unknown, watch: Watch): void;
+  onEmit?(...args: [...Emitted<C>, context: InvariantContext]): void;
   /** `inspect()` of a node, after each event on it (a shallow copy; undefined if it has none). */
-  onState?(node: NodeId, state: unknown, watch: Watch): void;
-  onFsync?(node: NodeId, phase: 'begin' | 'done', watch: Watch): void;
+  onState?(node: NodeId, state: StateOf<C> | undefined, context: InvariantContext): void;
+  onFsync?(node: NodeId, phase: 'begin' | 'done', context: InvariantContext): void;
   /** Fsyncs end in the order in which they begin, this one with an error. */
-  onFsyncFailed?(node: NodeId, watch: Watch): void;
-  onCrash?(node: NodeId, watch: Watch): void;
-  onBoot?(node: NodeId, watch: Watch): void;
+  onFsyncFailed?(node: NodeId, context: InvariantContext): void;
+  onCrash?(node: NodeId, context: InvariantContext): void;
+  onBoot?(node: NodeId, context: InvariantContext): void;
 }
 
 /** What an invariant can ask and do. */
-export interface Watch {
+export interface InvariantContext {
   /** Virtual time in milliseconds. */
   readonly nowMs: number;
   /** The same room as {@link Cluster.state}: for what invariants see and scenarios judge. */
@@ -49,7 +60,7 @@ export interface Watch {
  * at time 0, but only when time first passes or a node is first touched: anything set before that –
  * filters, cuts, disks, clocks, subscriptions – is in force from the very start.
  */
-export interface Cluster {
+export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClusterMembers {
   readonly seed: number;
   /** All but the clients. */
   readonly nodes: readonly NodeId[];
@@ -57,9 +68,9 @@ export interface Cluster {
   readonly clients: readonly NodeId[];
   /**
    * The same by their places in the scenario: `cast.n1` is the first node, whatever the seed calls it;
-   * see `varies` of a lab.
+   * see `randomize` of a lab.
    */
-  readonly cast: Cast;
+  readonly ids: NodeIds;
   /** Virtual milliseconds since the start of the run. */
   readonly nowMs: number;
   /** What wall clocks showed at virtual time 0, give or take what the lab allows them to be apart. */
@@ -83,23 +94,27 @@ export interface Cluster {
    * gives `undefined`; use {@link request} for methods that return one.
    * Also returns `undefined` when the node is down or paused.
    */
-  invoke(node: NodeId, method: string, ...args: unknown[]): unknown;
-  /** Calls an async method; `done` gets a copy of the value when (and if) it settles. */
-  request(
+  invoke<M extends MethodOf<C>>(
     node: NodeId,
-    method: string,
-    args: readonly unknown[],
-    done: (reply: RequestOutcome) => void,
+    method: M,
+    ...args: ArgumentsOfMethod<C, M>
+  ): ResultOfMethod<C, M> | undefined;
+  /** Calls an async method; `done` gets a copy of the value when (and if) it settles. */
+  request<M extends MethodOf<C>>(
+    node: NodeId,
+    method: M,
+    args: Readonly<ArgumentsOfMethod<C, M>>,
+    done: (reply: RequestOutcome<Awaited<ResultOfMethod<C, M>>>) => void,
   ): void;
   /** A copy of `inspect()`, or undefined when the node is down. */
-  inspect(node: NodeId): unknown;
+  inspect(node: NodeId): StateOf<C> | undefined;
   isUp(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
   /**
    * For messages about what did not happen: `; n1,n3 silent since 20.974 s` for those of the nodes that
    * are running but have sent nothing for a second or longer; '' if there are none.
    */
-  silence(...nodes: readonly NodeId[]): string;
+  describeSilence(...nodes: readonly NodeId[]): string;
   /** Sent so far, all kinds of messages or only requests of one method. */
   count(what: 'messages' | 'requests' | 'bytes', method?: string): number;
   /** Size in bytes of all files of a node. */
@@ -108,14 +123,14 @@ export interface Cluster {
    * How often a node has passed a boundary at which it could have crashed: `fsync` also counts
    * directories, `write` every other operation that changes the disk, `send` messages.
    */
-  passed(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
+  boundaryCount(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
   /** How often a fault actually struck: messages dropped, cut, duplicated or late, crashes … */
-  hits(fault: string): number;
+  faultCount(fault: string): number;
   /**
    * Subscribes to what nodes emit. The listener runs in the middle of the node's code, so it must
    * not call the node: use `after(0, …)` for that.
    */
-  onEmit(listener: (node: NodeId, name: string, value: unknown) => void): void;
+  onEmit(listener: (...args: Emitted<C>) => void): void;
   onBoot(listener: (node: NodeId) => void): void;
 
   /** Power off: memory is gone, unsynced writes may be. No effect on a node that is down. */
@@ -155,7 +170,7 @@ export interface Cluster {
    * 'duplicate', or undefined to leave it to chance. Replaces an earlier filter; undefined removes it.
    */
   filter(
-    fate: ((message: WireMessage) => 'drop' | 'duplicate' | number | undefined) | undefined,
+    fate: ((message: MessageOf<C>) => 'drop' | 'duplicate' | number | undefined) | undefined,
   ): void;
 
   /**
@@ -211,13 +226,13 @@ export interface Cluster {
   /** Puts a line into the trace and the story. */
   note(text: string): void;
   /** A line to show below the result of the scenario, even when it passed: a measurement. */
-  tell(line: string): void;
+  reportMetric(line: string): void;
   /**
    * Takes measurements from now on, to be drawn with the result. Once per run.
    */
-  chart(everyMs: number, measures: readonly Measure[]): void;
+  chart(everyMs: number, measures: readonly ChartSeries[]): void;
   /** Puts a line into the trace and the story, and a mark into the chart. */
-  mark(text: string): void;
+  markChart(text: string): void;
   /** A run in which this was not reached is no evidence: it ends as undecided unless it failed. */
   sometimes(name: string, reached: boolean): void;
 }
@@ -234,7 +249,7 @@ export interface CpuUse {
 }
 
 /** Something to be drawn over time. */
-export interface Measure {
+export interface ChartSeries {
   readonly name: string;
   /** `%`, `/s` or another short unit; '' for numbers of things. */
   readonly unit: string;
@@ -246,6 +261,6 @@ export interface Measure {
 }
 
 /** `where` in the submission the error was made, to stand behind it: ` at client.ts:41:7`, or ''. */
-export type RequestOutcome =
-  | { readonly ok: true; readonly value: unknown }
+export type RequestOutcome<Value = unknown> =
+  | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: string; readonly where: string };

@@ -1,4 +1,6 @@
-/** What a lab says of its nodes, and a cluster has to know. */
+import type { Formatter } from './contract.ts';
+
+/** What a lab declares about its nodes, as far as a cluster has to know it. */
 export interface NodeRules {
   /**
    * Methods that every node must have, checked when it boots; by kind, when there are several:
@@ -9,7 +11,7 @@ export interface NodeRules {
    * How outputs read in traces and stories, by name: `{ enters: () => 'enters' }` for "n1 enters".
    * A submission may emit anything, so expect any value. By default, the name and the value as JSON.
    */
-  readonly outputWords?: Readonly<Record<string, (value: unknown) => string>>;
+  readonly outputFormatters?: Readonly<Record<string, Formatter<unknown>>>;
   /**
    * Whom nodes of a kind know as `peers`, by kinds: `{ s: ['m'] }`. @default everybody but clients
    */
@@ -18,15 +20,15 @@ export interface NodeRules {
    * What no program can know in advance, because the seed decides it. Then the date and the uptimes of
    * the nodes are drawn as well. @default nothing
    */
-  readonly varies?: Varies;
+  readonly randomize?: Randomization;
   /** Turns of the simulation that one run may take before it counts as a storm. @default 200,000 */
   readonly eventsMax?: number;
 }
 
-export interface Varies {
+export interface Randomization {
   /**
    * Kinds of nodes whose numbers are drawn: `n4`, `n7`, `n2`. Scenarios then call them by their places:
-   * `cluster.cast.n1`.
+   * `cluster.ids.n1`.
    */
   readonly names: readonly string[];
   /**

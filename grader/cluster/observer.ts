@@ -46,7 +46,7 @@ export class Observer implements Surroundings<Process> {
     const { simulation, recorder, watchers, names, lab, keepsStacks } = given;
     this.#given = given;
     this.simulation = simulation;
-    this.uptimesVary = lab.varies !== undefined;
+    this.uptimesVary = lab.randomize !== undefined;
     this.keepsTrace = recorder.trace.keeping;
     this.keepsStacks = keepsStacks;
     // Where the lab requires `inspect`, it has no side effects: it may be called just for a trace.

@@ -20,7 +20,7 @@ import {
   usingDisk,
 } from '../trace/makers.ts';
 import { type Maker, Trace } from '../trace/trace.ts';
-import type { OutputWords } from '../trace/words.ts';
+import type { OutputFormatters } from '../trace/words.ts';
 import type { Process } from './process.ts';
 
 /** Stands for "no node" in the hash. */
@@ -38,17 +38,17 @@ export interface Recorded {
 export class Recorder {
   readonly trace: Trace;
   readonly #simulation: Simulation;
-  readonly #outputWords: OutputWords;
+  readonly #outputFormatters: OutputFormatters;
   readonly #counts = new Map<string, { messages: number; requests: number; bytes: number }>();
   readonly #hits = new Map<string, number>();
   readonly #lastRole: string[] = [];
   /** What `inspect` of each node last returned; kept for a trace only. */
   readonly #lastState: (Fields | undefined)[] = [];
 
-  constructor(simulation: Simulation, keepTrace: boolean, outputWords: OutputWords) {
+  constructor(simulation: Simulation, keepTrace: boolean, outputFormatters: OutputFormatters) {
     this.#simulation = simulation;
-    this.#outputWords = outputWords;
-    this.trace = new Trace(keepTrace, outputWords);
+    this.#outputFormatters = outputFormatters;
+    this.trace = new Trace(keepTrace, outputFormatters);
   }
 
   /** Adds an event to the hash, with a number that depends on its content, and to the trace if there is one. */
@@ -94,7 +94,7 @@ export class Recorder {
   emitted(from: Process, name: string, value: unknown, hash: number): void {
     this.trace.mark(HASHED.emit, this.#simulation.nowUs, from.index, hash);
     if (!this.trace.keeping) return;
-    const make = Object.hasOwn(this.#outputWords, name) ? emittingInWords : emitting;
+    const make = Object.hasOwn(this.#outputFormatters, name) ? emittingInWords : emitting;
     this.#keep(from, make, name, value, from.cause);
   }
 

@@ -1,7 +1,7 @@
 /** For a trace, a state that has not changed is not copied again. No reader may notice that. */
 import { expect, test } from 'vitest';
 import { nodeSource, type Trial, tryOut } from '../testing/run.ts';
-import type { Invariant, Watch } from './interface.ts';
+import type { Invariant, InvariantContext } from './interface.ts';
 
 /** One node, whose `inspect` returns `state`, and which takes a step every 10 ms. */
 function stepping(first: string, steps: readonly string[]): Trial {
@@ -34,7 +34,7 @@ test('what an invariant does to a state is not in the next one', async () => {
 });
 
 test('a watch can be spread, and tells the time of then', async () => {
-  const watches: Watch[] = [];
+  const watches: InvariantContext[] = [];
   const onState: Invariant['onState'] = (_, __, watch) => void watches.push({ ...watch });
   await tryOut({ ...stepping('{}', ['']), invariants: [{ name: 'spreading', onState }] });
   expect(watches.map(({ nowMs }) => nowMs)).toEqual([0, 10]);

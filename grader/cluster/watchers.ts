@@ -6,7 +6,7 @@
 import type { NodeId } from '../node.ts';
 import type { Finding } from '../results/report.ts';
 import type { WireMessage } from '../sim/network.ts';
-import type { Invariant, Watch } from './interface.ts';
+import type { Invariant, InvariantContext } from './interface.ts';
 
 /** Ends a run: with a finding, or because of a fault of the grader itself. */
 export class RunEnded extends Error {
@@ -34,11 +34,11 @@ export class Watchers {
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
   readonly #onEmit: readonly Hook<'onEmit'>[];
-  readonly #watch: Watch;
+  readonly #watch: InvariantContext;
   /** What was thrown, until the event is over. */
   #ended: unknown;
 
-  constructor(invariants: readonly Invariant[], watch: Watch) {
+  constructor(invariants: readonly Invariant[], watch: InvariantContext) {
     this.#invariants = invariants;
     this.#watch = watch;
     this.#onSend = invariants.flatMap((one) => one.onSend?.bind(one) ?? []);
@@ -80,7 +80,7 @@ export class Watchers {
     }
   }
 
-  notify(tell: (invariant: Invariant, watch: Watch) => void): void {
+  notify(tell: (invariant: Invariant, watch: InvariantContext) => void): void {
     if (this.#ended !== undefined) return;
     try {
       for (const invariant of this.#invariants) tell(invariant, this.#watch);

@@ -11,13 +11,13 @@ import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
 import { isExplained } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
-import { bootScript } from '../run/open.ts';
+import type { Runner } from '../runners/runner.ts';
+import { bootScript } from '../runners/simulation/open.ts';
+import { Pool } from '../runners/simulation/pool.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { problemReport, reportOf } from './assemble.ts';
 import type { GradeOptions } from './options.ts';
 import { gradeParts } from './parts.ts';
-import { Pool } from './pool.ts';
-import type { Runner } from './runner.ts';
 
 /**
  * Grades a submission. Never rejects for what a submission does; a submission that does not build
@@ -55,11 +55,11 @@ export async function openRunner(
 ): Promise<Runner> {
   const { jobs, runTimeoutMs, recordsIn, isolation } = options;
   if (isOnServers(lab)) {
-    const { ServersRunner } = await import('./servers.ts');
+    const { ServersRunner } = await import('../runners/servers/runner.ts');
     return new ServersRunner({ lab, loaded, jobs, recordsIn, isolation });
   }
   if (isSpecification(lab)) {
-    const { SpecificationRunner } = await import('./specification.ts');
+    const { SpecificationRunner } = await import('../runners/specification/runner.ts');
     return new SpecificationRunner(lab, loaded);
   }
   const bootCode = await bootScript();

@@ -11,7 +11,7 @@ import { type Isolation, nodeOptions } from '../os/isolation.ts';
 import { ROOT } from '../os/paths.ts';
 import { formats } from '../report/formats/index.ts';
 import type { Report } from '../results/report.ts';
-import { openLoaded } from '../run/open.ts';
+import { openLoaded } from '../runners/simulation/open.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { withTaken } from '../submission/taken.ts';
 import { CASES, type End, ESCAPED } from '../testdata/hostile/cases.ts';

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../results/report.ts';
+import type { Runner } from '../runners/runner.ts';
 import { emptyLab, scenarioOf } from '../testing/run.ts';
 import { gradeParts } from './parts.ts';
-import type { Runner } from './runner.ts';
 
 const partOf = (id: string, scenarios: readonly string[], needs: readonly string[] = []) => ({
   ...{ id, title: id, needs },

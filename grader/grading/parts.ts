@@ -2,9 +2,9 @@
 import type { Lab, Part } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
 import type { Explanation, PartResult, ScenarioResult } from '../results/report.ts';
+import type { Runner } from '../runners/runner.ts';
 import { blockedPart, partOf, withExplanation } from './assemble.ts';
 import type { GradeOptions } from './options.ts';
-import type { Runner } from './runner.ts';
 import { gradeScenario, seedsOf } from './scenario.ts';
 
 export async function gradeParts(

@@ -5,8 +5,8 @@ import { loadLab } from '../lab/load.ts';
 import { makeSheet, type Sheet } from '../questions/sheet.ts';
 import { allPlain, plain } from '../results/plain.ts';
 import type { SeedResult, Step } from '../results/report.ts';
-import { openSession } from '../run/open.ts';
-import type { Session } from '../run/session.ts';
+import { openSession } from '../runners/simulation/open.ts';
+import type { Session } from '../runners/simulation/session.ts';
 import { kindOf } from '../sim/names.ts';
 import type { LoadChoice } from '../submission/load.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
@@ -54,22 +54,25 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
     if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
     const choice = { keepTrace: true, findsLoops: true, ...(plan ? { plan } : {}) };
     const { result, trace, names } = await session.run(scenario, seed, choice);
-    const words = await messageWordsOf(lab);
+    const words = await messageFormattersOf(lab);
     const shown = trace.map((line) => shownLine(line, words));
     return { result: allPlain(result), trace: shown, nodes: inOrder(names) };
   });
 }
 
-type MessageWords = NonNullable<SimulatedLab['messageWords']>;
+type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
 
 /** Those of the lab, and of the labs that it is built on. */
-async function messageWordsOf({ uses = [], messageWords }: SimulatedLab): Promise<MessageWords> {
+async function messageFormattersOf({
+  uses = [],
+  messageFormatters,
+}: SimulatedLab): Promise<MessageFormatters> {
   const used = await Promise.all(uses.map(async (slug) => simulated(await loadLab(slug))));
-  return Object.assign({}, ...used.map((lab) => lab.messageWords), messageWords);
+  return Object.assign({}, ...used.map((lab) => lab.messageFormatters), messageFormatters);
 }
 
 /** Its words are made when they are read, as most never are. */
-function shownLine(line: TraceLine, words: MessageWords): TraceLine {
+function shownLine(line: TraceLine, words: MessageFormatters): TraceLine {
   const { atMs, node, kind, facts } = line;
   const { wire } = facts;
   const tell = wire && Object.hasOwn(words, wire.method) ? words[wire.method] : undefined;

@@ -4,9 +4,9 @@ import { isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
 import { allPlain } from '../results/plain.ts';
 import type { ScenarioResult, SeedResult, Shrunk } from '../results/report.ts';
+import type { Runner } from '../runners/runner.ts';
 import { isFleet } from '../sim/names.ts';
 import type { GradeOptions, SeedChoice } from './options.ts';
-import type { Runner } from './runner.ts';
 
 /** The public seeds: 1, 2, 3 … in every scenario. */
 export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): readonly number[] {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alias } from './aliases.ts';
+import { randomName } from './aliases.ts';
 
 /** As much of a cluster as aliases need. */
 function runOf(seed: number) {
@@ -15,17 +15,17 @@ test('a name has one alias in a run, which no other name has', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const run = runOf(seed);
     const names = Array.from({ length: 100 }, (_, i) => 'x'.repeat(i + 1));
-    const aliases = names.map((name) => alias(run, name));
+    const aliases = names.map((name) => randomName(run, name));
     expect(new Set(aliases).size).toBe(100);
-    expect(names.map((name) => alias(run, name))).toEqual(aliases);
+    expect(names.map((name) => randomName(run, name))).toEqual(aliases);
     for (const word of aliases) expect(word).toMatch(/^([bdlmnrstv][aeiou]){2,3}$/);
   }
 });
 
 test('numbers stay, and another seed has other words', () => {
   const run = runOf(1);
-  const word = alias(run, 'k');
-  expect([alias(run, 'k1'), alias(run, 'k12')]).toEqual([`${word}1`, `${word}12`]);
-  const others = Array.from({ length: 50 }, (_, i) => alias(runOf(i + 2), 'k'));
+  const word = randomName(run, 'k');
+  expect([randomName(run, 'k1'), randomName(run, 'k12')]).toEqual([`${word}1`, `${word}12`]);
+  const others = Array.from({ length: 50 }, (_, i) => randomName(runOf(i + 2), 'k'));
   expect(new Set(others).size).toBeGreaterThan(45);
 });

@@ -12,7 +12,7 @@ const CONSONANTS = 'bdlmnrstv';
 const VOWELS = 'aeiou';
 
 /** The name of a key, a lock or a client's value in this run; two names never get the same. */
-export function alias(cluster: Pick<Cluster, 'seed' | 'state'>, name: string): string {
+export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: string): string {
   const words = cluster.state('aliases', () => new Map<string, string>());
   const letters = name.replace(/\d+$/, '');
   let word = words.get(letters);

@@ -2,11 +2,14 @@
  * What a lab is, to its author: data and a few pure functions; the grader owns all control flow. A lab is
  * simulated, or it runs on real servers, or it is about a specification.
  */
+import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { NodeRules } from '../cluster/node-rules.ts';
 import { isSystemName, type SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
-import type { CloseUpMaker } from '../trace/close-up.ts';
+import type { Diagnoser } from '../trace/close-up.ts';
+import type { Conformance } from './conformance.ts';
+import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Explain } from './question.ts';
 import type {
   AnyScenario,
@@ -41,9 +44,12 @@ export interface Lab {
 }
 
 /** A lab whose nodes live in the simulation. */
-export interface SimulatedLab extends Lab, NodeRules {
+export interface SimulatedLab<C extends Contract = AnyContract>
+  extends Lab,
+    NodeRules,
+    DeprecatedLabFields {
   readonly on?: undefined;
-  readonly parts: readonly Part<Scenario>[];
+  readonly parts: readonly Part<Scenario<C>>[];
   /**
    * The file whose default export is the node class; or, with several kinds of nodes, an object of
    * them: `export default { n: Server, c: Client }`. @default entry
@@ -53,9 +59,9 @@ export interface SimulatedLab extends Lab, NodeRules {
    * A message in a few words, by its method, for lines that have no room for all of it. Labs that use this one
    * have these words, too. A submission may send anything, so expect any body.
    */
-  readonly messageWords?: Readonly<Record<string, (message: WireMessage) => string>>;
+  readonly messageFormatters?: Readonly<Record<string, Formatter<WireMessage>>>;
   /** Picks from the trace of a failed run what the code did at the deciding moment; shown below the evidence. */
-  readonly closeUp?: CloseUpMaker;
+  readonly diagnose?: Diagnoser;
   /**
    * Files that a student may change, but that scenarios marked `shipped` take from the skeleton: so
    * that a failure can be shown on the system as it was, whatever has been repaired since.
@@ -64,21 +70,23 @@ export interface SimulatedLab extends Lab, NodeRules {
   /** Given files whose classes the grader believes: no submission can replace their methods. @default in an outage, all */
   readonly sealed?: readonly string[];
   /** Called at the very start of every run, before the nodes boot: the place to subscribe. */
-  readonly prepare?: (cluster: Cluster) => void;
+  readonly prepare?: (cluster: Cluster<C>) => void;
   /**
    * Fresh invariants for one run of a scenario; each watches every event of that run. The
    * scenarios of a part should not demand what it has not asked for yet.
    */
-  readonly invariants: (scenario: Scenario) => readonly Invariant[];
+  readonly invariants: (scenario: Scenario<C>) => readonly Invariant<C>[];
   /**
    * What `lab hunt` runs for as long as one likes; these earn nothing. @default the scenarios of all parts
    */
-  readonly hunts?: readonly Hunt[];
+  readonly hunts?: readonly Hunt<C>[];
   /**
    * Runs that `lab explain` asks about, once they pass: some three to six questions each. They cost and
    * earn nothing; for questions that count, see {@link Part.explain}.
    */
   readonly explain?: readonly Explain[];
+  /** The specification against which `lab conform` checks runs of this lab. */
+  readonly conformance?: Conformance;
 }
 
 /**

@@ -1,28 +1,49 @@
-/** Loads definitions of labs: of the course, and of the workspace. */
+/** Loads the modules of a lab by its name, from the package or from the workspace. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ownerOf } from '../os/paths.ts';
 import { IS_COMPILED, ROOT } from '../os/root.ts';
-import { COLLECTIONS } from '../os/workspace.ts';
+import { COLLECTIONS, isSlug } from '../os/workspace.ts';
+import { withCurrentNames } from './deprecated.ts';
 import type { Lab } from './lab.ts';
+import type { OwnModule } from './own.ts';
 
 /**
  * Loads the definition of a lab by its folder name, or from its {@link ownDefinition}.
  * @throws {Error} when there is none
  */
 export async function loadLab(slug: string, compiledFile?: string): Promise<Lab> {
-  if (compiledFile !== undefined) return definitionIn(compiledFile);
-  // A worker that grades for a course may read nothing but what is compiled.
-  const [base, name] = IS_COMPILED ? [join(ROOT, 'dist'), 'lab.js'] : [ROOT, 'lab.ts'];
-  const files = COLLECTIONS.map((collection) => join(base, collection, slug, name));
-  const file = /^[a-z0-9-]+$/.test(slug) ? files.find((path) => existsSync(path)) : undefined;
-  if (file !== undefined) return definitionIn(file);
+  if (compiledFile !== undefined) return withCurrentNames(await defaultExportOf<Lab>(compiledFile));
+  const files = isSlug(slug) ? COLLECTIONS.map((folder) => moduleFile(folder, slug, 'lab')) : [];
+  const file = files.find((path) => existsSync(path));
+  if (file !== undefined) return withCurrentNames(await defaultExportOf<Lab>(file));
   const workspace = ownerOf(slug);
   if (workspace === undefined) throw new Error(`there is no lab "${slug}"`);
-  const { loadOwn } = await import('./own.ts');
-  return (await loadOwn({ workspace, slug, name: 'lab' })) as Lab;
+  return loadFromWorkspace<Lab>({ workspace, slug, name: 'lab' });
 }
 
-const definitionIn = async (file: string): Promise<Lab> =>
-  ((await import(pathToFileURL(file).href)) as { default: Lab }).default;
+/** Loads `mutants.ts` or `variants.ts` from beside the reference solution. A missing file is an empty list. */
+export async function loadSolutionList<T>(
+  slug: string,
+  name: 'mutants' | 'variants',
+): Promise<readonly T[]> {
+  const workspace = ownerOf(slug);
+  if (workspace !== undefined) return loadFromWorkspace({ workspace, slug, name });
+  const file = moduleFile('solutions', slug, name);
+  return existsSync(file) ? defaultExportOf(file) : [];
+}
+
+/** A worker that grades for a course may read only `dist/`, so compiled code loads compiled modules. */
+const moduleFile = (folder: string, slug: string, name: string) =>
+  IS_COMPILED
+    ? join(ROOT, 'dist', folder, slug, `${name}.js`)
+    : join(ROOT, folder, slug, `${name}.ts`);
+
+const defaultExportOf = async <T>(file: string): Promise<T> =>
+  ((await import(pathToFileURL(file).href)) as { default: T }).default;
+
+async function loadFromWorkspace<T>(module: OwnModule): Promise<T> {
+  const { loadOwn } = await import('./own.ts');
+  return (await loadOwn(module)) as T;
+}

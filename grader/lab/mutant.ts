@@ -44,7 +44,7 @@ export interface Variant {
  * answer is a value, or an arrow function that gets the node's context and then the arguments. It runs
  * inside the node, so it can use only what it is given.
  */
-export interface Idler {
+export interface NoOpProgram {
   /** What the grader gets when it calls these methods. */
   readonly methods?: Readonly<Record<string, unknown>>;
   /** What other nodes get when they call these RPCs. */
@@ -59,9 +59,9 @@ export interface Idler {
  * By what they do: `{ 'refuses everything': { … } }`. Every lab has `does nothing`, `never answers`,
  * `remembers nothing` and `sends nothing`, and may say what these earn.
  */
-export type Idlers = Readonly<Record<string, Idler>>;
+export type NoOpPrograms = Readonly<Record<string, NoOpProgram>>;
 
-/** The context of a node in an {@link Idler}, whatever its RPCs are. */
+/** The context of a node in an {@link NoOpProgram}, whatever its RPCs are. */
 // biome-ignore lint/suspicious/noExplicitAny: of any lab
 export type AnyContext = NodeContext<any, any>;
 
@@ -74,7 +74,7 @@ export interface Planted extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'>
 }
 
 /** For lists of mutants: `const plant = plantIn('raft.ts'); plant('no-fsync', { … })`. */
-export function plantIn(file: string): (name: string, bug: Planted) => Mutant {
+export function mutantsIn(file: string): (name: string, bug: Planted) => Mutant {
   return (name, { by, find, put, ...rest }) => {
     return { name, killedBy: by, edit: [{ file, find, replace: put }], ...rest };
   };

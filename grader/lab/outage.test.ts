@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { type Budget, defineOutage, whyNotWithin } from './outage.ts';
+import { defineOutage, type TriggerBudget, whyNotWithin } from './outage.ts';
 
-const budget: Budget = {
+const budget: TriggerBudget = {
   eventsMax: 1,
   kinds: { cut: { share: [0, 0.5], atMs: [0, 90_000] }, stop: { atMs: [0, 90_000] } },
 };

@@ -4,9 +4,10 @@
  * becomes an ordinary {@link SimulatedLab}, so that everything that knows labs knows outages.
  */
 
+import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { Failure } from '../results/report.ts';
-import type { Drill } from '../servers/drill/drill.ts';
+import type { Drill } from '../servers/harness/drill/drill.ts';
 import { namesOf } from '../sim/names.ts';
 import type { Part, SimulatedLab } from './lab.ts';
 import type { QuestionMaker } from './question.ts';
@@ -21,20 +22,20 @@ const TRIGGER_FILE = 'trigger.ts';
 /** An overload takes many events, and is what the lab is about: it is not a storm. */
 const EVENTS_MAX = 5_000_000;
 
-export interface Outage
+export interface Outage<C extends Contract = AnyContract>
   extends Omit<
-    SimulatedLab,
+    SimulatedLab<C>,
     'entry' | 'program' | 'parts' | 'shipped' | 'eventsMax' | 'invariants' | 'explain'
   > {
   /** Whom it happened to, when, and the account of those who ran the system. */
   readonly incident: Incident;
   /** The files that part F repairs. Part R runs on the skeleton's. */
   readonly open: readonly [string, ...string[]];
-  readonly invariants?: SimulatedLab['invariants'];
+  readonly invariants?: SimulatedLab<C>['invariants'];
   /** Part R: scenarios on the system as it was shipped; each has the operator {@link OPERATOR}. */
-  readonly reproduce: readonly Scenario[];
+  readonly reproduce: readonly Scenario<C>[];
   /** Part F: scenarios on the repaired system. */
-  readonly fix: readonly Scenario[];
+  readonly fix: readonly Scenario<C>[];
   /** Part E: what the student is asked about the run of their own trigger, in the first of part R. */
   readonly explain?: { readonly points: number; readonly questions: readonly QuestionMaker[] };
 }
@@ -52,9 +53,11 @@ export interface Incident {
  * An outage as a lab of parts R, F and, when it asks something, E. Names, dates and uptimes do not vary by
  * seed: the system is given, and the files that are open decide by what it shows them, not by who is who.
  */
-export function defineOutage(outage: Outage): SimulatedLab {
+export function defineOutage<C extends Contract = AnyContract>(
+  outage: Outage<NoInfer<C>>,
+): SimulatedLab<C> {
   const { open, given, reproduce, fix, explain, invariants = () => [], ...rest } = outage;
-  const parts: Part<Scenario>[] = [
+  const parts: Part<Scenario<C>>[] = [
     { id: 'R', title: 'Reproduce', scenarios: reproduce.map(onShipped) },
     { id: 'F', title: 'Fix', scenarios: fix },
   ];
@@ -82,7 +85,7 @@ function onShipped(scenario: Scenario): Scenario {
 }
 
 /** What a trigger may say: the kinds of events, and the range of each of their numbers. */
-export interface Budget {
+export interface TriggerBudget {
   readonly eventsMax: number;
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly [number, number]>>>>;
 }
@@ -102,7 +105,7 @@ export interface TriggerEvent extends TriggerStep {
  * The student's trigger, in the order of time; ends the run with a finding when it is not within the
  * budget.
  */
-export function readTrigger(cluster: Cluster, budget: Budget): readonly TriggerEvent[] {
+export function readTrigger(cluster: Cluster, budget: TriggerBudget): readonly TriggerEvent[] {
   const trigger = cluster.invoke(OPERATOR, 'trigger');
   const problem = whyNotWithin(trigger, budget);
   if (problem !== undefined) cluster.fail(overBudget(problem));
@@ -110,7 +113,10 @@ export function readTrigger(cluster: Cluster, budget: Budget): readonly TriggerE
 }
 
 /** The same on real servers, in the order in which it is written: there, `trigger` is a function. */
-export async function callTrigger(drill: Drill, budget: Budget): Promise<readonly TriggerStep[]> {
+export async function callTrigger(
+  drill: Drill,
+  budget: TriggerBudget,
+): Promise<readonly TriggerStep[]> {
   const trigger = await drill.call('trigger');
   const problem = whyNotWithin(trigger, budget);
   if (problem !== undefined) drill.fail(overBudget(problem));
@@ -126,7 +132,10 @@ const overBudget = (problem: string): Failure => ({
 });
 
 /** What is wrong with a trigger, with the value and what is allowed; undefined when nothing is. */
-export function whyNotWithin(trigger: unknown, { eventsMax, kinds }: Budget): string | undefined {
+export function whyNotWithin(
+  trigger: unknown,
+  { eventsMax, kinds }: TriggerBudget,
+): string | undefined {
   if (!Array.isArray(trigger))
     return `the trigger is ${shown(trigger)}, but must be a list of events`;
   const count = (n: number) => `${n} event${n === 1 ? '' : 's'}`;
@@ -141,7 +150,7 @@ export function whyNotWithin(trigger: unknown, { eventsMax, kinds }: Budget): st
   return undefined;
 }
 
-function whyNotAllowed(event: unknown, kinds: Budget['kinds']): string | undefined {
+function whyNotAllowed(event: unknown, kinds: TriggerBudget['kinds']): string | undefined {
   if (typeof event !== 'object' || event === null) return `is ${shown(event)}, not an object`;
   const { do: kind, ...values } = event as Record<string, unknown>;
   const ranges = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
@@ -162,7 +171,7 @@ function whyNotAllowed(event: unknown, kinds: Budget['kinds']): string | undefin
 const shown = (value: unknown) => JSON.stringify(value) ?? String(value);
 
 /** The nodes of one kind: `s1`, `s2` … */
-export function fleet(cluster: Cluster, kind: string): readonly string[] {
+export function nodesOfKind(cluster: Cluster, kind: string): readonly string[] {
   return cluster.nodes.filter((node) => node.replace(/\d+$/, '') === kind);
 }
 

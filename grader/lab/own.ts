@@ -11,6 +11,7 @@ import { writeWhole } from '../os/files.ts';
 import { ownFile } from '../os/paths.ts';
 import { ROOT } from '../os/root.ts';
 import { isSystemName } from '../servers/systems.ts';
+import { withCurrentNames } from './deprecated.ts';
 import { LabProblem } from './problem.ts';
 import { problemsOfShape } from './schema.ts';
 
@@ -37,7 +38,7 @@ export async function loadOwn(module: OwnModule): Promise<unknown> {
     const place = makeLocator({ code: '', hash: '', map: compiled.map })(stack) ?? source;
     throw new LabProblem(`${place}: ${error?.message ?? error}`);
   });
-  const value = (loaded as { default?: unknown }).default;
+  const value = withCurrentNames((loaded as { default?: unknown }).default);
   if (value === undefined) throw new LabProblem(`${source} has no default export`);
   if (name !== 'lab') return value;
   const problems = problemsOfShape(value).map(({ where, unknown, text }) => {

@@ -5,7 +5,7 @@
 
 import type { FaultStep } from '../cluster/faults.ts';
 import type { Cluster } from '../cluster/interface.ts';
-import type { Cast } from '../sim/names.ts';
+import type { NodeIds } from '../sim/names.ts';
 import type { Draw } from '../sim/prng.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -30,7 +30,7 @@ type GivenTo<Action> = Action extends (cluster: Cluster, given: infer Given) => 
 /** The `plan` and `actions` of a random scenario: `{ id: 'B8', …, ...planned(actions, (draw) => […]), run }`. */
 export function planned<A extends Actions>(
   actions: A,
-  plan: (draw: Draw, cast: Cast) => readonly StepOf<NoInfer<A>>[],
+  plan: (draw: Draw, cast: NodeIds) => readonly StepOf<NoInfer<A>>[],
 ): Required<Pick<Scenario, 'plan' | 'actions'>> {
   // Each action gets only steps of its own name, whose arguments the type of `plan` has checked.
   return { plan, actions: actions as unknown as Required<Scenario>['actions'] };

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
-import { openSession } from '../run/open.ts';
-import type { Session } from '../run/session.ts';
+import { openSession } from '../runners/simulation/open.ts';
+import type { Session } from '../runners/simulation/session.ts';
 import lab from '../testdata/kv-server-6739a97/lab.ts';
 import { scenariosOf } from './lab.ts';
 import type { Scenario } from './scenario.ts';

@@ -6,7 +6,7 @@
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
-import type { Crew } from '../sim/names.ts';
+import type { NodeCounts } from '../sim/names.ts';
 import type { Draw } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { Scenario } from './scenario.ts';
@@ -16,7 +16,7 @@ export interface QuestionMaker {
   /** kebab-case, unique among the questions about one run: `who-led`. */
   readonly id: string;
   /** Undefined when this run holds no good question of this kind. */
-  readonly make: (run: RunRecord) => Draft | undefined | Promise<Draft | undefined>;
+  readonly make: (run: RunRecord) => QuestionDraft | undefined | Promise<QuestionDraft | undefined>;
 }
 
 /** The run that questions are about. It must pass before they are asked. */
@@ -28,7 +28,7 @@ export interface Explain {
   readonly questions: readonly QuestionMaker[];
 }
 
-export interface Draft {
+export interface QuestionDraft {
   readonly text: string;
   /** Told with a right answer: what the run shows, and why. */
   readonly fact: string;
@@ -58,7 +58,7 @@ export interface Change {
   /** So does every operation of a disk. */
   readonly diskFactor?: number;
   /** Another number of nodes, for scenarios that do not mind. */
-  readonly nodes?: Crew;
+  readonly nodes?: NodeCounts;
   /** Called before everything else; may use `cluster.after` to strike later. */
   readonly before?: (cluster: Cluster) => void;
 }

@@ -1,11 +1,12 @@
 /** What a scenario is, to its author: in the simulation, on real servers, or about a specification. */
+import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { Step } from '../results/report.ts';
-import type { Servers, ServersSpec } from '../servers/cluster/servers.ts';
-import type { Drill } from '../servers/drill/drill.ts';
-import type { Capability } from '../servers/machines/machine.ts';
+import type { Servers, ServersSpec } from '../servers/harness/cluster/servers.ts';
+import type { Drill } from '../servers/harness/drill/drill.ts';
+import type { Capability } from '../servers/harness/machines/machine.ts';
 import type { ServersOf, SpecOf, SystemName } from '../servers/systems.ts';
-import type { Cast, Crew } from '../sim/names.ts';
+import type { NodeCounts, NodeIds } from '../sim/names.ts';
 import type { Draw } from '../sim/prng.ts';
 
 export type AnyScenario = Scenario | AnyServerScenario | SpecificationScenario;
@@ -91,18 +92,18 @@ export interface ModelCheck {
 }
 
 /** A workload, faults and claims. It passes only if every seed passes. */
-export interface Scenario extends ScenarioBase {
+export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase {
   /** How many nodes, `n1` …; or by kind: `{ n: 3, c: 2 }`, where `c1` and `c2` are clients. */
-  readonly nodes: Crew;
+  readonly nodes: NodeCounts;
   /**
    * Random scenarios: the steps (operations and faults) of one run, drawn from `draw`. Explicit
    * data, so that a failing plan can be cut down. Executed before `run`, from virtual time 0. `cast` has
    * the names of the nodes. `planned()` (plan.ts) gives a scenario this and its `actions`, and has the compiler
    * check each step.
    */
-  readonly plan?: (draw: Draw, cast: Cast) => readonly Step[];
+  readonly plan?: (draw: Draw, cast: NodeIds) => readonly Step[];
   /** What a step named `do` does, for steps that are not built in. Must tolerate any order. */
-  readonly actions?: Readonly<Record<string, (cluster: Cluster, step: Step) => void>>;
+  readonly actions?: Readonly<Record<string, (cluster: Cluster<C>, step: Step) => void>>;
   /**
    * An exhaustive single-crash sweep: each seed is run once without it, then once more for every
    * boundary of this kind that any node passed, with a crash of that node just there. The seed
@@ -117,11 +118,12 @@ export interface Scenario extends ScenarioBase {
    */
   readonly orders?: number;
   /** The script of a directed scenario; in a random one, what comes after the plan. */
-  readonly run: (cluster: Cluster) => void;
+  readonly run: (cluster: Cluster<C>) => void;
 }
 
 /** A random scenario that no right program can fail, whatever its seed. Its id is `H1`, `H2` … */
-export interface Hunt extends Omit<Scenario, 'points' | 'seeds' | 'hidden'> {
+export interface Hunt<C extends Contract = AnyContract>
+  extends Omit<Scenario<C>, 'points' | 'seeds' | 'hidden'> {
   /** What it expects is asked for by the end of these parts: it is for programs that pass them. */
   readonly needs: readonly string[];
 }

@@ -1,7 +1,7 @@
 /** Every lab of the course has the shape that a lab of one's own must have; misspelt members are named. */
 import { expect, test } from 'vitest';
-import { course } from '../../labs/course.ts';
 import echo from '../testdata/echo/lab.ts';
+import { course } from './catalog.ts';
 import { problemsOfShape } from './schema.ts';
 
 test.each(course.map(({ slug, load }) => [slug, load] as const))('%s', async (_, load) => {

@@ -5,6 +5,8 @@
 
 import { z } from 'zod';
 import { SYSTEM_NAMES } from '../servers/systems.ts';
+import type { Conformance } from './conformance.ts';
+import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Lab, Part, ServerLab, SimulatedLab, SpecificationLab } from './lab.ts';
 import type { Outage } from './outage.ts';
 import type { Explain } from './question.ts';
@@ -117,13 +119,13 @@ const simulated = z.strictObject({
     [texts, z.record(z.string(), texts)],
     'must be a list of names, or a list for each kind of node',
   ),
-  outputWords: byName.optional(),
-  messageWords: byName.optional(),
-  closeUp: calls.optional(),
+  outputFormatters: byName.optional(),
+  messageFormatters: byName.optional(),
+  diagnose: calls.optional(),
   shipped: texts.optional(),
   sealed: texts.optional(),
   peers: z.record(z.string(), texts).optional(),
-  varies: z
+  randomize: z
     .strictObject({
       names: texts,
       clocksApartMs: z.union(
@@ -132,6 +134,14 @@ const simulated = z.strictObject({
       ),
     })
     .optional(),
+  conformance: z
+    .strictObject({
+      lab: text,
+      module: text,
+      constants: calls,
+      stepsOf: calls,
+    } satisfies Members<Conformance>)
+    .optional(),
   eventsMax: count.optional(),
   prepare: calls.optional(),
   invariants: calls,
@@ -139,7 +149,7 @@ const simulated = z.strictObject({
   explain: z.array(explain).optional(),
   // What `defineOutage` leaves in the lab that it makes.
   incident: z.unknown().optional(),
-} satisfies Members<SimulatedLab & Pick<Outage, 'incident'>>);
+} satisfies Members<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
 
 const onServers = z.strictObject({
   ...ofAnyLab,

@@ -7,7 +7,7 @@ import { COLLECTIONS, findWorkspace, isOfCourse, ownLabs } from './workspace.ts'
 export { ROOT };
 
 /** The compiled worker: child processes run JavaScript only. */
-export const WORKER_FILE = join(ROOT, 'dist', 'grader', 'grading', 'worker.js');
+export const WORKER_FILE = join(ROOT, 'dist', 'grader', 'runners', 'simulation', 'worker.js');
 
 /** The compiled worker for bulk runs of the course's own code. */
 export const BULK_WORKER_FILE = join(ROOT, 'dist', 'grader', 'authoring', 'bulk-worker.js');
@@ -38,9 +38,14 @@ export function labFolder(slug: string): string {
 /** The folder with the reference solution and its planted bugs, whether it exists or not. */
 export const solutionFolder = (slug: string): string => join(homeOf(slug), 'solutions', slug);
 
-/** Whether a path below that folder is there to test the grader, and is no part of the reference solution. */
+/**
+ * Whether a path below that folder tests the grader, and so is no part of the reference solution. Labs of older
+ * workspaces keep their alternatives in `second.ts`, `third.ts` and `independent/`.
+ */
 export const testsTheGrader = (path: string): boolean =>
-  /^((mutants|variants|idle|second|third)\.ts$|independent\/|[^/]+\.txt$)/.test(path);
+  /^((mutants|variants|idle|second|third)\.ts$|(alternatives|independent)\/|[^/]+\.txt$)/.test(
+    path,
+  );
 
 /** The grader's copy of a file that a lab gives: beside the lab, or else in its skeleton. */
 export function givenFile(slug: string, name: string): string {

@@ -49,12 +49,14 @@ export const isOfCourse = (slug: string) =>
 /** The names of the labs that a workspace adds to the course. */
 export function ownLabs(workspace: string): readonly string[] {
   if (workspace === ROOT) return [];
-  const folder = join(workspace, 'labs');
-  return entriesOf(folder).filter(
-    (slug) =>
-      /^[a-z0-9-]+$/.test(slug) && existsSync(join(folder, slug, 'lab.ts')) && !isOfCourse(slug),
-  );
+  return labsIn(join(workspace, 'labs')).filter((slug) => !isOfCourse(slug));
 }
+
+export const isSlug = (name: string): boolean => /^[a-z0-9-]+$/.test(name);
+
+/** The names of the subfolders that define a lab, alphabetically. */
+export const labsIn = (folder: string): readonly string[] =>
+  entriesOf(folder).filter((slug) => isSlug(slug) && existsSync(join(folder, slug, 'lab.ts')));
 
 function entriesOf(folder: string): readonly string[] {
   try {

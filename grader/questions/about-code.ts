@@ -1,7 +1,7 @@
 /** Questions about which code of the submission did something, and what set it off. */
-import type { Draft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { question } from './question.ts';
-import { at, bodyOf, named } from './words.ts';
+import { at, bodyOf, citeEvent } from './words.ts';
 
 const lineOf = (place: string) => place.split(':').slice(0, 2).join(':');
 
@@ -48,7 +48,7 @@ function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
   return undefined;
 }
 
-function draftOf(run: RunRecord, { shared, lines }: Fork): Draft | undefined {
+function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undefined {
   const draw = run.draw('line');
   // Not the line by which most messages come: that one would be guessed.
   const ways = [...lines].sort((a, b) => a[1].length - b[1].length);
@@ -57,11 +57,11 @@ function draftOf(run: RunRecord, { shared, lines }: Fork): Draft | undefined {
   const ask = (place: string) => `${place}  ${run.sourceOf(place)}`;
   const others = ways.map(([other]) => other).filter((other) => other !== line);
   const cause = run.causeOf(send);
-  const because = cause === undefined ? '' : ` The node was busy with ${named(cause)}.`;
+  const because = cause === undefined ? '' : ` The node was busy with ${citeEvent(cause)}.`;
   const fact = `#${send.number} was sent by way of ${ask(line)}.${because}`;
   const [exit] = shared;
   const { wire } = send.facts;
-  const message = `${named(send)}: ${bodyOf(send)}.`;
+  const message = `${citeEvent(send)}: ${bodyOf(send)}.`;
   if (exit === undefined || others.length < 2) {
     const from = exit === undefined ? 'Which line of your code sent it?' : 'Which line led there?';
     const leaves = exit === undefined ? '' : ` It left your code at ${exit}.`;
@@ -116,13 +116,13 @@ export function whatBegan({
       .slice(-12);
     const steps = chain.length - 2;
     return {
-      text: `${named(end)}. What set this off? Go back step by step, over ${steps} events: to what the node was busy with when it did this, to the sending of that, and so on.`,
-      fact: `${named(root)} set off: ${chain
+      text: `${citeEvent(end)}. What set this off? Go back step by step, over ${steps} events: to what the node was busy with when it did this, to the sending of that, and so on.`,
+      fact: `${citeEvent(root)} set off: ${chain
         .slice(1)
         .map(({ number, atMs }) => `#${number} (${at(atMs)})`)
         .join(' → ')}.`,
       about: [root, end],
-      answer: { choice: named(root), wrong: distinct(others).map(named) },
+      answer: { choice: citeEvent(root), wrong: distinct(others).map(citeEvent) },
     };
   });
 }

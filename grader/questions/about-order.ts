@@ -1,7 +1,7 @@
 /** Questions about what could have influenced what, and about what an arrival changed. */
 import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { question } from './question.ts';
-import { bodyOf, named } from './words.ts';
+import { bodyOf, citeEvent } from './words.ts';
 
 /** Events that did not happen before. */
 const OTHERS = 3;
@@ -41,10 +41,10 @@ export function whatHappenedBefore({
     if (best === undefined) return undefined;
     const { target, before, concurrent } = best;
     return {
-      text: `Which of these events happened before ${named(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
+      text: `Which of these events happened before ${citeEvent(target)}, in Lamport's sense: which could have influenced it, through messages and the order of events on each node? By the clock, all are earlier.`,
       fact: `Only #${before.number} leads to #${target.number} by way of messages. The others are concurrent with it: nothing from any of them had reached ${target.node}.`,
       about: [before, target],
-      answer: { choice: named(before), wrong: concurrent.map(named), inOrder: true },
+      answer: { choice: citeEvent(before), wrong: concurrent.map(citeEvent), inOrder: true },
     };
   });
 }
@@ -91,7 +91,7 @@ export function whatChanged({
       .sort((a, b) => distance(a.event, event) - distance(b.event, event))
       .map((other) => other.words);
     return {
-      text: `${named(event)}: ${bodyOf(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
+      text: `${citeEvent(event)}: ${bodyOf(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
       fact: `At ${event.node}, #${event.number} changed: ${words}.`,
       about: [event],
       answer: { choice: words, wrong: [NOTHING, ...near].slice(0, 40) },

@@ -4,7 +4,13 @@
  * Everything depends on (submission, scenario, seed) alone, so whoever grades gets the same questions.
  */
 
-import type { Draft, DraftAnswer, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import type {
+  DraftAnswer,
+  QuestionDraft,
+  QuestionMaker,
+  RunEvent,
+  RunRecord,
+} from '../lab/question.ts';
 import { plain } from '../results/plain.ts';
 import { Stream } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
@@ -62,7 +68,11 @@ const AROUND_MS = 5;
 export const idOf = ({ scenario }: RunRecord, { id }: QuestionMaker) => `${scenario.id}.${id}`;
 
 /** A draft as a question; undefined when too few wrong answers are plausible. */
-export function finish(run: RunRecord, maker: QuestionMaker, draft: Draft): Question | undefined {
+export function finish(
+  run: RunRecord,
+  maker: QuestionMaker,
+  draft: QuestionDraft,
+): Question | undefined {
   const id = idOf(run, maker);
   const answered = answersOf(draft.answer, new Stream(run.seed ^ hashOf(id)));
   if (answered === undefined) return undefined;

@@ -4,7 +4,7 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
-import type { Session } from '../run/session.ts';
+import type { Session } from '../runners/simulation/session.ts';
 import { finish, idOf, type Question } from './question.ts';
 import { RecordedRun } from './record.ts';
 import { checkWriteUp, runNamed } from './write-up.ts';

@@ -2,7 +2,7 @@
 import type { Change, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { chainOf } from './about-code.ts';
 import { question } from './question.ts';
-import { at, bodyOf, listed, named, told } from './words.ts';
+import { at, bodyOf, citeEvent, describeEvent, formatList } from './words.ts';
 
 /** The same thing in another run: what was emitted or answered, on which node, and for which time. */
 export interface Milestone {
@@ -58,7 +58,7 @@ export function whatIfLost(options: IfOptions = {}): QuestionMaker {
       const kinds = apart.map(({ words }) => words);
       const wrong = [asItDid(end), ...kinds, NEVER, later(end, chosen.send)];
       return {
-        text: `${named(chosen.send)}: ${bodyOf(chosen.send)}. If the network had lost it, when would "${told(end)}" have come?`,
+        text: `${citeEvent(chosen.send)}: ${bodyOf(chosen.send)}. If the network had lost it, when would "${describeEvent(end)}" have come?`,
         fact: `Run again without #${chosen.send.number}: ${chosen.words}.`,
         about: [chosen.send, end],
         answer: { choice: chosen.words, wrong },
@@ -87,7 +87,7 @@ function outcomeWords(end: RunEvent, other: RunRecord, then: RunEvent | undefine
   if (then === undefined) return NEVER;
   if (Math.abs(then.atMs - end.atMs) < APART_MS) return asItDid(end);
   const root = chainOf(other, then)[0] as RunEvent;
-  return `at ${at(then.atMs)}, set off by this: ${told(root)} at ${at(root.atMs)}`;
+  return `at ${at(then.atMs)}, set off by this: ${describeEvent(root)} at ${at(root.atMs)}`;
 }
 
 export interface AnswerOptions {
@@ -127,7 +127,7 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
           ? 'nothing, for as long as this run lasts'
           : answerWords(event.facts.answered?.value);
       return {
-        text: `${named(call)}; it resolves to ${words(answer)} at ${at(answer.atMs)}. What would it resolve to if this message were lost: ${named(lost)}?`,
+        text: `${citeEvent(call)}; it resolves to ${words(answer)} at ${at(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
         fact: `Run again without #${lost.number}: it resolves to ${words(then)}${then === undefined ? '' : ` at ${at(then.atMs)}`}.`,
         about: [call, answer],
         answer: { choice: words(then), wrong: [words(answer), words(undefined), ...plausible] },
@@ -180,12 +180,12 @@ export function whatIfCrashed(
       }
       if (needed.length === 0 || needed.length === others.length) continue;
       const each = (nodes: readonly string[]) =>
-        nodes.length === 0 ? 'none of them: the others were enough' : listed(nodes);
+        nodes.length === 0 ? 'none of them: the others were enough' : formatList(nodes);
       const wrong = [...others.map((node) => [node]), others, [], [...needed].slice(1)]
         .map(each)
         .filter((words) => words !== each(needed));
       return {
-        text: `Suppose that one more node had crashed at ${at(atMs)} and stayed down. With which one down would "${told(end)}" (${at(end.atMs)}) never have come?`,
+        text: `Suppose that one more node had crashed at ${at(atMs)} and stayed down. With which one down would "${describeEvent(end)}" (${at(end.atMs)}) never have come?`,
         fact: `Run again with each of them down: only without ${each(needed)} does it never come.`,
         about: [begin, end],
         answer: { choice: each(needed), wrong },

@@ -8,12 +8,12 @@ const BODY_MAX = 110;
 export const at = seconds;
 
 /** With its number and its time. */
-export function named(event: RunEvent): string {
-  return `#${event.number}, ${told(event)} (${at(event.atMs)})`;
+export function citeEvent(event: RunEvent): string {
+  return `#${event.number}, ${describeEvent(event)} (${at(event.atMs)})`;
 }
 
 /** What happened, without number and time. */
-export function told({ kind, node = '', text, facts }: RunEvent): string {
+export function describeEvent({ kind, node = '', text, facts }: RunEvent): string {
   const { wire } = facts;
   if (wire !== undefined) {
     const { from, to, method } = wire;
@@ -41,7 +41,7 @@ export const cut = (text: string, length = BODY_MAX) =>
   text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 
 /** `n1`, `n1 and n3`, `n1, n2 and n3`. */
-export function listed(items: readonly string[], word = 'and'): string {
+export function formatList(items: readonly string[], word = 'and'): string {
   const last = items.at(-1) ?? 'nobody';
   return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${word} ${last}`;
 }

@@ -10,7 +10,7 @@ import { loadBoot } from '../bundler/load.ts';
 import { type SimulatedLab, simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
-import { Session } from '../run/session.ts';
+import { Session } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { BREAKS, ESCAPED } from '../testdata/hostile/cases.ts';
 import { emptyLab, loadText, nodeSource, scenarioOf } from '../testing/run.ts';

@@ -14,7 +14,7 @@ import type {
   Shrunk,
 } from '../results/report.ts';
 import { inSeconds, plural, wrap } from '../results/text.ts';
-import { isShorter, quietWords } from '../run/shrink.ts';
+import { isShorter, quietWords } from '../runners/simulation/shrink.ts';
 import { chartLines } from './chart.ts';
 
 export interface Style {

@@ -25,7 +25,7 @@ export interface StoryEvent {
 }
 
 /** What a client asked and was told, in words and times. */
-export interface ToldOperation {
+export interface DescribedOperation {
   readonly client: string;
   /** Virtual milliseconds. */
   readonly callAtMs: number;
@@ -47,7 +47,7 @@ export interface Finding {
   /** The evidence drawn, in lines of at most 78 columns: operations over time, say. */
   readonly picture?: readonly string[];
   /** The operations of clients that are impossible together; the culprit is the one too many. */
-  readonly core?: readonly ToldOperation[];
+  readonly core?: readonly DescribedOperation[];
   /** One question that points at the concept, when the scenario or the rule has one. */
   readonly lookAt?: string;
   /** When it ended the run. */
@@ -250,7 +250,7 @@ export type Failure = Omit<Finding, 'atMs' | 'story'> & {
     readonly nodes?: readonly string[];
     /** Keys, commands and the like. */
     readonly keys?: readonly string[];
-    readonly operations?: readonly Pick<ToldOperation, 'client' | 'callAtMs'>[];
+    readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callAtMs'>[];
     /** The start of the time that was judged. @default 0 */
     readonly sinceMs?: number;
     /** When it had gone wrong; the story ends there. @default when it was found */

@@ -1,6 +1,6 @@
 /** Which backend runs a lab: what the user chose, or the first that works. */
 
-import type { Backend } from './machines/machine.ts';
+import type { Backend } from './harness/machines/machine.ts';
 import { loadSystem, type SystemName } from './systems.ts';
 import { InfrastructureError } from './wait.ts';
 

@@ -5,10 +5,10 @@ import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
 import { openBackend } from './backend.ts';
-import type { BackendKind } from './machines/machine.ts';
-import { CLUSTER_LABEL, clusterFolders } from './machines/registry.ts';
-import { type Segment, segments } from './machines/segments.ts';
-import { processes } from './machines/tree.ts';
+import type { BackendKind } from './harness/machines/machine.ts';
+import { CLUSTER_LABEL, clusterFolders } from './harness/machines/registry.ts';
+import { type Segment, segments } from './harness/machines/segments.ts';
+import { processes } from './harness/machines/tree.ts';
 import type { SystemName } from './systems.ts';
 import { waitFor } from './wait.ts';
 

@@ -5,14 +5,14 @@ import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Links } from './cluster/links.ts';
-import { compare, type Write, type WriteOutcome } from './cluster/workload.ts';
-import { claimPorts } from './machines/ports.ts';
-import { treeOf } from './machines/tree.ts';
-import { changedSettings } from './postgres/conf.ts';
-import { tellRequest } from './postgres/words.ts';
-import { isLocalOnly } from './postgres/writes.ts';
-import { lsnToBytes, SqlError, until } from './postgres.ts';
+import { Links } from './harness/cluster/links.ts';
+import { compare, type Write, type WriteOutcome } from './harness/cluster/workload.ts';
+import { claimPorts } from './harness/machines/ports.ts';
+import { treeOf } from './harness/machines/tree.ts';
+import { lsnToBytes, SqlError, until } from './systems/postgres/api.ts';
+import { changedSettings } from './systems/postgres/conf.ts';
+import { tellRequest } from './systems/postgres/words.ts';
+import { isLocalOnly } from './systems/postgres/writes.ts';
 import { Overdue, waitFor } from './wait.ts';
 
 test.each([

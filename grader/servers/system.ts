@@ -1,6 +1,6 @@
 /** What a system of servers provides to the labs. Gradings and commands know a system only by this. */
-import type { Servers, ServersSpec } from './cluster/servers.ts';
-import type { Backend, BackendKind } from './machines/machine.ts';
+import type { Servers, ServersSpec } from './harness/cluster/servers.ts';
+import type { Backend, BackendKind } from './harness/machines/machine.ts';
 
 export interface System<C extends Servers = Servers, Spec extends ServersSpec = ServersSpec> {
   /** `PostgreSQL` */

@@ -2,12 +2,12 @@
 import type { System } from './system.ts';
 
 const SYSTEMS = {
-  postgres: () => import('./postgres/system.ts'),
-  etcd: () => import('./etcd/system.ts'),
-  kafka: () => import('./kafka/system.ts'),
-  redis: () => import('./redis/system.ts'),
-  'redis-cluster': () => import('./redis-cluster/system.ts'),
-  cassandra: () => import('./cassandra/system.ts'),
+  postgres: () => import('./systems/postgres/system.ts'),
+  etcd: () => import('./systems/etcd/system.ts'),
+  kafka: () => import('./systems/kafka/system.ts'),
+  redis: () => import('./systems/redis/system.ts'),
+  'redis-cluster': () => import('./systems/redis-cluster/system.ts'),
+  cassandra: () => import('./systems/cassandra/system.ts'),
 };
 
 export type SystemName = keyof typeof SYSTEMS;

@@ -6,13 +6,13 @@ import type { NodeId } from '../node.ts';
 import { Choice, keyedBits, Stream } from './prng.ts';
 
 /** How many processes of each kind: `3` for three nodes, or `{ n: 3, c: 2 }`. */
-export type Crew = number | Readonly<Record<string, number>>;
+export type NodeCounts = number | Readonly<Record<string, number>>;
 
 const NODE = 'n';
 const CLIENT = 'c';
 
 /** `{ n: 2, c: 1 }` → n1, n2, c1. */
-export function namesOf(crew: Crew): NodeId[] {
+export function namesOf(crew: NodeCounts): NodeId[] {
   const counts = typeof crew === 'number' ? { [NODE]: crew } : crew;
   return Object.entries(counts).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, i) => `${kind}${i + 1}`),
@@ -20,7 +20,7 @@ export function namesOf(crew: Crew): NodeId[] {
 }
 
 /** The nodes of a run by their places in the scenario: `n1` is what the first node is called. */
-export interface Cast extends Readonly<Record<`${Letter}${Digit}`, NodeId>> {}
+export interface NodeIds extends Readonly<Record<`${Letter}${Digit}`, NodeId>> {}
 
 type Letter =
   | ('a' | 'b' | 'c' | 'd' | 'e' | 'f' | 'g' | 'h' | 'i' | 'j' | 'k' | 'l' | 'm')
@@ -31,7 +31,7 @@ type Digit = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
  * What the nodes are called in the run of a seed. Those of the kinds in `drawn` get numbers that no
  * program can know in advance: `n4`, `n7`, `n2`. A larger crew begins with the same names.
  */
-export function namesFor(crew: Crew, seed: number, drawn: readonly string[] = []): NodeId[] {
+export function namesFor(crew: NodeCounts, seed: number, drawn: readonly string[] = []): NodeId[] {
   const places = namesOf(crew);
   const numbers = new Map(drawn.map((kind) => [kind, numbersOf(kind, places, seed)]));
   return places.map((place) => {
@@ -50,14 +50,14 @@ function numbersOf(kind: string, places: readonly NodeId[], seed: number): numbe
 }
 
 /** Places and names, which are in the same order. */
-export function castOf(crew: Crew, names: readonly NodeId[]): Cast {
-  return Object.fromEntries(namesOf(crew).map((place, i) => [place, names[i]])) as Cast;
+export function castOf(crew: NodeCounts, names: readonly NodeId[]): NodeIds {
+  return Object.fromEntries(namesOf(crew).map((place, i) => [place, names[i]])) as NodeIds;
 }
 
 /** With more nodes than this, no run is shrunk by leaving nodes out. */
 export const FLEET = 64;
 
-export const isFleet = (crew: Crew): boolean => namesOf(crew).length > FLEET;
+export const isFleet = (crew: NodeCounts): boolean => namesOf(crew).length > FLEET;
 
 /** `n12` → `n`. Asked for each message, where a regular expression would show. */
 export function kindOf(id: NodeId): string {
@@ -71,7 +71,7 @@ const isDigit = (code: number) => code >= 0x30 && code <= 0x39;
 export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT;
 
 /** Whom the steps of a plan can name as clients. */
-export const clientsOf = (cast: Cast): NodeId[] =>
+export const clientsOf = (cast: NodeIds): NodeId[] =>
   Object.entries<NodeId>(cast).flatMap(([place, name]) => (isClient(place) ? [name] : []));
 
 /** By kind of node, which kinds it knows. */

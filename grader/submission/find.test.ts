@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { course } from '../../labs/course.ts';
+import { course } from '../lab/catalog.ts';
 import type { Lab } from '../lab/lab.ts';
 import { labFolder, ROOT } from '../os/paths.ts';
 import { findSubmissions } from './find.ts';

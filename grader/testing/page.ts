@@ -1,8 +1,8 @@
 /** A run with a bit of everything that a page draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
-import type { PageOptions } from '../report/page/page.ts';
 import type { GivenFault, TraceEvent } from '../trace/event.ts';
 import { TraceRecord } from '../trace/trace.ts';
+import type { PageOptions } from '../viewer/run/page.ts';
 
 const NASTY = '</script><script>alert(1)</script>';
 

@@ -5,23 +5,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { load } from '../bundler/load.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
-import type { Varies } from '../cluster/node-rules.ts';
+import type { Randomization } from '../cluster/node-rules.ts';
 import type { SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { BuildProblem } from '../results/report.ts';
-import { openLoaded } from '../run/open.ts';
-import type { Run } from '../run/run.ts';
-import type { Session } from '../run/session.ts';
-import type { Crew } from '../sim/names.ts';
+import { openLoaded } from '../runners/simulation/open.ts';
+import type { Run } from '../runners/simulation/run.ts';
+import type { Session } from '../runners/simulation/session.ts';
+import type { NodeCounts } from '../sim/names.ts';
 
 export interface Trial {
   /** Files of the submission; `node.ts` is the entry. */
   readonly files: Readonly<Record<string, string>>;
   readonly run: (cluster: Cluster) => void;
-  readonly nodes?: Crew;
+  readonly nodes?: NodeCounts;
   readonly seed?: number;
   readonly invariants?: readonly Invariant[];
-  readonly varies?: Varies;
+  readonly randomize?: Randomization;
   readonly keepTrace?: boolean;
 }
 
@@ -63,11 +63,14 @@ export function scenarioOf(trial: Pick<Trial, 'run' | 'nodes'>): Scenario {
 }
 
 export async function openSession(
-  trial: Pick<Trial, 'files' | 'invariants' | 'varies'>,
+  trial: Pick<Trial, 'files' | 'invariants' | 'randomize'>,
 ): Promise<Session> {
   const result = await loadText(trial.files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  const lab = { ...emptyLab(trial.invariants), ...(trial.varies ? { varies: trial.varies } : {}) };
+  const lab = {
+    ...emptyLab(trial.invariants),
+    ...(trial.randomize ? { randomize: trial.randomize } : {}),
+  };
   return openLoaded(lab, result.loaded);
 }
 

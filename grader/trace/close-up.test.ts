@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
-import { type CloseUpMaker, explained } from './close-up.ts';
+import { type Diagnoser, explained } from './close-up.ts';
 import { TraceRecord } from './trace.ts';
 
 const finding: Finding = {
@@ -18,7 +18,7 @@ const trace = [
 const run = { finding, trace, epochMs: 0 };
 
 test('a close-up stands below the picture, in order of time, and may ask a better question', () => {
-  const make: CloseUpMaker = ({ about }) => ({
+  const make: Diagnoser = ({ about }) => ({
     title: `Steps of ${about.nodes}`,
     moments: [
       { atMs: 10_000, text: 'late\n\u001b[31mand red' },

@@ -17,21 +17,21 @@ export interface FailedRun {
   readonly epochMs: number;
 }
 
-export interface Moment {
+export interface TimelineEntry {
   readonly atMs: number;
   readonly text: string;
 }
 
-export interface CloseUp {
+export interface Diagnosis {
   /** `The last steps of n3` */
   readonly title: string;
   /** In any order. Of many, the first and the last are shown. */
-  readonly moments: readonly Moment[];
+  readonly moments: readonly TimelineEntry[];
   /** A question that fits these moments better than that of the finding. */
   readonly lookAt?: string | undefined;
 }
 
-export type CloseUpMaker = (run: FailedRun) => CloseUp | undefined;
+export type Diagnoser = (run: FailedRun) => Diagnosis | undefined;
 
 const WIDTH = 78;
 const FIRST_ROWS = 7;
@@ -40,7 +40,7 @@ const LAST_ROWS = 9;
 /** The finding with its story, and with the close-up below its picture. */
 export function explained(
   run: Omit<FailedRun, 'about'> & Pick<Failure, 'about'>,
-  make: CloseUpMaker | undefined,
+  make: Diagnoser | undefined,
 ): Finding {
   const { finding, trace } = run;
   const names = new Set(trace.flatMap(({ node }) => node ?? []));
@@ -55,7 +55,7 @@ export function explained(
   return { ...finding, picture, story, lookAt: closeUp.lookAt ?? finding.lookAt };
 }
 
-function attempt(make: CloseUpMaker | undefined, run: FailedRun): CloseUp | undefined {
+function attempt(make: Diagnoser | undefined, run: FailedRun): Diagnosis | undefined {
   try {
     return make?.(run);
   } catch {
@@ -63,7 +63,7 @@ function attempt(make: CloseUpMaker | undefined, run: FailedRun): CloseUp | unde
   }
 }
 
-function linesOf({ title, moments }: CloseUp): string[] {
+function linesOf({ title, moments }: Diagnosis): string[] {
   const sorted = moments.toSorted((a, b) => a.atMs - b.atMs);
   const column = inSeconds(sorted.at(-1)?.atMs ?? 0).length + 2;
   const rows = sorted.map(({ atMs, text }) =>

@@ -5,26 +5,26 @@
  */
 import type { EventKind, TraceEvent } from './event.ts';
 import { RunHash } from './hash.ts';
-import { type OutputWords, textOf } from './words.ts';
+import { type OutputFormatters, textOf } from './words.ts';
 
 export class TraceRecord {
   readonly atMs: number;
   /** Undefined for what concerns the whole cluster. */
   readonly node: string | undefined;
   readonly facts: TraceEvent;
-  readonly #outputWords: OutputWords;
+  readonly #outputFormatters: OutputFormatters;
   #text: string | undefined;
 
   constructor(
     atMs: number,
     node: string | undefined,
     facts: TraceEvent,
-    outputWords: OutputWords = {},
+    outputFormatters: OutputFormatters = {},
   ) {
     this.atMs = atMs;
     this.node = node;
     this.facts = facts;
-    this.#outputWords = outputWords;
+    this.#outputFormatters = outputFormatters;
   }
 
   get kind(): EventKind {
@@ -33,7 +33,7 @@ export class TraceRecord {
 
   /** For people; whatever a program wants to know is in `facts`. */
   get text(): string {
-    this.#text ??= textOf(this.facts, this.#outputWords);
+    this.#text ??= textOf(this.facts, this.#outputFormatters);
     return this.#text;
   }
 }
@@ -54,16 +54,16 @@ export class Trace {
   readonly keeping: boolean;
   /** How many events are kept. */
   length = 0;
-  readonly #outputWords: OutputWords;
+  readonly #outputFormatters: OutputFormatters;
   readonly #hash = new RunHash();
   /** Time, node, maker and values of each event, side by side. */
   readonly #pages: unknown[][] = [];
   #page: unknown[] = [];
   readonly #records: TraceRecord[] = [];
 
-  constructor(keeping: boolean, outputWords: OutputWords = {}) {
+  constructor(keeping: boolean, outputFormatters: OutputFormatters = {}) {
     this.keeping = keeping;
-    this.#outputWords = outputWords;
+    this.#outputFormatters = outputFormatters;
   }
 
   /** Adds an event to the hash. */
@@ -107,7 +107,7 @@ export class Trace {
       const facts = make(page[at + 3], page[at + 4], page[at + 5]);
       const node = page[at + 1] as string | undefined;
       this.#records.push(
-        new TraceRecord((page[at] as number) / 1000, node, facts, this.#outputWords),
+        new TraceRecord((page[at] as number) / 1000, node, facts, this.#outputFormatters),
       );
     }
     return this.#records;

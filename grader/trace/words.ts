@@ -5,10 +5,14 @@ import type { WireMessage } from '../sim/network.ts';
 import type { TraceEvent } from './event.ts';
 
 /** How a lab words what its nodes emit, by name. */
-export type OutputWords = Readonly<Record<string, (value: unknown) => string>>;
+export type OutputFormatters = Readonly<Record<string, (value: unknown) => string>>;
 
 /** Without the name of the node that it befell: `crashes`, `put("x", "1")`, `n1 → n2 append {…}`. */
-export function textOf(event: TraceEvent, outputWords: OutputWords = {}, show = brief): string {
+export function textOf(
+  event: TraceEvent,
+  outputFormatters: OutputFormatters = {},
+  show = brief,
+): string {
   switch (event.kind) {
     case 'boot':
       return 'boots';
@@ -41,7 +45,7 @@ export function textOf(event: TraceEvent, outputWords: OutputWords = {}, show = 
       return `has worked for ${event.costMs} ms`;
     case 'emit': {
       const { name, value, inWords } = event.emitted;
-      return (inWords ? outputWords[name]?.(value) : undefined) ?? `${name} ${show(value)}`;
+      return (inWords ? outputFormatters[name]?.(value) : undefined) ?? `${name} ${show(value)}`;
     }
     case 'state': {
       const { role, term, epoch } = event;

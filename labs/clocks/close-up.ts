@@ -1,11 +1,11 @@
 /** A node has entered out of turn: what it had sent and heard since it asked, and what its rival had asked with. */
-import type { CloseUp, FailedRun, Moment, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { timeOf, valueWords } from '../kit/calls.ts';
 import { between, type Exchange, exchangesOf } from '../kit/exchanges.ts';
 
 const wordsOf = ({ args }: Exchange) => valueWords((args as { message: unknown }).message);
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
   const [rival, node] = about.nodes as [NodeId, NodeId];
   const askedMs = (who: NodeId) =>
@@ -47,7 +47,7 @@ function firstCopies(exchanges: readonly Exchange[]): Exchange[] {
 }
 
 /** The same message to several nodes is one row. */
-function sendings(sent: readonly Exchange[]): Moment[] {
+function sendings(sent: readonly Exchange[]): TimelineEntry[] {
   return [...new Set(sent.map(wordsOf))].map((words) => {
     const same = sent.filter((one) => wordsOf(one) === words);
     const { atMs, from } = same[0] as Exchange;
@@ -55,7 +55,7 @@ function sendings(sent: readonly Exchange[]): Moment[] {
   });
 }
 
-const toldArrival = (one: Exchange): Moment => ({
+const toldArrival = (one: Exchange): TimelineEntry => ({
   atMs: one.arrivedMs ?? 0,
   text: `${one.to} gets ${wordsOf(one)}, sent at ${timeOf(one.atMs)}`,
 });

@@ -3,7 +3,7 @@ import { defineLab } from 'faultlab';
 import { closeUp } from './close-up.ts';
 import { invariants } from './invariants.ts';
 import { explain } from './questions.ts';
-import { outputWords } from './rules/words.ts';
+import { outputFormatters } from './rules/words.ts';
 import { commitWait } from './scenarios/commit-wait.ts';
 import { hlc } from './scenarios/hlc.ts';
 import { lamport } from './scenarios/lamport.ts';
@@ -27,16 +27,16 @@ export default defineLab({
     h: [...clock, 'burst'],
     t: ['commit', 'read', 'readAt'],
   },
-  varies: {
+  randomize: {
     names: ['l', 'm', 'v', 'b', 'h', 't'],
     // Hybrid clocks and stores are about the date: their scenarios set each clock themselves.
     clocksApartMs: { l: 60_000, m: 60_000, v: 60_000, b: 60_000 },
   },
   hours: '4–8',
-  outputWords,
+  outputFormatters,
   explain,
   prepare: (cluster) => void happened(cluster),
-  closeUp,
+  diagnose: closeUp,
   invariants,
   parts: [
     { id: 'A', title: 'Lamport clocks', scenarios: lamport },

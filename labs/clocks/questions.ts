@@ -5,8 +5,8 @@
  */
 import {
   at,
+  citeEvent,
   type Explain,
-  named,
   type QuestionMaker,
   question,
   type RunEvent,
@@ -63,8 +63,8 @@ const howLongItWaited: QuestionMaker = question('waited', (run) => {
   const { delivers, arrives, waitedMs } = run.draw('waited').pick(found);
   const cause = run.causeOf(delivers);
   return {
-    text: `${named(delivers)}. For how many milliseconds had this message been on ${delivers.node} by then?`,
-    fact: `It came with #${arrives.number} (${at(arrives.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${named(cause)}`}.`,
+    text: `${citeEvent(delivers)}. For how many milliseconds had this message been on ${delivers.node} by then?`,
+    fact: `It came with #${arrives.number} (${at(arrives.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${citeEvent(cause)}`}.`,
     about: [arrives, delivers],
     answer: { number: Math.round(waitedMs), tolerance: 3, unit: 'ms' },
   };
@@ -127,7 +127,7 @@ const howMuchWasSpare: QuestionMaker = question('spare', (run) => {
   if (rows.length === 0) return undefined;
   const { first, second, waitMs, spareMs } = run.draw('spare').pick(rows);
   return {
-    text: `The commit of ${first.value} on ${first.done.node} (${named(first.begins)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.done.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
+    text: `The commit of ${first.value} on ${first.done.node} (${citeEvent(first.begins)}) was answered after ${waitMs.toFixed(0)} ms, and that of ${second.value} on ${second.done.node} began at once. With the clocks as they were, how many milliseconds earlier could the answer have come, and the timestamps still be in order?`,
     fact: `${first.value} has ${timeOfDay(first.at)} and ${second.value} ${timeOfDay(second.at)}: ${spareMs.toFixed(1)} ms apart. ${first.done.node} could not know that: it has to allow for two clocks as far apart as can be.`,
     about: [first.begins, second.done],
     answer: { number: Math.round(spareMs), tolerance: 2, unit: 'ms' },

@@ -61,7 +61,7 @@ async function hold(drill: Drill<'etcd'>, given: Trial): Promise<void> {
   const asked = linearizable.operations.filter(reads);
   const price = `Linearizable reads held; ${asked.filter(isOk).length} of ${asked.length} got an answer.`;
   for (const text of [...verdict.proof, price])
-    for (const line of folded(text, { width: 74, indent: 2 })) drill.tell(line);
+    for (const line of folded(text, { width: 74, indent: 2 })) drill.reportMetric(line);
 }
 
 function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undefined {

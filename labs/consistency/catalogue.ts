@@ -1,4 +1,4 @@
-/** The stores of the lab, and exactly what each keeps. `solutions/consistency-stores.test.ts` holds them to it. */
+/** The stores of the lab, and exactly what each keeps. `tests/contract/consistency-stores.test.ts` holds them to it. */
 import { GUARANTEES, type Guarantee, ISOLATIONS, type Isolation } from './contract.ts';
 import type { Design, DesignOf, SessionGuarantee } from './stores/protocol.ts';
 

@@ -6,7 +6,7 @@ import { classifying } from './scenarios/classifying.ts';
 import { faults } from './scenarios/faults.ts';
 import { guarantees } from './scenarios/guarantees.ts';
 import { isolation } from './scenarios/isolation.ts';
-import { messageWords } from './words.ts';
+import { messageFormatters } from './words.ts';
 
 const STORES = [
   'background',
@@ -38,8 +38,8 @@ export default defineLab({
   // Sixteen stores, each with four experiments that use their whole budget.
   eventsMax: 1_000_000,
   hours: '8–12',
-  messageWords,
-  outputWords: { run: () => 'asks for an experiment' },
+  messageFormatters,
+  outputFormatters: { run: () => 'asks for an experiment' },
   explain,
   prepare,
   invariants: () => [],

@@ -19,7 +19,7 @@ const LATENCY_MS = 1;
 const TURN_MS = 1;
 
 export function prepare(cluster: Cluster): void {
-  cluster.mark('a message takes 1 to 2 ms');
+  cluster.markChart('a message takes 1 to 2 ms');
   cluster.network({ minMs: LATENCY_MS, typicalMs: 1.5 * LATENCY_MS, tailChance: 0 });
   for (const node of NODES) {
     cluster.disk(node, { writeMs: 0.05, fsyncMs: 0.2 });
@@ -107,7 +107,7 @@ function scheduleFaults(cluster: Cluster, faults: readonly Fault[], setup: Setup
   const cutOnlyBy = (fault: Fault) =>
     LINKS.filter((link) => cuts(fault, link) && !active.some((other) => cuts(other, link)));
   const begin = (fault: Fault) => {
-    cluster.mark(faultWords(fault));
+    cluster.markChart(faultWords(fault));
     for (const { from, to } of cutOnlyBy(fault)) cluster.cut(from, to);
     if (fault.do === 'crash') cluster.crash(fault.node);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, fault.byMs);
@@ -116,7 +116,7 @@ function scheduleFaults(cluster: Cluster, faults: readonly Fault[], setup: Setup
   const end = (fault: Fault) => {
     active.splice(active.indexOf(fault), 1);
     ended++;
-    cluster.mark(faultWords(fault).replace(' is ', ' is no longer '));
+    cluster.markChart(faultWords(fault).replace(' is ', ' is no longer '));
     for (const { from, to } of cutOnlyBy(fault)) cluster.mend(from, to);
     if (fault.do === 'clock') cluster.jumpClock(fault.node, -fault.byMs);
     if (

@@ -39,7 +39,7 @@ const WORDS: { [Method in keyof Rpcs]: Words<Rpcs[Method]> } = {
   },
 };
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = Object.fromEntries(
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = Object.fromEntries(
   Object.entries(WORDS).map(([method, { request, reply }]) => [
     method,
     ({ kind, body, args }: WireMessage) =>

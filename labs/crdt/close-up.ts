@@ -1,5 +1,5 @@
 /** The steps up to the one after which a replica was wrong, and the question that this last step raises. */
-import type { CloseUp, FailedRun, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import {
   exchangesOf,
   mentions,
@@ -12,7 +12,7 @@ import {
 const NAMES_AGAIN =
   'under which names and numbers does a new life go on, and what do the others know of these?';
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   switch (finding.ruleId) {
     case 'sum':
     case 'back':
@@ -30,7 +30,7 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
 const hasRestarted = (trace: Trace, node: NodeId | undefined) =>
   trace.some((one) => one.node === node && one.kind === 'restart');
 
-function lastSteps(trace: Trace, nodes: readonly NodeId[]): CloseUp {
+function lastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
   const typeOf = (one: Trace[number] | undefined) =>
     (one?.facts.emitted?.value as { type?: string } | undefined)?.type;
   const last = trace.findLast(({ kind }) => kind === 'emit');
@@ -60,7 +60,7 @@ function tooEarly(
   trace: Trace,
   [node, publisher]: NodeId[],
   [operation = '', missing = '']: readonly string[],
-): CloseUp {
+): Diagnosis {
   const own = trace.filter((one) => one.node === node);
   const bringing = own.findLast(
     ({ kind, facts }) => kind === 'deliver' && mentions(facts.wire?.body, operation),
@@ -94,7 +94,7 @@ function tooEarly(
   };
 }
 
-function withElement(trace: Trace, nodes: readonly NodeId[], element: string): CloseUp {
+function withElement(trace: Trace, nodes: readonly NodeId[], element: string): Diagnosis {
   const exchanges = exchangesOf(trace, () => true).filter(
     ({ from, to, args, reply }) =>
       (nodes.includes(from) || nodes.includes(to)) && mentions([args, reply?.body], element),

@@ -2,7 +2,7 @@
  * Part B: who has published what, and who has delivered it. Each delivery is judged when it happens: nothing twice,
  * nothing before what its publisher had delivered.
  */
-import { type Actions, alias, type Cluster, type NodeId } from 'faultlab';
+import { type Actions, type Cluster, type NodeId, randomName } from 'faultlab';
 import { lastCalls } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import { SPREAD_MS } from './contract.ts';
@@ -40,7 +40,7 @@ export class Deliveries {
   publish(node: NodeId): string | undefined {
     const cluster = this.#cluster;
     if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
-    const operation = alias(cluster, `operation${this.#published.size + 1}`);
+    const operation = randomName(cluster, `operation${this.#published.size + 1}`);
     const after = this.#sinceLast.get(node) ?? [];
     this.#published.set(operation, { node, atMs: cluster.nowMs, after });
     this.#sinceLast.set(node, []);
@@ -116,7 +116,7 @@ export class Deliveries {
       kind: 'liveness',
       ruleId: 'not-spread',
       rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
-      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${s(cluster.nowMs)}, and all could be reached since ${s(fromMs)}; it lacks ${missing}, which ${publisher} published at ${s(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.silence(node)}`,
+      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${s(cluster.nowMs)}, and all could be reached since ${s(fromMs)}; it lacks ${missing}, which ${publisher} published at ${s(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
       picture: talksOf(cluster, node),
     });
   }

@@ -12,7 +12,7 @@ import { text } from './scenarios/text.ts';
 import { sharing } from './sharing.ts';
 import { states } from './states.ts';
 import { texts } from './texts.ts';
-import { messageWords, outputWords } from './words.ts';
+import { messageFormatters, outputFormatters } from './words.ts';
 
 const state = ['do', 'send', 'save', 'load'];
 const shared = ['add', 'remove', 'value'];
@@ -45,14 +45,14 @@ export default defineLab({
   },
   // Newcomers know those who were there first; nobody knows them.
   peers: { r: ['r'], g: ['g'], t: ['t'], s: ['s'], j: ['s'], l: ['l'] },
-  varies: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
+  randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
-  messageWords,
-  outputWords,
+  messageFormatters,
+  outputFormatters,
   explain,
   // Each watches all that is reported, from the start.
   prepare: (cluster) => void watchers[kindOf(cluster)]?.(cluster),
-  closeUp,
+  diagnose: closeUp,
   invariants: ({ id }) => (id.startsWith('B') ? [keepCalls()] : []),
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },

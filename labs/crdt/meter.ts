@@ -11,7 +11,9 @@ export class Meter {
     this.#cluster = cluster;
     this.#fromMs = cluster.nowMs;
     this.#bytes = cluster.count('bytes');
-    this.#messages = new Map(cluster.nodes.map((node) => [node, cluster.passed(node, 'send')]));
+    this.#messages = new Map(
+      cluster.nodes.map((node) => [node, cluster.boundaryCount(node, 'send')]),
+    );
   }
 
   get #passedS(): number {
@@ -30,7 +32,10 @@ export class Meter {
   /** The node that has sent most, requests and replies. */
   get busiest(): { readonly node: NodeId; readonly messagesPerS: number } {
     const rates = [...this.#messages].map(([node, before]) => {
-      return { node, messagesPerS: (this.#cluster.passed(node, 'send') - before) / this.#passedS };
+      return {
+        node,
+        messagesPerS: (this.#cluster.boundaryCount(node, 'send') - before) / this.#passedS,
+      };
     });
     return rates.reduce((a, b) => (b.messagesPerS > a.messagesPerS ? b : a));
   }

@@ -4,10 +4,10 @@
  */
 import {
   at,
+  citeEvent,
   type Explain,
   type Figure,
-  listed,
-  named,
+  formatList,
   predict,
   question,
   type RunEvent,
@@ -60,8 +60,8 @@ const unseen = question('unseen', (run) => {
   const words = (other: RunEvent) =>
     `"${letterOf(other)}", which ${other.node} typed at ${at(other.atMs)}`;
   return {
-    text: `${named(event)}. Which of these characters had not reached ${event.node} by then?`,
-    fact: `${hidden.node} typed "${letterOf(hidden)}" earlier, but no message with it had arrived at ${event.node}. ${listed(known.map((other) => `"${letterOf(other)}"`))} had arrived.`,
+    text: `${citeEvent(event)}. Which of these characters had not reached ${event.node} by then?`,
+    fact: `${hidden.node} typed "${letterOf(hidden)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(known.map((other) => `"${letterOf(other)}"`))} had arrived.`,
     about: [hidden, event],
     answer: { choice: words(hidden), wrong: known.map(words), inOrder: true },
   };
@@ -76,7 +76,7 @@ export const explain: readonly Explain[] = [
         of: spread,
         holds: () => true,
         is: (ms, [first]) =>
-          `${first ? named(first) : ''}, and ${ms} ms later all 32 nodes have delivered it.`,
+          `${first ? citeEvent(first) : ''}, and ${ms} ms later all 32 nodes have delivered it.`,
         change: { nodes: { g: 8 } },
         asks: 'How many would it be with eight nodes?',
         unit: 'ms',

@@ -2,7 +2,7 @@
  * Part D: a set whose replicas do their own talking. Nobody can see what they know, so only what is certain is judged:
  * they agree when there is time, and then an element is there or not if its last change came after all were of one mind.
  */
-import { type Actions, alias, type Cluster, type NodeId, setFaults } from 'faultlab';
+import { type Actions, type Cluster, type NodeId, randomName, setAnomalies } from 'faultlab';
 import { calm } from '../kit/faults.ts';
 import { s } from '../kit/words.ts';
 import { SYNC_MS } from './contract.ts';
@@ -96,7 +96,7 @@ export class Sharing {
       kind: 'liveness',
       ruleId: 'sets-differ',
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
-      evidence: `nothing has changed and nothing was cut since ${s(fromMs)}, and at ${s(this.#cluster.nowMs)} ${has} has ${odd} and ${lacks} lacks it; ${this.#lastChange(odd)}${this.#cluster.silence(has, lacks)}`,
+      evidence: `nothing has changed and nothing was cut since ${s(fromMs)}, and at ${s(this.#cluster.nowMs)} ${has} has ${odd} and ${lacks} lacks it; ${this.#lastChange(odd)}${this.#cluster.describeSilence(has, lacks)}`,
       lookAt: 'what did the message look like that should have told one of them?',
       about: { nodes: [has, lacks], keys: [odd] },
     });
@@ -109,7 +109,7 @@ export class Sharing {
   }
 
   #expectRight(elements: readonly string[]): void {
-    const { lost, resurrected } = setFaults(this.#history, new Set(elements));
+    const { lost, resurrected } = setAnomalies(this.#history, new Set(elements));
     const [gone] = lost;
     const [back] = resurrected;
     const all = `all replicas agree at ${s(this.#cluster.nowMs)}, `;
@@ -160,7 +160,7 @@ export const sharing = (cluster: Cluster): Sharing =>
 /** Steps of random plans. */
 export const actions = {
   change(cluster, { node, kind, element }: { node: NodeId; kind: Kind; element: string }) {
-    sharing(cluster).change(node, kind, alias(cluster, element));
+    sharing(cluster).change(node, kind, randomName(cluster, element));
   },
   fail: (cluster, { node }: { node: NodeId }) => sharing(cluster).crash(node),
   /** All is repaired, and everybody comes to agree. */

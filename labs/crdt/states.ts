@@ -2,7 +2,7 @@
  * Parts A and E: operations on replicas, and states that travel between them. The given program reports which
  * operations each replica knows, so what it shows is judged at once, after each operation and each merge.
  */
-import { type Actions, alias, type Cluster, type NodeId } from 'faultlab';
+import { type Actions, type Cluster, type NodeId, randomName } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { Reports, TypeName } from './contract.ts';
 import { choiceOf, expectChosen, expectShown, type Look, type Made } from './definition.ts';
@@ -139,7 +139,9 @@ export const actions = {
     cluster,
     given: { node: NodeId; type: TypeName; method: string; args: readonly Argument[] },
   ) {
-    const args = given.args.map((arg) => (typeof arg === 'string' ? alias(cluster, arg) : arg));
+    const args = given.args.map((arg) =>
+      typeof arg === 'string' ? randomName(cluster, arg) : arg,
+    );
     states(cluster).operate(given.node, given.type, given.method, ...args);
   },
   tell: (cluster, { type, from, to }: { type: TypeName; from: NodeId; to: NodeId }) =>

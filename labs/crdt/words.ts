@@ -34,7 +34,7 @@ export function doneWords({ type, method, args: [one, other], answer }: Operatio
   return `${method === 'do' ? 'does' : `${method}s`} ${one}`;
 }
 
-export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
+export const outputFormatters: NonNullable<SimulatedLab['outputFormatters']> = {
   did(value) {
     const report = value as Reports['did'];
     return `${doneWords(report)}; shows ${showWords(report.type, report.shows)}`;
@@ -55,7 +55,7 @@ export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
   applies: (value) => `hears of an edit; shows "${(value as Reports['applies']).shows}"`,
 };
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
   state: ({ kind, args }) => (kind === 'reply' ? '' : `the ${(args as { type: string }).type}`),
   edits: ({ kind, args }) =>
     kind === 'reply' ? '' : `${(args as { edits: unknown[] }).edits.length} edits`,

@@ -2,7 +2,7 @@
  * The last calls of a run with their replies, as the picture of a finding. A story tells what was done to the nodes.
  * This tells what their code did, which sets apart the causes of one symptom. It only watches, and changes no run.
  */
-import type { Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 
 /** When either is passed, the older half is forgotten. */
 const MESSAGES_MAX = 20_000;
@@ -24,7 +24,7 @@ interface Call {
   reply?: { readonly body: unknown; readonly afterMs: number };
 }
 
-type Run = Pick<Watch, 'state'>;
+type Run = Pick<InvariantContext, 'state'>;
 interface Log {
   readonly messages: { readonly atMs: number; readonly wire: WireMessage }[];
   /** Up to here, messages are forgotten. */
@@ -38,7 +38,7 @@ const logOf = (run: Run) => run.state<Log>('calls', () => ({ messages: [] }));
 export function keepCalls(...methods: readonly string[]): Invariant {
   let log: Log | undefined;
   let sizeBytes = 0;
-  const keep = (kind: WireMessage['kind']) => (wire: WireMessage, watch: Watch) => {
+  const keep = (kind: WireMessage['kind']) => (wire: WireMessage, watch: InvariantContext) => {
     if (wire.kind !== kind || (methods.length > 0 && !methods.includes(wire.method))) return;
     log ??= logOf(watch);
     const { messages } = log;
@@ -50,12 +50,12 @@ export function keepCalls(...methods: readonly string[]): Invariant {
       log.forgottenMs = old.atMs;
     }
   };
-  const onBoot = (_: NodeId, watch: Watch) => {
+  const onBoot = (_: NodeId, watch: InvariantContext) => {
     logOf(watch).isKept = true;
   };
   return {
     name: 'keeps calls',
-    isForReaders: true,
+    isDiagnostic: true,
     onBoot,
     onSend: keep('request'),
     onDeliver: keep('reply'),

@@ -1,5 +1,5 @@
 /** For close-ups: the requests of a trace, each with all that became of it, and how such moments are told. */
-import type { FailedRun, Moment, NodeId } from 'faultlab';
+import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { timeOf, valueWords } from './calls.ts';
 
 export type Trace = FailedRun['trace'];
@@ -65,20 +65,20 @@ export function toldExchange(
   exchange: Exchange,
   asked = `${exchange.method} ${valueWords(exchange.args)}`,
   outcome = outcomeWords(exchange),
-): Moment {
+): TimelineEntry {
   const { from, to, atMs, arrivedMs = atMs } = exchange;
   const isLate = arrivedMs - atMs > LATE_MS;
   const sent = isLate ? ` (late: sent at ${timeOf(atMs)})` : '';
   return { atMs: isLate ? arrivedMs : atMs, text: `${from} → ${to} ${asked}${sent} ⇒ ${outcome}` };
 }
 
-export const toldEvent = ({ atMs, node, text }: Trace[number]): Moment => ({
+export const toldEvent = ({ atMs, node, text }: Trace[number]): TimelineEntry => ({
   atMs,
   text: node === undefined ? text : `${node} ${text}`,
 });
 
 /** Each text once, where it first occurs, with its repetitions. */
-export function withoutRepeats(moments: readonly Moment[]): Moment[] {
+export function withoutRepeats(moments: readonly TimelineEntry[]): TimelineEntry[] {
   const times = new Map<string, number[]>();
   for (const { atMs, text } of moments.toSorted((a, b) => a.atMs - b.atMs)) {
     if (!times.has(text)) times.set(text, []);

@@ -1,5 +1,5 @@
 /** Part R of outages: the trigger of a student takes its course, and the system is busy with work for nobody. */
-import { type Budget, type Cluster, readTrigger } from 'faultlab';
+import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
 import { percent } from './words.ts';
 
 interface Timed {
@@ -13,7 +13,7 @@ interface Timed {
  */
 export function pullTrigger<Event extends Timed>(
   cluster: Cluster,
-  budget: Budget,
+  budget: TriggerBudget,
   disturb: (event: Event) => void,
 ): readonly [Event, ...Event[]] {
   const events = readTrigger(cluster, budget) as unknown as readonly [Event, ...Event[]];

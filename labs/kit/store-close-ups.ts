@@ -1,5 +1,5 @@
 /** Close-ups that stores on a Raft share: the way of a write that is lost or doubled, and where two replicas part. */
-import type { CloseUp, FailedRun, Moment } from 'faultlab';
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 
 import { between, type Exchange, LATE_MS, mentions, withoutRepeats } from './exchanges.ts';
 import { causeIn } from './store-causes.ts';
@@ -20,7 +20,7 @@ export function wayOf(
   store: StoreTrace,
   calls: readonly Called[],
   entries: readonly Applied[] = [],
-): Moment[] {
+): TimelineEntry[] {
   const requests = calls.flatMap((call) => store.requestsOf(call).filter(isTaken));
   const unfounded = calls.flatMap((call) => {
     const own = store.requestsOf(call);
@@ -51,7 +51,7 @@ export function contradiction(
   store: StoreTrace,
   calls: readonly Called[],
   more: readonly Applied[] = [],
-): CloseUp {
+): Diagnosis {
   const isMeanwhile = between(
     Math.min(...calls.map(({ atMs }) => atMs)),
     Math.max(...calls.map(({ returnAtMs }) => returnAtMs)),
@@ -90,7 +90,10 @@ export function contradiction(
 }
 
 /** For a get that a server answers while others of its group are ahead. */
-function lagAt(store: StoreTrace, { to, args, atMs, arrivedMs = atMs, reply }: Exchange): Moment[] {
+function lagAt(
+  store: StoreTrace,
+  { to, args, atMs, arrivedMs = atMs, reply }: Exchange,
+): TimelineEntry[] {
   if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
   const ownAt = (ms: number) =>
     store.applied.findLast((one) => one.node === to && one.atMs <= ms)?.index ?? 0;
@@ -101,7 +104,7 @@ function lagAt(store: StoreTrace, { to, args, atMs, arrivedMs = atMs, reply }: E
 }
 
 /** The step at which two replicas part, on both. */
-function parting({ about: { nodes } }: FailedRun, store: StoreTrace): CloseUp | undefined {
+function parting({ about: { nodes } }: FailedRun, store: StoreTrace): Diagnosis | undefined {
   const ofGroup = store.entries.filter(({ node }) => node[0] === nodes[0]?.[0]);
   const firstOf = ({ index }: Applied) => ofGroup.find((one) => one.index === index);
   const own = store.applied.filter(({ node }) => node === nodes[0]);
@@ -180,7 +183,7 @@ function whyAppliedOddly(
 function beforeThrow(
   { about: { nodes, atMs } }: FailedRun,
   store: StoreTrace,
-): CloseUp | undefined {
+): Diagnosis | undefined {
   const [node = ''] = nodes;
   const own = store.applied.filter((one) => one.node === node);
   const steps = own.filter(({ command }) => command && !requestIn(command));
@@ -197,13 +200,13 @@ export const lastRequests = (
   store: StoreTrace,
   title: string,
   exchanges: readonly Exchange[],
-): CloseUp => ({
+): Diagnosis => ({
   title,
   moments: withoutRepeats(store.told(exchanges.slice(-200))).slice(-7),
 });
 
 /** For the rules that both labs have. */
-export function storeCloseUp(run: FailedRun, store: StoreTrace): CloseUp | undefined {
+export function storeCloseUp(run: FailedRun, store: StoreTrace): Diagnosis | undefined {
   const client = run.about.nodes.find((node) => node.startsWith('c'));
   const calls = store.calls.filter((one) => client === undefined || one.client === client);
   const last = calls.at(-1);

@@ -2,7 +2,7 @@
  * For close-ups of stores on a Raft: the operations of a trace, their requests, and the entries that were applied.
  * It relies on the messages of the contracts. Commands are the student's, so one without a request is shown as it is.
  */
-import type { FailedRun, Moment, NodeId } from 'faultlab';
+import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { valueWords } from './calls.ts';
 import {
   between,
@@ -207,7 +207,7 @@ export class StoreTrace {
   }
 
   /** An entry that one of the requests has waited for stands in its row. */
-  told(exchanges: readonly Exchange[], entries: readonly Applied[] = []): Moment[] {
+  told(exchanges: readonly Exchange[], entries: readonly Applied[] = []): TimelineEntry[] {
     const shown = new Set<Applied | undefined>();
     const rows = [...new Set(exchanges)].map((exchange) => {
       const { method, args } = exchange;
@@ -238,7 +238,7 @@ export class StoreTrace {
       .find(({ node, command }) => node === to && carries(command, args));
   }
 
-  #toldApplied(applied: Applied): Moment {
+  #toldApplied(applied: Applied): TimelineEntry {
     const { atMs, node, index, isRestored, command } = applied;
     if (isRestored) {
       const text = snapshotWords(this.#trace.filter(between(0, atMs)), node);

@@ -1,11 +1,11 @@
 /** Operations as data, so that a failing run can be cut down to the few that it needs. */
 import {
-  alias,
-  type Cast,
   type Cluster,
   clientsOf,
   type Draw,
   type NodeId,
+  type NodeIds,
+  randomName,
   type StepOf,
 } from 'faultlab';
 import { kv } from './workload.ts';
@@ -29,12 +29,12 @@ export function ask(cluster: Cluster, { client, kind, key }: Ask): void {
   const workload = kv(cluster);
   // A client has one operation at a time: a step that comes meanwhile is skipped.
   if (workload.isBusy(client)) return;
-  workload[kind](client, alias(cluster, key));
+  workload[kind](client, randomName(cluster, key));
 }
 
 /** Such steps, from when there can be a leader, for all clients of the cast. */
 export function asks(
-  [draw, cast]: readonly [Draw, Cast],
+  [draw, cast]: readonly [Draw, NodeIds],
   { durationMs, keys = 2, reads = 0.4 }: AsksOptions,
 ) {
   const steps: StepOf<{ ask: typeof ask }>[] = [];

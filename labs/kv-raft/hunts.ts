@@ -1,5 +1,5 @@
 /** What `lab hunt kv-raft` runs: clients that never rest, and a few kinds of faults in each run. */
-import { type Cast, clientsOf, type Draw, type Hunt, type NodeId, planned } from 'faultlab';
+import { clientsOf, type Draw, type Hunt, type NodeId, type NodeIds, planned } from 'faultlab';
 import { calm } from '../kit/faults.ts';
 import { actions, type KvFault, type KvStep, plan } from './scenarios/once.ts';
 import { kv } from './workload.ts';
@@ -7,7 +7,7 @@ import { kv } from './workload.ts';
 const FAULTS: readonly KvFault[] = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'];
 
 /** Power fails between two operations of a disk, or between a disk and an answer. */
-function drawCrash(draw: Draw, cast: Cast, atMs: number): KvStep[] {
+function drawCrash(draw: Draw, cast: NodeIds, atMs: number): KvStep[] {
   const clients = clientsOf(cast);
   const node = draw.pick(Object.values<NodeId>(cast).filter((id) => !clients.includes(id)));
   const boundary = draw.pick(['write', 'fsync', 'send'] as const);
@@ -17,7 +17,7 @@ function drawCrash(draw: Draw, cast: Cast, atMs: number): KvStep[] {
   ];
 }
 
-function drawPlan(draw: Draw, cast: Cast): KvStep[] {
+function drawPlan(draw: Draw, cast: NodeIds): KvStep[] {
   const durationMs = draw.int(1000, 4000);
   const faults = draw.shuffle(FAULTS).slice(0, draw.int(1, FAULTS.length));
   const options = { durationMs, faults, keys: draw.int(1, 3), reads: draw.pick([0.1, 0.4, 0.7]) };

@@ -9,7 +9,7 @@ import { machine } from './scenarios/machine.ts';
 import { once } from './scenarios/once.ts';
 import { reads } from './scenarios/reads.ts';
 import { snapshots } from './scenarios/snapshots.ts';
-import { messageWords, outputWords } from './words.ts';
+import { messageFormatters, outputFormatters } from './words.ts';
 import { kv } from './workload.ts';
 
 export default defineLab({
@@ -24,12 +24,12 @@ export default defineLab({
     n: ['start', 'inspect', 'dump', 'stall', 'unstall'],
     c: ['get', 'put', 'append', 'cas'],
   },
-  closeUp: (run) => storeCloseUp(run, new StoreTrace(run)),
+  diagnose: (run) => storeCloseUp(run, new StoreTrace(run)),
   hours: '8–15',
-  varies: { names: ['n', 'c'], clocksApartMs: 60_000 },
+  randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
   prepare: (cluster) => void kv(cluster),
-  outputWords,
-  messageWords,
+  outputFormatters,
+  messageFormatters,
   invariants,
   hunts,
   explain,

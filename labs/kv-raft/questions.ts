@@ -5,11 +5,11 @@
 import {
   at,
   callOf,
+  citeEvent,
   type Explain,
   type Figure,
   growsUpTo,
   type NodeId,
-  named,
   predict,
   question,
   type RunEvent,
@@ -57,7 +57,7 @@ const once = question('once', async (run) => {
       return wire?.kind === 'request' && operation?.key === key && operation.value === value;
     });
     return {
-      text: `${named(call)}; it is answered at ${at(append.atMs)}. Suppose that the reply that said so, #${reply.number}, had been lost. What would the last get of "${key}" in this run have given?`,
+      text: `${citeEvent(call)}; it is answered at ${at(append.atMs)}. Suppose that the reply that said so, #${reply.number}, had been lost. What would the last get of "${key}" in this run have given?`,
       fact: `Run again without #${reply.number}: ${JSON.stringify(then)}. The request for this append then reached servers ${arrivals.length} times.`,
       about: [call, append],
       answer: {
@@ -112,7 +112,7 @@ const deposed = question('deposed', (run) => {
       const { client, operation } = wire.body as RequestArgs;
       const what = `the ${operation.kind} of ${client}`;
       return {
-        text: `${named(request)}: ${old}, leader of term ${term}, puts it at index ${index}, and no other node gets it. Later ${old} applies index ${index}. What may it then tell ${client}?`,
+        text: `${citeEvent(request)}: ${old}, leader of term ${term}, puts it at index ${index}, and no other node gets it. Later ${old} applies index ${index}. What may it then tell ${client}?`,
         fact: `Index ${index} holds an entry of term ${after}, made by ${next}. The index alone does not tell whose entry it is: index and term together do.`,
         about: [request, theirs.get(index)?.event ?? event],
         answer: {
@@ -155,7 +155,7 @@ export const explain: readonly Explain[] = [
         id: 'latency',
         of: appends,
         holds: growsUpTo(3),
-        is: (ms, [call]) => `${call ? named(call) : ''}; it is answered after ${ms} ms.`,
+        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 3 },
         asks: 'How many would it be if every message took three times as long?',
         unit: 'ms',

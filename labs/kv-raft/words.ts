@@ -8,7 +8,7 @@ const reachedWords = (verb: string) => (value: unknown) => {
   return `has ${verb} index ${index}, and holds ${keys || 'no'} key${keys === 1 ? '' : 's'}`;
 };
 
-export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
+export const outputFormatters: NonNullable<SimulatedLab['outputFormatters']> = {
   applied: reachedWords('applied'),
   restored: reachedWords('restored the snapshot of'),
 };
@@ -23,4 +23,6 @@ function requestWords({ kind, body }: WireMessage): string {
   return reply.ok ? `done ${JSON.stringify(reply.result)}` : reply.error;
 }
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = { request: requestWords };
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
+  request: requestWords,
+};

@@ -4,11 +4,11 @@
  * happens unless a scenario lets time pass.
  */
 import {
-  alias,
   type Cluster,
   type Operation as Done,
   kv as model,
   type NodeId,
+  randomName,
   whyNotConverged,
 } from 'faultlab';
 import { answerOf, keepBusy, resolved } from '../kit/clients.ts';
@@ -58,7 +58,7 @@ export class KvWorkload {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    const key = (name: string) => alias(cluster, name);
+    const key = (name: string) => randomName(cluster, name);
     this.keys = [key('x'), key('y'), key('z'), key('w')];
     this.#values = cluster.draw.int(100, 400);
     cluster.onEmit((_node, name, value) => {
@@ -168,13 +168,13 @@ export class KvWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every operation ends while a majority of the servers can be reached (contract, Kv)',
-      evidence: `${this.#open.size} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.silence(first.client) : ''}`,
+      evidence: `${this.#open.size} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
       lookAt: this.#whyUnanswered(first),
     });
   }
 
   #whyUnanswered(open: Open | undefined): string {
-    if (open === undefined || this.#cluster.silence(open.client) !== '')
+    if (open === undefined || this.#cluster.describeSilence(open.client) !== '')
       return 'the client has stopped asking: what does it wait for, and for how long?';
     if (open.input.kind === 'get')
       return 'does the client get to the leader, and what does a get wait for there?';
@@ -337,7 +337,7 @@ export class KvWorkload {
         return `${node} ${state.role} t${state.term} applied ${state.applied}/${state.lastLogIndex}`;
       })
       .join(', ');
-    return states + this.#cluster.silence(...nodes);
+    return states + this.#cluster.describeSilence(...nodes);
   }
 }
 

@@ -1,8 +1,8 @@
 /** What the server has told the client whose answer fits into no order. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, exchangesOf, toldExchange } from '../kit/exchanges.ts';
 
-export function closeUp({ finding, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, trace }: FailedRun): Diagnosis | undefined {
   const culprit = finding.core?.find(({ isCulprit }) => isCulprit);
   if (culprit === undefined) return undefined;
   // `c4.2` is a second call of c4.

@@ -3,7 +3,7 @@
  * through others, too. A lock that is kept on a server changes hands by such news and by nothing else:
  * clients have no clock in common.
  */
-import type { Cluster, Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Cluster, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { lastCalls } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import { SERVER } from './contract.ts';
@@ -41,8 +41,8 @@ const hearsayOf = (run: Pick<Cluster, 'state'>) => run.state('hearsay', () => ne
 export function listen(): Invariant {
   return {
     name: 'hearsay',
-    onSend: (message, watch: Watch) => hearsayOf(watch).send(message, watch.nowMs),
-    onDeliver: (message, watch: Watch) => hearsayOf(watch).deliver(message),
+    onSend: (message, watch: InvariantContext) => hearsayOf(watch).send(message, watch.nowMs),
+    onDeliver: (message, watch: InvariantContext) => hearsayOf(watch).deliver(message),
   };
 }
 

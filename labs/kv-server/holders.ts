@@ -3,7 +3,7 @@
  * exactly who holds it when: from the instant at which `acquire` resolves to the instant at which
  * `release` is called.
  */
-import { alias, type Cluster, type NodeId } from 'faultlab';
+import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { GetResult } from './contract.ts';
 import { type Deed, expectTold, lastWrites } from './hearsay.ts';
@@ -26,7 +26,7 @@ export class Holders {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#lock = alias(cluster, 'lock');
+    this.#lock = randomName(cluster, 'lock');
   }
 
   get holder(): NodeId | undefined {
@@ -119,7 +119,7 @@ export class Holders {
   ): never {
     const open = [...this.#open].map(([what, sinceMs]) => `the ${what} since ${s(sinceMs)}`);
     const waiting = [...this.#open.keys()].map((what) => what.split(' of ')[1] as NodeId);
-    const silence = this.#cluster.silence(...waiting);
+    const silence = this.#cluster.describeSilence(...waiting);
     const holder = this.#holder && `${this.#holder.client} since ${s(this.#holder.sinceMs)}`;
     const evidence = `still open at ${s(this.#cluster.nowMs)}: ${open.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
     // Before the look at the key, which is a call, too.

@@ -21,8 +21,8 @@ export default defineLab({
     c: ['get', 'put', 'acquire', 'release', 'acquireLease', 'renewLease', 'releaseLease', 'write'],
   },
   hours: '5–10',
-  varies: { names: ['c'], clocksApartMs: 60_000 },
-  closeUp,
+  randomize: { names: ['c'], clocksApartMs: 60_000 },
+  diagnose: closeUp,
   invariants,
   explain,
   parts: [

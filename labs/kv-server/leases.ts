@@ -2,7 +2,7 @@
  * Programs that hold a lease while they write to the storage service. What they believe and what is
  * true may differ: a program that was stopped still believes in its token.
  */
-import { alias, type Cluster, type NodeId, type RequestOutcome } from 'faultlab';
+import { type Cluster, type NodeId, type RequestOutcome, randomName } from 'faultlab';
 import { s } from '../kit/words.ts';
 import { STORAGE, type WriteArgs, type WriteReply } from './contract.ts';
 import { expectTold, lastWrites } from './hearsay.ts';
@@ -37,7 +37,7 @@ export class Leases {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#lock = alias(cluster, 'lease');
+    this.#lock = randomName(cluster, 'lease');
     this.leaseMs = 500 + 100 * (cluster.seed % 4);
     cluster.onEmit((node, name, value) => {
       const write = value as WriteArgs | undefined;
@@ -100,7 +100,7 @@ export class Leases {
     const { holder } = this;
     const lease = this.#highest === undefined ? undefined : this.#given.get(this.#highest);
     const isOver = !holder || holder === next || !lease || nowMs - lease.aliveMs >= this.leaseMs;
-    const hasJumped = this.#cluster.hits('clock') > 0;
+    const hasJumped = this.#cluster.faultCount('clock') > 0;
     if (!isOver)
       this.#cluster.fail({
         kind: 'safety',
@@ -164,7 +164,7 @@ export class Leases {
   write(client: NodeId, then?: (reply: WriteReply | null) => void): void {
     const token = this.#tokens.get(client) ?? 0;
     const write: { value: string; reply?: WriteReply | null } = {
-      value: alias(this.#cluster, `w${++this.#values}`),
+      value: randomName(this.#cluster, `w${++this.#values}`),
     };
     this.#lastWrite.set(client, write);
     this.#request(client, 'write', [token, write.value], (outcome) => {

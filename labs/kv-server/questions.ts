@@ -5,10 +5,10 @@
 import {
   at,
   callOf,
+  citeEvent,
   type Explain,
   type Figure,
-  listed,
-  named,
+  formatList,
   outputs,
   predict,
   question,
@@ -57,8 +57,8 @@ const maybe = question('maybe', (run) => {
   const refused = `it did not happen: the server refused every request that reached it`;
   const others = replies.map(happened);
   return {
-    text: `${named(call)}; it resolves to maybe at ${at(answer.atMs)}. What became of this put on the server?`,
-    fact: `The server answered ${replies.length === 1 ? 'one request' : `${replies.length} requests`} of this put: ${listed(
+    text: `${citeEvent(call)}; it resolves to maybe at ${at(answer.atMs)}. What became of this put on the server?`,
+    fact: `The server answered ${replies.length === 1 ? 'one request' : `${replies.length} requests`} of this put: ${formatList(
       replies.map(({ number, facts }) => `#${number} ${JSON.stringify(facts.wire?.body)}`),
     )}. The client could not tell which of these stories was true, and said so.`,
     about: [call, answer],
@@ -94,7 +94,7 @@ const fence = question('fence', (run) => {
   const byToken = [...writes].sort((a, b) => argsOf(a).token - argsOf(b).token);
   return {
     text: `Suppose that the storage service took every write, whatever its token, and all else in this run stayed the same. In which order would the values be written?`,
-    fact: `${named(late)} with token ${argsOf(late).token}, after a write with token ${Math.max(...taken.filter((e) => e.number < late.number).map((e) => argsOf(e).token))}: without the fence, ${argsOf(late).value}, from a lease that was over, would overwrite it.`,
+    fact: `${citeEvent(late)} with token ${argsOf(late).token}, after a write with token ${Math.max(...taken.filter((e) => e.number < late.number).map((e) => argsOf(e).token))}: without the fence, ${argsOf(late).value}, from a lease that was over, would overwrite it.`,
     about: writes,
     answer: {
       choice: values(writes),

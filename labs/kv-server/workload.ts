@@ -5,13 +5,13 @@
  */
 import {
   type Actions,
-  alias,
-  type Cast,
   type Cluster,
   clientsOf,
   type Draw,
   type NodeId,
+  type NodeIds,
   type Operation,
+  randomName,
   type StepOf,
   versionedKv,
 } from 'faultlab';
@@ -89,7 +89,7 @@ export class KvWorkload {
 
   /** A value that was never used before. */
   newValue(): string {
-    return alias(this.#cluster, `v${++this.#values}`);
+    return randomName(this.#cluster, `v${++this.#values}`);
   }
 
   call(client: NodeId, input: Input, then: (result: Result) => void): void {
@@ -145,7 +145,7 @@ export class KvWorkload {
     const left = this.#open.size - 1;
     const others =
       left === 0 ? '' : `, and ${left} more ${left === 1 ? 'call is' : 'calls are'} open`;
-    const silence = first === undefined ? '' : this.#cluster.silence(first.node);
+    const silence = first === undefined ? '' : this.#cluster.describeSilence(first.node);
     const since = first === undefined ? '' : `, since ${s(first.callAt)}`;
     const what = first === undefined ? '' : `${first.client}: ${describe(first.input)}`;
     this.#cluster.fail({
@@ -196,7 +196,7 @@ export class KvWorkload {
    * client in turn gets a key and puts it at the version that it saw.
    */
   expectPuts(): void {
-    const key = alias(this.#cluster, 'k1');
+    const key = randomName(this.#cluster, 'k1');
     for (const client of this.#cluster.clients) {
       let answer: PutResult | undefined;
       let seen: Version = 0;
@@ -239,12 +239,12 @@ interface Ask {
 
 export const actions = {
   ask: (cluster, { client, kind, key, atOnce }: Ask) =>
-    kv(cluster).ask(client, kind, alias(cluster, key), atOnce),
+    kv(cluster).ask(client, kind, randomName(cluster, key), atOnce),
 } satisfies Actions;
 
 /** Calls as steps of a plan, so that a failing run can be cut down to the few that matter. */
 export function asks(
-  [draw, cast]: readonly [Draw, Cast],
+  [draw, cast]: readonly [Draw, NodeIds],
   { keys, durationMs, atOnce = 1 }: { keys: number; durationMs: number; atOnce?: 1 | 2 },
 ): StepOf<typeof actions>[] {
   const steps: StepOf<typeof actions>[] = [];

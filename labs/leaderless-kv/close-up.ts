@@ -2,7 +2,7 @@
  * The way of a key from disk to disk. Rows and messages are the student's own, so they are found by the key and the
  * values in them, and rows are only shortened.
  */
-import type { CloseUp, FailedRun, Moment } from 'faultlab';
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 import { timeOf, valueWords } from '../kit/calls.ts';
 import {
   between,
@@ -27,7 +27,7 @@ interface Deed {
   readonly words: (nodes: string) => string;
 }
 
-export function closeUp(run: FailedRun): CloseUp | undefined {
+export function closeUp(run: FailedRun): Diagnosis | undefined {
   const { finding, trace } = run;
   const calls = trace.flatMap(({ atMs, node, facts: { called } }) =>
     called?.method === 'put' || called?.method === 'get'
@@ -106,7 +106,7 @@ function deedOf({ atMs, node, table, row }: RowChange, epochMs: number): Deed {
   return { atMs, node, words: (nodes) => `${table} of ${nodes}: ${what}` };
 }
 
-function together(deeds: readonly Deed[]): Moment[] {
+function together(deeds: readonly Deed[]): TimelineEntry[] {
   const groups: (Deed & { nodes: Set<string> })[] = [];
   for (const deed of deeds) {
     const same = groups
@@ -138,7 +138,7 @@ function rowWords(value: unknown, epochMs: number): string {
 }
 
 /** Who has asked whom. */
-function traffic(exchanges: readonly Exchange[], sinceMs: number, atMs: number): Moment[] {
+function traffic(exchanges: readonly Exchange[], sinceMs: number, atMs: number): TimelineEntry[] {
   const answered = exchanges.filter((one) => one.atMs >= sinceMs && one.reply);
   const distinct = (names: readonly string[]) => [...new Set(names)].sort();
   const ways = distinct(answered.map(({ from }) => from)).map(

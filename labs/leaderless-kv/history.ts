@@ -2,7 +2,7 @@
  * The calls of clients, and what a get may return after them. The grader knows which values a client had been shown
  * when it wrote. That alone says what replaces what: contexts, clocks and messages are never read.
  */
-import type { Failure, NodeId, ToldOperation } from 'faultlab';
+import type { DescribedOperation, Failure, NodeId } from 'faultlab';
 import { s } from '../kit/words.ts';
 import { type Level, NEEDED, OWNERS } from './contract.ts';
 
@@ -45,7 +45,7 @@ const nameOf = ({ value, seen }: Put) =>
 export const callWords = (call: Call) =>
   `${call.kind === 'put' ? nameOf(call) : `the get of ${call.key}`} (${call.level}, on ${call.node})`;
 
-function told(call: Call): ToldOperation {
+function told(call: Call): DescribedOperation {
   const { node, level, callAtMs, answer } = call;
   const text =
     call.kind === 'get'

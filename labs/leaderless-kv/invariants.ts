@@ -3,14 +3,14 @@
  * the call. A node that answers a get has been heard from since, perhaps by way of others. So an ok that comes too
  * early is found when it is said, and no crash has to follow.
  */
-import type { Failure, Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import { NEEDED, OWNERS } from './contract.ts';
 import { type Call, callWords } from './history.ts';
 
 type TimesMs = Readonly<Record<NodeId, number>>;
 
-const witnessed = (run: Pick<Watch, 'state'>) =>
+const witnessed = (run: Pick<InvariantContext, 'state'>) =>
   run.state('witnessed', () => ({
     syncedAtMs: {} as Record<NodeId, number>,
     /** By node: the latest moment of each other node that can have influenced it. */
@@ -38,7 +38,7 @@ export const witnesses: Invariant = {
 
 /** For a call that succeeds at this moment. `list` is the preference list of its key. */
 export function tooFew(
-  run: Pick<Watch, 'state' | 'nowMs'>,
+  run: Pick<InvariantContext, 'state' | 'nowMs'>,
   call: Call,
   list: readonly NodeId[],
 ): Failure | undefined {

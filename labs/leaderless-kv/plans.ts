@@ -96,7 +96,7 @@ export const storm = (workload: Workload, expectAtRest?: (cluster: Cluster) => v
     ...drawFaults(draw, Object.values(cast)),
   ]),
   run(cluster: Cluster) {
-    cluster.mark('all faults are over');
+    cluster.markChart('all faults are over');
     calm(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
     cluster.run(TAIL_MS + BOOT_MS);
     expectAtRest?.(cluster);

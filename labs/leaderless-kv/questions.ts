@@ -100,7 +100,7 @@ const putTimes =
 const farOwnerDown = question('far-owner-down', async (run) => {
   const [usual] = putTimes('quorum')(run);
   const [without] = putTimes('quorum')(
-    await run.again({ before: (cluster) => cluster.absent(cluster.cast.n3) }),
+    await run.again({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
   );
   if (!usual || !without) return undefined;
   const tookMs = Math.round(without.value);

@@ -1,5 +1,5 @@
 /** What the nodes keep asking each other while a job does not end, and who wrote a wrong output. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangesOf, toldExchange } from '../kit/exchanges.ts';
 
 const LATELY_MS = 3000;
@@ -13,7 +13,7 @@ const shapeOf = (value: unknown) =>
 const fileOf = ({ args }: Exchange) =>
   args as { name?: string; from?: string; at?: number; text?: string };
 
-export function closeUp({ finding, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, trace }: FailedRun): Diagnosis | undefined {
   if (finding.ruleId === 'not-done') {
     const recent = exchangesOf(trace, () => true).filter(
       between(finding.atMs - LATELY_MS, finding.atMs - 100),

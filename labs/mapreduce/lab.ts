@@ -7,7 +7,7 @@ import { leases } from './scenarios/leases.ts';
 import { phases } from './scenarios/phases.ts';
 import { restarts } from './scenarios/restarts.ts';
 import { zombies } from './scenarios/zombies.ts';
-import { outputWords } from './words.ts';
+import { outputFormatters } from './words.ts';
 
 export default defineLab({
   slug: 'mapreduce',
@@ -20,10 +20,10 @@ export default defineLab({
   sealed: ['files.ts'],
   methods: { m: ['run', 'inspect'], f: ['put', 'take'], w: [] },
   peers: { m: ['f'], w: ['m', 'f', 'w'], f: [] },
-  varies: { names: ['w'], clocksApartMs: 60_000 },
-  closeUp,
+  randomize: { names: ['w'], clocksApartMs: 60_000 },
+  diagnose: closeUp,
   hours: '8–12',
-  outputWords,
+  outputFormatters,
   explain,
   invariants,
   parts: [

@@ -2,7 +2,7 @@
  * The caller of jobs. It stores the inputs, calls `run`, and takes the outputs away when `run` resolves. Each output is
  * compared with a sequential run of the same functions.
  */
-import { alias, type Cluster, type Watch } from 'faultlab';
+import { type Cluster, type InvariantContext, randomName } from 'faultlab';
 import { lastCalls } from '../kit/calls.ts';
 import { resolved } from '../kit/clients.ts';
 import { s } from '../kit/words.ts';
@@ -39,7 +39,7 @@ export const WHOSE_PAIRS =
   'from which attempts did this task get its pairs, and who else wrote to the same file?';
 
 /** All jobs so far, in the order in which they were ordered. */
-export const ordered = (at: Cluster | Watch): Order[] => at.state('ordered', () => []);
+export const ordered = (at: Cluster | InvariantContext): Order[] => at.state('ordered', () => []);
 
 export class Orders {
   readonly #cluster: Cluster;
@@ -66,12 +66,12 @@ export class Orders {
     const { draw } = cluster;
     const number = this.#all.length + 1;
     const job: Job = {
-      id: alias(cluster, `job${number}`),
+      id: randomName(cluster, `job${number}`),
       app,
-      inputs: words.map((_, i) => alias(cluster, `input${100 * number + i}`)),
-      outputs: Array.from({ length: reduces }, (_, i) => alias(cluster, `output${i}`)),
+      inputs: words.map((_, i) => randomName(cluster, `input${100 * number + i}`)),
+      outputs: Array.from({ length: reduces }, (_, i) => randomName(cluster, `output${i}`)),
     };
-    const word = () => alias(cluster, `word${draw.int(1, vocabulary)}`);
+    const word = () => randomName(cluster, `word${draw.int(1, vocabulary)}`);
     const texts = words.map((count) => Array.from({ length: count }, word).join(' '));
     const parts = texts.map((text, task) => mapped(job, task, text));
     const pairs = job.outputs.map((_, reduce) => parts.flatMap((part) => part[reduce] ?? []));
@@ -183,7 +183,7 @@ export class Orders {
       state?.job == null
         ? `${COORDINATOR} says that no job is under way`
         : `${COORDINATOR} says that of the ${state.phase} tasks these are open: ${state.open?.join(', ') || 'none'}`;
-    return `${counts.join(', ')}; ${said}${cluster.silence(...cluster.nodes.filter((node) => node !== FILES))}`;
+    return `${counts.join(', ')}; ${said}${cluster.describeSilence(...cluster.nodes.filter((node) => node !== FILES))}`;
   }
 }
 

@@ -6,8 +6,8 @@ import {
   at,
   type Explain,
   type Figure,
+  formatList,
   growsUpTo,
-  listed,
   predict,
   question,
   type RunEvent,
@@ -37,7 +37,7 @@ const isSame = (a: Run, b: Run) => a.job === b.job && a.phase === b.phase && a.t
 /** `map tasks 1 and 5`. */
 function tasks(numbers: readonly number[]): string {
   const sorted = [...new Set(numbers)].sort((a, b) => a - b).map(String);
-  return `${sorted.length === 1 ? 'map task' : 'map tasks'} ${listed(sorted)}`;
+  return `${sorted.length === 1 ? 'map task' : 'map tasks'} ${formatList(sorted)}`;
 }
 
 /** Which finished work a lost disk takes with it. */

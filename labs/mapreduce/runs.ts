@@ -2,7 +2,7 @@
  * Which function ran on which worker, and when. `jobs.ts` reports it; here it is recorded, and drawn as bars over
  * time.
  */
-import type { Cluster, Invariant, NodeId, Watch } from 'faultlab';
+import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { Phase, Run } from './contract.ts';
 
@@ -17,7 +17,7 @@ export interface Ran extends Run {
 export const nameOf = ({ phase, task }: Pick<Run, 'phase' | 'task'>) => `${phase} ${task}`;
 
 /** All runs so far, in the order in which they began. */
-export const runsOf = (at: Cluster | Watch): Ran[] => at.state('runs', () => []);
+export const runsOf = (at: Cluster | InvariantContext): Ran[] => at.state('runs', () => []);
 
 export const hasEnded = ({ toMs }: Ran) => toMs !== undefined;
 

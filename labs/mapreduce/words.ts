@@ -8,7 +8,7 @@ const told = (verb: string) => (value: unknown) => {
   return `${verb} ${nameOf(run)} of ${run.job}`;
 };
 
-export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
+export const outputFormatters: NonNullable<SimulatedLab['outputFormatters']> = {
   begins: told('begins'),
   ends: told('has run'),
   holds(value) {

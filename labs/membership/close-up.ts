@@ -1,9 +1,9 @@
 /** A member was declared dead wrongly: what its observer had thought of it before says which step did that. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { toldEvent } from '../kit/exchanges.ts';
 import { PATIENCE_MS } from './contract.ts';
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (!['false-death', 'leaver-dead'].includes(finding.ruleId)) return undefined;
   const [node, of] = about.nodes;
   const viewIn = ({ facts }: (typeof trace)[number]) => {

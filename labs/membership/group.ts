@@ -204,7 +204,7 @@ export class Group extends Presence {
         ? 'no other member knows better'
         : `${right} of ${others.length} others know better`;
     const facts = this.isConnected(observer, of) ? this.factsOf(of) : `${of} is cut off from it`;
-    const evidence = `${observer} ${thinks} at ${s(this.cluster.nowMs)}; ${facts}; ${better}${this.cluster.silence(observer)}`;
+    const evidence = `${observer} ${thinks} at ${s(this.cluster.nowMs)}; ${facts}; ${better}${this.cluster.describeSilence(observer)}`;
     return this.cluster.fail({
       kind: 'liveness',
       evidence,

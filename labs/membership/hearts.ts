@@ -36,7 +36,7 @@ export class Hearts {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#watcher = cluster.cast.w1;
+    this.#watcher = cluster.ids.w1;
     cluster.onEmit((_node, name, value) => {
       if (name !== 'heard') return;
       const heart = this.#of((value as { from: NodeId }).from);

@@ -8,7 +8,7 @@ import { explain } from './questions.ts';
 import { change } from './scenarios/change.ts';
 import { detector } from './scenarios/detector.ts';
 import { swim } from './scenarios/swim.ts';
-import { outputWords } from './words.ts';
+import { outputFormatters } from './words.ts';
 
 const member = ['start', 'leave', 'inspect'];
 
@@ -23,13 +23,13 @@ export default defineLab({
   methods: { h: ['beat'], w: ['suspicions'], n: member, j: member },
   // Newcomers know those who were there first; nobody knows them.
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
-  varies: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
+  randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
-  outputWords,
+  outputFormatters,
   explain,
   // Each watches all that is reported, from the start.
-  prepare: (cluster) => void ('w1' in cluster.cast ? hearts(cluster) : group(cluster)),
-  closeUp,
+  prepare: (cluster) => void ('w1' in cluster.ids ? hearts(cluster) : group(cluster)),
+  diagnose: closeUp,
   invariants: ({ id }) => (id.startsWith('A') ? [] : [keepCalls()]),
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector },

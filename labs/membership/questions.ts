@@ -5,10 +5,10 @@
  */
 import {
   at,
+  citeEvent,
   type Explain,
   type Figure,
-  listed,
-  named,
+  formatList,
   predict,
   question,
   type RunEvent,
@@ -40,8 +40,8 @@ const toldBy = question('told-by', (run) => {
   const of = viewIn(event)?.of;
   const others = run.nodes.filter((node) => node !== event.node && node !== of && node !== from);
   return {
-    text: `${named(event)}. How did ${event.node} come to that?`,
-    fact: `It was busy with ${named(cause)}.`,
+    text: `${citeEvent(event)}. How did ${event.node} come to that?`,
+    fact: `It was busy with ${citeEvent(cause)}.`,
     about: [cause, event],
     answer: {
       choice: `a message from ${from} told it`,
@@ -77,7 +77,7 @@ const whoDoubted = question('who-doubted', (run) => {
   const count = (n: number) => `${n} of ${others.length}`;
   return {
     text: `${pause.node} was stopped from ${at(pause.atMs)} to ${at(resume.atMs)}. How many of the others had reported a doubt about it by then?`,
-    fact: `${listed(doubters)}. The rest had not called it meanwhile, and had not been told yet.`,
+    fact: `${formatList(doubters)}. The rest had not called it meanwhile, and had not been told yet.`,
     about: [pause, resume],
     answer: {
       choice: count(doubters.length),
@@ -120,7 +120,7 @@ export const explain: readonly Explain[] = [
         of: detection,
         holds: (before, after) => after > 0.5 * before && after < 2 * before,
         is: (ms, [crash]) =>
-          `${crash ? named(crash) : ''}, and ${ms} ms later all others have declared it dead.`,
+          `${crash ? citeEvent(crash) : ''}, and ${ms} ms later all others have declared it dead.`,
         change: { latencyFactor: 5 },
         asks: 'How many would it be if every message took five times as long?',
         unit: 'ms',

@@ -9,8 +9,8 @@ const LOOK_MS = 250;
 /** Lets a calm time pass, and counts what each member sends in it. */
 export function expectThrift(cluster: Cluster, forMs: number): void {
   const members = cluster.nodes.filter((node) => cluster.isUp(node));
-  const before = new Map(members.map((node) => [node, cluster.passed(node, 'send')]));
-  const sentBy = (node: NodeId) => cluster.passed(node, 'send') - (before.get(node) ?? 0);
+  const before = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
+  const sentBy = (node: NodeId) => cluster.boundaryCount(node, 'send') - (before.get(node) ?? 0);
   const budget = (MESSAGES_MAX * forMs) / 1000;
   for (let passedMs = 0; passedMs < forMs; passedMs += LOOK_MS) {
     cluster.run(LOOK_MS);

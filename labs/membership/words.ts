@@ -18,7 +18,7 @@ export function viewWords(view: unknown): string {
   return words?.replace('%', String(of)) ?? `reports ${JSON.stringify(view)}`;
 }
 
-export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
+export const outputFormatters: NonNullable<SimulatedLab['outputFormatters']> = {
   view: viewWords,
   heard: (value) => `hears ${String((value as { from?: unknown } | null)?.from)}`,
 };

@@ -12,7 +12,7 @@ import { forgetting } from './scenarios/forgetting.ts';
 import { log } from './scenarios/log.ts';
 import { oneValue } from './scenarios/one-value.ts';
 import { reading } from './scenarios/reading.ts';
-import { messageWords, outputWords } from './words.ts';
+import { messageFormatters, outputFormatters } from './words.ts';
 
 export default defineLab({
   slug: 'paxos',
@@ -23,10 +23,10 @@ export default defineLab({
   given: ['contract.ts', 'main.ts', 'memory.ts'],
   methods: { a: [], p: ['decide'], r: ['propose', 'read', 'inspect'], t: ['ask'] },
   peers: { a: [], p: ['a'], r: ['a', 'r'], t: ['a'] },
-  varies: { names: ['a', 'p', 'r'], clocksApartMs: 60_000 },
+  randomize: { names: ['a', 'p', 'r'], clocksApartMs: 60_000 },
   hours: '12–16',
-  messageWords,
-  outputWords,
+  messageFormatters,
+  outputFormatters,
   explain,
   prepare: (cluster) => void ledgerOf(cluster, cluster.nodes),
   invariants: () => [keepCalls(), form, acceptors(), proposers(), learners],

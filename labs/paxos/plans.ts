@@ -1,11 +1,11 @@
 /** Random plans: a bad network, slow disks, and faults that end by themselves, while the nodes are asked all the time. */
 import {
   type Actions,
-  type Cast,
   type Cluster,
   type Draw,
   endAfter,
   type NodeId,
+  type NodeIds,
   planned,
   type StepOf,
 } from 'faultlab';
@@ -44,7 +44,7 @@ const BLOWS = {
   }),
   /** Its proposals reach one acceptor, and stay there. */
   withOne: blow((cluster, node) => {
-    cutBetween(cluster, [node], without(cluster.nodes, node, cluster.cast.a1));
+    cutBetween(cluster, [node], without(cluster.nodes, node, cluster.ids.a1));
     return () => cluster.heal();
   }),
 };
@@ -76,7 +76,7 @@ interface Storm {
   readonly hasBlackouts?: boolean;
 }
 
-function drawStorm(draw: Draw, cast: Cast, { durationMs, asks, hasBlackouts }: Storm) {
+function drawStorm(draw: Draw, cast: NodeIds, { durationMs, asks, hasBlackouts }: Storm) {
   const nodes = Object.values<NodeId>(cast);
   const profile = {
     dropChance: draw.pick([0, 0.1, 0.25]),

@@ -24,13 +24,13 @@ function replyWords(body: unknown): string {
 
 const prepareWords = ({ ballot, from }: Prepare) => `${ballotWords(ballot)} from #${from}`;
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
   prepare: ({ kind, body }) =>
     kind === 'reply' ? replyWords(body) : prepareWords(body as Prepare),
   accept: ({ kind, body }) => (kind === 'reply' ? replyWords(body) : brief(body as Proposal)),
 };
 
-export const outputWords = {
+export const outputFormatters = {
   apply(output: unknown) {
     const { slot, value } = (output ?? {}) as Outputs['apply'];
     return `applies ${valueWords(value)} in slot ${slot}`;

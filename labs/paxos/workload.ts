@@ -1,5 +1,5 @@
 /** What scenarios ask of acceptors, proposers and replicas, and how long they wait for it. */
-import { alias, type Cluster, type NodeId } from 'faultlab';
+import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { lastCalls, lastCallsOf } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import {
@@ -24,7 +24,7 @@ export const BOOT_MS = 5;
 /** A value that was never used before, and that nobody could know. */
 export function newValue(cluster: Cluster, padding = 0): string {
   const { offered } = ledgerOf(cluster);
-  const value = `${alias(cluster, `value${offered.size + 1}`)} ${'x'.repeat(padding)}`.trim();
+  const value = `${randomName(cluster, `value${offered.size + 1}`)} ${'x'.repeat(padding)}`.trim();
   offered.add(value);
   return value;
 }
@@ -75,7 +75,7 @@ export const accept = (ballot: Ballot, slot: Slot, value: Value): Request => [
 /** The tester sends a request, and does not wait. The invariants judge the reply. */
 export function send(cluster: Cluster, to: NodeId, request: Request): { isAnswered: boolean } {
   const sent = { isAnswered: false };
-  cluster.request(cluster.cast.t1, 'ask', [to, ...request], (outcome) => {
+  cluster.request(cluster.ids.t1, 'ask', [to, ...request], (outcome) => {
     sent.isAnswered = outcome.ok && (outcome.value !== undefined || request[0] === 'forget');
   });
   return sent;
@@ -129,7 +129,7 @@ export function expectDecided(cluster: Cluster, ...nodes: readonly NodeId[]): vo
     kind: 'liveness',
     ruleId: 'no-decision',
     rule: 'With a majority of the acceptors, a proposer decides within 5 s (handout, The contract)',
-    evidence: `${open()} did not decide from ${s(nowMs)} to ${s(cluster.nowMs)}; ${traffic(cluster)}${cluster.silence(...open())}`,
+    evidence: `${open()} did not decide from ${s(nowMs)} to ${s(cluster.nowMs)}; ${traffic(cluster)}${cluster.describeSilence(...open())}`,
     picture: lastCallsOf(cluster, open()[0]),
   });
 }

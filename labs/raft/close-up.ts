@@ -1,5 +1,5 @@
 /** Which steps of which node decided a failure. The broken rule says where to look; the trace says what is there. */
-import type { CloseUp, FailedRun, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, LATE_MS, mentions, withoutRepeats } from '../kit/exchanges.ts';
 import { unsafeReplacement } from '../kit/files.ts';
 import { s } from '../kit/words.ts';
@@ -26,7 +26,7 @@ const isSnapshot: Topic = ({ cause }) => cause.facts.called?.method === 'snapsho
 const isReply: Topic = ({ cause }) => cause.facts.wire?.kind === 'reply';
 const isActive: Topic = (step) => step.effects.length > 0 || step.cause.kind !== 'timer';
 
-const shown = (title: string, steps: readonly Step[], lookAt?: string): CloseUp => ({
+const shown = (title: string, steps: readonly Step[], lookAt?: string): Diagnosis => ({
   title,
   moments: [...new Set(steps)].sort((a, b) => a.place - b.place).map(toldStep),
   lookAt,
@@ -42,7 +42,7 @@ const lastOf = (steps: readonly Step[], topic: Topic, count: number) => [
 ];
 
 /** A slip goes before the steps at which the rule broke, and has the better question. */
-export function closeUp(run: FailedRun): CloseUp | undefined {
+export function closeUp(run: FailedRun): Diagnosis | undefined {
   const steps = stepsOf(run.trace);
   const late = atTheEnd(run, steps);
   const slip = firstSlip(steps);
@@ -56,7 +56,7 @@ export function closeUp(run: FailedRun): CloseUp | undefined {
   };
 }
 
-function atTheEnd({ finding, about }: FailedRun, all: readonly Step[]): CloseUp | undefined {
+function atTheEnd({ finding, about }: FailedRun, all: readonly Step[]): Diagnosis | undefined {
   // An entry that a later leader lacks: the story goes on to that leader, but its commit has decided.
   const decidedMs = finding.ruleId === 'leader-completeness' ? about.sinceMs : about.atMs;
   const steps = all.filter(between(0, decidedMs));
@@ -177,7 +177,7 @@ function sinceRestart(own: readonly Step[]): Step[] {
 }
 
 /** What a node wrote before its last crash, and what it made of that. */
-function acrossCrash(own: readonly Step[], lookAt?: string): CloseUp | undefined {
+function acrossCrash(own: readonly Step[], lookAt?: string): Diagnosis | undefined {
   const after = sinceRestart(own);
   if (after.length === 0) return undefined;
   const before = own.slice(0, -after.length);
@@ -238,7 +238,7 @@ function unsavedTerm(step: Step | false | undefined, before: readonly Step[]): s
     : undefined;
 }
 
-function muteSinceRestart(nodes: readonly Step[][]): CloseUp | undefined {
+function muteSinceRestart(nodes: readonly Step[][]): Diagnosis | undefined {
   const mute = nodes.find((own) => {
     const life = sinceRestart(own);
     return (
@@ -257,7 +257,7 @@ function muteSinceRestart(nodes: readonly Step[][]): CloseUp | undefined {
 }
 
 /** What the leader had heard when it applied the command; without one, when it applied last. */
-function earlyCommit(steps: readonly Step[], command: string | undefined): CloseUp | undefined {
+function earlyCommit(steps: readonly Step[], command: string | undefined): Diagnosis | undefined {
   const applies = ({ effects }: Step) =>
     effects.some(({ facts }) => facts.emitted && mentions(facts.emitted.value, command ?? 'index'));
   const commit = command === undefined ? steps.findLast(applies) : steps.find(applies);
@@ -282,7 +282,7 @@ function earlyCommit(steps: readonly Step[], command: string | undefined): Close
   );
 }
 
-function unyielding(nodes: readonly Step[][]): CloseUp | undefined {
+function unyielding(nodes: readonly Step[][]): Diagnosis | undefined {
   const own = nodes.find(
     (steps) => steps.findLast(({ changes }) => changes.role)?.changes.role === 'candidate',
   );
@@ -297,7 +297,7 @@ function unyielding(nodes: readonly Step[][]): CloseUp | undefined {
 }
 
 /** How the first leader lost its place. */
-function unrest(steps: readonly Step[]): CloseUp | undefined {
+function unrest(steps: readonly Step[]): Diagnosis | undefined {
   const elected = steps.findIndex(({ changes }) => changes.role === 'leader');
   const since = steps.slice(elected + 1);
   const end = since.find(({ node, changes }) => node === steps[elected]?.node && changes.role);
@@ -327,7 +327,7 @@ function unrest(steps: readonly Step[]): CloseUp | undefined {
 }
 
 /** The last thing that each node has asked, answered or become. */
-function campaigns(nodes: readonly Step[][]): CloseUp {
+function campaigns(nodes: readonly Step[][]): Diagnosis {
   const steps = nodes
     .slice(0, 3)
     .flatMap((own) => [
@@ -347,7 +347,7 @@ function campaigns(nodes: readonly Step[][]): CloseUp {
   );
 }
 
-function replication(steps: readonly Step[], leader: NodeId | undefined): CloseUp {
+function replication(steps: readonly Step[], leader: NodeId | undefined): Diagnosis {
   if (leader === undefined)
     return shown(
       'The last steps with a snapshot',

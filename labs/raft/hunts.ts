@@ -3,11 +3,11 @@
  * as a fault that is everywhere hides what another would show.
  */
 import {
-  type Cast,
   type Cluster,
   type Draw,
   type Hunt,
   type NodeId,
+  type NodeIds,
   planned,
   type StepOf,
 } from 'faultlab';
@@ -79,7 +79,7 @@ const PACES_MS = [60, 200, 600];
 /** What can happen to a node that has no peers. */
 const ALONE: readonly Fault[] = ['pause', 'bounce', 'crashAt', 'slowDisk', 'jumpClock'];
 
-function drawPlan(draw: Draw, cast: Cast, faults = draw.int(2, 12), among = KINDS): HuntStep[] {
+function drawPlan(draw: Draw, cast: NodeIds, faults = draw.int(2, 12), among = KINDS): HuntStep[] {
   const kinds = draw.shuffle(among).slice(0, draw.int(1, 4));
   const steps: HuntStep[] = [];
   const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
@@ -113,7 +113,7 @@ function drawNetwork(draw: Draw) {
 }
 
 /** Messages take as long as an election: several candidates in most terms, and voters that lose power. */
-function drawElections(draw: Draw, cast: Cast): HuntStep[] {
+function drawElections(draw: Draw, cast: NodeIds): HuntStep[] {
   const typicalMs = draw.pick([20, 60, 120, 200]);
   const profile = { typicalMs, tailChance: 0.2, tailMs: 400, duplicateChance: draw.pick([0, 0.2]) };
   const steps: HuntStep[] = [{ atMs: 0, do: 'network', profile }];
@@ -128,7 +128,7 @@ function drawElections(draw: Draw, cast: Cast): HuntStep[] {
 }
 
 /** Each node loses power just after it has promised something, and is back while others still ask. */
-function drawPromises(draw: Draw, cast: Cast): HuntStep[] {
+function drawPromises(draw: Draw, cast: NodeIds): HuntStep[] {
   const profile = { typicalMs: draw.pick([3, 40, 120]), tailChance: 0.2, tailMs: 300 };
   const method = `${draw.pick(['requestVote', 'requestVote', 'appendEntries', 'installSnapshot'])}.reply`;
   const steps: HuntStep[] = [

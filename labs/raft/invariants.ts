@@ -3,7 +3,7 @@
  * relies only on what every correct implementation of the contract does: on messages on the wire, on
  * applied entries, and on completed fsyncs. A rule that is broken even for a moment is caught.
  */
-import type { Invariant, NodeId, Scenario, Watch, WireMessage } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId, Scenario, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type {
   AppendEntriesArgs,
@@ -33,7 +33,7 @@ function electionSafety(): Invariant {
   const leaders = new Map<number, { node: NodeId; atMs: number }>();
   /** Who has voted for a candidate in a term, as far as the candidate has heard: `3 n2`. */
   const votes = new Map<string, Set<NodeId>>();
-  const claim = (node: NodeId, term: number, watch: Watch) => {
+  const claim = (node: NodeId, term: number, watch: InvariantContext) => {
     const known = leaders.get(term);
     if (known === undefined) {
       const members = membersOf(watch).length;
@@ -207,7 +207,7 @@ function durableBeforeReply(): Invariant {
   };
   const isDurable = (node: NodeId, since = 0) =>
     since <= Math.max(crashed.get(node) ?? 0, lastSynced.get(node) ?? 0);
-  const fail = (node: NodeId, what: string, watch: Watch) => {
+  const fail = (node: NodeId, what: string, watch: InvariantContext) => {
     const failedMs = failedAtMs.get(node);
     const why =
       failedMs === undefined
@@ -361,7 +361,7 @@ function committedForever(witness: Witness): Invariant {
   const applied = new Map<number, Applied & { readonly command: string | null }>();
   const next = new Map<NodeId, number>();
   let highestTerm = 0;
-  const completeness = (m: WireMessage, index: number, term: number, watch: Watch) => {
+  const completeness = (m: WireMessage, index: number, term: number, watch: InvariantContext) => {
     const known = applied.get(index);
     const leaderTerm = (m.body as AppendEntriesArgs).term;
     if (known === undefined || known.term === term || leaderTerm <= known.underTerm) return;

@@ -1,5 +1,6 @@
 /** Raft: the definition of the lab. */
 import { defineLab } from 'faultlab';
+import { conformance } from './checks/conformance.ts';
 import { closeUp } from './close-up.ts';
 import { hunts } from './hunts.ts';
 import { invariants } from './invariants.ts';
@@ -9,7 +10,7 @@ import { extensions } from './scenarios/extensions.ts';
 import { persistence } from './scenarios/persistence.ts';
 import { replication } from './scenarios/replication.ts';
 import { snapshots } from './scenarios/snapshots.ts';
-import { messageWords } from './words.ts';
+import { messageFormatters } from './words.ts';
 import { raft } from './workload.ts';
 
 export default defineLab({
@@ -19,10 +20,11 @@ export default defineLab({
   entry: 'raft.ts',
   given: ['contract.ts'],
   methods: ['start', 'propose', 'inspect', 'snapshot', 'readIndex'],
-  varies: { names: ['n'], clocksApartMs: 60_000 },
-  closeUp,
+  randomize: { names: ['n'], clocksApartMs: 60_000 },
+  diagnose: closeUp,
+  conformance,
   hours: '25–40',
-  messageWords,
+  messageFormatters,
   prepare: raft,
   invariants,
   hunts,

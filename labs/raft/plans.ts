@@ -2,7 +2,7 @@
  * Random plans: what they can do, and how faults are drawn. Most faults strike the leader, and who that is shows only
  * when they do.
  */
-import type { Actions, Cast, Cluster, Draw, NodeId, StepOf } from 'faultlab';
+import type { Actions, Cluster, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
 import { powerFailure } from '../kit/faults.ts';
 import { without } from '../kit/nodes.ts';
 import { type Draws, drawStep } from '../kit/plans.ts';
@@ -57,7 +57,7 @@ export const actions = {
 export type RaftStep = StepOf<typeof actions>;
 
 const nothing = () => ({});
-export const anyNode = (draw: Draw, cast: Cast) => ({
+export const anyNode = (draw: Draw, cast: NodeIds) => ({
   node: draw.pick(Object.values<NodeId>(cast)),
 });
 
@@ -85,7 +85,7 @@ export interface PlanOptions {
 
 /** Commands all the time, a fault every half second or so, most of them repaired before the next. */
 export function drawPlan(
-  [draw, cast]: readonly [Draw, Cast],
+  [draw, cast]: readonly [Draw, NodeIds],
   { durationMs, faults, snapshotEvery }: PlanOptions,
 ): RaftStep[] {
   const steps: RaftStep[] = [];

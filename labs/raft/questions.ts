@@ -4,12 +4,12 @@
  */
 import {
   at,
+  citeEvent,
   type Explain,
   type Figure,
+  formatList,
   growsUpTo,
-  listed,
   type NodeId,
-  named,
   predict,
   question,
   type RunEvent,
@@ -35,12 +35,12 @@ const overwritten = question('overwritten', (run) => {
   if (most === undefined) return undefined;
   const { event, node, leader, index, before, after, holders } = most;
   const isMajority = holders.length > run.nodes.length / 2;
-  const who = `${listed(holders)} – ${holders.length} of ${run.nodes.length} –`;
+  const who = `${formatList(holders)} – ${holders.length} of ${run.nodes.length} –`;
   const never = isMajority
     ? `it was not committed: a majority held it, but no entry of a later leader’s own term after it, and entries of older terms are not committed by counting (§5.4.2)`
     : `it was not committed: only a minority held it, so no leader could count a majority for it (§5.3)`;
   return {
-    text: `${named(event)}: ${node} confirms ${nameOf(after)} from its leader ${leader} at index ${index}, in place of ${nameOf(before)}, which ${who} had confirmed by then. Why does this break no promise?`,
+    text: `${citeEvent(event)}: ${node} confirms ${nameOf(after)} from its leader ${leader} at index ${index}, in place of ${nameOf(before)}, which ${who} had confirmed by then. Why does this break no promise?`,
     fact: `No node applied ${nameOf(before)} in this run, before #${event.number} or after it.`,
     about: [event],
     answer: {
@@ -79,7 +79,7 @@ const voted = question('voted', (run) => {
   const { event, args, own, voter, candidate } = vote;
   const [index, term] = [args.lastLogIndex, args.lastLogTerm];
   return {
-    text: `${named(event)}: ${voter} votes for ${candidate} in term ${args.term}. The log of ${voter} holds entries that ${candidate} lacks. Why may ${voter} vote for it all the same?`,
+    text: `${citeEvent(event)}: ${voter} votes for ${candidate} in term ${args.term}. The log of ${voter} holds entries that ${candidate} lacks. Why may ${voter} vote for it all the same?`,
     fact: `${candidate} asked with last index ${index} of term ${term}; the last entry of ${voter} was index ${own.index} of term ${own.term}.`,
     about: [event],
     answer: {
@@ -115,7 +115,9 @@ const whoLed = question('who-led', (run) => {
   if (best === undefined) return undefined;
   const { ms, leaders } = best;
   const words = (list: readonly { node: NodeId; term?: number | undefined }[]) =>
-    list.length === 0 ? 'nobody' : listed(list.map(({ node, term }) => `${node} (term ${term})`));
+    list.length === 0
+      ? 'nobody'
+      : formatList(list.map(({ node, term }) => `${node} (term ${term})`));
   const reigns = run
     .all('state')
     .filter((event) => isElected(event) && event.atMs <= ms)
@@ -166,7 +168,7 @@ const remembers = question('remembers', (run) => {
     { ...after, term: 0, votedFor: null },
   ];
   return {
-    text: `${named(event)}. Until its power failed it was ${words(before as RaftState)}. What is it once it has read its disk, before the first message arrives?`,
+    text: `${citeEvent(event)}. Until its power failed it was ${words(before as RaftState)}. What is it once it has read its disk, before the first message arrives?`,
     fact: `${node} then says: ${words(after)}. The term, the vote and the log are persistent; the role and commitIndex are not, and come back from a leader (Figure 2).`,
     about: [event],
     answer: { choice: words(after), wrong: wrong.map(words) },
@@ -213,7 +215,7 @@ export const explain: readonly Explain[] = [
         of: commits,
         holds: growsUpTo(4),
         is: (ms, [proposal]) =>
-          `${proposal ? named(proposal) : ''}, and its node applies it after ${ms} ms.`,
+          `${proposal ? citeEvent(proposal) : ''}, and its node applies it after ${ms} ms.`,
         change: { latencyFactor: 4 },
         asks: 'How many would it be if every message took four times as long, and every disk operation just as long as now?',
         unit: 'ms',

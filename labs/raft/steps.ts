@@ -1,9 +1,9 @@
 /** A trace as steps: one thing that happens to one node, with all that its code does about it at once. */
-import type { Moment, NodeId, WireMessage } from 'faultlab';
+import type { NodeId, TimelineEntry, WireMessage } from 'faultlab';
 import { timeOf } from '../kit/calls.ts';
 import { LATE_MS, type Trace } from '../kit/exchanges.ts';
 import type { RaftOutputs, RaftState } from './contract.ts';
-import { messageWords } from './words.ts';
+import { messageFormatters } from './words.ts';
 
 export interface Step {
   readonly atMs: number;
@@ -63,12 +63,12 @@ export function stepsOf(trace: Trace): Step[] {
 }
 
 /** `n3 gets appendEntries (t1 prev 19/t1 +0 commit 2) from n4: lastLogIndex 22 → 19; answers n4 (t1 ok)` */
-export function toldStep(step: Step): Moment {
+export function toldStep(step: Step): TimelineEntry {
   const { atMs, node, effects, cause } = step;
   const isStart = cause.kind === 'boot' || cause.kind === 'restart';
   const done = [
     ...(isStart ? [] : changeWords(step)),
-    ...outputWords(effects),
+    ...outputFormatters(effects),
     ...sendWords(effects),
   ];
   return {
@@ -77,7 +77,7 @@ export function toldStep(step: Step): Moment {
   };
 }
 
-const bodyWords = (wire: WireMessage) => messageWords[wire.method]?.(wire) ?? '…';
+const bodyWords = (wire: WireMessage) => messageFormatters[wire.method]?.(wire) ?? '…';
 
 function causeWords({ atMs, sentMs = atMs, cause: { facts, kind, text } }: Step): string {
   const { wire, called } = facts;
@@ -99,7 +99,7 @@ function changeWords({ effects, changes }: Step): string[] {
   );
 }
 
-function outputWords(effects: Trace): string[] {
+function outputFormatters(effects: Trace): string[] {
   const indices = (name: keyof RaftOutputs) =>
     effects.flatMap(({ facts: { emitted } }) =>
       emitted?.name === name ? (emitted.value as RaftOutputs['apply']).index : [],

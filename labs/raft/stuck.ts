@@ -1,6 +1,6 @@
 /** Which question leads on when a cluster elects nobody, or commits nothing: what the nodes have told each other decides. */
 
-import { type Cluster, listed, type NodeId } from 'faultlab';
+import { type Cluster, formatList, type NodeId } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { LogIndex, RaftState } from './contract.ts';
 import { membersOf } from './members.ts';
@@ -33,7 +33,7 @@ export function whyNoLeader(cluster: Cluster, nodes: readonly NodeId[]): string 
     return method === 'requestVote' && campaigns.filter(isSame).length > 1;
   });
   if (rivals.length > 1)
-    return `${listed(rivals.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
+    return `${formatList(rivals.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
   if (first?.method === 'preVote')
     return `${first.by} would not vote for ${first.node}: does a term, a log, or the time since it heard a leader speak against ${first.node}?`;
   if (first !== undefined)
@@ -51,14 +51,14 @@ export function whyNotApplied(
   { leader, index }: { leader: NodeId; index: LogIndex },
   nodes: readonly NodeId[],
 ): string {
-  const silent = nodes.find((node) => cluster.silence(node) !== '');
+  const silent = nodes.find((node) => cluster.describeSilence(node) !== '');
   if (silent !== undefined)
     return `what has ${silent} been waiting for since it sent its last message?`;
   const termOf = (node: NodeId) => stateOf(cluster, node)?.term ?? 0;
   const newer = nodes.find((node) => termOf(node) > termOf(leader));
   if (newer !== undefined)
     return `${leader} leads term ${termOf(leader)} while ${newer} is in term ${termOf(newer)}: where does a leader learn of a higher term? (§5.1)`;
-  if (cluster.hits('refused') > 0)
+  if (cluster.faultCount('refused') > 0)
     return `a call of ${leader} was refused: what was wrong with it, and what becomes of the error?`;
   const others = nodes.filter((node) => node !== leader);
   const holders = others.filter((node) => {

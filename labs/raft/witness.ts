@@ -2,7 +2,7 @@
  * What the nodes have told each other, kept to say which step led to a broken rule. It never decides whether
  * a rule was broken: a program may have ways to tell and to learn that it does not know.
  */
-import type { Failure, Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type {
   AppendEntriesArgs,
@@ -86,7 +86,7 @@ export class Witness {
   readonly sent = new Table<Term, LogIndex, { entry: LogEntry; atMs: number }>();
 
   /** That of the run, once a node has booted. */
-  static of(run: Pick<Watch, 'state'>): Witness | undefined {
+  static of(run: Pick<InvariantContext, 'state'>): Witness | undefined {
     return run.state<{ witness?: Witness }>(WITNESS, () => ({})).witness;
   }
 
@@ -178,7 +178,7 @@ export class Witness {
   }
 
   /** Notes whether what is known of the wire explains why this node takes the entry for committed. */
-  #onApply(node: NodeId, applied: RaftOutputs['apply'], watch: Watch): void {
+  #onApply(node: NodeId, applied: RaftOutputs['apply'], watch: InvariantContext): void {
     const { role, term = 0 } = this.#states.get(node) ?? {};
     // Its state is from before this event, which may have deposed it.
     const isLeader = role === 'leader' && (this.#followed.get(node)?.last?.term ?? 0) <= term;
@@ -188,7 +188,11 @@ export class Witness {
     if (doubt !== undefined) this.#doubts.set(`${node} ${applied.index}`, doubt);
   }
 
-  #doubtLeader(node: NodeId, { index }: RaftOutputs['apply'], watch: Watch): Failure | undefined {
+  #doubtLeader(
+    node: NodeId,
+    { index }: RaftOutputs['apply'],
+    watch: InvariantContext,
+  ): Failure | undefined {
     const holders: NodeId[] = [];
     for (const [id, end] of this.#led.get(node)?.ends ?? []) if (end >= index) holders.push(id);
     const members = membersOf(watch).length;

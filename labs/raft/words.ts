@@ -32,7 +32,7 @@ const install: Tell = ({ kind, body }) => {
     : `t${term}`;
 };
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
   requestVote: vote,
   preVote: vote,
   appendEntries: append,

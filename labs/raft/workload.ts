@@ -3,7 +3,7 @@
  * watches what is applied where, takes snapshots, and says how far the cluster has come when
  * something that should happen does not.
  */
-import { alias, type Cluster, type NodeId } from 'faultlab';
+import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { leaderAmong } from '../kit/nodes.ts';
 import { s } from '../kit/words.ts';
 import type { LogIndex, Proposal, RaftOutputs, RaftState } from './contract.ts';
@@ -176,7 +176,7 @@ export class RaftWorkload {
   /** A command never used before, which nobody could know before it is proposed: `lomi1`, `bade2`. */
   newCommand(): string {
     this.#proposed++;
-    return `${alias(this.#cluster, `command ${this.#proposed}.`)}${this.#proposed}`;
+    return `${randomName(this.#cluster, `command ${this.#proposed}.`)}${this.#proposed}`;
   }
 
   /** Proposes to one node; undefined when it does not lead. */
@@ -319,7 +319,7 @@ export class RaftWorkload {
         return `${node} ${role} t${term} commit ${commitIndex}/${lastLogIndex}`;
       })
       .join(', ');
-    return states + this.#cluster.silence(...nodes);
+    return states + this.#cluster.describeSilence(...nodes);
   }
 }
 

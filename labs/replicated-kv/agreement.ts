@@ -1,5 +1,5 @@
 /** Two replicas have applied different entries at one index: the fence before that, and the step in which each did. */
-import type { CloseUp, NodeId } from 'faultlab';
+import type { Diagnosis, NodeId } from 'faultlab';
 import { type Exchange, exchangesOf, type Trace, toldEvent } from '../kit/exchanges.ts';
 import type { AppendArgs, Entry, FenceArgs, FenceReply, Place, View } from './contract.ts';
 import { place, toldCopy } from './words.ts';
@@ -10,7 +10,7 @@ const entryOf = ({ facts: { emitted } }: Event) =>
   emitted?.name === 'apply' ? (emitted.value as Entry) : undefined;
 const lastOf = ({ reply }: Exchange) => (reply?.body as FenceReply | undefined)?.last as Place;
 
-export function disagreement(trace: Trace): CloseUp | undefined {
+export function disagreement(trace: Trace): Diagnosis | undefined {
   const [first, second] = differing(trace) ?? [];
   if (first === undefined || second === undefined) return undefined;
   const arrived = exchangesOf(trace, () => true).filter(({ arrivedMs }) => arrivedMs !== undefined);

@@ -1,5 +1,5 @@
 /** What the code did at the moment that decided a failure: a store to its files, or replicas at a failover. */
-import type { CloseUp, FailedRun, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, exchangesOf, type Trace, withoutRepeats } from '../kit/exchanges.ts';
 import { disagreement } from './agreement.ts';
 import type { AppendArgs, AppendReply, InstallArgs } from './contract.ts';
@@ -9,7 +9,7 @@ import { toldCopy } from './words.ts';
 /** What a node lacks so soon after a restart, its files may have lacked. */
 const JUST_MS = 200;
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   const [node] = about.nodes;
   if (node?.startsWith('s')) return files(trace, node);
   switch (finding.ruleId) {
@@ -46,7 +46,7 @@ export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefin
   }
 }
 
-function replication(trace: Trace, node: NodeId | undefined): CloseUp {
+function replication(trace: Trace, node: NodeId | undefined): Diagnosis {
   // What is sent as the run ends may be what has ended it.
   const endMs = trace.at(-1)?.atMs;
   const arrived = (...methods: string[]) =>
@@ -64,7 +64,7 @@ function replication(trace: Trace, node: NodeId | undefined): CloseUp {
 }
 
 /** An append that a follower took in this life, though the end of its log lay before `prev`. */
-function gap(trace: Trace, node: NodeId | undefined): CloseUp | undefined {
+function gap(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
   const taken = exchangesOf(trace, (method) => method === 'append' || method === 'install').filter(
     ({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok,
   );
@@ -86,7 +86,7 @@ function gap(trace: Trace, node: NodeId | undefined): CloseUp | undefined {
 }
 
 /** What the replica that answered a get had sent and heard meanwhile. */
-function duringGet(trace: Trace, isDuring: ReturnType<typeof between>): CloseUp | undefined {
+function duringGet(trace: Trace, isDuring: ReturnType<typeof between>): Diagnosis | undefined {
   const get = exchangesOf(trace, (method) => method === 'get').findLast(
     (one) => isDuring(one) && one.reply && isDuring(one.reply),
   );

@@ -3,7 +3,7 @@
  * replica has said so, what was said to be durable stays, and a promise is kept. All of it is read
  * from the wire, so that a lie is found when it is told, and not once it has done damage.
  */
-import type { Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type {
   AppendArgs,
@@ -61,7 +61,7 @@ class Copies implements Invariant {
   /** No entry after this one can be known to be committed. */
   #committable = 0;
 
-  onEmit(_node: NodeId, name: string, value: unknown, watch: Watch): void {
+  onEmit(_node: NodeId, name: string, value: unknown, watch: InvariantContext): void {
     if (name === 'apply') this.#entries.set((value as Entry).index, value as Entry);
     if (name !== 'view') return;
     const { epoch, mode, primary, replicas } = value as View;
@@ -82,7 +82,7 @@ class Copies implements Invariant {
     if (!this.#before.has(body)) this.#before.set(body, this.#promised.get(to) ?? NO_PROMISE);
   }
 
-  onSend(message: WireMessage, watch: Watch): void {
+  onSend(message: WireMessage, watch: InvariantContext): void {
     const { kind, method } = message;
     if (method === 'append' || method === 'install') {
       if (kind === 'reply') this.#onCopy(message, watch);
@@ -99,7 +99,7 @@ class Copies implements Invariant {
     return modes.has('quorum') ? Math.ceil(followers / 2) : followers;
   }
 
-  #onCopy({ method, from, args, body }: WireMessage, watch: Watch): void {
+  #onCopy({ method, from, args, body }: WireMessage, watch: InvariantContext): void {
     const { epoch } = args as AppendArgs | InstallArgs;
     const reply = body as AppendReply;
     if (!reply.ok) return;
@@ -132,7 +132,7 @@ class Copies implements Invariant {
     this.#committable = Math.max(this.#committable, common);
   }
 
-  #checkCommit({ method, from, body }: WireMessage, watch: Watch): void {
+  #checkCommit({ method, from, body }: WireMessage, watch: InvariantContext): void {
     const { epoch } = body as AppendArgs | InstallArgs;
     if (this.#needed(epoch) === 0) this.#committable = Number.POSITIVE_INFINITY;
     const commit =
@@ -148,7 +148,7 @@ class Copies implements Invariant {
     });
   }
 
-  #checkPut({ from, args, body }: WireMessage, watch: Watch): void {
+  #checkPut({ from, args, body }: WireMessage, watch: InvariantContext): void {
     const reply = body as PutReply;
     const entry = reply.ok ? this.#entries.get(reply.version) : undefined;
     if (!entry) return;
@@ -180,7 +180,7 @@ class Copies implements Invariant {
     });
   }
 
-  #onFence({ from, args, body }: WireMessage, watch: Watch): void {
+  #onFence({ from, args, body }: WireMessage, watch: InvariantContext): void {
     const { epoch } = args as FenceArgs;
     const { ok, last } = body as FenceReply;
     if (!ok) return;

@@ -3,7 +3,7 @@
  * epoch, must have begun and finished an fsync since that came. For a put its primary must have, whoever
  * answers. A lie is found when it is told, and not only where power is lost.
  */
-import type { Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type {
   AppendArgs,
@@ -53,14 +53,14 @@ class Disks implements Invariant {
     if (name === 'apply') this.#applied.set((value as Entry).index, value as Entry);
   }
 
-  onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: Watch): void {
+  onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: InvariantContext): void {
     const begun = this.#begun.get(node) ?? [];
     this.#begun.set(node, begun);
     if (phase === 'begin') begun.push(nowMs);
     else this.#synced.set(node, { fromMs: begun.shift() ?? nowMs, toMs: nowMs });
   }
 
-  onFsyncFailed(node: NodeId, { nowMs }: Watch): void {
+  onFsyncFailed(node: NodeId, { nowMs }: InvariantContext): void {
     this.#failed.set(node, { fromMs: this.#begun.get(node)?.shift() ?? nowMs, toMs: nowMs });
   }
 
@@ -75,7 +75,7 @@ class Disks implements Invariant {
     }
   }
 
-  onDeliver({ kind, method, to, body }: WireMessage, { nowMs }: Watch): void {
+  onDeliver({ kind, method, to, body }: WireMessage, { nowMs }: InvariantContext): void {
     if (kind === 'reply') {
       if (method === 'view') note(this.#epochs, to, (body as View).epoch, nowMs);
       return;
@@ -97,14 +97,14 @@ class Disks implements Invariant {
     }
   }
 
-  onSend({ kind, method, from, args, body }: WireMessage, watch: Watch): void {
+  onSend({ kind, method, from, args, body }: WireMessage, watch: InvariantContext): void {
     if (kind !== 'reply' || (body as AppendReply | PutReply).ok !== true) return;
     if (method === 'put') this.#checkPut(from, args as PutArgs, body as PutReply, watch);
     if (method === 'append') this.#checkAppend(from, args as AppendArgs, watch);
     if (method === 'fence') this.#checkPromise(from, args as FenceArgs, watch);
   }
 
-  #checkPromise(from: NodeId, { epoch }: FenceArgs, watch: Watch): void {
+  #checkPromise(from: NodeId, { epoch }: FenceArgs, watch: InvariantContext): void {
     const cameMs = firstOf(this.#epochs.get(from), epoch);
     if (this.#isSynced(from, cameMs)) return;
     watch.fail({
@@ -117,7 +117,7 @@ class Disks implements Invariant {
   }
 
   /** The entry is on the disk of the primary that made it, or of a later one that has taken it over. */
-  #checkPut(from: NodeId, args: PutArgs, reply: PutReply, watch: Watch): void {
+  #checkPut(from: NodeId, args: PutArgs, reply: PutReply, watch: InvariantContext): void {
     const entry = reply.ok ? this.#applied.get(reply.version) : undefined;
     const primaries = [...this.#primaries]
       .filter(([epoch]) => epoch >= (entry?.epoch ?? 0))
@@ -126,7 +126,7 @@ class Disks implements Invariant {
     this.#expectSynced(primaries, { what: put, cameMs: this.#asked.get(put), by: from }, watch);
   }
 
-  #checkAppend(from: NodeId, { entries }: AppendArgs, watch: Watch): void {
+  #checkAppend(from: NodeId, { entries }: AppendArgs, watch: InvariantContext): void {
     const last = entries.at(-1);
     // A primary of the past has written its own entries without being sent them.
     if (last === undefined || this.#primaries.get(last.epoch) === from) return;
@@ -145,7 +145,7 @@ class Disks implements Invariant {
   #expectSynced(
     nodes: readonly NodeId[],
     { what, cameMs, by }: { what: string; cameMs: number | undefined; by: NodeId },
-    watch: Watch,
+    watch: InvariantContext,
   ): void {
     if (nodes.some((node) => this.#isSynced(node, cameMs))) return;
     const disk = nodes.includes(by) ? by : (nodes.at(-1) ?? by);

@@ -1,5 +1,5 @@
 /** The close-up of a node whose files lack something: its disk operations, and the question that these raise. */
-import type { CloseUp, NodeId } from 'faultlab';
+import type { Diagnosis, NodeId } from 'faultlab';
 import { timeOf } from '../kit/calls.ts';
 import { type Trace, toldEvent } from '../kit/exchanges.ts';
 import { unsafeReplacement } from '../kit/files.ts';
@@ -14,7 +14,7 @@ const isCrash = ({ kind }: Event) => kind === 'crash';
 const isRot = ({ facts }: Event) => facts.fault?.do === 'flipBit';
 
 /** Its disk operations around the last error or torn write, the last rename, and the last crash. */
-export function files(trace: Trace, node: NodeId | undefined): CloseUp | undefined {
+export function files(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
   const own = trace.filter((one) =>
     isRot(one)
       ? one.facts.fault?.node === node

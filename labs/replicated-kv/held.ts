@@ -2,7 +2,7 @@
  * What a follower has said that it has, held against its log. A refusal proves nothing: a disk may be in
  * trouble, or an earlier append under way. So the replica itself is asked, through `contents`.
  */
-import type { Cluster, Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Cluster, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { AppendArgs, AppendReply, Entry, Epoch, InstallArgs, LogIndex } from './contract.ts';
 
@@ -113,16 +113,16 @@ const isOfLog = ({ method }: WireMessage) => method === 'append' || method === '
 export function listen(): Invariant {
   return {
     name: 'ledger',
-    onSend(message, watch: Watch) {
+    onSend(message, watch: InvariantContext) {
       if (!isOfLog(message)) return;
       if (message.kind === 'request') ledgerOf(watch).noteSent(message);
       else ledgerOf(watch).noteReply(message, watch.nowMs);
     },
-    onDeliver(message, watch: Watch) {
+    onDeliver(message, watch: InvariantContext) {
       if (message.kind !== 'request' || !isOfLog(message)) return;
       ledgerOf(watch).noteDelivered(message, watch.nowMs);
     },
-    onCrash: (node, watch: Watch) => ledgerOf(watch).noteCrash(node, watch.nowMs),
+    onCrash: (node, watch: InvariantContext) => ledgerOf(watch).noteCrash(node, watch.nowMs),
   };
 }
 

@@ -1,5 +1,5 @@
 /** What must hold at every event: entries are applied in order, and they are the same everywhere. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import type { AppendArgs, Entry, PutArgs, PutReply, ReplicaOutputs, View } from './contract.ts';
@@ -48,7 +48,7 @@ function inOrder(): Invariant {
 function agreement(): Invariant {
   const known = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
   let isAsync = false;
-  const check = (node: NodeId, entry: Entry, watch: Watch) => {
+  const check = (node: NodeId, entry: Entry, watch: InvariantContext) => {
     const place = isAsync ? `${entry.index} ${entry.epoch}` : `${entry.index}`;
     const first = known.get(place);
     if (first === undefined) {
@@ -65,7 +65,7 @@ function agreement(): Invariant {
   };
   const made = new Map<string, string>();
   /** Whoever sends it, and whether or not it is ever committed. */
-  const checkSent = (from: NodeId, { epoch, entries }: AppendArgs, watch: Watch) => {
+  const checkSent = (from: NodeId, { epoch, entries }: AppendArgs, watch: InvariantContext) => {
     for (const entry of entries) {
       const place = `${entry.index} ${entry.epoch}`;
       const put = `${entry.key}=${entry.value}`;

@@ -8,7 +8,7 @@ import { replication } from './scenarios/b.ts';
 import { failover } from './scenarios/c.ts';
 import { sessions } from './scenarios/d.ts';
 import { damage } from './scenarios/damage.ts';
-import { messageWords } from './words.ts';
+import { messageFormatters } from './words.ts';
 
 const inOrder = (scenarios: Scenario[]) =>
   scenarios.sort((a, b) => Number(a.id.slice(1)) - Number(b.id.slice(1)));
@@ -27,10 +27,10 @@ export default defineLab({
     v: ['configure'],
     c: ['put', 'get', 'read'],
   },
-  closeUp,
+  diagnose: closeUp,
   hours: '20–30',
-  varies: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
-  messageWords,
+  randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
+  messageFormatters,
   invariants,
   explain,
   parts: [

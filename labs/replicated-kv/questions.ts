@@ -5,10 +5,10 @@
 import {
   at,
   callOf,
+  citeEvent,
   type Explain,
   type Figure,
   growsUpTo,
-  named,
   predict,
   question,
   type RunEvent,
@@ -36,8 +36,8 @@ const group = question('group', (run) => {
   const put = run.draw('put').pick(puts);
   const call = callOf(run, put);
   return {
-    text: `${call ? named(call) : 'A put'} is answered at ${at(put.atMs)}. Which event made it safe: after which one could no crash lose it any more?`,
-    fact: `${named(fsync)}; ${puts.length} puts were answered because of it.`,
+    text: `${call ? citeEvent(call) : 'A put'} is answered at ${at(put.atMs)}. Which event made it safe: after which one could no crash lose it any more?`,
+    fact: `${citeEvent(fsync)}; ${puts.length} puts were answered because of it.`,
     about: [call ?? put, put],
     answer: { event: fsync },
   };
@@ -102,10 +102,10 @@ const replaced = question('replaced', (run) => {
   const open = `nothing: the put of ${put?.node} was still open, because it was on too few disks`;
   if (put === undefined) return undefined;
   return {
-    text: `${named(event)}: ${event.node} confirms ${nameOf(after)} at index ${before.index}, where as primary it had ${nameOf(before)}. What did the client of that put know by then?`,
+    text: `${citeEvent(event)}: ${event.node} confirms ${nameOf(after)} at index ${before.index}, where as primary it had ${nameOf(before)}. What did the client of that put know by then?`,
     fact: isOpen
-      ? `${named(put)} was ${answer === undefined ? 'not answered in this run' : `answered at ${at(answer.atMs)} with ${words(answer)}`}: nothing that was promised is lost.`
-      : `${named(put)} was answered at ${at(answer.atMs)} with ${words(answer)}.`,
+      ? `${citeEvent(put)} was ${answer === undefined ? 'not answered in this run' : `answered at ${at(answer.atMs)} with ${words(answer)}`}: nothing that was promised is lost.`
+      : `${citeEvent(put)} was answered at ${at(answer.atMs)} with ${words(answer)}.`,
     about: [put, event],
     answer: {
       choice: isOpen ? open : answered(words(answer)),
@@ -135,7 +135,7 @@ const deposed = question('deposed', (run) => {
   const now = views[1] as RunEvent;
   return {
     text: `At ${at(now.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
-    fact: `${named(event)}: ${JSON.stringify(event.facts.wire?.body)?.slice(0, 120)}.`,
+    fact: `${citeEvent(event)}: ${JSON.stringify(event.facts.wire?.body)?.slice(0, 120)}.`,
     about: [now, event],
     answer: { event },
   };
@@ -192,7 +192,7 @@ export const explain: readonly Explain[] = [
         id: 'latency',
         of: puts,
         holds: growsUpTo(5),
-        is: (ms, [call]) => `${call ? named(call) : ''}; it is answered after ${ms} ms.`,
+        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 5 },
         asks: 'How many would it be if every message took five times as long?',
         unit: 'ms',

@@ -4,12 +4,12 @@
  * as they like, such as `k1`; what they are called in a run, their alias says.
  */
 import {
-  alias,
   type Cluster,
   kv,
   type NodeId,
   type Operation,
   type RequestOutcome,
+  randomName,
 } from 'faultlab';
 import { s } from '../kit/words.ts';
 import {
@@ -92,7 +92,7 @@ export class Replicas {
   }
 
   put(client: NodeId, name: string, then?: (put: Put) => void, value = this.newValue()): Put {
-    const key = alias(this.#cluster, name);
+    const key = randomName(this.#cluster, name);
     const put: Put = { name, key, value, client, result: undefined, atMs: 0 };
     this.puts.push(put);
     this.#ask(client, { kind: 'put', key, value }, [key, value], (result) => {
@@ -105,11 +105,11 @@ export class Replicas {
 
   /** Never used before; `length` characters or more. */
   newValue(length = 0): string {
-    return alias(this.#cluster, `v${++this.#values}`).padEnd(length, '.');
+    return randomName(this.#cluster, `v${++this.#values}`).padEnd(length, '.');
   }
 
   get(client: NodeId, name: string, then?: (result: ReadResult) => void): void {
-    const key = alias(this.#cluster, name);
+    const key = randomName(this.#cluster, name);
     this.#ask(client, { kind: 'get', key }, [key], (result) => {
       if (then) this.#cluster.after(0, () => then(result as ReadResult));
     });
@@ -245,7 +245,7 @@ export class Replicas {
       const { role, lastIndex, commit } = state;
       return `${node} ${role} of epoch ${state.epoch}, log to ${lastIndex}, committed ${commit}`;
     });
-    return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.silence(...this.names)}`;
+    return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.describeSilence(...this.names)}`;
   }
 
   /** Waits until all calls have ended. */
@@ -260,7 +260,7 @@ export class Replicas {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
-      evidence: `${this.#open.size} calls are open at ${s(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${s(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.silence(first.client.split('.')[0] as NodeId) : ''}`,
+      evidence: `${this.#open.size} calls are open at ${s(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${s(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
       lookAt: 'which promise does nobody settle when the primary changes?',
     });
   }

@@ -2,7 +2,7 @@
  * Sessions: clients that read from any replica. What was committed is known from what the replicas
  * have applied, so that each answer can be compared with the values at the version it claims.
  */
-import { alias, type Cluster, type NodeId, type ToldOperation } from 'faultlab';
+import { type Cluster, type DescribedOperation, type NodeId, randomName } from 'faultlab';
 import { lastCallsOf } from '../kit/calls.ts';
 import { s } from '../kit/words.ts';
 import type { Entry, ReadResult } from './contract.ts';
@@ -12,7 +12,7 @@ import { type Put, replicas } from './replicas.ts';
 interface Known {
   readonly version: number;
   readonly how: string;
-  readonly told: ToldOperation;
+  readonly told: DescribedOperation;
 }
 
 export class Sessions {
@@ -36,13 +36,13 @@ export class Sessions {
     return null;
   }
 
-  #learn(version: number, how: string, told: ToldOperation): void {
+  #learn(version: number, how: string, told: DescribedOperation): void {
     const client = told.client as NodeId;
     if (version > (this.#known.get(client)?.version ?? 0))
       this.#known.set(client, { version, how, told });
   }
 
-  #told(client: NodeId, callAtMs: number, text: string): ToldOperation {
+  #told(client: NodeId, callAtMs: number, text: string): DescribedOperation {
     return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
   }
 
@@ -60,7 +60,7 @@ export class Sessions {
 
   get(client: NodeId, name: string, then?: () => void): void {
     const { nowMs } = this.#cluster;
-    const key = alias(this.#cluster, name);
+    const key = randomName(this.#cluster, name);
     replicas(this.#cluster).get(client, name, (result) => {
       if (result.ok) {
         const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
@@ -72,7 +72,7 @@ export class Sessions {
 
   read(client: NodeId, name: string, replica: NodeId, then?: (result: ReadResult) => void): void {
     const cluster = this.#cluster;
-    const key = alias(cluster, name);
+    const key = randomName(cluster, name);
     const known = this.#known.get(client);
     const { nowMs } = cluster;
     cluster.request(client, 'read', [key, replica], (outcome) => {
@@ -92,7 +92,7 @@ export class Sessions {
     replica: NodeId,
     known: Known | undefined,
     { version, value }: ReadResult & { readonly ok: true },
-    told: ToldOperation,
+    told: DescribedOperation,
   ): void {
     const { client } = told;
     const at = s(this.#cluster.nowMs);

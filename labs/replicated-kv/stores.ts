@@ -3,7 +3,7 @@
  * that has crashed, and record what they were told. Scenarios name keys as they like, such as `k1`; what
  * they are called in a run, their alias says.
  */
-import { alias, type Cluster, kv, type NodeId, type Operation } from 'faultlab';
+import { type Cluster, kv, type NodeId, type Operation, randomName } from 'faultlab';
 import { s } from '../kit/words.ts';
 import type { StoreGet, StorePut } from './contract.ts';
 
@@ -60,16 +60,16 @@ export class Stores {
 
   /** A value never used before; `length` characters or more, not all of them ASCII. */
   newValue(length = 0): string {
-    return `${alias(this.#cluster, `v${++this.#values}`)}·`.padEnd(length, '~');
+    return `${randomName(this.#cluster, `v${++this.#values}`)}·`.padEnd(length, '~');
   }
 
   put(store: NodeId, name: string, then?: Open['then'], value = this.newValue()): void {
-    const key = alias(this.#cluster, name);
+    const key = randomName(this.#cluster, name);
     this.#ask(store, { kind: 'put', key, value }, [key, value], then);
   }
 
   get(store: NodeId, name: string, then?: Open['then']): void {
-    const key = alias(this.#cluster, name);
+    const key = randomName(this.#cluster, name);
     this.#ask(store, { kind: 'get', key }, [key], then);
   }
 
@@ -97,7 +97,7 @@ export class Stores {
   #note(store: NodeId, open: Open, reply: StorePut | StoreGet): void {
     if (!reply.ok && reply.error === 'corrupt') {
       const hasFailed = this.#failedAt.has(store);
-      this.#cluster.expect(this.#cluster.hits('rot') > 0, {
+      this.#cluster.expect(this.#cluster.faultCount('rot') > 0, {
         kind: 'safety',
         ruleId: 'not-corrupt',
         rule: 'A crash is not corruption: what it leaves unfinished is cut away (contract, StoreError)',
@@ -161,12 +161,12 @@ export class Stores {
 
   /** Of the next fsyncs of this store these fail: the first, say, and the third. */
   failFsyncs(store: NodeId, which: readonly number[]): void {
-    const before = this.#cluster.passed(store, 'fsync');
+    const before = this.#cluster.boundaryCount(store, 'fsync');
     const last = Math.max(...which);
     const plan = ++this.#failurePlan;
     let armed = 0;
     const look = () => {
-      const next = this.#cluster.passed(store, 'fsync') - before + 1;
+      const next = this.#cluster.boundaryCount(store, 'fsync') - before + 1;
       if (next > last || plan !== this.#failurePlan) return;
       if (next > armed && which.includes(next)) {
         armed = next;

@@ -28,7 +28,7 @@ const median = (values: number[]) => values.sort((a, b) => a - b)[values.length 
 
 export function measure(cluster: Cluster, mode: Mode): Figures {
   const programs = replicas(cluster);
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   changeMode(cluster, mode);
   const [puts, gets]: [number[], number[]] = [[], []];
   for (let i = 0; i < CALLS; i++) {
@@ -72,7 +72,7 @@ export function measure(cluster: Cluster, mode: Mode): Figures {
 /** A new view, in this mode: for that the primary has to go away for a while. */
 function changeMode(cluster: Cluster, mode: Mode): void {
   const programs = replicas(cluster);
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const epoch = programs.view?.epoch;
   programs.begin(mode);
   if (epoch === undefined) return;

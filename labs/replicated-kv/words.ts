@@ -1,5 +1,5 @@
 /** Messages in a few words: the fields that decide what their receiver does. */
-import type { Moment, SimulatedLab, WireMessage } from 'faultlab';
+import type { SimulatedLab, TimelineEntry, WireMessage } from 'faultlab';
 import { type Exchange, outcomeWords, toldExchange } from '../kit/exchanges.ts';
 import type {
   AppendArgs,
@@ -29,7 +29,7 @@ const taken = ({ ok, epoch, agreed }: AppendReply) =>
 const value = (reply: GetReply | { readonly ok: false; readonly error: string }) =>
   reply.ok ? `${JSON.stringify(reply.value)}, version ${reply.version}` : reply.error;
 
-export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
   /** `e2 prev 5/e2 +1 commit 4` */
   append: both(
     ({ epoch, prev, entries, commit }: AppendArgs) =>
@@ -57,10 +57,10 @@ export const messageWords: NonNullable<SimulatedLab['messageWords']> = {
 };
 
 /** `n4 → n3 append (e2 prev 5/e2 +1 commit 4) ⇒ e2 ok` */
-export function toldCopy(exchange: Exchange): Moment {
+export function toldCopy(exchange: Exchange): TimelineEntry {
   const { method, args } = exchange;
   const words = (kind: WireMessage['kind'], body: unknown) =>
-    messageWords[method]?.({ kind, body } as WireMessage) ?? '…';
+    messageFormatters[method]?.({ kind, body } as WireMessage) ?? '…';
   const outcome = outcomeWords(exchange, (body) => words('reply', body));
   return toldExchange(exchange, `${method} (${words('request', args)})`, outcome);
 }

@@ -1,5 +1,5 @@
 /** What the code did at the moment that decided a failure: the way of a key, a shard, a change or a transaction. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, mentions, withoutRepeats } from '../kit/exchanges.ts';
 import {
   contradiction,
@@ -25,7 +25,7 @@ import { groupOf, inWords } from './view.ts';
 const DAY_MS = 86_400_000;
 const ABOUT_TIMES = /snapshot|future|backwards|repeatable|half-a-transaction|serializable/;
 
-export function closeUp(run: FailedRun): CloseUp | undefined {
+export function closeUp(run: FailedRun): Diagnosis | undefined {
   const { finding, about } = run;
   const store = new StoreTrace(run, (value) => gist(run, value));
   const calls = about.operations.flatMap((one) => store.callAt(one));
@@ -171,7 +171,7 @@ function operations(
   { about: { keys, atMs }, finding }: FailedRun,
   store: StoreTrace,
   calls: readonly Called[],
-): CloseUp {
+): Diagnosis {
   const attempts = calls.flatMap((call) =>
     attemptsOf(store, call).slice(calls.length > 1 ? -1 : -2),
   );
@@ -219,7 +219,7 @@ function operations(
 }
 
 /** The last steps in the move of the shard of a key; without one, of the shard that was asked for last. */
-function moves({ finding, about }: FailedRun, store: StoreTrace): CloseUp {
+function moves({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
   const [key] = about.keys;
   const all = store.exchanges.filter(
     ({ from, to }) => !from.startsWith('c') && !to.startsWith('k'),
@@ -258,7 +258,7 @@ function moves({ finding, about }: FailedRun, store: StoreTrace): CloseUp {
 }
 
 /** The first change that has made two configurations, or was answered with one that it has not made. */
-function repeatedChange(store: StoreTrace): CloseUp | undefined {
+function repeatedChange(store: StoreTrace): Diagnosis | undefined {
   for (const call of store.calls.filter(({ method }) => method !== 'query')) {
     const numbers = store.requestsOf(call).map(({ args }) => requestIn(args)?.seq);
     const entries = store.entries.filter(({ node, command }) => {
@@ -285,7 +285,7 @@ function repeatedChange(store: StoreTrace): CloseUp | undefined {
 }
 
 /** What the client is told, and the last word of the logs about the keys that it waits for. */
-function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace): CloseUp {
+function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace): Diagnosis {
   const asked = store.exchanges
     .filter((one) => one.from === nodes[0] && isTaken(one) && one.reply)
     .slice(-2);

@@ -11,7 +11,7 @@ import { splitting } from './scenarios/splitting.ts';
 import { fixed } from './scenarios/static.ts';
 import { times } from './scenarios/times.ts';
 import { transactions } from './scenarios/transactions.ts';
-import { outputWords, view } from './view.ts';
+import { outputFormatters, view } from './view.ts';
 
 export default defineLab({
   slug: 'sharded-kv',
@@ -39,12 +39,12 @@ export default defineLab({
       'transact',
     ],
   },
-  closeUp,
+  diagnose: closeUp,
   hours: '32–48',
-  outputWords,
+  outputFormatters,
   // The contract names the rest: `k1` … are the controllers, and `p1`, `p2`, `p3` are group `p`. It also
   // promises clocks that are near one another.
-  varies: { names: ['c'], clocksApartMs: 0 },
+  randomize: { names: ['c'], clocksApartMs: 0 },
   prepare: (cluster) => void view(cluster),
   invariants,
   hunts,

@@ -6,11 +6,11 @@
 import {
   at,
   callOf,
+  citeEvent,
   type Explain,
   type Figure,
   growsUpTo,
   type NodeId,
-  named,
   predict,
   question,
   type RunEvent,
@@ -71,7 +71,7 @@ const nobody = question('nobody', (run) => {
   const tookMs = next.event.atMs - ends.atMs;
   return {
     text: `Shard ${shard} goes from group ${from} to group ${next.group}. For how many milliseconds did nobody serve it, going by the first replica of each group to apply the change?`,
-    fact: `${named(ends)}: the first replica of ${from} without shard ${shard}. ${named(next.event)}: the first of ${next.group} with it.`,
+    fact: `${citeEvent(ends)}: the first replica of ${from} without shard ${shard}. ${citeEvent(next.event)}: the first of ${next.group} with it.`,
     about: [ends, next.event],
     answer: { number: Math.round(tookMs), tolerance: 2, unit: 'ms' },
   };
@@ -100,8 +100,8 @@ const answeredBy = question('answered-by', (run) => {
   const last = replies.at(-1) as RunEvent;
   const [before, after] = [groupOf(first.node ?? ''), groupOf(last.node ?? '')];
   return {
-    text: `${named(call)}; it resolves at ${at(answer.atMs)}, when ${last.node} of group ${after} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
-    fact: `${named(first)}. It was lost. Group ${before} had the append in its log, and what it had answered ${call.node} went to group ${after} with the shard of "${key}": so ${last.node} answered without appending.`,
+    text: `${citeEvent(call)}; it resolves at ${at(answer.atMs)}, when ${last.node} of group ${after} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
+    fact: `${citeEvent(first)}. It was lost. Group ${before} had the append in its log, and what it had answered ${call.node} went to group ${after} with the shard of "${key}": so ${last.node} answered without appending.`,
     about: [call, answer],
     answer: { event: first },
   };
@@ -133,8 +133,8 @@ const whichTime = question('which-time', (run) => {
   };
   const told = run.events.filter((e) => e.number < read.number && isTold(e));
   return {
-    text: `${named(call)}; at ${at(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
-    fact: `${named(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
+    text: `${citeEvent(call)}; at ${at(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
+    fact: `${citeEvent(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
     about: [writing, read],
     answer: { event: write, orAlso: [writing, ...told] },
   };
@@ -175,8 +175,8 @@ const whichShard = question('which-shard', (run) => {
   if (found.length === 0) return undefined;
   const { client, key, came, done, split, made } = run.draw('which-shard').pick(found);
   return {
-    text: `${named(came)}: an append to "${key}", which for ${came.node} is in shard ${shardOf(key)} at that moment. At ${at(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${came.node} is the reason?`,
-    fact: `${named(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
+    text: `${citeEvent(came)}: an append to "${key}", which for ${came.node} is in shard ${shardOf(key)} at that moment. At ${at(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${came.node} is the reason?`,
+    fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
     about: [came, done],
     answer: { event: split },
   };
@@ -288,7 +288,7 @@ export const explain: readonly Explain[] = [
         id: 'latency',
         of: commits,
         holds: growsUpTo(3),
-        is: (ms, [call]) => `${call ? named(call) : ''}; it is answered after ${ms} ms.`,
+        is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 3 },
         asks: 'How many would it be if every message took three times as long?',
         unit: 'ms',

@@ -38,7 +38,7 @@ export const inWords = ({ num, shards, splits = [] }: Config) => {
  * How outputs are worded in traces and stories; a submission may report anything.
  * `p2 applied 17: config 3, serves shards 0, 1`.
  */
-export const outputWords = {
+export const outputFormatters = {
   applied: (value: unknown): string => {
     const { index, num, serving } = value as Partial<Applied>;
     const list = Array.isArray(serving) ? shards(serving) : JSON.stringify(serving);

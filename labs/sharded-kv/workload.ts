@@ -3,7 +3,13 @@
  * student's client and write down what they asked and were told. All in callbacks of virtual time;
  * nothing happens unless a scenario lets time pass.
  */
-import { alias, type Cluster, type Operation as Done, kv as model, type NodeId } from 'faultlab';
+import {
+  type Cluster,
+  type Operation as Done,
+  kv as model,
+  type NodeId,
+  randomName,
+} from 'faultlab';
 import { answerOf, keepBusy, resolved } from '../kit/clients.ts';
 import { powerFailure } from '../kit/faults.ts';
 import { without } from '../kit/nodes.ts';
@@ -55,7 +61,7 @@ export interface Controlled {
  * with a `tail` come after it, in the order of their tails: `domi3`, `domi6`.
  */
 export const keyIn = (cluster: Cluster, shard: Shard, tail = ''): string =>
-  `${String.fromCharCode(100 + (shard % SHARDS))}${alias(cluster, 'key').slice(1)}${tail}`;
+  `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${tail}`;
 
 /** In four shards: with the usual ways of sharing out, `p` has two of them and `q` two. */
 export const fourKeys = (cluster: Cluster) =>
@@ -230,23 +236,23 @@ export class ShardWorkload {
   }
 
   join(...ids: readonly GroupId[]): Config {
-    return this.change1(this.#cluster.cast.c1, { kind: 'join', groups: this.groupsOf(...ids) });
+    return this.change1(this.#cluster.ids.c1, { kind: 'join', groups: this.groupsOf(...ids) });
   }
 
   leave(...groups: readonly GroupId[]): Config {
-    return this.change1(this.#cluster.cast.c1, { kind: 'leave', groups });
+    return this.change1(this.#cluster.ids.c1, { kind: 'leave', groups });
   }
 
   move(shard: Shard, group: GroupId): Config {
-    return this.change1(this.#cluster.cast.c1, { kind: 'move', shard, group });
+    return this.change1(this.#cluster.ids.c1, { kind: 'move', shard, group });
   }
 
   split(shard: Shard, at: string): Config {
-    return this.change1(this.#cluster.cast.c1, { kind: 'split', shard, at });
+    return this.change1(this.#cluster.ids.c1, { kind: 'split', shard, at });
   }
 
   /** A key of each shard gets a value, one after the other. */
-  fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.cast.c1): void {
+  fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.ids.c1): void {
     for (const shard of shards) this.append1(client, keyIn(this.#cluster, shard));
   }
 

@@ -2,7 +2,7 @@
  * The region of one run, as the grader sees it: how it is set up, what happens to it, and what is
  * measured. Everything that is judged is taken from here, never from what a repaired file says.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance, Settings } from './contract.ts';
 
 const METADATA = 'm1';
@@ -32,7 +32,7 @@ export class Region {
   constructor(cluster: Cluster, settings: Settings = SHIPPED) {
     this.#cluster = cluster;
     this.#settings = settings;
-    this.servers = fleet(cluster, 's');
+    this.servers = nodesOfKind(cluster, 's');
     cluster.onEmit((node, name, value) => this.#onEmit(node, name, value));
     cluster.chart(1000, [
       { name: 'in service', unit: '%', of: 'level', read: () => 100 * this.inService },
@@ -123,12 +123,14 @@ export class Region {
       case 'cut-network': {
         const count = Math.round(event.share * this.servers.length);
         const cut = cluster.draw.shuffle(this.servers).slice(0, count);
-        cluster.mark(`${count} of ${this.servers.length} servers lose the network for ${seconds}`);
+        cluster.markChart(
+          `${count} of ${this.servers.length} servers lose the network for ${seconds}`,
+        );
         this.cutOff(cut, event.forMs);
         break;
       }
       case 'stop-metadata':
-        cluster.mark(`the metadata service is off for ${seconds}`);
+        cluster.markChart(`the metadata service is off for ${seconds}`);
         this.#otherCause = `the metadata service was off for ${seconds}`;
         cluster.crash(METADATA);
         cluster.after(event.forMs, () => {
@@ -137,7 +139,7 @@ export class Region {
         });
         break;
       case 'grow-memberships': {
-        cluster.mark(`memberships are ${event.times} × as large for ${seconds}`);
+        cluster.markChart(`memberships are ${event.times} × as large for ${seconds}`);
         this.#otherCause = `memberships were ${event.times} × as large for ${seconds}`;
         const before = this.#settings;
         this.#configure({ ...before, answerMs: before.answerMs * event.times });
@@ -155,14 +157,14 @@ export class Region {
     cluster.after(forMs, () => {
       cluster.mend(servers, METADATA);
       cluster.mend(METADATA, servers);
-      cluster.mark(MARKS.back);
+      cluster.markChart(MARKS.back);
       for (const server of servers) cluster.invoke(server, 'networkIsBack');
     });
   }
 
   /** This many times the CPUs from now on. */
   multiplyCapacity(times: number): void {
-    this.#cluster.mark(`${times} × the capacity`);
+    this.#cluster.markChart(`${times} × the capacity`);
     const more = (times - 1) * this.#cpus;
     this.#cpus += more;
     this.#cluster.cpu(METADATA, { workers: this.#cpus });
@@ -171,11 +173,11 @@ export class Region {
 
   /** Nothing reaches the metadata service for a while: what operators can do from outside. */
   pauseQuestions(forMs: number): void {
-    this.#cluster.mark(`questions are held back for ${forMs / 1000} s`);
+    this.#cluster.markChart(`questions are held back for ${forMs / 1000} s`);
     this.#cluster.cut(this.servers, METADATA);
     this.#cluster.after(forMs, () => {
       this.#cluster.mend(this.servers, METADATA);
-      this.#cluster.mark('questions are let in again');
+      this.#cluster.markChart('questions are let in again');
     });
   }
 

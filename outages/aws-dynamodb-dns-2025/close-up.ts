@@ -1,5 +1,5 @@
 /** The calls that decided a failure: those before a harmful change or removal, or those made in place of a change. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { valueWords } from '../../labs/kit/calls.ts';
 import {
   between,
@@ -14,7 +14,7 @@ import type { Change } from './contract.ts';
 const replyWords = (body: unknown) =>
   Array.isArray(body) && body.length > 3 ? `[${body[0]} … ${body.at(-1)}]` : valueWords(body);
 
-const shown = (title: string, calls: readonly Exchange[]): CloseUp => ({
+const shown = (title: string, calls: readonly Exchange[]): Diagnosis => ({
   title,
   moments: withoutRepeats(
     [...new Set(calls)].map((call) =>
@@ -25,7 +25,7 @@ const shown = (title: string, calls: readonly Exchange[]): CloseUp => ({
 
 const argsOf = ({ args }: Exchange) => args as Partial<Change>;
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   const calls = exchangesOf(trace, (method) => method !== 'publish').filter(({ reply }) => reply);
   const named = (method: string, among = calls) => among.filter((call) => call.method === method);
   /** The last calls of an enactor up to this one, with the plans and the lease that it went by. */

@@ -2,7 +2,7 @@
  * The control plane of one run, as the grader sees it: what the DNS service reports, what happens to
  * the enactors, and what is measured. Nothing is taken from the repaired file.
  */
-import { type Cluster, fleet, type WireMessage } from 'faultlab';
+import { type Cluster, nodesOfKind, type WireMessage } from 'faultlab';
 import type { Change, ChangeOutcome, Disturbance, Plan } from './contract.ts';
 
 const DNS = 'd1';
@@ -47,7 +47,7 @@ export class ControlPlane {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.enactors = fleet(cluster, 'e');
+    this.enactors = nodesOfKind(cluster, 'e');
     // An endpoint that no enactor ever writes is judged, too.
     for (let i = 1; i <= ENDPOINTS; i++) {
       const endpoint = `endpoint-${i}`;
@@ -115,14 +115,14 @@ export class ControlPlane {
       case 'crash-enactor': {
         const enactor = `e${event.enactor}`;
         this.#otherCause = `${enactor} was killed`;
-        cluster.mark(`${enactor} is killed`);
+        cluster.markChart(`${enactor} is killed`);
         cluster.crash(enactor);
         cluster.after(event.forMs, () => cluster.restart(enactor));
         break;
       }
       case 'stop-planner':
         this.#otherCause = 'there were no new plans for a while';
-        cluster.mark('the planner stops');
+        cluster.markChart('the planner stops');
         cluster.pause(PLANNER);
         cluster.after(event.forMs, () => cluster.resume(PLANNER));
         break;
@@ -136,12 +136,12 @@ export class ControlPlane {
   deletePlanInUse(): void {
     const plan = Math.max(...[...this.#records.values()].map((record) => record.plan));
     this.#otherCause = `plan ${plan} was deleted by hand`;
-    this.#cluster.mark(`plan ${plan}, which is in use, is deleted by hand`);
+    this.#cluster.markChart(`plan ${plan}, which is in use, is deleted by hand`);
     this.#cluster.invoke(DNS, 'removePlan', plan, 'console');
   }
 
   repairByHand(): void {
-    this.#cluster.mark('the records are repaired by hand');
+    this.#cluster.markChart('the records are repaired by hand');
     this.#cluster.invoke(DNS, 'repairByHand');
   }
 
@@ -151,7 +151,7 @@ export class ControlPlane {
       if (given !== plan) return;
       this.#onChange = undefined;
       this.#cluster.after(0, () => {
-        this.#cluster.mark(`${by} has given ${endpoint} plan ${plan}, and is killed`);
+        this.#cluster.markChart(`${by} has given ${endpoint} plan ${plan}, and is killed`);
         this.#cluster.crash(by);
       });
     };
@@ -160,10 +160,10 @@ export class ControlPlane {
   /** Stops a process, and lets it go on where it was. */
   stall(enactor: string, forMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark(`${enactor} stalls for ${Number((forMs / 1000).toFixed(1))} s`);
+    cluster.markChart(`${enactor} stalls for ${Number((forMs / 1000).toFixed(1))} s`);
     cluster.pause(enactor);
     cluster.after(forMs, () => {
-      cluster.mark(`${enactor} goes on`);
+      cluster.markChart(`${enactor} goes on`);
       cluster.resume(enactor);
     });
   }
@@ -171,7 +171,7 @@ export class ControlPlane {
   /** … until all endpoints have a plan `generations` newer than `plan`, and `moreMs` longer. */
   stallUntil(enactor: string, plan: Plan, generations: number, moreMs = 0): void {
     const cluster = this.#cluster;
-    cluster.mark(`${enactor} stalls`);
+    cluster.markChart(`${enactor} stalls`);
     cluster.pause(enactor);
     const { nowMs } = cluster;
     this.#onChange = () => {
@@ -180,7 +180,7 @@ export class ControlPlane {
       this.#onChange = undefined;
       cluster.after(moreMs, () => {
         const seconds = ((cluster.nowMs - nowMs) / 1000).toFixed(1);
-        cluster.mark(
+        cluster.markChart(
           `${enactor} goes on after ${seconds} s; plan ${plan + generations} is everywhere`,
         );
         cluster.resume(enactor);

@@ -36,7 +36,7 @@ export default defineOutage({
   given: ['contract.ts', 'system/dns.ts', 'system/planner.ts', 'system/enactor.ts'],
   methods: { d: ['removePlan', 'repairByHand'], p: [], e: [], o: ['trigger'] },
   peers: { d: [], p: ['d'], e: ['d'], o: [] },
-  outputWords: {
+  outputFormatters: {
     published: (value) => `has plan ${(value as { plan: number }).plan}`,
     changed(value) {
       const { endpoint, plan, by } = value as { endpoint: string; plan: number; by: string };
@@ -51,7 +51,7 @@ export default defineOutage({
       return `removes plan ${plan} for ${by}`;
     },
   },
-  closeUp,
+  diagnose: closeUp,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [

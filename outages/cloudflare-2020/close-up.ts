@@ -1,5 +1,5 @@
 /** What the members asked each other and were told: before a needless campaign, or while nobody was elected. */
-import type { CloseUp, FailedRun, Moment, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { timeOf, valueWords } from '../../labs/kit/calls.ts';
 import {
   between,
@@ -11,8 +11,8 @@ import {
 } from '../../labs/kit/exchanges.ts';
 
 /** One moment for all that a member asks at once. */
-function roundsOf(trace: Trace): (Moment & { node: NodeId })[] {
-  const rounds = new Map<string, Moment & { node: NodeId }>();
+function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
+  const rounds = new Map<string, TimelineEntry & { node: NodeId }>();
   for (const ask of exchangesOf(trace, (method) => method === 'ask')) {
     const { atMs, from: node, to, args } = ask;
     const answer = outcomeWords(ask, (body) => valueWords((body as { answer: unknown }).answer));
@@ -37,7 +37,7 @@ function lastHeard(trace: Trace, kind: 'request' | 'reply'): string {
     .join(', ');
 }
 
-export function closeUp({ finding, about, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (about.sinceMs === 0 && finding.ruleId !== 'no-leader') return undefined;
   const rounds = roundsOf(trace);
   const isSince = between(about.sinceMs);

@@ -40,7 +40,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { n: ['n'], d: ['n'], r: ['r'], o: [] },
-  outputWords: {
+  outputFormatters: {
     campaigns: (value) => `campaigns in term ${termOf(value)}`,
     leads: (value) => `leads in term ${termOf(value)}`,
     deposed: (value) => `leads no more: term ${termOf(value)}`,
@@ -52,7 +52,7 @@ export default defineOutage({
     promoted: (value) =>
       `promotes its replica: ${(value as { writtenPercent: number }).writtenPercent} % of its reports were written`,
   },
-  closeUp,
+  diagnose: closeUp,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [

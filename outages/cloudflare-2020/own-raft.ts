@@ -2,7 +2,7 @@
  * The student's own Raft of the Raft lab, five nodes of it beside the members: proposes commands to whoever
  * leads, and counts those that are applied.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Link } from './store.ts';
 
 const PROPOSE_EVERY_MS = 200;
@@ -22,7 +22,7 @@ export class OwnRaft {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.#nodes = fleet(cluster, 'r');
+    this.#nodes = nodesOfKind(cluster, 'r');
     cluster.onEmit((node, name, value) => {
       const { command } = value as { readonly command?: unknown };
       if (name === 'apply' && this.#nodes.includes(node)) this.#applied.add(Number(command ?? -1));
@@ -43,7 +43,7 @@ export class OwnRaft {
     const leader = this.#leader();
     const hub = this.#nodes.find((node) => node !== leader);
     const spokes = this.#nodes.filter((node) => node !== hub);
-    this.#cluster.mark(`of your Raft only ${hub} hears all; ${leader ?? 'nobody'} leads`);
+    this.#cluster.markChart(`of your Raft only ${hub} hears all; ${leader ?? 'nobody'} leads`);
     this.#cutPairs(
       spokes.flatMap((a) => spokes.filter((b) => a < b).map((b) => [a, b] as const)),
       forMs,

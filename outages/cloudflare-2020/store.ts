@@ -2,7 +2,7 @@
  * The store of one run, as the grader sees it: who leads when, which reports of the databases are written, and
  * which links are dead. Nothing is taken from the repaired file.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance } from './contract.ts';
 
 const REPORT_EVERY_MS = 200;
@@ -39,8 +39,8 @@ export class Store {
   /** `reports: false`: the databases have nothing to say. */
   constructor(cluster: Cluster, { reports = true } = {}) {
     this.#cluster = cluster;
-    this.members = fleet(cluster, 'n');
-    this.#databases = fleet(cluster, 'd');
+    this.members = nodesOfKind(cluster, 'n');
+    this.#databases = nodesOfKind(cluster, 'd');
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     cluster.onEmit((node, name, value) => this.#onEmit(node, name, value as { term: number }));
     cluster.chart(1000, [
@@ -112,22 +112,22 @@ export class Store {
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
       case 'cut':
-        cluster.mark(`dead link: n${event.a}–n${event.b}`);
+        cluster.markChart(`dead link: n${event.a}–n${event.b}`);
         this.#sever(`n${event.a}`, `n${event.b}`);
         break;
       case 'isolate':
         this.#otherCause ??= `n${event.a} could speak to nobody for ${seconds}`;
-        cluster.mark(`all links of n${event.a} are dead`);
+        cluster.markChart(`all links of n${event.a} are dead`);
         this.#sever(`n${event.a}`, this.#others(`n${event.a}`));
         break;
       case 'hang':
         this.#otherCause ??= `n${event.a} hung for ${seconds}`;
-        cluster.mark(`n${event.a} hangs`);
+        cluster.markChart(`n${event.a} hangs`);
         cluster.pause(`n${event.a}`);
         break;
       case 'slow':
         this.#otherCause ??= `every message took ${event.byMs} ms for ${seconds}`;
-        cluster.mark(`messages between members take ${event.byMs} ms`);
+        cluster.markChart(`messages between members take ${event.byMs} ms`);
         cluster.filter(({ from, to }) => {
           return this.members.includes(from) && this.members.includes(to) ? event.byMs : undefined;
         });
@@ -145,7 +145,7 @@ export class Store {
 
   /** These links carry nothing for `forMs`. */
   cut(links: readonly Link[], forMs: number): void {
-    this.#cluster.mark(`dead links: ${links.map(([a, b]) => `n${a}–n${b}`).join(', ')}`);
+    this.#cluster.markChart(`dead links: ${links.map(([a, b]) => `n${a}–n${b}`).join(', ')}`);
     for (const [a, b] of links) this.#sever(`n${a}`, `n${b}`);
     this.#cluster.after(forMs, () => {
       for (const [a, b] of links) this.#mend(`n${a}`, `n${b}`);
@@ -154,17 +154,17 @@ export class Store {
 
   /** Nothing that other members send reaches this one; what it sends arrives. */
   deafen(name: string): void {
-    this.#cluster.mark(`${name} hears no member any more`);
+    this.#cluster.markChart(`${name} hears no member any more`);
     this.#cluster.cut(this.#others(name), name);
   }
 
   heal(): void {
-    this.#cluster.mark('all links work again');
+    this.#cluster.markChart('all links work again');
     this.#cluster.heal();
   }
 
   crash(name: string): void {
-    this.#cluster.mark(`${name} is gone for good`);
+    this.#cluster.markChart(`${name} is gone for good`);
     this.#cluster.crash(name);
   }
 
@@ -191,7 +191,7 @@ export class Store {
     if (what === 'leads') this.#elected.push({ name, term, atMs });
     if (what === 'promoted') {
       this.#promoted.push({ name, atMs });
-      this.#cluster.mark(`the replica of ${name} is promoted`);
+      this.#cluster.markChart(`the replica of ${name} is promoted`);
     }
   }
 }

@@ -2,7 +2,7 @@
  * Visitors are misjudged. The way of the last files says which step is to blame: what an edge makes of a file, or what
  * the rollout makes of the edges that have tried it.
  */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, type Exchange, exchangesOf, type Trace } from '../../labs/kit/exchanges.ts';
 import type { FeatureFile, Health } from './contract.ts';
 import { EVERY_MS } from './network.ts';
@@ -30,7 +30,7 @@ const fileIn = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
 const isOdd = (health: Health | undefined) =>
   health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
 
-export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   if (ruleId !== 'wrongly-judged') return undefined;
   const exchanges = exchangesOf(trace, (method) => method === 'load' || method === 'health');
   const versions = [...new Set(exchanges.map((one) => fileIn(one)?.version ?? 0))];

@@ -30,7 +30,7 @@ export default defineOutage({
     date: '2025-11-18',
     source: 'https://blog.cloudflare.com/18-november-2025-outage/',
   },
-  closeUp,
+  diagnose: closeUp,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('load', 'health')]),
   open: ['bots.ts', 'rollout.ts'],
   given: ['contract.ts', 'system/edge.ts', 'system/generator.ts', 'system/database.ts'],
@@ -41,7 +41,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { e: [], g: ['e', 'd'], d: [], o: [] },
-  outputWords: {
+  outputFormatters: {
     made(value) {
       const { version, shard, features } = value as Record<string, number>;
       return `makes file ${version} from shard ${shard}: ${features} features`;

@@ -2,7 +2,7 @@
  * The network of one run, as the grader sees it: which features bots show, what the database knows of
  * them, what happens to edges, and what became of visitors.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance, Feature, FeatureFile } from './contract.ts';
 
 const GENERATOR = 'g1';
@@ -43,7 +43,7 @@ export class Network {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.edges = fleet(cluster, 'e');
+    this.edges = nodesOfKind(cluster, 'e');
     cluster.onEmit((_node, name, value) => this.#onEmit(name, value as never));
     cluster.filter(({ kind, method, to, body }) => {
       if (kind === 'request' && method === 'load')
@@ -114,20 +114,20 @@ export class Network {
         this.changePermissions(event.shards, event.everyMs);
         break;
       case 'double-features':
-        cluster.mark('bots are known by twice the number of features');
+        cluster.markChart('bots are known by twice the number of features');
         this.#otherCause = 'bots were known by twice the number of features';
         this.#setTimes(2);
         cluster.after(event.forMs, () => this.#setTimes(1));
         break;
       case 'restart-edges': {
         const count = Math.round(event.share * this.edges.length);
-        cluster.mark(`${count} edges are restarted`);
+        cluster.markChart(`${count} edges are restarted`);
         this.#otherCause = `${count} edges were restarted by hand`;
         this.restart(cluster.draw.shuffle(this.edges).slice(0, count));
         break;
       }
       case 'stop-generator':
-        cluster.mark(`no new files for ${event.forMs / 1000} s`);
+        cluster.markChart(`no new files for ${event.forMs / 1000} s`);
         this.#otherCause = `there were no new files for ${event.forMs / 1000} s`;
         cluster.pause(GENERATOR);
         cluster.after(event.forMs, () => cluster.resume(GENERATOR));
@@ -143,7 +143,8 @@ export class Network {
       this.#cluster.after(i * everyMs, () => {
         this.#changed++;
         const first = i === 0 || i === order.length - 1;
-        if (first) this.#cluster.mark(`shard ${shard} has new permissions, ${i + 1} of ${shards}`);
+        if (first)
+          this.#cluster.markChart(`shard ${shard} has new permissions, ${i + 1} of ${shards}`);
         this.#cluster.invoke(DATABASE, 'changePermissions', shard, copies);
       });
     });
@@ -154,14 +155,14 @@ export class Network {
     what: string,
     instead: ((known: readonly Feature[]) => readonly Feature[]) | undefined,
   ): void {
-    this.#cluster.mark(what);
+    this.#cluster.markChart(what);
     this.#instead = instead;
     this.#tellKnown();
   }
 
   /** All bots are new, and so are the features that the database knows them by. */
   replaceBots(): void {
-    this.#cluster.mark('all bots are new');
+    this.#cluster.markChart('all bots are new');
     this.#oldest += 100;
     this.#tellKnown();
   }
@@ -172,7 +173,7 @@ export class Network {
 
   /** What people did in the end: no new files, and an old one everywhere. */
   restoreByHand(): void {
-    this.#cluster.mark('no more new files, and an old one everywhere');
+    this.#cluster.markChart('no more new files, and an old one everywhere');
     this.#cluster.pause(GENERATOR);
     for (const edge of this.edges) this.#cluster.invoke(edge, 'load', this.#firstFile);
   }

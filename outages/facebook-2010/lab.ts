@@ -43,7 +43,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { w: ['m', 'd'], m: [], d: [], o: [] },
-  outputWords: {
+  outputFormatters: {
     page(output) {
       const { key, value } = output as Words;
       return value === null

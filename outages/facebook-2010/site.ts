@@ -2,7 +2,7 @@
  * The site of one run, as the grader sees it: how it is set up, what happens to it, and what is measured.
  * Everything that is judged is taken from here: from pages, from messages, and from the database's CPUs.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import { type Disturbance, isValid, type Settings, type Value } from './contract.ts';
 
 const CACHE = 'm1';
@@ -60,7 +60,7 @@ export class Site {
   constructor(cluster: Cluster, settings: Partial<Settings> = {}) {
     this.#cluster = cluster;
     this.#settings = { ...SHIPPED, ...settings };
-    this.servers = fleet(cluster, 'w');
+    this.servers = nodesOfKind(cluster, 'w');
     cluster.onEmit((node, name, value) => this.#onEmit(node, name, value as never));
     cluster.chart(1000, [
       { name: 'pages', unit: '/s', of: 'count', read: () => this.#pages },
@@ -149,13 +149,13 @@ export class Site {
         break;
       case 'stop-database':
         this.#otherCause = `the database did not answer for ${event.forMs / 1000} s`;
-        cluster.mark(`the database stops for ${event.forMs / 1000} s`);
+        cluster.markChart(`the database stops for ${event.forMs / 1000} s`);
         cluster.pause(DATABASE);
         cluster.after(event.forMs, () => cluster.resume(DATABASE));
         break;
       case 'more-pages':
         this.#otherCause = `there were ${event.times} × the pages for ${event.forMs / 1000} s`;
-        cluster.mark(`${event.times} × the pages for ${event.forMs / 1000} s`);
+        cluster.markChart(`${event.times} × the pages for ${event.forMs / 1000} s`);
         for (const server of this.servers) cluster.invoke(server, 'visitors', true, event.times);
         cluster.after(event.forMs, () => this.letIn(1));
         break;
@@ -164,7 +164,7 @@ export class Site {
 
   /** Every key has a value that is not valid, in the database and in the cache. */
   publishInvalid(): void {
-    this.#cluster.mark('a value that is not valid is published');
+    this.#cluster.markChart('a value that is not valid is published');
     for (const key of this.#settings.keys) {
       const value = { version: ++this.#version, limit: INVALID };
       this.#cluster.invoke(DATABASE, 'publish', key, value);
@@ -175,7 +175,7 @@ export class Site {
   /** Every key has a new and valid value: in the database and, unless told otherwise, in the cache. */
   correct({ inCache = true }: { inCache?: boolean } = {}): void {
     const where = inCache ? 'everywhere' : 'in the database, and not in the cache';
-    this.#cluster.mark(`a valid value is published ${where}`);
+    this.#cluster.markChart(`a valid value is published ${where}`);
     for (const key of this.#settings.keys) {
       this.#write(key, ++this.#version);
       const { value } = this.newest(key);
@@ -185,25 +185,25 @@ export class Site {
 
   /** What the cache has is no longer a value. */
   damageCache(): void {
-    this.#cluster.mark('what the cache has is damaged');
+    this.#cluster.markChart('what the cache has is damaged');
     for (const key of this.#settings.keys)
       this.#push(key, { version: 0, limit: INVALID }, 'chance');
   }
 
   /** It comes back empty. */
   stopCache(forMs: number): void {
-    this.#cluster.mark(`the cache is off for ${forMs / 1000} s`);
+    this.#cluster.markChart(`the cache is off for ${forMs / 1000} s`);
     this.#cluster.crash(CACHE);
     this.#cached.clear();
     this.#cluster.after(forMs, () => {
-      this.#cluster.mark('the cache is back, and empty');
+      this.#cluster.markChart('the cache is back, and empty');
       this.#cluster.restart(CACHE);
     });
   }
 
   /** This many times the CPUs from now on. */
   multiplyCapacity(times: number): void {
-    this.#cluster.mark(`${times} × the capacity of the database`);
+    this.#cluster.markChart(`${times} × the capacity of the database`);
     this.#cpus *= times;
     this.#cluster.cpu(DATABASE, { workers: this.#cpus });
   }
@@ -211,7 +211,7 @@ export class Site {
   /** This share of the web servers takes visitors, 0 … 1. */
   letIn(share: number): void {
     const count = Math.round(share * this.servers.length);
-    this.#cluster.mark(`${count} of ${this.servers.length} web servers take visitors`);
+    this.#cluster.markChart(`${count} of ${this.servers.length} web servers take visitors`);
     this.servers.forEach((server, i) => {
       this.#cluster.invoke(server, 'visitors', i < count, 1);
     });

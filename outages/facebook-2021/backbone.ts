@@ -2,7 +2,7 @@
  * The backbone and the internet of one run, as the grader sees them: which sites have a way to the data
  * centres, which of them visitors find, and the people who mend it.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance } from './contract.ts';
 
 /** The tools of those who mend it need DNS. With it they work from afar; without, they have to go there. */
@@ -25,8 +25,8 @@ export class Backbone {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.sites = fleet(cluster, 's');
-    this.#dataCentres = fleet(cluster, 'd');
+    this.sites = nodesOfKind(cluster, 's');
+    this.#dataCentres = nodesOfKind(cluster, 'd');
     cluster.onEmit((node, name) => this.#onEmit(node, name));
     const percentOf = (sites: readonly string[]) => (100 * sites.length) / this.sites.length;
     cluster.chart(5000, [
@@ -105,7 +105,7 @@ export class Backbone {
       case 'stop-data-centres': {
         const stopped = this.pick(event.count, this.#dataCentres);
         this.#otherCause = `${stopped.length} of the data centres had no power for ${seconds}`;
-        cluster.mark(`${stopped.join(', ')} without power for ${seconds}`);
+        cluster.markChart(`${stopped.join(', ')} without power for ${seconds}`);
         for (const dataCentre of stopped) {
           cluster.crash(dataCentre);
           cluster.after(event.forMs, () => cluster.restart(dataCentre));
@@ -122,7 +122,7 @@ export class Backbone {
       case 'cut-internet': {
         const cut = this.pick(Math.round(event.share * this.sites.length));
         this.#otherCause = `${cut.length} sites had no way to the internet for ${seconds}`;
-        cluster.mark(`${cut.length} sites have no way to the internet for ${seconds}`);
+        cluster.markChart(`${cut.length} sites have no way to the internet for ${seconds}`);
         for (const site of cut) this.#withoutInternet.add(site);
         cluster.cut(cut, this.sites);
         cluster.cut(this.sites, cut);
@@ -138,7 +138,7 @@ export class Backbone {
 
   /** Takes the links of these sites out; people begin to look for the reason at once. */
   runCommand(sites: readonly string[]): void {
-    this.#cluster.mark(
+    this.#cluster.markChart(
       `a command takes ${sites.length} of ${this.sites.length} sites off the backbone`,
     );
     this.cutOff(sites);
@@ -162,7 +162,7 @@ export class Backbone {
 
   /** The DNS servers of these sites are down, until further notice. */
   stop(sites: readonly string[]): void {
-    this.#cluster.mark(`the DNS servers of ${sites.length} sites are down`);
+    this.#cluster.markChart(`the DNS servers of ${sites.length} sites are down`);
     for (const site of sites) {
       this.#cluster.crash(site);
       this.#down.add(site);
@@ -182,7 +182,7 @@ export class Backbone {
     const isDone = withToolsMs >= REMOTE_REPAIR_MS || forMs >= ON_SITE_REPAIR_MS;
     if (isDone) {
       const how = withToolsMs >= REMOTE_REPAIR_MS ? 'from afar' : 'on site';
-      this.#cluster.mark(`the backbone is mended ${how}, after ${forMs / 1000} s`);
+      this.#cluster.markChart(`the backbone is mended ${how}, after ${forMs / 1000} s`);
       this.#mendedAfterMs = forMs;
       this.mend(sites);
       return;

@@ -33,7 +33,7 @@ export default defineOutage({
   given: ['contract.ts', 'system/site.ts', 'system/data-centre.ts'],
   methods: { s: [], d: [], o: ['trigger'] },
   peers: { s: ['s', 'd'], d: [], o: [] },
-  outputWords: {
+  outputFormatters: {
     advertised: () => 'is advertised again',
     withdrawn: () => 'withdraws',
     reached: (value) =>

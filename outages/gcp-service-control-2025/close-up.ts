@@ -1,5 +1,5 @@
 /** The region does not come back: counts of the last minute say whether the tasks or the datastore are to blame. */
-import type { CloseUp, FailedRun, NodeId } from 'faultlab';
+import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import { between, type Trace } from '../../labs/kit/exchanges.ts';
 
 const LATELY_MS = 60_000;
@@ -17,7 +17,7 @@ interface Starts {
   readonly idleMs: number;
 }
 
-export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   if (ruleId !== 'herd') return undefined;
   const isLately = between(atMs - LATELY_MS);
   const answers = trace

@@ -27,13 +27,13 @@ export default defineOutage({
     date: '2025-06-12',
     source: 'https://status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW',
   },
-  closeUp,
+  diagnose: closeUp,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('mayStart', 'started')]),
   open: ['check.ts', 'start.ts', 'admit.ts'],
   given: ['contract.ts', 'system/task.ts', 'system/datastore.ts'],
   methods: { t: ['begin', 'kill', 'policyChanged'], d: ['configure', 'write'], o: ['trigger'] },
   peers: { t: ['d'], d: [], o: [] },
-  outputWords: {
+  outputFormatters: {
     up: () => 'serves',
     starting: () => 'begins to start',
     judged: () => 'judges its requests',

@@ -4,7 +4,7 @@
  */
 import {
   type Cluster,
-  named,
+  citeEvent,
   nearlyHowMany,
   question,
   type RunEvent,
@@ -88,7 +88,7 @@ const rowsOfOne = question('rows-of-one', (run) => {
   const { task, began, ended } = run.draw('rows-of-one').pick(vain);
   const rows = between(run.all('deliver', task).filter(isRow), began.atMs, ended.atMs).length;
   return {
-    text: `${named(began)}; it is killed at ${seconds(ended.atMs)}. How many of the 20 rows had it been given by then?`,
+    text: `${citeEvent(began)}; it is killed at ${seconds(ended.atMs)}. How many of the 20 rows had it been given by then?`,
     fact: `${rows}: each answer took as long as one read for every other task that was waiting. What it had read was thrown away with it.`,
     about: [began, ended],
     answer: { number: rows, tolerance: 1, unit: 'rows' },

@@ -2,7 +2,7 @@
  * The region of one run, as the grader sees it: how it is set up, what happens to it, and what is
  * measured. What is judged comes from what tasks report and from the datastore's CPUs.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance, Policy, Settings } from './contract.ts';
 
 const STORE = 'd1';
@@ -47,7 +47,7 @@ export class Region {
 
   constructor(cluster: Cluster, settings: Settings = SHIPPED) {
     this.#cluster = cluster;
-    this.tasks = fleet(cluster, 't');
+    this.tasks = nodesOfKind(cluster, 't');
     this.#quotas = Array.from({ length: settings.rows }, () => QUOTA);
     cluster.onEmit((node, name, value) => this.#onEmit(node, name, value as never));
     cluster.chart(1000, [
@@ -128,10 +128,10 @@ export class Region {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'blank-policy':
-        cluster.mark(MARKS.written);
+        cluster.markChart(MARKS.written);
         this.#write(BLANK_ROW, undefined);
         cluster.after(event.forMs, () => {
-          cluster.mark(MARKS.back);
+          cluster.markChart(MARKS.back);
           this.#write(BLANK_ROW, QUOTA);
         });
         break;
@@ -143,7 +143,7 @@ export class Region {
       }
       case 'stop-datastore':
         this.#otherCause = 'the datastore did not answer for a while';
-        cluster.mark(`the datastore stops for ${event.forMs / 1000} s`);
+        cluster.markChart(`the datastore stops for ${event.forMs / 1000} s`);
         cluster.pause(STORE);
         cluster.after(event.forMs, () => cluster.resume(STORE));
         break;
@@ -152,7 +152,7 @@ export class Region {
 
   /** All at once. */
   restart(tasks: readonly string[]): void {
-    this.#cluster.mark(`${tasks.length} of ${this.tasks.length} tasks are restarted`);
+    this.#cluster.markChart(`${tasks.length} of ${this.tasks.length} tasks are restarted`);
     for (const task of tasks) this.#cluster.invoke(task, 'kill');
   }
 
@@ -160,7 +160,7 @@ export class Region {
   loseThoseThat(what: 'start' | 'wait'): void {
     const waiting = [...this.#down].filter((task) => !this.#starting.has(task));
     const lost = (what === 'start' ? [...this.#starting] : waiting).slice(0, LOST_MAX);
-    this.#cluster.mark(`${lost.length} tasks are lost for good while they ${what}`);
+    this.#cluster.markChart(`${lost.length} tasks are lost for good while they ${what}`);
     for (const task of lost) {
       this.#cluster.crash(task);
       this.#lost.add(task);
@@ -171,19 +171,19 @@ export class Region {
 
   /** A policy is changed correctly. */
   setQuota(row: number, quota: number): void {
-    this.#cluster.mark(`the quota of policy-${row} is now ${quota}`);
+    this.#cluster.markChart(`the quota of policy-${row} is now ${quota}`);
     this.#write(row, quota);
   }
 
   /** What operators can do from outside: hold tasks back, and let them go in small groups. */
   throttle(groupSize: number, everyMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark('all tasks that are down are held back');
+    cluster.markChart('all tasks that are down are held back');
     const held = this.tasks.filter((task) => this.#down.has(task));
     for (const task of held) cluster.pause(task);
     for (let i = 0; i < held.length; i += groupSize) {
       cluster.after(60_000 + (i / groupSize) * everyMs, () => {
-        if (i === 0) cluster.mark(`… and let go, ${groupSize} every ${everyMs / 1000} s`);
+        if (i === 0) cluster.markChart(`… and let go, ${groupSize} every ${everyMs / 1000} s`);
         for (const task of held.slice(i, i + groupSize)) cluster.resume(task);
       });
     }

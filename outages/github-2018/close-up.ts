@@ -1,5 +1,5 @@
 /** What the controller has ordered, and what it had been told when it promoted, or should have. */
-import type { CloseUp, FailedRun } from 'faultlab';
+import type { Diagnosis, FailedRun } from 'faultlab';
 import {
   between,
   exchangesOf,
@@ -12,7 +12,7 @@ const ORDERS = ['promote', 'setAside', 'rejoin'];
 const ABOUT_A_CHOICE = ['needless-failover', 'needless-set-aside', 'far-primary', 'two-primaries'];
 const ABOUT_NOW = ['no-primary', 'east-stops'];
 
-export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): CloseUp | undefined {
+export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
   const orders = exchangesOf(trace, (method) => ORDERS.includes(method));
   const told = (some: typeof orders) => withoutRepeats(some.map((order) => toldExchange(order)));
   if (ruleId === 'lost-writes' || ruleId === 'does-not-follow')

@@ -36,7 +36,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { e: ['e', 'w'], w: ['e', 'w'], k: ['e', 'w'], a: ['e', 'w', 'k'], o: [] },
-  outputWords: {
+  outputFormatters: {
     promoted: (value) => `is promoted, epoch ${(value as { epoch: number }).epoch}`,
     diverged: (value) => `cannot follow ${(value as { from: string }).from}: it has other writes`,
     'set-aside': (value) => `sets ${count(value)} writes aside`,
@@ -47,7 +47,7 @@ export default defineOutage({
     },
     failed: (value) => `cannot write ${(value as { write: string }).write}`,
   },
-  closeUp,
+  diagnose: closeUp,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [

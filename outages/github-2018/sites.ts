@@ -2,7 +2,7 @@
  * The two regions of one run, as the grader sees them: who took which write, who has it, and what happens
  * to the network. Nothing is taken from the repaired file.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import type { Disturbance } from './contract.ts';
 
 const CONTROLLER = 'k1';
@@ -50,8 +50,8 @@ export class Sites {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.east = fleet(cluster, 'e');
-    this.west = fleet(cluster, 'w');
+    this.east = nodesOfKind(cluster, 'e');
+    this.west = nodesOfKind(cluster, 'w');
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     const inEast = new Set([...this.east, EAST_APP]);
     cluster.filter(({ from, to, method }) => {
@@ -161,7 +161,7 @@ export class Sites {
         break;
       case 'cut-controller':
         this.#otherCause = `the controller could not be reached for ${seconds}`;
-        cluster.mark(`${CONTROLLER} cannot be reached`);
+        cluster.markChart(`${CONTROLLER} cannot be reached`);
         cluster.isolate(CONTROLLER);
         cluster.after(event.forMs, () => this.#heal());
         break;
@@ -171,7 +171,7 @@ export class Sites {
   /** The network between the East and everything else is gone. */
   cutEast(forMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark('the East cannot be reached');
+    cluster.markChart('the East cannot be reached');
     cluster.partition([...this.east, EAST_APP], [...this.west, CONTROLLER, WEST_APP]);
     cluster.after(forMs, () => this.#heal());
   }
@@ -179,7 +179,7 @@ export class Sites {
   /** Only the controller cannot reach a database. */
   cutFromController(name: string, forMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark(`${CONTROLLER} and ${name} cannot reach each other`);
+    cluster.markChart(`${CONTROLLER} and ${name} cannot reach each other`);
     cluster.cut(CONTROLLER, name);
     cluster.cut(name, CONTROLLER);
     cluster.after(forMs, () => this.#heal());
@@ -187,37 +187,39 @@ export class Sites {
 
   /** A replica gets nothing from the primary any more. */
   cutReplica(name: string): void {
-    this.#cluster.mark(`${name} gets nothing from e1 any more`);
+    this.#cluster.markChart(`${name} gets nothing from e1 any more`);
     this.#cluster.cut(name, 'e1');
   }
 
   loseFirstSetAside(): void {
-    this.#cluster.mark('the first setAside to each database in the East will be lost');
+    this.#cluster.markChart('the first setAside to each database in the East will be lost');
     for (const name of this.east) this.#missesSetAside.add(name);
   }
 
   crash(names: readonly string[]): void {
-    this.#cluster.mark(`${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} gone for good`);
+    this.#cluster.markChart(
+      `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} gone for good`,
+    );
     for (const name of names) this.#cluster.crash(name);
   }
 
   repairByHand(): void {
-    this.#cluster.mark('people set the writes aside, and have the databases rejoin');
+    this.#cluster.markChart('people set the writes aside, and have the databases rejoin');
     this.#cluster.invoke(CONTROLLER, 'repairByHand');
   }
 
   #heal(): void {
     this.#cluster.heal();
-    this.#cluster.mark('the network is back');
+    this.#cluster.markChart('the network is back');
   }
 
   #hang(nodes: readonly string[], words: string, forMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark(`${words} hangs`);
+    cluster.markChart(`${words} hangs`);
     for (const node of nodes) cluster.pause(node);
     cluster.after(forMs, () => {
       for (const node of nodes) cluster.resume(node);
-      cluster.mark(`${words} goes on`);
+      cluster.markChart(`${words} goes on`);
     });
   }
 
@@ -231,7 +233,7 @@ export class Sites {
     if (name === 'failed') this.#failed++;
     if (name === 'promoted') {
       this.#promotions.push({ name: node, epoch: value.epoch, atMs: nowMs });
-      this.#cluster.mark(`${node} is promoted`);
+      this.#cluster.markChart(`${node} is promoted`);
     }
     if (name === 'set-aside') for (const write of value.writes) this.#setAside.add(write);
     if (name === 'discarded') this.#discarded.push(...value.writes);

@@ -2,7 +2,7 @@
  * The billing system of one run, as the grader sees it: what customers use, what their cards were charged,
  * and what that leaves them, whatever the store says. Nothing is taken from the repaired file.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import { type Disturbance, RECHARGE, THRESHOLD } from './contract.ts';
 
 const JOURNAL = 'j1';
@@ -53,7 +53,7 @@ export class Books {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    this.workers = fleet(cluster, 'w');
+    this.workers = nodesOfKind(cluster, 'w');
     cluster.onEmit((_node, name, value) => this.#onEmit(name, value as never));
     cluster.chart(1000, [
       { name: 'usage priced', unit: '/s', of: 'count', read: () => this.#priced },
@@ -153,7 +153,7 @@ export class Books {
         break;
       case 'lose-answers':
         this.#otherCause = `answers of the gateway were lost for ${seconds}`;
-        cluster.mark(`answers of ${GATEWAY} are lost for ${seconds}`);
+        cluster.markChart(`answers of ${GATEWAY} are lost for ${seconds}`);
         cluster.filter(({ kind, from }) => {
           const isLost = kind === 'reply' && from === GATEWAY && cluster.draw.chance(event.share);
           return isLost ? 'drop' : undefined;
@@ -162,7 +162,7 @@ export class Books {
         break;
       case 'crash-workers':
         this.#otherCause = `the workers were killed, and off for ${seconds}`;
-        cluster.mark('the workers are killed');
+        cluster.markChart('the workers are killed');
         for (const worker of this.workers) cluster.crash(worker);
         cluster.after(event.forMs, () => {
           for (const worker of this.workers) cluster.restart(worker);
@@ -175,11 +175,13 @@ export class Books {
   misconfigureStore(loads: 'file' | 'dump' | 'nothing', writable: boolean, forMs: number): void {
     const cluster = this.#cluster;
     const words = { file: 'its file', dump: 'an old dump', nothing: 'nothing' }[loads];
-    cluster.mark(`${STORE} restarts: loads ${words}, ${writable ? 'can' : 'cannot'} be written`);
+    cluster.markChart(
+      `${STORE} restarts: loads ${words}, ${writable ? 'can' : 'cannot'} be written`,
+    );
     cluster.invoke(STORE, 'restart', loads, writable);
     this.#isStoreWrong = loads !== 'file';
     cluster.after(forMs, () => {
-      cluster.mark(`${STORE} restarts with the right configuration`);
+      cluster.markChart(`${STORE} restarts with the right configuration`);
       cluster.invoke(STORE, 'restart', 'file', true);
       this.#isStoreWrong = false;
     });
@@ -187,11 +189,11 @@ export class Books {
 
   cutStore(forMs: number): void {
     const cluster = this.#cluster;
-    cluster.mark(`no worker reaches ${STORE}`);
+    cluster.markChart(`no worker reaches ${STORE}`);
     cluster.cut(this.workers, STORE);
     cluster.after(forMs, () => {
       cluster.mend(this.workers, STORE);
-      cluster.mark(`the workers reach ${STORE} again`);
+      cluster.markChart(`the workers reach ${STORE} again`);
     });
   }
 

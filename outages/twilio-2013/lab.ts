@@ -51,7 +51,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { j: ['w'], w: ['s', 'g'], s: [], g: [], o: [] },
-  outputWords: {
+  outputFormatters: {
     priced: (value) =>
       `knows that ${(value as { usage: string }).usage} of ${accountOf(value)} is done`,
     charged(value) {

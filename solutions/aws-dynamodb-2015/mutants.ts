@@ -2,13 +2,13 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not. Each
  * repair was somebody's first idea; each is exposed by one dimension of the region.
  */
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const CUT = "{ do: 'cut-network', share: 0.5, atMs: 60_000, forMs: 5000 }";
 
-const plantRenewal = plantIn('renew.ts');
-const plantAdmission = plantIn('admit.ts');
+const plantRenewal = mutantsIn('renew.ts');
+const plantAdmission = mutantsIn('admit.ts');
 
 /** The pause after the n-th failure in a row, in place of the reference's. */
 const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';

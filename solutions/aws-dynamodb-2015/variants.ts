@@ -1,6 +1,6 @@
 /** Other correct repairs: on the side of those who ask, on the side of those who answer, or on both. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../rewritten.ts';
+import { fromIndependent } from '../edits.ts';
 
 const renew = (find: string, replace: string) => ({ file: 'renew.ts', find, replace });
 const admit = (find: string, replace: string) => ({ file: 'admit.ts', find, replace });

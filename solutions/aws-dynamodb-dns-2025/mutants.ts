@@ -2,13 +2,13 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * make the window smaller, which is of no use to a process that may stop for any length of time.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const STALL =
   "{ do: 'stall-enactor', enactor: 1, afterChanges: 2, generations: 11, atMs: 60_000 },";
 
-const plant = plantIn('enact.ts');
+const plant = mutantsIn('enact.ts');
 const CHANGE = 'const change = { endpoint, plan: newest, ifPlan: current };';
 const UNCONDITIONAL = 'const change = { endpoint, plan: newest };';
 const CHECK = 'if (current >= newest) return current;';

@@ -1,7 +1,7 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const client = plantIn('client.ts');
-const runbook = plantIn('runbook.ts');
+const client = mutantsIn('client.ts');
+const runbook = mutantsIn('runbook.ts');
 
 const WRITE = "INSERT, { values, consistency: 'QUORUM' }";
 const OUTCOME = "return wasSent ? 'unknown' : 'refused';";

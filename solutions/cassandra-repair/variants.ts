@@ -1,6 +1,6 @@
 /** Other correct solutions. A grading boots 42 JVMs, so each of these differs in several parts at once. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../rewritten.ts';
+import { entryFromIndependent } from '../edits.ts';
 
 const REPAIR = "await node.nodetool('repair', '--full', KEYSPACE);";
 

@@ -2,14 +2,14 @@
  * Bugs that people write in clocks and in what is built on them, planted in the solution. Each must
  * be killed by the scenario it names.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const lamport = plantIn('lamport.ts');
-const mutex = plantIn('mutex.ts');
-const vector = plantIn('vector.ts');
-const broadcast = plantIn('broadcast.ts');
-const hlc = plantIn('hlc.ts');
-const store = plantIn('store.ts');
+const lamport = mutantsIn('lamport.ts');
+const mutex = mutantsIn('mutex.ts');
+const vector = mutantsIn('vector.ts');
+const broadcast = mutantsIn('broadcast.ts');
+const hlc = mutantsIn('hlc.ts');
+const store = mutantsIn('store.ts');
 
 export default defineMutants([
   // ── Lamport clocks ──────────────────────────────────────────────────────────────────────────

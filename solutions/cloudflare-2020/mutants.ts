@@ -2,15 +2,15 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most of them
  * keep the leader while three links are dead, and fail at something that elections are there for.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
 const TIMES = 'atMs: 10_000, forMs: 40_000 }';
 const [FIRST, SECOND, THIRD] = ['1, b: 2', '2, b: 3', '4, b: 5'].map(
   (link) => `{ do: 'cut', a: ${link}, ${TIMES},`,
 ) as [string, string, string];
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 
-const plant = plantIn('election.ts');
+const plant = mutantsIn('election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
 const CONSIDERS = 'return true;\n  }\n\n  onHeartbeat';
 const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';

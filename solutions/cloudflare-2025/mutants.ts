@@ -2,13 +2,13 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * trust a file for one reason that is not enough.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const CHANGE = "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 120_000 }";
 
-const plantBots = plantIn('bots.ts');
-const plantRollout = plantIn('rollout.ts');
+const plantBots = mutantsIn('bots.ts');
+const plantRollout = mutantsIn('rollout.ts');
 const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
 
 const REFUSES = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';

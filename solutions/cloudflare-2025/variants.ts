@@ -1,6 +1,6 @@
 /** Other correct repairs. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../rewritten.ts';
+import { fromIndependent } from '../edits.ts';
 
 const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
 const inRollout = (find: string, replace: string) => ({ file: 'rollout.ts', find, replace });

@@ -1,7 +1,7 @@
 /** Experiments that leave etcd's serializable reads unconvicted. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plant = plantIn('experiments.ts');
+const plant = mutantsIn('experiments.ts');
 
 export default defineMutants([
   plant('relies-on-lag', {

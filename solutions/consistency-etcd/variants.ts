@@ -1,6 +1,6 @@
 /** Correct submissions that decide differently where the contract leaves it open. None may be accused. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../rewritten.ts';
+import { entryFromIndependent } from '../edits.ts';
 
 const file = 'experiments.ts';
 

@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 export default {
   'trusts no store': {
@@ -18,4 +18,4 @@ export default {
     },
     askedIn: ['B'],
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -1,11 +1,11 @@
 /** Mistakes in experiments. Most are silent: the store is acquitted, and the test looks green. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const guarantees = plantIn('guarantees.ts');
-const faults = plantIn('faults.ts');
-const isolation = plantIn('isolation.ts');
-const classify = plantIn('classify.ts');
-const compose = plantIn('compose.ts');
+const guarantees = mutantsIn('guarantees.ts');
+const faults = mutantsIn('faults.ts');
+const isolation = mutantsIn('isolation.ts');
+const classify = mutantsIn('classify.ts');
+const compose = mutantsIn('compose.ts');
 
 export default defineMutants([
   guarantees('bound-to-one-node', {

@@ -8,13 +8,19 @@ const instead = (other: string, ...files: string[]) =>
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'Other anomalies, a leader that is put in office, procedures that search: second.ts.',
-    edit: instead('second.ts', 'guarantees', 'faults', 'isolation', 'classify'),
+    what: 'Other anomalies, a leader that is put in office, procedures that search: alternatives/second/solution.ts.',
+    edit: instead(
+      'alternatives/second/solution.ts',
+      'guarantees',
+      'faults',
+      'isolation',
+      'classify',
+    ),
   },
   {
     name: 'third',
-    what: 'Classifies with one long, generated workload: third.ts.',
-    edit: instead('third.ts', 'classify'),
+    what: 'Classifies with one long, generated workload: alternatives/third/solution.ts.',
+    edit: instead('alternatives/third/solution.ts', 'classify'),
   },
   {
     name: 'textbook',
@@ -51,7 +57,7 @@ const variants: readonly Variant[] = [
     name: 'independent',
     what: 'Written from the handout alone: tight times, each node as the leader in turn, calls that overlap.',
     edit: ['guarantees', 'faults', 'isolation', 'classify'].flatMap((name) =>
-      instead(`independent/${name}.ts`, name),
+      instead(`alternatives/independent/${name}.ts`, name),
     ),
   },
   {

@@ -2,17 +2,17 @@
  * Bugs in replicated data, planted in the solution. Some were found in real systems, and `bug` names the issue. Each
  * must be killed by the scenario that it names.
  */
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const counter = plantIn('counter.ts');
-const dots = plantIn('dots.ts');
-const set = plantIn('set.ts');
-const register = plantIn('register.ts');
-const map = plantIn('map.ts');
-const gossip = plantIn('gossip.ts');
-const text = plantIn('text.ts');
-const shared = plantIn('shared.ts');
-const names = plantIn('names.ts');
+const counter = mutantsIn('counter.ts');
+const dots = mutantsIn('dots.ts');
+const set = mutantsIn('set.ts');
+const register = mutantsIn('register.ts');
+const map = mutantsIn('map.ts');
+const gossip = mutantsIn('gossip.ts');
+const text = mutantsIn('text.ts');
+const shared = mutantsIn('shared.ts');
+const names = mutantsIn('names.ts');
 
 /** A bug of the other gossip, whose operations wait for those before them. */
 const waiting = (
@@ -26,9 +26,10 @@ const waiting = (
     {
       file: 'gossip.ts',
       find: 'export default class',
-      replace: "export { SecondGossip as default } from './second.ts';\nexport class",
+      replace:
+        "export { SecondGossip as default } from './alternatives/second/solution.ts';\nexport class",
     },
-    { file: 'second.ts', find, replace: put },
+    { file: 'alternatives/second/solution.ts', find, replace: put },
   ],
 });
 

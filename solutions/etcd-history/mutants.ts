@@ -1,9 +1,9 @@
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const client = plantIn('perform.ts');
+const client = mutantsIn('perform.ts');
 /** A hunt that cannot convict is no better in three rounds, and takes longer. */
 function hunt(...bug: Parameters<typeof client>): Mutant {
-  const mutant = plantIn('hunt.ts')(...bug);
+  const mutant = mutantsIn('hunt.ts')(...bug);
   return {
     ...mutant,
     edit: [...mutant.edit, { file: 'hunt.ts', find: 'ROUNDS = 3', replace: 'ROUNDS = 1' }],

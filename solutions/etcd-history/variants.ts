@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../rewritten.ts';
+import { entryFromIndependent } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {

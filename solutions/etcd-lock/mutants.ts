@@ -1,8 +1,8 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { SECOND_MIRROR } from './variants.ts';
 
-const holder = plantIn('holder.ts');
-const mirror = plantIn('mirror.ts');
+const holder = mutantsIn('holder.ts');
+const mirror = mutantsIn('mirror.ts');
 
 const CLAIM = 'await answered(() => node.txn(claim)).catch(unlessLapsed);';
 const FENCE = 'const compare = [{ key: LOCK_KEY, createRevision: hold.token }];';
@@ -154,7 +154,7 @@ export default defineMutants([
     edit: [
       SECOND_MIRROR,
       {
-        file: 'second.ts',
+        file: 'alternatives/second/solution.ts',
         find: 'revision = listing.revision;',
         replace: 'revision = listing.revision; if (had > 0) return;',
       },

@@ -1,7 +1,11 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
 
-export const SECOND_MIRROR = { file: 'holder.ts', find: './mirror.ts', replace: './second.ts' };
+export const SECOND_MIRROR = {
+  file: 'holder.ts',
+  find: './mirror.ts',
+  replace: './alternatives/second/solution.ts',
+};
 
 const variants: readonly Variant[] = [
   {
@@ -36,7 +40,7 @@ const variants: readonly Variant[] = [
   },
   {
     name: 'second',
-    what: 'The mirror watches all members at once: second.ts.',
+    what: 'The mirror watches all members at once: alternatives/second/solution.ts.',
     edit: [SECOND_MIRROR],
   },
 ];

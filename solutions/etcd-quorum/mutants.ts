@@ -1,10 +1,10 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { forcing } from './variants.ts';
 
-const runbook = plantIn('runbook.ts');
-const members = plantIn('members.ts');
-const recovery = plantIn('recovery.ts');
-const database = plantIn('database.ts');
+const runbook = mutantsIn('runbook.ts');
+const members = mutantsIn('members.ts');
+const recovery = mutantsIn('recovery.ts');
+const database = mutantsIn('database.ts');
 
 export default defineMutants([
   runbook('starts-it-as-it-was', {

@@ -1,6 +1,6 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent } from '../rewritten.ts';
+import { entryFromIndependent } from '../edits.ts';
 
 /** The survivor is forced to be a cluster of one. `next` is what follows, with `best`, `others` and `grow()`. */
 export const forcing = (next: string): Variant['edit'] => [

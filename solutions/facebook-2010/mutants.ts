@@ -2,12 +2,12 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * take one cause out of the loop and leave another in it.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const INVALID = "{ do: 'publish-invalid', atMs: 60_000, forMs: 20_000 }";
 
-const plant = plantIn('config.ts');
+const plant = mutantsIn('config.ts');
 const REMEMBERS = 'this.#lastValid.set(key, cached);';
 const CLAIMS = 'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
 const LOOKS = 'const cached = await this.#cache.get(key);';

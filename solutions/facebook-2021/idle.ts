@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 const F1 =
   'to stay found when all are cut off is all that it asks; when a site has to go, F2 to F7 ask';
@@ -6,4 +6,4 @@ const F1 =
 export default {
   'does nothing': { earns: { F1 } },
   'agrees to all': { earns: { F1 } },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

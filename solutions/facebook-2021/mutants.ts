@@ -2,12 +2,12 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * are right for one number of sites, or for one order of events.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
 
-const plant = plantIn('advertise.ts');
+const plant = mutantsIn('advertise.ts');
 const DECIDES = `if (await this.#isOneOfFew()) this.#site.withdraw();
       else this.#site.advertise();`;
 const FEW = 'return cutOff.length < TOO_MANY * views.length;';

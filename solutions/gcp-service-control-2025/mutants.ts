@@ -2,13 +2,13 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * move the herd to another time, or thin it out for one size of region only.
  */
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const BLANK = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }";
 
-const plantCheck = plantIn('check.ts');
-const plantAdmission = plantIn('admit.ts');
+const plantCheck = mutantsIn('check.ts');
+const plantAdmission = mutantsIn('admit.ts');
 
 const ASKS = 'if (await this.#region.mayStart()) return;';
 const PAUSE = 'await sleep(Math.random() * ASK_EVERY_MS);';

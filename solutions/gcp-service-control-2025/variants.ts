@@ -1,6 +1,6 @@
 /** Other correct repairs. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../rewritten.ts';
+import { fromIndependent } from '../edits.ts';
 
 const IS_FULL = 'if (this.#sinceMs.size >= PLACES && !this.#sinceMs.has(task)) return false;';
 const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';

@@ -2,12 +2,12 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most of them
  * mend the 43 seconds of that day, and not those of the next.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const CUT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
 
-const plant = plantIn('failover.ts');
+const plant = mutantsIn('failover.ts');
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
 const ACROSS = 'const GONE_ACROSS_MS = 120_000;';
 const IN_REGION = 'const GONE_IN_REGION_MS = 10_000;';

@@ -1,6 +1,6 @@
 /** Other correct repairs. */
 import type { Variant } from 'faultlab';
-import { fromIndependent } from '../rewritten.ts';
+import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'failover.ts', find, replace });
 

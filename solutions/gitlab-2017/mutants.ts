@@ -1,8 +1,8 @@
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const trigger = plantIn('trigger.ts');
-const runbook = plantIn('runbook.ts');
-const copies = plantIn('copies.ts');
+const trigger = mutantsIn('trigger.ts');
+const runbook = mutantsIn('runbook.ts');
+const copies = mutantsIn('copies.ts');
 
 const PG_DUMP = `    await must(primary, 'pg_dump', '-h', '127.0.0.1', '-p', \`\${primary.port}\`, '-f', path);
     const { ids } = await open(spare, primary, path);

@@ -1,9 +1,9 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { BOOK, COMMIT, committing, READ } from './variants.ts';
 
-const producer = plantIn('producer.ts');
-const runbook = plantIn('runbook.ts');
-const consumer = plantIn('consumer.ts');
+const producer = mutantsIn('producer.ts');
+const runbook = mutantsIn('runbook.ts');
+const consumer = mutantsIn('consumer.ts');
 
 const SEND = "await leader.produce(ORDERS, order, { acks: 'all', producer: { id, sequence } })";
 const TWO = "'min.insync.replicas': '2'";

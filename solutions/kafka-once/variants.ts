@@ -1,6 +1,6 @@
 /** Other correct solutions. Each differs in all three parts, as a grading takes minutes. */
 import type { Variant } from 'faultlab';
-import { entryFromIndependent, rewritten } from '../rewritten.ts';
+import { entryFromIndependent, rewritten } from '../edits.ts';
 
 export const READ = 'const from = await ledger.get(key);';
 export const BOOK =

@@ -1,7 +1,7 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 export default {
   'refuses everything': {
     handlers: { request: { ok: false, error: 'not-leader' } },
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -1,8 +1,8 @@
 /** Known bugs of KV servers on Raft, each planted in the reference solution. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const server = plantIn('server.ts');
-const client = plantIn('client.ts');
+const server = mutantsIn('server.ts');
+const client = mutantsIn('client.ts');
 
 export default defineMutants([
   // ── The server: what is proposed, and who is answered ─────────────────────────────────────────

@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 export default {
   'refuses everything': {
@@ -13,4 +13,4 @@ export default {
       write: { ok: false },
     },
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

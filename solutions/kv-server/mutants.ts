@@ -2,13 +2,13 @@
  * Bugs that people write around timeouts, retries, locks and leases, planted in the solution. Each
  * must be killed by the scenario it names.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const server = plantIn('server.ts');
-const client = plantIn('client.ts');
-const lock = plantIn('lock.ts');
-const lease = plantIn('lease.ts');
-const storage = plantIn('storage.ts');
+const server = mutantsIn('server.ts');
+const client = mutantsIn('client.ts');
+const lock = mutantsIn('lock.ts');
+const lease = mutantsIn('lease.ts');
+const storage = mutantsIn('storage.ts');
 
 export default defineMutants([
   // ── The server ──────────────────────────────────────────────────────────────────────────────

@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 const askedIn = ['B', 'C', 'D', 'E', 'F'];
 
@@ -9,4 +9,4 @@ export default {
   },
   'refuses every put': { methods: { put: { ok: false, error: 'maybe' } }, askedIn },
   'stores nothing for others': { handlers: { store: true }, askedIn },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -1,11 +1,11 @@
 /** Bugs that people make in a leaderless store, planted in the reference solution. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const ring = plantIn('ring.ts');
-const copy = plantIn('copy.ts');
-const shelf = plantIn('shelf.ts');
-const replica = plantIn('replica.ts');
-const tree = plantIn('tree.ts');
+const ring = mutantsIn('ring.ts');
+const copy = mutantsIn('copy.ts');
+const shelf = mutantsIn('shelf.ts');
+const replica = mutantsIn('replica.ts');
+const tree = mutantsIn('tree.ts');
 
 export default defineMutants([
   ring('node-listed-twice', {

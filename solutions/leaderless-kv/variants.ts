@@ -13,13 +13,16 @@ const notYet = (ids: string, what: string) =>
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'Rendezvous hashing, a past for each version, a hint for each owner, retries, buckets: second.ts.',
-    edit: [from('second.ts', 'Ring'), from('second.ts', 'Replica')],
+    what: 'Rendezvous hashing, a past for each version, a hint for each owner, retries, buckets: alternatives/second/solution.ts.',
+    edit: [
+      from('alternatives/second/solution.ts', 'Ring'),
+      from('alternatives/second/solution.ts', 'Replica'),
+    ],
   },
   {
     name: 'third',
-    what: 'Single puts with exact ranges, owners that fetch hints, messages that cannot be read: third.ts.',
-    edit: [from('third.ts', 'Replica')],
+    what: 'Single puts with exact ranges, owners that fetch hints, messages that cannot be read: alternatives/third/solution.ts.',
+    edit: [from('alternatives/third/solution.ts', 'Replica')],
   },
   {
     name: 'independent',
@@ -27,7 +30,7 @@ const variants: readonly Variant[] = [
     edit: ['ring.ts', 'replica.ts'].map((name) => ({
       file: 'main.ts',
       find: `'./${name}'`,
-      replace: `'./independent/${name}'`,
+      replace: `'./alternatives/independent/${name}'`,
     })),
   },
   {

@@ -2,11 +2,11 @@
  * Bugs that people write around leases, attempts and commits, planted in the solution. Each must be killed by the
  * scenario it names. Where one like it was found in a real system, the line above it says where.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const coordinator = plantIn('coordinator.ts');
-const journal = plantIn('journal.ts');
-const worker = plantIn('worker.ts');
+const coordinator = mutantsIn('coordinator.ts');
+const journal = mutantsIn('journal.ts');
+const worker = mutantsIn('worker.ts');
 
 const edit = (file: string) => (find: string, replace: string) => ({ file, find, replace });
 const inCoordinator = edit('coordinator.ts');

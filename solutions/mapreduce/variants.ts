@@ -25,13 +25,13 @@ const both = (name: string, prefix: string) => [
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'The coordinator hands out the work, keeps no map output on disks, and writes all outputs: second.ts.',
-    edit: both('second.ts', 'Second'),
+    what: 'The coordinator hands out the work, keeps no map output on disks, and writes all outputs: alternatives/second/solution.ts.',
+    edit: both('alternatives/second/solution.ts', 'Second'),
   },
   {
     name: 'third',
-    what: 'Workers hand in a result and get a task with one request, and the coordinator keeps a list of facts: third.ts.',
-    edit: both('third.ts', 'Third'),
+    what: 'Workers hand in a result and get a task with one request, and the coordinator keeps a list of facts: alternatives/third/solution.ts.',
+    edit: both('alternatives/third/solution.ts', 'Third'),
   },
   {
     name: 'patient',

@@ -1,4 +1,4 @@
-import type { AnyContext, Idlers } from 'faultlab';
+import type { AnyContext, NoOpPrograms } from 'faultlab';
 
 export default {
   // In part A, the given program sends the heartbeats.
@@ -17,4 +17,4 @@ export default {
     },
     askedIn: ['B', 'C'],
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -2,11 +2,11 @@
  * Bugs in failure detectors and membership protocols, planted in the solution. Some were found in real systems, and
  * `bug` names the issue. Each must be killed by the scenario that it names.
  */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const detector = plantIn('detector.ts');
-const member = plantIn('member.ts');
-const roster = plantIn('roster.ts');
+const detector = mutantsIn('detector.ts');
+const member = mutantsIn('member.ts');
+const roster = mutantsIn('roster.ts');
 
 export default defineMutants([
   // ── The detector ────────────────────────────────────────────────────────────────────────────

@@ -21,16 +21,19 @@ const memberOf = (file: string, name: string) => [
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'Intervals are normally distributed; members ask nothing, and gossip counts of heartbeats: second.ts.',
+    what: 'Intervals are normally distributed; members ask nothing, and gossip counts of heartbeats: alternatives/second/solution.ts.',
     edit: [
-      ...detectorOf('second.ts', 'NormalDetector'),
-      ...memberOf('second.ts', 'CountingMember'),
+      ...detectorOf('alternatives/second/solution.ts', 'NormalDetector'),
+      ...memberOf('alternatives/second/solution.ts', 'CountingMember'),
     ],
   },
   {
     name: 'third',
-    what: 'Suspicion goes by medians; members exchange tables of versions with each ping: third.ts.',
-    edit: [...detectorOf('third.ts', 'MedianDetector'), ...memberOf('third.ts', 'MergingMember')],
+    what: 'Suspicion goes by medians; members exchange tables of versions with each ping: alternatives/third/solution.ts.',
+    edit: [
+      ...detectorOf('alternatives/third/solution.ts', 'MedianDetector'),
+      ...memberOf('alternatives/third/solution.ts', 'MergingMember'),
+    ],
   },
   {
     name: 'random-targets',

@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 const REFUSAL = { ok: false, promised: { round: 1e9, node: 't1' } };
 
@@ -13,4 +13,4 @@ export default {
   },
   'never forgets': { handlers: { forget: null }, askedIn: ['D'] },
   'answers no read': { methods: { read: null }, askedIn: ['E'] },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

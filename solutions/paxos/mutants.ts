@@ -1,10 +1,10 @@
 /** Bugs that people make in Paxos, planted in the reference solution. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const acceptor = plantIn('acceptor.ts');
-const attempt = plantIn('attempt.ts');
-const proposer = plantIn('proposer.ts');
-const replica = plantIn('replica.ts');
+const acceptor = mutantsIn('acceptor.ts');
+const attempt = mutantsIn('attempt.ts');
+const proposer = mutantsIn('proposer.ts');
+const replica = mutantsIn('replica.ts');
 
 export default defineMutants([
   acceptor('rounds-only', {

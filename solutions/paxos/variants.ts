@@ -12,13 +12,13 @@ const allOf = (other: string) =>
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'Written from the handout alone; old requests are repeated until they are answered: second.ts.',
-    edit: allOf('second.ts'),
+    what: 'Written from the handout alone; old requests are repeated until they are answered: alternatives/second/solution.ts.',
+    edit: allOf('alternatives/second/solution.ts'),
   },
   {
     name: 'third',
-    what: 'A serial acceptor, a new ballot after each timeout, replicas that pull, reads in batches: third.ts.',
-    edit: allOf('third.ts'),
+    what: 'A serial acceptor, a new ballot after each timeout, replicas that pull, reads in batches: alternatives/third/solution.ts.',
+    edit: allOf('alternatives/third/solution.ts'),
   },
   {
     name: 'patient',

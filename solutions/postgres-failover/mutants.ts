@@ -1,6 +1,6 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const controller = plantIn('controller.ts');
+const controller = mutantsIn('controller.ts');
 
 export default defineMutants([
   {

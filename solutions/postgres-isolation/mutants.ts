@@ -1,7 +1,7 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const runbook = plantIn('runbook.ts');
-const client = plantIn('client.ts');
+const runbook = mutantsIn('runbook.ts');
+const client = mutantsIn('client.ts');
 
 export default defineMutants([
   runbook('adds-in-the-database', {

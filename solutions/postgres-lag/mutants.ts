@@ -1,7 +1,7 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const runbook = plantIn('runbook.ts');
-const router = plantIn('router.ts');
+const runbook = mutantsIn('runbook.ts');
+const router = mutantsIn('router.ts');
 
 export default defineMutants([
   runbook('counts-from-what-arrived', {

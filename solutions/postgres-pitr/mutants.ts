@@ -1,6 +1,6 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const runbook = plantIn('runbook.ts');
+const runbook = mutantsIn('runbook.ts');
 
 export default defineMutants([
   runbook('inclusive', {

@@ -1,6 +1,6 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const runbook = plantIn('runbook.ts');
+const runbook = mutantsIn('runbook.ts');
 
 /** Nobody gets a slot but who is rebuilt with one. */
 const NO_SLOTS = {

@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../rewritten.ts';
+import { rewritten } from '../edits.ts';
 
 const variants: readonly Variant[] = [
   {

@@ -1,4 +1,4 @@
-import type { AnyContext, Idlers } from 'faultlab';
+import type { AnyContext, NoOpPrograms } from 'faultlab';
 
 const READS = ['E4', 'E5', 'E6', 'E7'];
 
@@ -32,4 +32,4 @@ export default {
   'takes no snapshots': { methods: { snapshot: undefined }, askedIn: ['D'] },
   'answers no reads': { methods: { readIndex: null }, askedIn: READS },
   'answers all reads alike': { methods: { readIndex: 1_000_000 }, askedIn: READS },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -1,8 +1,8 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const ledger = plantIn('ledger.ts');
-const sentinels = plantIn('sentinels.ts');
-const runbook = plantIn('runbook.ts');
+const ledger = mutantsIn('ledger.ts');
+const sentinels = mutantsIn('sentinels.ts');
+const runbook = mutantsIn('runbook.ts');
 
 export default defineMutants([
   ledger('fixed-master', {

@@ -1,8 +1,8 @@
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const client = plantIn('client.ts');
-const move = plantIn('move.ts');
-const runbook = plantIn('runbook.ts');
+const client = mutantsIn('client.ts');
+const move = mutantsIn('move.ts');
+const runbook = mutantsIn('runbook.ts');
 
 export default defineMutants([
   client('forgets-owners', {

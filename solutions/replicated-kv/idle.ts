@@ -1,4 +1,4 @@
-import type { AnyContext, Idlers } from 'faultlab';
+import type { AnyContext, NoOpPrograms } from 'faultlab';
 
 export default {
   'remembers nothing': {
@@ -20,4 +20,4 @@ export default {
       contents: {},
     },
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

@@ -1,20 +1,20 @@
 /** Bugs that people write around logs, disks and replicas. Each must be killed by the scenario it names. */
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 import { SECOND, THIRD } from './variants.ts';
 
-const records = plantIn('records.ts');
-const wal = plantIn('wal.ts');
-const store = plantIn('store.ts');
-const log = plantIn('log.ts');
-const replica = plantIn('replica.ts');
-const office = plantIn('office.ts');
-const choose = plantIn('choose.ts');
-const client = plantIn('client.ts');
+const records = mutantsIn('records.ts');
+const wal = mutantsIn('wal.ts');
+const store = mutantsIn('store.ts');
+const log = mutantsIn('log.ts');
+const replica = mutantsIn('replica.ts');
+const office = mutantsIn('office.ts');
+const choose = mutantsIn('choose.ts');
+const client = mutantsIn('client.ts');
 
-/** In `second.ts`, where a follower that does not answer is sent no entries. */
+/** In `alternatives/second/solution.ts`, where a follower that does not answer is sent no entries. */
 const inSecond = (find: string, replace: string): Mutant['edit'] => [
   ...SECOND,
-  { file: 'second.ts', find, replace },
+  { file: 'alternatives/second/solution.ts', find, replace },
 ];
 
 export default defineMutants([
@@ -491,7 +491,7 @@ export default defineMutants([
     edit: [
       ...THIRD,
       {
-        file: 'third.ts',
+        file: 'alternatives/third/solution.ts',
         find: 'const knowsAll = this.#applied.index >= reign.first;',
         replace: 'const knowsAll = true;',
       },
@@ -504,7 +504,7 @@ export default defineMutants([
     edit: [
       ...THIRD,
       {
-        file: 'third.ts',
+        file: 'alternatives/third/solution.ts',
         find: 'if (this.#has({ index, epoch })) answer',
         replace: 'if (this.#has({ index, epoch }) || index > 0) answer',
       },

@@ -30,18 +30,18 @@ const replicaOf = (name: string) => [
   replica('export default class Replica', 'export class FirstReplica'),
 ];
 
-export const SECOND = replicaOf('second.ts');
-export const THIRD = replicaOf('third.ts');
+export const SECOND = replicaOf('alternatives/second/solution.ts');
+export const THIRD = replicaOf('alternatives/third/solution.ts');
 
 const variants: readonly Variant[] = [
   {
     name: 'second',
-    what: 'Another replica, written from the handout alone: second.ts.',
+    what: 'Another replica, written from the handout alone: alternatives/second/solution.ts.',
     edit: SECOND,
   },
   {
     name: 'third',
-    what: 'A third replica, whose followers pass puts on, and whose gets ask the view service: third.ts.',
+    what: 'A third replica, whose followers pass puts on, and whose gets ask the view service: alternatives/third/solution.ts.',
     edit: THIRD,
   },
   {
@@ -50,7 +50,7 @@ const variants: readonly Variant[] = [
     edit: [
       ...THIRD,
       {
-        file: 'third.ts',
+        file: 'alternatives/third/solution.ts',
         find: 'if (lacking >= 0) await this.#save(entries.slice(lacking).map((entry) => ({ entry })));',
         replace: `if (lacking >= 0) {
       try {

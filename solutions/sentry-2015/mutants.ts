@@ -1,7 +1,7 @@
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const trigger = plantIn('trigger.ts');
-const runbook = plantIn('runbook.ts');
+const trigger = mutantsIn('trigger.ts');
+const runbook = mutantsIn('runbook.ts');
 
 const RELEASE = `  for (const holder of await holdersOf(n1)) {
     if (holder.kind === 'slot') {

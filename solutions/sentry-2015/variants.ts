@@ -1,6 +1,6 @@
 /** Other correct runbooks. */
 import type { Variant } from 'faultlab';
-import { rewritten } from '../rewritten.ts';
+import { rewritten } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'runbook.ts', find, replace });
 

@@ -1,4 +1,4 @@
-import type { Idlers } from 'faultlab';
+import type { NoOpPrograms } from 'faultlab';
 
 const refused = { ok: false, error: 'not-leader' };
 
@@ -6,4 +6,4 @@ export default {
   'refuses everything': {
     handlers: { control: refused, request: refused, fetchShard: refused, deleteShard: refused },
   },
-} satisfies Idlers;
+} satisfies NoOpPrograms;

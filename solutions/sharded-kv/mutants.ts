@@ -1,15 +1,15 @@
 /** Known bugs of sharded stores, each planted in the reference solution. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 import { READS_AT_ITS_OWN_TIME } from './variants.ts';
 
-const assignment = plantIn('assignment.ts');
-const controller = plantIn('controller.ts');
-const client = plantIn('client.ts');
-const shard = plantIn('shard.ts');
-const locks = plantIn('transactions.ts');
-const server = plantIn('server.ts');
-const coordinator = plantIn('coordinator.ts');
-const jobs = plantIn('jobs.ts');
+const assignment = mutantsIn('assignment.ts');
+const controller = mutantsIn('controller.ts');
+const client = mutantsIn('client.ts');
+const shard = mutantsIn('shard.ts');
+const locks = mutantsIn('transactions.ts');
+const server = mutantsIn('server.ts');
+const coordinator = mutantsIn('coordinator.ts');
+const jobs = mutantsIn('jobs.ts');
 
 export default defineMutants([
   // ── Part A: who owns what ─────────────────────────────────────────────────────────────────────

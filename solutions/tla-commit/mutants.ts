@@ -1,8 +1,8 @@
 /** Mistakes in two-phase commit, and in what is claimed of it. Each must be found by the scenario it names. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plant = plantIn('Commit.tla');
-const config = plantIn('Commit.cfg');
+const plant = mutantsIn('Commit.tla');
+const config = mutantsIn('Commit.cfg');
 
 export default defineMutants([
   plant('prepared-refuses', {

@@ -1,6 +1,6 @@
 /** Two-phase commit and its claims in other words than those of the solution. None may be accused. */
 import type { Variant } from 'faultlab';
-import { copiesOfIndependent } from '../rewritten.ts';
+import { copiesOfIndependent } from '../edits.ts';
 
 const commit = (find: string, replace: string) => ({ file: 'Commit.tla', find, replace });
 

@@ -1,8 +1,8 @@
 /** Mistakes that people make in a first specification, and in its invariants. Each must be found by the scenario it names. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const lock = plantIn('Lock.tla');
-const config = plantIn('Lock.cfg');
+const lock = mutantsIn('Lock.tla');
+const config = mutantsIn('Lock.cfg');
 
 export default defineMutants([
   // ── What the specification allows ──

@@ -1,8 +1,8 @@
 /** Mistakes in a specification of Raft, and in its invariants. Each must be found by the scenario it names. */
-import { defineMutants, plantIn } from 'faultlab';
+import { defineMutants, mutantsIn } from 'faultlab';
 
-const plant = plantIn('Raft.tla');
-const config = plantIn('Raft.cfg');
+const plant = mutantsIn('Raft.tla');
+const config = mutantsIn('Raft.cfg');
 
 export default defineMutants([
   plant('votes-twice', {

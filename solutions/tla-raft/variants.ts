@@ -1,6 +1,6 @@
 /** Raft and its invariants in other words than those of the solution. None may be accused. */
 import type { Variant } from 'faultlab';
-import { copiesOfIndependent } from '../rewritten.ts';
+import { copiesOfIndependent } from '../edits.ts';
 
 const raft = (find: string, replace: string) => ({ file: 'Raft.tla', find, replace });
 

@@ -2,12 +2,12 @@
  * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
  * cope when something was done, but not when nobody knows whether it was.
  */
-import { defineMutants, type Mutant, plantIn } from 'faultlab';
+import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = plantIn('trigger.ts');
+const plantTrigger = mutantsIn('trigger.ts');
 const RESTART = "{ do: 'restart-store', loads: 0, writable: 0, atMs: 60_000, forMs: 90_000 },";
 
-const plant = plantIn('recharge.ts');
+const plant = mutantsIn('recharge.ts');
 const DEDUCT = 'const balance = await this.#billing.add(account, -amount, id);';
 const ENOUGH = 'if (balance >= THRESHOLD) return;';
 const CHARGE = 'await this.#billing.charge(account, id);';

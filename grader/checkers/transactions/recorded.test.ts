@@ -4,7 +4,7 @@ import { recorded } from '../../testing/histories/recorded.ts';
 import { readHistory } from '../formats/read.ts';
 import { readTransactions } from '../formats/transactions.ts';
 import { checkListAppend, checkRwRegister } from './check.ts';
-import { tellTransactions } from './tell.ts';
+import { describeTransactionResult } from './tell.ts';
 
 const elle = recorded('elle');
 const historyOf = (path: string) => readTransactions(readHistory(elle.get(path) ?? ''));
@@ -35,7 +35,7 @@ test('a value that was never written is found, where Elle stays silent', () => {
 
 test.each([...elle.keys()])('%s, told', (path) => {
   const check = path.includes('rw-register') ? checkRwRegister : checkListAppend;
-  const told = tellTransactions(check(historyOf(path)));
+  const told = describeTransactionResult(check(historyOf(path)));
   expect(told.length).toBeLessThanOrEqual(14);
   for (const line of told) expect(line.length).toBeLessThanOrEqual(80);
   expect(told.join('\n')).toMatchSnapshot();

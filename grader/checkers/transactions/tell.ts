@@ -55,7 +55,7 @@ export function verdictSentence({
 }
 
 /** At most twelve lines of at most `width` columns. */
-export function tellTransactions(
+export function describeTransactionResult(
   result: TransactionResult,
   { width = 80, whole = false }: TellOptions = {},
 ): readonly string[] {

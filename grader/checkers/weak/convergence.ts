@@ -71,7 +71,7 @@ export interface SetFaults {
 }
 
 /** What is wrong with the final elements of a set, judged only by what is certain. */
-export function setFaults(
+export function setAnomalies(
   history: History<SetUpdate, unknown>,
   final: ReadonlySet<string | number>,
 ): SetFaults {

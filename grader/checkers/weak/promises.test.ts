@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { parse } from '../../testing/histories/parse.ts';
 import { checkWeak } from './check.ts';
-import { StrongConvergence, setFaults, whyNotConverged } from './convergence.ts';
+import { StrongConvergence, setAnomalies, whyNotConverged } from './convergence.ts';
 import { WEAK_MODELS, type WeakModel } from './models.ts';
 import { stalenessOf } from './staleness.ts';
 
@@ -142,6 +142,6 @@ describe('a set', () => {
     ['may lose what somebody may have removed', unknown, [], { lost: [], resurrected: [] }],
     ['may keep it, too', unknown, [7], { lost: [], resurrected: [] }],
   ] as const)('%s', (_, history, final, expected) => {
-    expect(setFaults(history as never, new Set(final))).toEqual(expected);
+    expect(setAnomalies(history as never, new Set(final))).toEqual(expected);
   });
 });

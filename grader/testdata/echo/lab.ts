@@ -8,7 +8,7 @@ export default defineLab({
   entry: 'echo.ts',
   given: [],
   methods: ['echo'],
-  varies: { names: ['n'], clocksApartMs: 60_000 },
+  randomize: { names: ['n'], clocksApartMs: 60_000 },
   hours: '1',
   invariants: () => [],
   parts: [
@@ -23,7 +23,7 @@ export default defineLab({
           nodes: 3,
           lookAt: 'does the answer need anybody else? (handout, The contract)',
           run(cluster) {
-            const { n1 } = cluster.cast;
+            const { n1 } = cluster.ids;
             const text = `hello ${cluster.draw.int(100, 999)}`;
             cluster.isolate(n1);
             let answer: unknown;

@@ -1,5 +1,5 @@
 /** Part B: nothing is delivered before what it depends on, nothing twice, nothing that nobody sent. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import { messageWith } from './links.ts';
 
@@ -21,7 +21,7 @@ export function broadcastRules(): Invariant {
     return own;
   };
 
-  const deliver = (node: NodeId, text: string, from: NodeId, watch: Watch) => {
+  const deliver = (node: NodeId, text: string, from: NodeId, watch: InvariantContext) => {
     const message = sent.get(text);
     if (message === undefined || message.from !== from) {
       watch.fail({

@@ -1,5 +1,5 @@
 /** The stamped events of one run, with their place in the causal order that the grader knows. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Causality, Moment } from '../causality.ts';
 import type { StampedEvent } from '../contract.ts';
@@ -67,10 +67,10 @@ export interface ClockRules<Stamp> {
   /** '', or why this is not a stamp. */
   whyNoStamp(stamp: unknown, node: NodeId): string;
   /** `last` is the event of this node before it. */
-  onEvent(event: Happened<Stamp>, last: Happened<Stamp> | undefined, watch: Watch): void;
-  onRefusal?(event: StampedEvent<'refused'>, node: NodeId, watch: Watch): void;
+  onEvent(event: Happened<Stamp>, last: Happened<Stamp> | undefined, watch: InvariantContext): void;
+  onRefusal?(event: StampedEvent<'refused'>, node: NodeId, watch: InvariantContext): void;
   /** Everything else that the program emits. */
-  onEmit?(node: NodeId, name: string, value: unknown, watch: Watch): void;
+  onEmit?(node: NodeId, name: string, value: unknown, watch: InvariantContext): void;
 }
 
 /** Feeds the rules of one kind of clock, and checks what holds for all: a stamp never changes. */
@@ -79,7 +79,7 @@ export function clockInvariant<Stamp>(
   events: Events<Stamp>,
   rules: ClockRules<Stamp>,
 ): Invariant {
-  const onHappened = (node: NodeId, reported: Reported<Stamp>, watch: Watch) => {
+  const onHappened = (node: NodeId, reported: Reported<Stamp>, watch: InvariantContext) => {
     if (reported.stamp === 'refused' && rules.onRefusal !== undefined) {
       rules.onRefusal(reported as StampedEvent<'refused'>, node, watch);
       return;
@@ -111,7 +111,7 @@ export function clockInvariant<Stamp>(
 function expectUnchanged<Stamp>(
   events: Events<Stamp>,
   { id, stamp }: Pick<StampedEvent<Stamp>, 'id' | 'stamp'>,
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   const then = events.get(id);
   const [now, before] = [JSON.stringify(stamp), JSON.stringify(then.stamp)];

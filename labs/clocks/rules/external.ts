@@ -1,5 +1,5 @@
 /** Part D: timestamps are in the order of real time, and a snapshot holds all that it should. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Interval, Version } from '../contract.ts';
 import { timeOfDay } from './words.ts';
@@ -64,7 +64,7 @@ export function externalConsistency(): Invariant {
     if (seen.at > (known?.at ?? Number.NEGATIVE_INFINITY)) newest.set(seen.key, seen);
   };
 
-  const onCommit = (id: string, at: number, watch: Watch) => {
+  const onCommit = (id: string, at: number, watch: InvariantContext) => {
     const commit = commits.get(id) as Commit;
     expectTimestamp(commit, at, watch);
     expectUnique(commit, at, commits.values(), watch);
@@ -75,7 +75,7 @@ export function externalConsistency(): Invariant {
     see({ key, value, at, atMs: watch.nowMs, how: `was answered by ${node}`, by: 'commit' });
   };
 
-  const onSight = (id: string, version: Version | null, watch: Watch) => {
+  const onSight = (id: string, version: Version | null, watch: InvariantContext) => {
     const read = reads.get(id) as Read;
     if (version !== null) expectWritten(read, version, byValue.get(version?.value), watch);
     if (read.at === undefined) expectFresh(read, version, watch);
@@ -128,7 +128,7 @@ export function externalConsistency(): Invariant {
 const nameOf = ({ key, value }: { readonly key: string; readonly value: string }) =>
   `${key}=${value}`;
 
-function expectTimestamp(commit: Commit, at: unknown, watch: Watch): void {
+function expectTimestamp(commit: Commit, at: unknown, watch: InvariantContext): void {
   if (Number.isFinite(at)) return;
   watch.fail({
     kind: 'contract',
@@ -138,7 +138,12 @@ function expectTimestamp(commit: Commit, at: unknown, watch: Watch): void {
   });
 }
 
-function expectUnique(commit: Commit, at: number, all: Iterable<Commit>, watch: Watch): void {
+function expectUnique(
+  commit: Commit,
+  at: number,
+  all: Iterable<Commit>,
+  watch: InvariantContext,
+): void {
   for (const other of all) {
     if (other === commit || other.node !== commit.node || other.at !== at) continue;
     watch.fail({
@@ -151,7 +156,7 @@ function expectUnique(commit: Commit, at: number, all: Iterable<Commit>, watch: 
   }
 }
 
-function expectLater(commit: Commit, at: number, watch: Watch): void {
+function expectLater(commit: Commit, at: number, watch: InvariantContext): void {
   const { after } = commit;
   if (after === undefined || at > after.at) return;
   const difference =
@@ -168,7 +173,12 @@ function expectLater(commit: Commit, at: number, watch: Watch): void {
   });
 }
 
-function expectNotMissed(commit: Commit, read: Read, version: Version | null, watch: Watch): void {
+function expectNotMissed(
+  commit: Commit,
+  read: Read,
+  version: Version | null,
+  watch: InvariantContext,
+): void {
   if (commit.at === undefined || commit.key !== read.key || read.at === undefined) return;
   if (commit.at > read.at || (version !== null && version.at >= commit.at)) return;
   watch.fail({
@@ -187,7 +197,7 @@ function expectWritten(
   read: Read,
   version: Version,
   commit: Commit | undefined,
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   if (commit?.key === read.key && (commit.at === undefined || commit.at === version.at)) return;
   const truth =
@@ -202,7 +212,7 @@ function expectWritten(
   });
 }
 
-function expectFresh(read: Read, version: Version | null, watch: Watch): void {
+function expectFresh(read: Read, version: Version | null, watch: InvariantContext): void {
   const { after } = read;
   if (after === undefined || (version !== null && version.at >= after.at)) return;
   watch.fail({
@@ -214,7 +224,7 @@ function expectFresh(read: Read, version: Version | null, watch: Watch): void {
   });
 }
 
-function expectUpTo(read: Read, version: Version | null, watch: Watch): void {
+function expectUpTo(read: Read, version: Version | null, watch: InvariantContext): void {
   if (version === null || version.at <= (read.at as number)) return;
   watch.fail({
     kind: 'safety',

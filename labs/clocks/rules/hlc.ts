@@ -1,5 +1,5 @@
 /** Part C: the theorems of "Logical Physical Clocks" (Kulkarni et al. 2014), at every event. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Causality } from '../causality.ts';
 import { type HlcTimestamp, LOGICAL_MAX, type StampedEvent } from '../contract.ts';
@@ -20,7 +20,7 @@ export function hlcRules(causality: Causality): Invariant {
   /** How many events of a burst were not reported one by one, by the id of its last. */
   const bursts = new Map<string, number>();
 
-  const check = (event: Event, last: Event | undefined, watch: Watch) => {
+  const check = (event: Event, last: Event | undefined, watch: InvariantContext) => {
     expectAfter(event, last, watch);
     expectBelieved(event, watch);
     const past = events.past(event);
@@ -62,7 +62,7 @@ export function hlcRules(causality: Causality): Invariant {
 }
 
 /** Theorem 1, for the two events that are directly before this one. */
-function expectAfter(event: Event, last: Event | undefined, watch: Watch): void {
+function expectAfter(event: Event, last: Event | undefined, watch: InvariantContext): void {
   const { sent, stamp } = event;
   const isAfterLast = last === undefined || compare(last.stamp, stamp) < 0;
   if (isAfterLast && (sent === undefined || compare(sent, stamp) < 0)) return;
@@ -78,7 +78,7 @@ function expectAfter(event: Event, last: Event | undefined, watch: Watch): void 
   });
 }
 
-function expectBelieved(event: Event, watch: Watch): void {
+function expectBelieved(event: Event, watch: InvariantContext): void {
   const { sent, wallMs, stamp } = event;
   if (sent === undefined || sent.wallMs <= wallMs + MAX_OFFSET_MS) return;
   watch.fail({
@@ -95,7 +95,7 @@ function expectWall(
   event: Event,
   past: readonly Event[],
   bursts: ReadonlyMap<string, number>,
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   const highest = past.reduce((a, b) => (b.wallMs > a.wallMs ? b : a));
   const events = past.reduce((sum, { id }) => sum + 1 + (bursts.get(id) ?? 0), 0);
@@ -120,7 +120,7 @@ function expectLogical(
   event: Event,
   past: readonly Event[],
   bursts: ReadonlyMap<string, number>,
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   const { wallMs, logical } = event.stamp;
   const same = past
@@ -136,7 +136,7 @@ function expectLogical(
   });
 }
 
-function tellNotAscending(node: NodeId, value: unknown, watch: Watch): never {
+function tellNotAscending(node: NodeId, value: unknown, watch: InvariantContext): never {
   const { first, second } = value as { first: HlcTimestamp; second: HlcTimestamp };
   return watch.fail({
     kind: 'safety',

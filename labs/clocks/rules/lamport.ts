@@ -1,5 +1,5 @@
 /** Part A: the clock condition, and one total order that keeps it. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Causality } from '../causality.ts';
 import type { LamportStamp } from '../contract.ts';
@@ -39,7 +39,7 @@ export function lamportRules(causality: Causality): Invariant {
   });
 }
 
-function expectAfterLast(event: Event, last: Event | undefined, watch: Watch): void {
+function expectAfterLast(event: Event, last: Event | undefined, watch: InvariantContext): void {
   if (last === undefined || last.stamp.time < event.stamp.time) return;
   watch.fail({
     kind: 'safety',
@@ -50,7 +50,7 @@ function expectAfterLast(event: Event, last: Event | undefined, watch: Watch): v
   });
 }
 
-function expectAfterSending({ sent, ...event }: Event, watch: Watch): void {
+function expectAfterSending({ sent, ...event }: Event, watch: InvariantContext): void {
   if (sent === undefined || sent.time < event.stamp.time) return;
   watch.fail({
     kind: 'safety',
@@ -65,7 +65,7 @@ function expectOrder(
   order: readonly Event[],
   node: NodeId,
   events: Events<LamportStamp>,
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   for (const [i, later] of order.entries()) {
     const earlier = order.slice(0, i).find((event) => events.isBefore(later, event));
@@ -84,7 +84,7 @@ function expectOrder(
 function expectSame(
   one: { readonly node: NodeId; readonly ids: readonly string[] },
   other: { readonly node: NodeId; readonly ids: readonly string[] },
-  watch: Watch,
+  watch: InvariantContext,
 ): void {
   const at = one.ids.findIndex((id, i) => id !== other.ids[i]);
   if (at === -1) return;

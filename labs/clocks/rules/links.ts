@@ -1,11 +1,11 @@
 /** Pictures for the mutex and the broadcast: what nodes have put on their links. */
-import type { NodeId, Watch } from 'faultlab';
+import type { InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 
 const messageIn = (envelope: unknown) => (envelope as { message: unknown }).message;
 const ON_LINKS = { gist: messageIn, isOneWay: true };
 
-export const messagesOf = (run: Watch, node: NodeId | undefined): string[] =>
+export const messagesOf = (run: InvariantContext, node: NodeId | undefined): string[] =>
   lastCalls(run, {
     ...ON_LINKS,
     title: `from and to ${node ?? 'those who wait'}, as they were sent`,
@@ -14,7 +14,11 @@ export const messagesOf = (run: Watch, node: NodeId | undefined): string[] =>
   });
 
 /** The message that was to bring this text to a node: it shows what its sender says that it depends on. */
-export const messageWith = (run: Watch, node: NodeId, text: string | undefined): string[] =>
+export const messageWith = (
+  run: InvariantContext,
+  node: NodeId,
+  text: string | undefined,
+): string[] =>
   lastCalls(run, {
     ...ON_LINKS,
     title: `to ${node} with this text`,

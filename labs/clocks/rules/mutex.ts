@@ -1,5 +1,5 @@
 /** Part A: one holder at a time, and requests are granted in the order in which they were made. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import type { Causality, Moment } from '../causality.ts';
 
@@ -7,7 +7,7 @@ export function mutexRules(causality: Causality): Invariant {
   const waiting = new Map<NodeId, Moment>();
   let holder: { readonly node: NodeId; readonly sinceMs: number } | undefined;
 
-  const enter = (node: NodeId, watch: Watch) => {
+  const enter = (node: NodeId, watch: InvariantContext) => {
     if (holder !== undefined) {
       watch.fail({
         kind: 'safety',

@@ -1,5 +1,5 @@
 /** Part B: vector stamps tell exactly what happened before what. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import type { Causality } from '../causality.ts';
 import type { CausalRelation, VectorStamp } from '../contract.ts';
 import { clockInvariant, Events, type Happened, nameOf } from './events.ts';
@@ -93,7 +93,11 @@ const WRONG: Readonly<Record<CausalRelation, { ruleId: string }>> = {
   same: { ruleId: 'vector-same' },
 };
 
-function tellWrong({ a, b, answer, truth, oddity }: Wrong, node: NodeId, watch: Watch): never {
+function tellWrong(
+  { a, b, answer, truth, oddity }: Wrong,
+  node: NodeId,
+  watch: InvariantContext,
+): never {
   const told = JSON.stringify(answer) ?? String(answer);
   const evidence =
     truth === 'same'

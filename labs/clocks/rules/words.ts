@@ -41,7 +41,7 @@ export function timeOfDay(ms: number): string {
   return Number.isNaN(date.getTime()) ? String(ms) : date.toISOString().slice(11, 23);
 }
 
-export const outputWords: NonNullable<SimulatedLab['outputWords']> = {
+export const outputFormatters: NonNullable<SimulatedLab['outputFormatters']> = {
   happened(value) {
     const { id, kind = '', stamp } = (value ?? {}) as Told;
     return `${WHAT[kind]}: ${id}, ${stampWords(stamp)}`;

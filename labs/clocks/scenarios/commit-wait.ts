@@ -26,7 +26,7 @@ const uses = {
     stores(cluster).chain(length, { reads: true }),
   read: (cluster, { node }: { node: NodeId }) => stores(cluster).read(node, keyOn(node)),
   snapshot(cluster, { ms }: { ms: number }) {
-    const { latestMs } = (stores(cluster).now(cluster.cast.t1) ?? {}) as { latestMs?: number };
+    const { latestMs } = (stores(cluster).now(cluster.ids.t1) ?? {}) as { latestMs?: number };
     if (latestMs === undefined) return;
     for (const node of cluster.nodes)
       stores(cluster).readAt(node, keyOn(node), Math.round(latestMs) + ms);
@@ -131,7 +131,7 @@ export const commitWait: readonly Scenario[] = [
         store.synchronise(node, 0, 1);
         store.drift(node, rates[i] ?? 1);
       });
-      store.expectQuickCommits(cluster.cast.t1, 1);
+      store.expectQuickCommits(cluster.ids.t1, 1);
       cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
       store.chain(12);
       store.expectAnswers(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
@@ -208,7 +208,7 @@ function snapshots(cluster: Cluster): void {
       store.commit(node, keyOn(node as NodeId), (at) => stamps.push(at));
     cluster.run(cluster.draw.int(0, 8));
     // While these two wait, snapshots are asked for: some include them, some do not.
-    const { earliestMs, latestMs } = store.now(cluster.cast.t1);
+    const { earliestMs, latestMs } = store.now(cluster.ids.t1);
     for (const at of [earliestMs - 20, latestMs - 10, latestMs, latestMs + 15]) both(at);
     cluster.run(cluster.draw.int(0, 8));
     // Commits that come after the question, and perhaps before the answer.

@@ -35,7 +35,7 @@ export const hlc: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which wall-clock readings does this node know of?',
     run(cluster) {
-      const { h1, h2, h3 } = cluster.cast;
+      const { h1, h2, h3 } = cluster.ids;
       cluster.jumpClock(h1, 150);
       cluster.jumpClock(h3, -120);
       for (let round = 0; round < 3; round++) {
@@ -57,7 +57,7 @@ export const hlc: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what is the next stamp when the wall clock has gone back?',
     run(cluster) {
-      const { h1, h2, h3 } = cluster.cast;
+      const { h1, h2, h3 } = cluster.ids;
       local(cluster, h1);
       for (const ms of [-40, -5000, -3_600_000]) {
         cluster.jumpClock(h1, ms);
@@ -78,7 +78,7 @@ export const hlc: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'whose logical part goes on, and when does it restart at 0?',
     run(cluster) {
-      const { h1, h2, h3 } = cluster.cast;
+      const { h1, h2, h3 } = cluster.ids;
       for (let i = 0; i < 6; i++) local(cluster, h2); // six in one millisecond
       cluster.run(5);
       local(cluster, h2);
@@ -106,7 +106,7 @@ export const hlc: readonly Scenario[] = [
     seeds: { test: 2, grade: 5 },
     lookAt: 'what comes after the highest logical part?',
     run(cluster) {
-      const { h1, h2 } = cluster.cast;
+      const { h1, h2 } = cluster.ids;
       // h2 is behind, so that its own wall clock does not help it.
       cluster.jumpClock(h2, -300);
       local(cluster, h1);
@@ -129,7 +129,7 @@ export const hlc: readonly Scenario[] = [
     lookAt: 'what would one node with a broken clock do to all others?',
     run(cluster) {
       const refused = refusals(cluster);
-      const { h1, h2, h3 } = cluster.cast;
+      const { h1, h2, h3 } = cluster.ids;
       cluster.jumpClock(h2, MAX_OFFSET_MS - 40);
       cluster.jumpClock(h3, 2500);
       for (const node of cluster.nodes) local(cluster, node);

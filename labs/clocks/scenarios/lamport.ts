@@ -51,7 +51,7 @@ export const lamport: readonly Scenario[] = [
     lookAt: 'what does a node do with its clock at an event, and with the stamp of a message?',
     run(cluster) {
       const events = happened(cluster);
-      const { l1, l2, l3 } = cluster.cast;
+      const { l1, l2, l3 } = cluster.ids;
       for (let i = 0; i < 3; i++) local(cluster, l1);
       send(cluster, l1, l2); // l2 is behind, and learns
       local(cluster, l2);
@@ -110,7 +110,7 @@ export const lamport: readonly Scenario[] = [
     run(cluster) {
       const queue = contenders(cluster);
       // A node that has had many turns is far ahead of those that only listened.
-      const { m1 } = cluster.cast;
+      const { m1 } = cluster.ids;
       for (const node of [m1, m1, m1, m1, ...cluster.nodes]) {
         queue.turn(node, 10);
         queue.settle(1000);
@@ -127,7 +127,7 @@ export const lamport: readonly Scenario[] = [
         evidence: `${cluster.count('requests', 'link')} messages were sent for ${queue.total} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
         lookAt: 'which of these messages does anybody wait for?',
       });
-      cluster.tell(`${perTurn.toFixed(1)} messages per turn to each other node`);
+      cluster.reportMetric(`${perTurn.toFixed(1)} messages per turn to each other node`);
     },
   },
   {

@@ -1,10 +1,10 @@
 /** Part B: causality told exactly, and a broadcast that keeps it. */
 import {
   type Actions,
-  alias,
   type Cluster,
   type NodeId,
   planned,
+  randomName,
   type Scenario,
   type StepOf,
 } from 'faultlab';
@@ -28,7 +28,7 @@ const RANDOM = { test: 15, grade: 100 };
 
 /** Texts that no program can know in advance, nor tell which of them comes first. */
 const wordsFor = (cluster: Cluster, count: number) =>
-  Array.from({ length: count }, (_, i) => alias(cluster, `text ${i}.`));
+  Array.from({ length: count }, (_, i) => randomName(cluster, `text ${i}.`));
 
 /** The rules compare this with the truth, pair by pair. */
 function compareAll(cluster: Cluster, events: readonly StampedEvent<unknown>[]): void {
@@ -51,7 +51,7 @@ export const vector: readonly Scenario[] = [
     lookAt: 'which events of which nodes does a stamp know of?',
     run(cluster) {
       const events = happened(cluster);
-      const { v1, v2, v3 } = cluster.cast;
+      const { v1, v2, v3 } = cluster.ids;
       for (const node of cluster.nodes) local(cluster, node);
       compareAll(cluster, events);
       send(cluster, v1, v2);
@@ -110,8 +110,8 @@ export const vector: readonly Scenario[] = [
       cluster.network({ dropChance: 0.2, duplicateChance: 0.2 });
       for (let i = 1; i <= 12; i++) {
         for (const node of cluster.nodes) talk.broadcast(node, `${node}'s no. ${i}`);
-        if (i === 4) cluster.pause(cluster.cast.b2);
-        if (i === 8) cluster.resume(cluster.cast.b2);
+        if (i === 4) cluster.pause(cluster.ids.b2);
+        if (i === 8) cluster.resume(cluster.ids.b2);
         cluster.run(60);
       }
       cluster.network({ dropChance: 0 });
@@ -229,7 +229,7 @@ function tellShare(cluster: Cluster, { relations }: { relations: CausalRelation[
   const pairs = count('before') + count('after') + count('concurrent');
   const share = Math.round((100 * count('concurrent')) / pairs);
   cluster.sometimes('some events were concurrent, and some were not', share > 0 && share < 100);
-  cluster.tell(`of ${pairs} pairs of events, ${share} % were concurrent`);
+  cluster.reportMetric(`of ${pairs} pairs of events, ${share} % were concurrent`);
 }
 
 function unrelated(cluster: Cluster): void {

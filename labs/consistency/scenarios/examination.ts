@@ -41,7 +41,7 @@ export function examine(cluster: Cluster, procedure: Procedure, store: Store): v
   const budget = { operationsMax: 64, faultsMax: hasTransactions ? 0 : 10, hasTransactions };
   const name = `${store.name}${store.design.kind === 'leader' ? `, led by ${leader} at first` : ''}`;
   const results: Result[] = [];
-  cluster.mark(`${procedure} examines ${name}`);
+  cluster.markChart(`${procedure} examines ${name}`);
   const answer = converse(cluster, procedure, (experiment) => {
     const problem = whyMalformed(experiment, 'experiment', budget);
     if (problem !== undefined)

@@ -71,9 +71,9 @@ function hold(
     );
     if (verdict.type !== 'broken' || suspects.length > 1) continue;
     if (verdict !== exact)
-      cluster.tell(`This breaks "${orElse}", but does not single out "${claim}":`);
+      cluster.reportMetric(`This breaks "${orElse}", but does not single out "${claim}":`);
     for (const line of verdict.proof.flatMap((text) => folded(text, { width: 74, indent: 2 })))
-      cluster.tell(line);
+      cluster.reportMetric(line);
   }
 
   const { recorded } = tryOn(control, 'the control');

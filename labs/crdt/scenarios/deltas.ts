@@ -1,5 +1,12 @@
 /** Part D: a large set in which little changes, and of which much is gone. */
-import { alias, type Cluster, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import {
+  type Cluster,
+  type NodeId,
+  planned,
+  randomName,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
 import { CHANGE_BYTES_MAX, NEWCOMER_BYTES_MAX } from '../contract.ts';
 import { Meter } from '../meter.ts';
 import { actions, sharing } from '../sharing.ts';
@@ -8,7 +15,7 @@ const DIRECTED = { test: 2, grade: 15 };
 
 const KINDS = ['add', 'add', 'remove'] as const;
 
-const element = (cluster: Cluster, i: number) => alias(cluster, `element${i}`);
+const element = (cluster: Cluster, i: number) => randomName(cluster, `element${i}`);
 
 /** All replicas take part, and then agree. */
 function fill(cluster: Cluster, from: number, to: number, kind: 'add' | 'remove' = 'add'): void {
@@ -39,7 +46,7 @@ export const deltas: readonly Scenario[] = [
         cluster.run(100);
       }
       const bytes = Math.round(meter.bytes / changes);
-      cluster.tell(`each change cost ${bytes} bytes`);
+      cluster.reportMetric(`each change cost ${bytes} bytes`);
       cluster.expect(bytes <= CHANGE_BYTES_MAX, {
         kind: 'contract',
         ruleId: 'heavy-change',
@@ -85,7 +92,7 @@ export const deltas: readonly Scenario[] = [
     lookAt: 'how can the others tell that what it still has is old?',
     run(cluster) {
       const all = sharing(cluster);
-      const { s1, s2, s3 } = cluster.cast;
+      const { s1, s2, s3 } = cluster.ids;
       fill(cluster, 0, 30);
       cluster.isolate(s3);
       for (let i = 0; i < 20; i++) all.change(i % 2 ? s1 : s2, 'remove', element(cluster, i));
@@ -129,7 +136,7 @@ export const deltas: readonly Scenario[] = [
     lookAt: 'what is left of an element that everybody has removed?',
     run(cluster) {
       const all = sharing(cluster);
-      const { j1 } = cluster.cast;
+      const { j1 } = cluster.ids;
       cluster.absent(j1);
       for (let round = 0; round < 4; round++) {
         fill(cluster, 200 * round, 200 * (round + 1));
@@ -140,7 +147,7 @@ export const deltas: readonly Scenario[] = [
       const meter = new Meter(cluster);
       cluster.restart(j1);
       all.agree();
-      cluster.tell(`the newcomer cost ${meter.bytes} bytes`);
+      cluster.reportMetric(`the newcomer cost ${meter.bytes} bytes`);
       cluster.expect(meter.bytes <= NEWCOMER_BYTES_MAX, {
         kind: 'contract',
         ruleId: 'remembers-all',
@@ -185,7 +192,7 @@ export const deltas: readonly Scenario[] = [
     }),
     run(cluster) {
       const all = sharing(cluster);
-      const last = alias(cluster, 'last');
+      const last = randomName(cluster, 'last');
       const [node, other] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
       all.change(node, 'add', last);
       all.agree();

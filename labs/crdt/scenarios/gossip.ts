@@ -21,12 +21,12 @@ export const gossip: readonly Scenario[] = [
     lookAt: 'who passes an operation on, and to how many others?',
     run(cluster) {
       const all = deliveries(cluster);
-      const { g1 } = cluster.cast;
+      const { g1 } = cluster.ids;
       cluster.run(500);
       const operation = all.publish(g1) ?? '';
       const read = () => all.countOf(operation);
       cluster.chart(50, [{ name: 'nodes that have it', unit: '', of: 'level', read }]);
-      cluster.mark(`${g1} publishes ${operation}`);
+      cluster.markChart(`${g1} publishes ${operation}`);
       all.settle();
       cluster.run(200);
       const meter = new Meter(cluster);
@@ -49,7 +49,7 @@ export const gossip: readonly Scenario[] = [
       const all = deliveries(cluster);
       cluster.network({ tailChance: 0.4, tailMs: 400, duplicateChance: 0.1 });
       // Each answers what another one has just said, and says one thing more.
-      let speaker = cluster.cast.g1;
+      let speaker = cluster.ids.g1;
       for (let i = 0; i < 12; i++) {
         all.publish(speaker);
         const operation = all.publish(speaker) ?? '';
@@ -111,7 +111,7 @@ export const gossip: readonly Scenario[] = [
       'can the others tell what a node says in its second life from what it said in the first?',
     run(cluster) {
       const all = deliveries(cluster);
-      const { g1, g2, g5 } = cluster.cast;
+      const { g1, g2, g5 } = cluster.ids;
       cluster.absent(g5);
       for (let i = 0; i < 6; i++) {
         all.publish(g1);
@@ -147,7 +147,7 @@ export const gossip: readonly Scenario[] = [
       const meter = new Meter(cluster);
       cluster.run(2000);
       expectFew(cluster, meter, 'nobody published anything');
-      cluster.tell(`each node sent ${Math.round(meter.bytesPerS)} bytes a second`);
+      cluster.reportMetric(`each node sent ${Math.round(meter.bytesPerS)} bytes a second`);
       if (meter.bytesPerS > QUIET_BYTES_MAX)
         cluster.fail({
           kind: 'contract',
@@ -238,7 +238,9 @@ function restartAtOnce(cluster: Cluster, forMs: number): void {
 
 function expectFew(cluster: Cluster, meter: Meter, meanwhile: string): void {
   const { node, messagesPerS } = meter.busiest;
-  cluster.tell(`${node} sent ${Math.round(messagesPerS)} messages a second, and others fewer`);
+  cluster.reportMetric(
+    `${node} sent ${Math.round(messagesPerS)} messages a second, and others fewer`,
+  );
   cluster.expect(messagesPerS <= MESSAGES_MAX, {
     kind: 'contract',
     ruleId: 'chatty',

@@ -1,5 +1,5 @@
 /** Part E: a name that only one may have, and several who give it out. */
-import { alias, planned, type Scenario } from 'faultlab';
+import { planned, randomName, type Scenario } from 'faultlab';
 import { actions, states } from '../states.ts';
 
 const DIRECTED = { test: 2, grade: 15 };
@@ -13,9 +13,9 @@ export const names: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
-      const { l1, l2 } = cluster.cast;
+      const { l1, l2 } = cluster.ids;
       const all = states(cluster);
-      const [name, one, two] = ['name', 'one', 'two'].map((each) => alias(cluster, each)) as [
+      const [name, one, two] = ['name', 'one', 'two'].map((each) => randomName(cluster, each)) as [
         string,
         string,
         string,
@@ -23,7 +23,7 @@ export const names: readonly Scenario[] = [
       all.do(l1, 'names', 'claim', name, one);
       all.tell('names', l1, l2);
       all.do(l2, 'names', 'claim', name, two);
-      all.do(l2, 'names', 'claim', alias(cluster, 'other'), two);
+      all.do(l2, 'names', 'claim', randomName(cluster, 'other'), two);
       all.meet('names');
     },
   },
@@ -35,11 +35,11 @@ export const names: readonly Scenario[] = [
     seeds: { test: 4, grade: 20 },
     lookAt: 'which facts do all leaders have when they decide, and who knows the one that loses?',
     run(cluster) {
-      const { l1, l2, l3 } = cluster.cast;
+      const { l1, l2, l3 } = cluster.ids;
       const all = states(cluster);
-      const name = alias(cluster, 'name');
+      const name = randomName(cluster, 'name');
       for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
-        all.do(leader, 'names', 'claim', name, alias(cluster, `account${i}`));
+        all.do(leader, 'names', 'claim', name, randomName(cluster, `account${i}`));
         cluster.run(10);
       }
       all.tell('names', l1, l2);

@@ -1,5 +1,5 @@
 /** Part A: counters, sets, registers and maps, whose states arrive late, twice and in any order. */
-import { alias, type Draw, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { type Draw, type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
 import { actions, states } from '../states.ts';
 
 const DIRECTED = { test: 2, grade: 15 };
@@ -14,7 +14,7 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which additions are in both states, and how can a replica tell?',
     run(cluster) {
-      const { r1, r2, r3 } = cluster.cast;
+      const { r1, r2, r3 } = cluster.ids;
       const { draw } = cluster;
       const all = states(cluster);
       all.do(r1, 'counter', 'add', draw.int(2, 9));
@@ -35,7 +35,7 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'two states differ in a number: which of the two is newer?',
     run(cluster) {
-      const { r1, r2 } = cluster.cast;
+      const { r1, r2 } = cluster.ids;
       const all = states(cluster);
       all.do(r1, 'counter', 'add', 9);
       all.meet('counter');
@@ -53,7 +53,7 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what do the others know of this replica that it has forgotten itself?',
     run(cluster) {
-      const { r1, r2 } = cluster.cast;
+      const { r1, r2 } = cluster.ids;
       const all = states(cluster);
       all.do(r1, 'counter', 'add', 5);
       all.save('counter', r1);
@@ -73,11 +73,11 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which additions did the replica know that removed the element?',
     run(cluster) {
-      const { r1, r2 } = cluster.cast;
-      const element = alias(cluster, 'element');
+      const { r1, r2 } = cluster.ids;
+      const element = randomName(cluster, 'element');
       const all = states(cluster);
       all.do(r1, 'set', 'add', element);
-      all.do(r1, 'set', 'add', alias(cluster, 'other'));
+      all.do(r1, 'set', 'add', randomName(cluster, 'other'));
       all.meet('set');
       all.do(r1, 'set', 'remove', element);
       all.do(r2, 'set', 'add', element);
@@ -95,9 +95,9 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does "all elements" mean to a replica that does not know all of them?',
     run(cluster) {
-      const { r1, r2, r3 } = cluster.cast;
+      const { r1, r2, r3 } = cluster.ids;
       const all = states(cluster);
-      const [first, second, third] = ['a', 'b', 'c'].map((name) => alias(cluster, name)) as [
+      const [first, second, third] = ['a', 'b', 'c'].map((name) => randomName(cluster, name)) as [
         string,
         string,
         string,
@@ -119,10 +119,10 @@ export const merging: readonly Scenario[] = [
     seeds: { test: 4, grade: 20 },
     lookAt: 'which of the values had the writer seen, and which ones are left?',
     run(cluster) {
-      const { r1, r2, r3 } = cluster.cast;
+      const { r1, r2, r3 } = cluster.ids;
       const all = states(cluster);
       const write = (node: NodeId, name: string) =>
-        all.do(node, 'register', 'write', alias(cluster, name));
+        all.do(node, 'register', 'write', randomName(cluster, name));
       write(r1, 'a');
       all.meet('register');
       write(r1, 'b');
@@ -147,11 +147,11 @@ export const merging: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which values did the replica know that deleted the key?',
     run(cluster) {
-      const { r1, r2, r3 } = cluster.cast;
+      const { r1, r2, r3 } = cluster.ids;
       const all = states(cluster);
-      const [key, other] = [alias(cluster, 'key'), alias(cluster, 'other')];
+      const [key, other] = [randomName(cluster, 'key'), randomName(cluster, 'other')];
       const set = (node: NodeId, of: string, name: string) =>
-        all.do(node, 'map', 'set', of, alias(cluster, name));
+        all.do(node, 'map', 'set', of, randomName(cluster, name));
       set(r1, key, 'a');
       set(r2, other, 'b');
       all.meet('map');

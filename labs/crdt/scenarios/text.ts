@@ -13,7 +13,7 @@ export const text: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does an edit look like to a replica on which places have other numbers?',
     run(cluster) {
-      const { t1, t2 } = cluster.cast;
+      const { t1, t2 } = cluster.ids;
       const all = texts(cluster);
       // An ordinary text, in which letters are repeated.
       all.type(t1, 0, 'banana');
@@ -38,7 +38,7 @@ export const text: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the second character of a word stand behind?',
     run(cluster) {
-      const { t1, t2, t3 } = cluster.cast;
+      const { t1, t2, t3 } = cluster.ids;
       const all = texts(cluster);
       all.type(t1, 0, all.word(3));
       all.meet();
@@ -51,7 +51,7 @@ export const text: readonly Scenario[] = [
       all.tell(t3, t1);
       all.meet();
       all.expectWhole(...words);
-      for (const line of all.picture()) cluster.tell(line);
+      for (const line of all.picture()) cluster.reportMetric(line);
     },
   },
   {
@@ -63,7 +63,7 @@ export const text: readonly Scenario[] = [
     lookAt:
       'two characters stand behind the same one: which of them comes first, and who knows that?',
     run(cluster) {
-      const { t1, t2, t3 } = cluster.cast;
+      const { t1, t2, t3 } = cluster.ids;
       const all = texts(cluster);
       all.type(t1, 0, all.word(8));
       // Each replica in turn, in the middle of what the others have written.
@@ -84,7 +84,7 @@ export const text: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'does a deleted character still matter to anybody?',
     run(cluster) {
-      const { t1, t2, t3 } = cluster.cast;
+      const { t1, t2, t3 } = cluster.ids;
       const all = texts(cluster);
       all.type(t1, 0, all.word(5));
       all.meet();
@@ -103,7 +103,7 @@ export const text: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'can the others tell what was typed here after the restart from what they had before?',
     run(cluster) {
-      const { t1, t2 } = cluster.cast;
+      const { t1, t2 } = cluster.ids;
       const all = texts(cluster);
       all.type(t1, 0, all.word(3));
       all.save(t1);

@@ -69,7 +69,7 @@ function convicts(
         evidence: `the checker finds no contradiction in ${history.operations.length} operations; the flawed client, at ${guilty.name}, performed ${own.length} of them`,
         lookAt: told.lookAt,
       });
-      drill.tell(grounds.type === 'contradiction' ? grounds.sentence : summary);
+      drill.reportMetric(grounds.type === 'contradiction' ? grounds.sentence : summary);
     },
   };
 }

@@ -1,5 +1,5 @@
 /** Part B: holds what a mirror has told its copy against what really happened. Pure. */
-import type { Broken } from 'faultlab';
+import type { Violation } from 'faultlab';
 import type { Listing, WatchEvent } from 'faultlab/etcd';
 
 /** `compactedAt`: the revision before which etcd had forgotten all changes, at the time of the call. */
@@ -10,7 +10,7 @@ export type Told =
 export type Audit =
   /** `next` is the first change that the copy lacks. */
   | { readonly type: 'sound'; readonly next: WatchEvent | undefined }
-  | { readonly type: 'broken'; readonly broken: Broken };
+  | { readonly type: 'broken'; readonly broken: Violation };
 
 export function inWords(event: WatchEvent | undefined): string {
   if (!event) return 'nothing';
@@ -30,7 +30,7 @@ const pairsOf = (entries: readonly { key: string; value: string }[]) =>
     .sort()
     .join(', ') || 'nothing';
 
-const broken = (why: Broken): Audit => ({ type: 'broken', broken: why });
+const broken = (why: Violation): Audit => ({ type: 'broken', broken: why });
 
 export function audit(told: readonly Told[], changes: readonly WatchEvent[]): Audit {
   /** How many of the changes the copy has. */

@@ -132,7 +132,7 @@ const gone: ServerScenario<'kafka'> = {
     await drill.repair(REPAIR);
     await expectRepaired(drill, ofFollower);
     const all = ofLeader.orders.length;
-    drill.tell(
+    drill.reportMetric(
       `${all - ofFollower.orders.length} of ${all} acknowledged orders were only on the lost disk`,
     );
   },

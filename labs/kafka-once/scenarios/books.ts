@@ -1,10 +1,10 @@
 /** The ledger of part C, and the rules for what is booked in it. Pure. */
-import type { Broken } from 'faultlab';
+import type { Violation } from 'faultlab';
 import type { Transaction } from '../contract.ts';
 
 export class Books {
   /** The first rule that was broken. */
-  broken: Broken | undefined;
+  broken: Violation | undefined;
   readonly #numbers = new Map<string, number>();
   readonly #bookedBy = new Map<string, string>();
   readonly #logs: readonly (readonly string[])[];
@@ -43,7 +43,7 @@ export class Books {
     for (const [key, value] of Object.entries(set)) this.#numbers.set(key, value);
   }
 
-  #objectionTo(member: string, order: string): Broken | undefined {
+  #objectionTo(member: string, order: string): Violation | undefined {
     const partition = this.partitionOf(order);
     const deed = `${member} booked ${order} of partition ${partition}`;
     if (this.#bookedBy.has(order)) {

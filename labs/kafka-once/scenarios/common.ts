@@ -1,5 +1,5 @@
 /** What all parts do: steps that outlast a change of the leader, and the orders of the script. */
-import { type Broken, type Drill, KafkaError, type ServerOf, sleep } from 'faultlab';
+import { type Drill, KafkaError, type ServerOf, sleep, type Violation } from 'faultlab';
 import { ORDERS, TOPIC } from '../contract.ts';
 
 export type KafkaDrill = Drill<'kafka'>;
@@ -56,7 +56,7 @@ export async function surely<T>(
 /** A demand on the partition: the run fails if it is never met. */
 export async function demand<T>(
   drill: KafkaDrill,
-  broken: Omit<Broken, 'evidence'>,
+  broken: Omit<Violation, 'evidence'>,
   step: () => Promise<T | false>,
 ): Promise<T> {
   const attempts = new Attempts(step);

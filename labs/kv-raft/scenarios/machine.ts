@@ -10,7 +10,7 @@ const DIRECTED = { test: 4, grade: 20 };
 const RANDOM = { test: 6, grade: 60 };
 
 function expectResult(cluster: Cluster, input: Operation, expected: Result): void {
-  const given = kv(cluster).ask1(cluster.cast.c1, input);
+  const given = kv(cluster).ask1(cluster.ids.c1, input);
   const lookAt =
     'what does each kind of operation do to a key that holds something, and to one that is empty?';
   expectAlone(cluster, describe(input), { given, expected }, lookAt);
@@ -67,7 +67,7 @@ export const machine: readonly Scenario[] = [
     lookAt: 'what does the server do between applying an entry and replying?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       workload.put1(c1, x);
@@ -120,7 +120,7 @@ export const machine: readonly Scenario[] = [
     lookAt: 'may a server answer when it has proposed, or only when the entry is committed?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2, c3, c4 } = cluster.cast;
+      const { c1, c2, c3, c4 } = cluster.ids;
       const [x, y] = workload.keys;
       const leader = workload.elect();
       for (const client of cluster.clients) workload.put(client, x);
@@ -196,7 +196,7 @@ export const machine: readonly Scenario[] = [
       workload.elect();
       // All write the same text, as for a lock: who holds the key cannot be told from its value.
       for (let round = 0; round < 4; round++) {
-        const from = workload.put1(cluster.cast.c1, x);
+        const from = workload.put1(cluster.ids.c1, x);
         const to = workload.newValue();
         for (const client of cluster.clients)
           workload.ask(client, { kind: 'cas', key: x, from, to });

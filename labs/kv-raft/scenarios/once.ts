@@ -1,9 +1,9 @@
 /** Part B: each operation takes effect exactly once (Raft §8; thesis §6.3). */
 import {
   type Actions,
-  type Cast,
   type Cluster,
   type Draw,
+  type NodeIds,
   planned,
   type Scenario,
   type StepOf,
@@ -65,7 +65,7 @@ export interface PlanOptions extends AsksOptions {
 }
 
 /** Operations all the time, loss and delays, and a fault about every second: all of it explicit. */
-export function plan(options: PlanOptions): (draw: Draw, cast: Cast) => KvStep[] {
+export function plan(options: PlanOptions): (draw: Draw, cast: NodeIds) => KvStep[] {
   const { durationMs, faults } = options;
   return (draw, cast) => {
     const profile = {
@@ -91,14 +91,14 @@ export const once: readonly Scenario[] = [
     lookAt: 'how does a server know that it has done this request before?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       dropReplies(cluster, 3);
       workload.append1(c1, x);
       workload.append1(c1, x);
       workload.get(c1, x);
-      cluster.sometimes('a reply was lost', cluster.hits('filtered') > 0);
+      cluster.sometimes('a reply was lost', cluster.faultCount('filtered') > 0);
       workload.finish();
     },
   },
@@ -111,7 +111,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'is it enough to remember that a request was done?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       const from = workload.put1(c1, x);
@@ -132,7 +132,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       const leader = workload.elect();
       workload.put1(c1, x);
@@ -162,7 +162,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'is the entry that was applied at this index the one that this client waits for?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const [x, y, z] = workload.keys;
       const old = workload.elect();
       workload.put1(c1, x);
@@ -207,7 +207,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'what happens to a request older than the last one that was done?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       workload.put1(c1, x);
@@ -228,7 +228,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'how does a server that has just booted learn what clients were answered?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       workload.mingle(800, { keys: 1 });
@@ -289,7 +289,7 @@ export const once: readonly Scenario[] = [
       'does the answer to a repetition come from the first answer, or from the keys as they are now?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       const from = workload.put1(c1, x);
@@ -319,7 +319,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'what does a server remember of an operation that changed nothing?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       for (const client of [c2, c1]) workload.put1(client, x);
@@ -342,7 +342,7 @@ export const once: readonly Scenario[] = [
     lookAt: 'how does a server tell a repetition from a new operation that is equal to the last?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       workload.elect();
       workload.put1(c1, x);

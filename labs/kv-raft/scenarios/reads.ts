@@ -14,7 +14,7 @@ const RANDOM = { test: 10, grade: 100 };
  */
 function readFromTheDeposed(cluster: Cluster, old: NodeId): void {
   const workload = kv(cluster);
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const [x] = workload.keys;
   const others = without(cluster.nodes, old);
   cluster.partition([old, c1], [...others, c2]);
@@ -42,7 +42,7 @@ export const reads: readonly Scenario[] = [
     lookAt: 'what has to be known before a read, and how can it be known without an entry?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
       const leader = workload.elect();
       workload.put1(c1, x);
@@ -83,7 +83,7 @@ export const reads: readonly Scenario[] = [
     lookAt: 'when did this server last learn that it leads, and from whom?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       const old = workload.elect();
       workload.put1(c1, x);
@@ -101,7 +101,7 @@ export const reads: readonly Scenario[] = [
       'how far has a new leader applied, and what must it have committed before it may answer?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       // The first thing a new leader does, its own entry, takes a while.
       for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 40 });
@@ -133,7 +133,7 @@ export const reads: readonly Scenario[] = [
     lookAt: 'which part of this answer depends on a clock?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const [x] = workload.keys;
       const old = workload.elect();
       workload.put1(c1, x);
@@ -154,7 +154,7 @@ export const reads: readonly Scenario[] = [
     lookAt: 'what may have happened between deciding on a reply and sending it?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x] = workload.keys;
       for (let i = 0; i < 3; i++) {
         const old = workload.elect();
@@ -201,7 +201,7 @@ export const reads: readonly Scenario[] = [
     lookAt: 'was this server sure after the get had come, or before?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const [x] = workload.keys;
       const old = workload.elect();
       for (const client of cluster.clients) workload.put1(client, x);

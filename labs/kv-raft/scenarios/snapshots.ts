@@ -1,5 +1,5 @@
 /** Part C: snapshots of all that a server knows (Raft §7, §8). */
-import { alias, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
 import { calm, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { SNAPSHOT_EVERY } from '../contract.ts';
@@ -67,7 +67,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'which entries are in the snapshot, and with which one does applying continue?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       workload.elect();
       for (const key of workload.keys) workload.append1(c1, key);
       overwrite(cluster, SNAPSHOT_EVERY + cluster.draw.int(0, SNAPSHOT_EVERY));
@@ -85,9 +85,9 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'does the snapshot hold all that a server needs to decide as the others do?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const [x] = workload.keys;
-      const other = alias(cluster, 'v');
+      const other = randomName(cluster, 'v');
       workload.elect();
       workload.put1(c1, x);
       const from = workload.put1(c3, other);
@@ -113,7 +113,7 @@ export const snapshots: readonly Scenario[] = [
       'how much of the old state is still true when a snapshot from another server is restored?',
     run(cluster) {
       const workload = kv(cluster);
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const [x, y] = workload.keys;
       const leader = workload.elect();
       const [away, other] = without(cluster.nodes, leader) as [NodeId, NodeId];

@@ -46,7 +46,7 @@ export const lease: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a waiting client notice that the holder is silent?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = leases(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);
@@ -77,7 +77,7 @@ export const lease: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which clock says that a lease is over, and whose?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const programs = leases(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);
@@ -105,7 +105,7 @@ export const lease: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'who is able to notice that this writer is late?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = leases(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);
@@ -149,7 +149,7 @@ export const lease: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the storage remember, and since when?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = leases(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);

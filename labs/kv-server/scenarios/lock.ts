@@ -31,7 +31,7 @@ export const lock: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'put said maybe: who knows the truth?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = holders(cluster);
       let lost = 0;
       cluster.filter((m) => (isPutReply(m) && lost++ === 0 ? 'drop' : undefined));
@@ -53,7 +53,7 @@ export const lock: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'who may hold the lock by the time a release is retried?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const programs = holders(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);
@@ -112,7 +112,7 @@ export const lock: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how often does a client look while the lock is taken?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const programs = holders(cluster);
       programs.acquire(c1);
       programs.expectHolder(c1);

@@ -1,11 +1,11 @@
 /** Part B: requests and replies get lost, or come late. What may a client promise? */
 import {
   type Actions,
-  alias,
   type Cluster,
   clientsOf,
   type NodeId,
   planned,
+  randomName,
   type Scenario,
   type WireMessage,
 } from 'faultlab';
@@ -44,7 +44,7 @@ function onFirst(
 function putOnce(cluster: Cluster, client: NodeId, version: number): PutResult | undefined {
   const workload = kv(cluster);
   let answer: PutResult | undefined;
-  workload.put(client, alias(cluster, 'a'), version, (result) => {
+  workload.put(client, randomName(cluster, 'a'), version, (result) => {
     answer = result;
   });
   workload.settle();
@@ -85,7 +85,7 @@ export const network: readonly Scenario[] = [
       workload.settle();
       workload.expectPuts();
       workload.expectLinearizable();
-      cluster.sometimes('messages were lost', cluster.hits('dropped') > 0);
+      cluster.sometimes('messages were lost', cluster.faultCount('dropped') > 0);
     },
   },
   {
@@ -96,7 +96,7 @@ export const network: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'the first request was lost, or the first reply: what differs for the client?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = kv(cluster);
       onFirst(cluster, (m) => isPut(m, 'reply'), 'drop');
       const answer = putOnce(cluster, c1, 0);
@@ -106,7 +106,7 @@ export const network: readonly Scenario[] = [
         rule: 'An answer is definite only when the outcome is known (contract, Kv.put)',
         evidence: `the put took effect, its reply was lost, and put resolved to ${JSON.stringify(answer)}`,
       });
-      workload.get(c2, alias(cluster, 'a'));
+      workload.get(c2, randomName(cluster, 'a'));
       workload.settle();
       workload.expectPuts();
       workload.expectLinearizable();
@@ -120,7 +120,7 @@ export const network: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'after which replies is there still any doubt?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const demand = (answer: PutResult | undefined, expected: string, why: string) => {
         const said = answer?.ok ? 'ok' : answer?.error;
         cluster.expect(said === expected, {
@@ -147,9 +147,9 @@ export const network: readonly Scenario[] = [
     lookAt:
       'when a put is answered, which of its attempts may still be under way, and what will they find?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = kv(cluster);
-      const [a, b] = [alias(cluster, 'a'), alias(cluster, 'b')];
+      const [a, b] = [randomName(cluster, 'a'), randomName(cluster, 'b')];
       // The first put of c1 takes 900 ms to arrive; meanwhile it is sent again, and c2 goes on.
       onFirst(cluster, (m) => isPut(m, 'request'), 900);
       workload.put(c1, a, 0);
@@ -172,7 +172,7 @@ export const network: readonly Scenario[] = [
       workload.get(c2, b);
       workload.settle();
       // A get whose first reply is slow is still open when c2 writes, and when c1 gets once more.
-      const d = alias(cluster, 'd');
+      const d = randomName(cluster, 'd');
       workload.put(c1, d, 0);
       workload.settle();
       onFirst(cluster, (m) => m.kind === 'reply' && m.method === 'get', 100);
@@ -213,9 +213,9 @@ export const network: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a client tell its caller when the server comes back?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = kv(cluster);
-      const key = alias(cluster, 'a');
+      const key = randomName(cluster, 'a');
       workload.put(c1, key, 0);
       workload.settle();
       cluster.isolate(SERVER);
@@ -282,8 +282,8 @@ export const network: readonly Scenario[] = [
     lookAt: 'what does the client know after a timeout that it did not know before?',
     run(cluster) {
       const workload = kv(cluster);
-      const key = alias(cluster, 'a');
-      workload.put(cluster.cast.c1, key, 0);
+      const key = randomName(cluster, 'a');
+      workload.put(cluster.ids.c1, key, 0);
       workload.settle();
       cluster.network({ minMs: 500, typicalMs: 550, tailChance: 0 });
       for (const client of cluster.clients) {
@@ -308,9 +308,9 @@ export const network: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'a client finds its own value under the key: who else could have written that?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const workload = kv(cluster);
-      const key = alias(cluster, 'a');
+      const key = randomName(cluster, 'a');
       for (let version = 0; version < 3; version++) {
         const value = workload.newValue();
         const said: string[] = [];

@@ -1,5 +1,5 @@
 /** Part A: a server, and a client on a network that behaves. */
-import { alias, type Draw, type NodeId, planned, type Scenario } from 'faultlab';
+import { type Draw, type NodeId, planned, randomName, type Scenario } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
 import { actions, asks, describe, type Input, kv } from '../workload.ts';
@@ -19,7 +19,7 @@ export const server: readonly Scenario[] = [
     run(cluster) {
       const workload = kv(cluster);
       const { clients, draw } = cluster;
-      const [a, b, odd] = [alias(cluster, 'a'), alias(cluster, 'b'), anyText(draw, 40)];
+      const [a, b, odd] = [randomName(cluster, 'a'), randomName(cluster, 'b'), anyText(draw, 40)];
       const [x, y, long] = [workload.newValue(), workload.newValue(), anyText(draw, 100)];
       // What every object has anyway.
       const own = draw.pick(['constructor', 'toString', 'hasOwnProperty', '__proto__']);
@@ -74,7 +74,7 @@ export const server: readonly Scenario[] = [
     lookAt: 'what does the server compare, and what happens between comparing and writing?',
     run(cluster) {
       const workload = kv(cluster);
-      const key = alias(cluster, 'k');
+      const key = randomName(cluster, 'k');
       for (let version = 0; version < 10; version++) {
         const winners: string[] = [];
         for (const client of cluster.clients) {

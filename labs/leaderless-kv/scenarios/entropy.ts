@@ -100,8 +100,8 @@ export const entropy: readonly Scenario[] = [
         rule: 'While no copies differ, a node sends at most 1000 bytes a second (contract, QUIET_BYTES_PER_SECOND)',
         evidence: `from 10 s to 20 s after the last put, with ${MANY_KEYS} keys, each node sent ${rate} bytes a second`,
       });
-      cluster.tell(`at rest, a node sends ${rate} bytes a second`);
-      replaceDisk(cluster, cluster.cast.n1);
+      cluster.reportMetric(`at rest, a node sends ${rate} bytes a second`);
+      replaceDisk(cluster, cluster.ids.n1);
       expectConverged(cluster);
     }),
     seeds: FEW_SEEDS,
@@ -133,7 +133,7 @@ export const entropy: readonly Scenario[] = [
         rule: 'To repair one key of 200, messages name at most 50 keys (handout, The contract)',
         evidence,
       });
-      cluster.tell(evidence);
+      cluster.reportMetric(evidence);
     }),
     seeds: FEW_SEEDS,
   },

@@ -1,5 +1,5 @@
 /** Part F: what three settings of R and W cost, with a partition (CAP) and without one (PACELC). */
-import type { Cluster, Measure, NodeId, Scenario } from 'faultlab';
+import type { ChartSeries, Cluster, NodeId, Scenario } from 'faultlab';
 import { s } from '../../kit/words.ts';
 import { BOOT_MS, clientsIn } from '../clients.ts';
 import { type Level, NEEDED } from '../contract.ts';
@@ -22,7 +22,7 @@ const percentOf = <Item>(items: readonly Item[], holds: (item: Item) => boolean)
   mean(items.map((item) => (holds(item) ? 100 : 0)));
 const isOk = ({ answer }: Call) => answer?.ok === true;
 const tookMs = ({ answer, callAtMs }: Call) => (answer?.atMs ?? callAtMs) - callAtMs;
-const row = (name: string, unit: string, read: () => number): Measure => ({
+const row = (name: string, unit: string, read: () => number): ChartSeries => ({
   name,
   unit,
   of: 'level',
@@ -48,7 +48,7 @@ function expectPrompt(cluster: Cluster, call: Call, limitMs = Number.POSITIVE_IN
 /** Each setting has a key. In each round, a client at each node writes it and then reads it. */
 function measurePartition(cluster: Cluster): void {
   const clients = clientsIn(cluster);
-  const { nodes, cast } = cluster;
+  const { nodes, ids: cast } = cluster;
   const roundMs = 250;
   const promptMs = 100;
   const trials = SETTINGS.map((setting) => ({
@@ -86,19 +86,19 @@ function measurePartition(cluster: Cluster): void {
   cluster.network({ tailChance: 0 });
   // A call that is still under way when the cut comes may fail.
   const before = phase().filter((call) => call.answer !== undefined || canSucceed(call));
-  cluster.mark(`${cast.n3} is cut off from ${cast.n1} and ${cast.n2}`);
+  cluster.markChart(`${cast.n3} is cut off from ${cast.n1} and ${cast.n2}`);
   cluster.isolate(cast.n3);
   const during = phase();
   const summary = trials.map(({ name, puts, gets }) => {
     const [written, read] = [last(puts, ROUNDS), last(gets, ROUNDS)];
     return `${name} in the partition: puts ${percentOf(written, isOk)} % ok, gets ${percentOf(read, isOk)} % ok, ${percentStale(cluster, read)} % stale`;
   });
-  cluster.mark('the network is whole again');
+  cluster.markChart('the network is whole again');
   cluster.heal();
   clients.succeed([...before, ...during.filter(canSucceed), ...phase()]);
   clients.resolve(during);
   for (const call of during.filter(canSucceed)) expectPrompt(cluster, call, promptMs);
-  for (const line of summary) cluster.tell(line);
+  for (const line of summary) cluster.reportMetric(line);
 }
 
 const NEAR_MS = 15;
@@ -115,7 +115,7 @@ function setDistance(cluster: Cluster, one: NodeId, other: NodeId, ms: number): 
 /** In each round a client writes a new key, and as soon as that has succeeded, another reads it on the near node. */
 function measureDistance(cluster: Cluster): void {
   const clients = clientsIn(cluster);
-  const { n1, n2, n3 } = cluster.cast;
+  const { n1, n2, n3 } = cluster.ids;
   const roundMs = 500;
   const puts: Call[] = [];
   const gets: Get[] = [];
@@ -128,7 +128,7 @@ function measureDistance(cluster: Cluster): void {
     row('stale gets', '%', () => percentStale(cluster, gets.slice(-1))),
   ]);
   for (const [i, setting] of SETTINGS.entries()) {
-    if (i > 0) cluster.mark(`from ${SETTINGS[i - 1]?.name} to ${setting.name}`);
+    if (i > 0) cluster.markChart(`from ${SETTINGS[i - 1]?.name} to ${setting.name}`);
     for (const key of newKeys(cluster, ROUNDS)) {
       cluster.run(BOOT_MS);
       const [put, get] = [clients.put(n1, key, setting.put), clients.get(n2, key, setting.get)];
@@ -137,7 +137,7 @@ function measureDistance(cluster: Cluster): void {
       gets.push(get);
       cluster.run(roundMs - (cluster.nowMs % roundMs));
     }
-    cluster.tell(
+    cluster.reportMetric(
       `${setting.name}: a put takes ${meanMs(puts, ROUNDS)} ms, a get ${meanMs(gets, ROUNDS)} ms, ${percentStale(cluster, gets.slice(-ROUNDS))} % stale`,
     );
   }

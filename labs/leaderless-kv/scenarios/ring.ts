@@ -99,7 +99,7 @@ export const ring: readonly Scenario[] = [
         rule: 'Of ten nodes, none owns more than 1.5 times the mean (handout, The contract)',
         evidence: `${node} is an owner of ${count} of ${KEYS} keys; the mean is ${mean}`,
       });
-      cluster.tell(`the fullest node owns ${(count / mean).toFixed(2)} times the mean`);
+      cluster.reportMetric(`the fullest node owns ${(count / mean).toFixed(2)} times the mean`);
     },
   },
   {

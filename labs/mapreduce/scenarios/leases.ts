@@ -31,11 +31,11 @@ export const leases: readonly Scenario[] = [
       const jobs = orders(cluster);
       jobs.order({ words: usual(8), reduces: 3 });
       cluster.run(cluster.draw.int(30, 380));
-      cluster.crash(whoRuns(cluster, 'map') ?? cluster.cast.w1);
+      cluster.crash(whoRuns(cluster, 'map') ?? cluster.ids.w1);
       // The first worker stays away, and its disk with it. The second comes back.
       cluster.runUntil(() => whoRuns(cluster, 'reduce') !== undefined, MENDED_MS);
       cluster.run(cluster.draw.int(0, 60));
-      const second = whoRuns(cluster, 'reduce') ?? cluster.cast.w2;
+      const second = whoRuns(cluster, 'reduce') ?? cluster.ids.w2;
       cluster.crash(second);
       cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(second));
       jobs.settle(MENDED_MS, MENDED);
@@ -74,7 +74,7 @@ export const leases: readonly Scenario[] = [
       cluster.runUntil(() => endedTasks(runsOf(cluster), job.id, 'map').size === 8, 5000);
       // Before the first reduce task has fetched anything, or before the next ones do.
       if (cluster.draw.chance(0.5)) cluster.run(cluster.draw.int(5, 100));
-      const worker = whoHas(cluster) ?? cluster.cast.w1;
+      const worker = whoHas(cluster) ?? cluster.ids.w1;
       cluster.wipe(worker);
       if (cluster.seed % 2 === 0)
         cluster.after(cluster.draw.int(10, 500), () => cluster.restart(worker));

@@ -60,7 +60,7 @@ export const phases: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a worker do when there is nothing to do?',
     run(cluster) {
-      const { w4 } = cluster.cast;
+      const { w4 } = cluster.ids;
       const workers = cluster.nodes.filter((node) => node.startsWith('w'));
       cluster.absent(w4);
       const jobs = orders(cluster);
@@ -77,7 +77,7 @@ export const phases: readonly Scenario[] = [
       cluster.expect(idle.length === 0, {
         ruleId: 'idle-worker',
         rule: 'All workers take part in a job that has enough tasks (handout, The contract)',
-        evidence: `${job.id} had 12 map tasks of equal length, and ${idle.join(', ')} ran none of its tasks${cluster.silence(...idle)}`,
+        evidence: `${job.id} had 12 map tasks of equal length, and ${idle.join(', ')} ran none of its tasks${cluster.describeSilence(...idle)}`,
       });
     },
   },

@@ -134,8 +134,8 @@ export const zombies: readonly Scenario[] = [
       const { orderedMs } = jobs.order({ words: usual(12), reduces: 4 });
       const limit = `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWER} times slower`;
       const { doneMs = 0 } = jobs.settle(SLOW_JOB_MS, limit);
-      cluster.tell(`done after ${s(doneMs - orderedMs)}`);
-      for (const line of bars(cluster, orderedMs)) cluster.tell(line);
+      cluster.reportMetric(`done after ${s(doneMs - orderedMs)}`);
+      for (const line of bars(cluster, orderedMs)) cluster.reportMetric(line);
     },
   },
   {

@@ -18,7 +18,7 @@ function withoutNewcomers(cluster: Cluster): void {
   const newcomers = newcomersOf(cluster);
   for (const node of newcomers) cluster.absent(node);
   const who = newcomers.length < 4 ? newcomers.join(', ') : `${newcomers.length} members`;
-  cluster.mark(`${who} will join later`);
+  cluster.markChart(`${who} will join later`);
 }
 
 export const change: readonly Scenario[] = [
@@ -30,7 +30,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a newcomer need to know, and who needs to know of it?',
     run(cluster) {
-      const { n2, j1, j2 } = cluster.cast;
+      const { n2, j1, j2 } = cluster.ids;
       const members = group(cluster);
       withoutNewcomers(cluster);
       cluster.run(1000);
@@ -51,7 +51,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which members knew that it leaves when it was switched off?',
     run(cluster) {
-      const { n2, n4, n5, n6, j1 } = cluster.cast;
+      const { n2, n4, n5, n6, j1 } = cluster.ids;
       const members = group(cluster);
       withoutNewcomers(cluster);
       cluster.run(1000);
@@ -78,7 +78,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
-      const { n3 } = cluster.cast;
+      const { n3 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       for (let life = 1; life <= 2; life++) {
@@ -105,7 +105,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how old is this news, and what did this member still know of the one it is about?',
     run(cluster) {
-      const { n4, n5, j1 } = cluster.cast;
+      const { n4, n5, j1 } = cluster.ids;
       const members = group(cluster);
       withoutNewcomers(cluster);
       cluster.run(1000);
@@ -134,7 +134,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a newcomer do when nobody answers?',
     run(cluster) {
-      const { j1, j2 } = cluster.cast;
+      const { j1, j2 } = cluster.ids;
       const members = group(cluster);
       withoutNewcomers(cluster);
       cluster.run(1000);
@@ -158,7 +158,7 @@ export const change: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'when nobody answers in time, who is slow?',
     run(cluster) {
-      const { n2, n4 } = cluster.cast;
+      const { n2, n4 } = cluster.ids;
       const members = group(cluster);
       for (const other of cluster.nodes) {
         if (other === n2) continue;
@@ -166,11 +166,11 @@ export const change: readonly Scenario[] = [
         cluster.network(slow, { from: n2, to: other });
         cluster.network(slow, { from: other, to: n2 });
       }
-      cluster.mark(`each message from or to ${n2} takes 0.3 s`);
+      cluster.markChart(`each message from or to ${n2} takes 0.3 s`);
       const doubtsOf = () => members.doubts.get(n2) ?? 0;
       cluster.runUntil(() => doubtsOf() > DOUBTS_MAX, 20_000);
       const doubts = doubtsOf();
-      cluster.tell(`${n2}, which is slow, suspected others ${doubts} times`);
+      cluster.reportMetric(`${n2}, which is slow, suspected others ${doubts} times`);
       cluster.expect(doubts <= DOUBTS_MAX, {
         kind: 'safety',
         ruleId: 'blames-others',
@@ -200,7 +200,7 @@ export const change: readonly Scenario[] = [
           cluster.run(50);
         }
         waiting = waiting.slice(joining);
-        cluster.mark(`${size} members`);
+        cluster.markChart(`${size} members`);
         members.agree();
         expectThrift(cluster, 2000);
       }
@@ -236,7 +236,7 @@ export const change: readonly Scenario[] = [
       const members = group(cluster);
       members.bringBack();
       members.calmDown();
-      members.expectWatchful(cluster.nodes.at(-1) ?? cluster.cast.n1);
+      members.expectWatchful(cluster.nodes.at(-1) ?? cluster.ids.n1);
     },
   },
 ];

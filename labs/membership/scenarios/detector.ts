@@ -15,7 +15,7 @@ export const detector: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a heartbeat change, and what does time change?',
     run(cluster) {
-      const { h1 } = cluster.cast;
+      const { h1 } = cluster.ids;
       const watched = hearts(cluster);
       watched.beat(h1, 500);
       watched.hear(h1, 15);
@@ -36,7 +36,7 @@ export const detector: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how long is a silence, in intervals that are usual on this link?',
     run(cluster) {
-      const { h1, h2 } = cluster.cast;
+      const { h1, h2 } = cluster.ids;
       const watched = hearts(cluster);
       const level = (name: string, read: () => number) =>
         ({ name, unit: '', of: 'level', read }) as const;
@@ -48,7 +48,7 @@ export const detector: readonly Scenario[] = [
       watched.beat(h1, 100);
       watched.beat(h2, 1500);
       watched.hear(h2, 11);
-      cluster.mark(`${h1} and ${h2} crash`);
+      cluster.markChart(`${h1} and ${h2} crash`);
       cluster.crash(h1);
       cluster.crash(h2);
       watched.expectDead(h1);
@@ -66,7 +66,7 @@ export const detector: readonly Scenario[] = [
     run(cluster) {
       const watched = hearts(cluster);
       cluster.network({ minMs: 2, typicalMs: 2, tailChance: 0 });
-      const { w1, h1, h2, h3 } = cluster.cast;
+      const { w1, h1, h2, h3 } = cluster.ids;
       for (const [heart, everyMs] of [
         [h1, 100],
         [h2, 400],
@@ -109,7 +109,7 @@ export const detector: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the pause itself do to what is usual?',
     run(cluster) {
-      const { h1 } = cluster.cast;
+      const { h1 } = cluster.ids;
       const watched = hearts(cluster);
       watched.beat(h1, 200);
       watched.hear(h1, 25);
@@ -129,7 +129,7 @@ export const detector: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'for how long does an old interval count, and does a new one get in?',
     run(cluster) {
-      const { h1, h2 } = cluster.cast;
+      const { h1, h2 } = cluster.ids;
       const watched = hearts(cluster);
       // One becomes quicker, and the other slower.
       watched.beat(h1, 1000);
@@ -153,7 +153,7 @@ export const detector: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which clock tells how long a silence is: the one that people can set?',
     run(cluster) {
-      const { w1, h1, h2 } = cluster.cast;
+      const { w1, h1, h2 } = cluster.ids;
       const watched = hearts(cluster);
       watched.beat(h1, 300);
       watched.beat(h2, 300);

@@ -16,7 +16,7 @@ export const swim: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'who told it so, and what had that member seen?',
     run(cluster) {
-      const { n3, n9 } = cluster.cast;
+      const { n3, n9 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       members.crash(n3);
@@ -36,7 +36,7 @@ export const swim: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'whom can a member ask that does not get an answer itself, and how many of them?',
     run(cluster) {
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       const members = group(cluster);
       cluster.network({ tailChance: 0 });
       members.isCalm = true;
@@ -56,7 +56,7 @@ export const swim: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a member refute that it is suspected, and how long does it have?',
     run(cluster) {
-      const { n2, n5, n7 } = cluster.cast;
+      const { n2, n5, n7 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       for (const node of [n2, n5]) {
@@ -77,7 +77,7 @@ export const swim: readonly Scenario[] = [
       const members = group(cluster);
       cluster.network({ dropChance: 0.1, duplicateChance: 0.05 });
       cluster.run(12_000);
-      members.expectWatchful(cluster.cast.n4);
+      members.expectWatchful(cluster.ids.n4);
       tell(cluster);
     },
   },
@@ -90,7 +90,7 @@ export const swim: readonly Scenario[] = [
     lookAt:
       'of two pieces of news about one member, which is newer, and which member decides that?',
     run(cluster) {
-      const { n4, n6 } = cluster.cast;
+      const { n4, n6 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       for (let life = 1; life <= 2; life++) {
@@ -137,7 +137,7 @@ export const swim: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what has a member received while it was paused, and which of its timers fire then?',
     run(cluster) {
-      const { n3, n5 } = cluster.cast;
+      const { n3, n5 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       // It has begun to doubt some of the others when it falls asleep.
@@ -161,7 +161,7 @@ export const swim: readonly Scenario[] = [
     lookAt: 'how many others does a member talk to in a second, and does that grow with the group?',
     run(cluster) {
       expectThrift(cluster, 2000);
-      group(cluster).expectWatchful(cluster.cast.n7);
+      group(cluster).expectWatchful(cluster.ids.n7);
       tell(cluster);
     },
   },
@@ -173,7 +173,7 @@ export const swim: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'which suspicion does this timer belong to, and what has been said since?',
     run(cluster) {
-      const { n4, n6 } = cluster.cast;
+      const { n4, n6 } = cluster.ids;
       const members = group(cluster);
       cluster.run(1000);
       for (let i = 0; i < 8; i++) {
@@ -206,7 +206,7 @@ export const swim: readonly Scenario[] = [
       members.bringBack();
       members.calmDown();
       const up = cluster.nodes.filter((node) => cluster.isUp(node));
-      members.expectWatchful(up.at(-1) ?? cluster.cast.n1);
+      members.expectWatchful(up.at(-1) ?? cluster.ids.n1);
     },
   },
 ];
@@ -215,7 +215,7 @@ export const swim: readonly Scenario[] = [
 function tell(cluster: Cluster): void {
   const { worstMs } = group(cluster);
   const perMember = cluster.count('messages') / cluster.nodes.length / (cluster.nowMs / 1000);
-  cluster.tell(
+  cluster.reportMetric(
     `all agreed after ${(worstMs / 1000).toFixed(1)} s at worst; ${perMember.toFixed(1)} messages per member and second (at most ${MESSAGES_MAX})`,
   );
 }

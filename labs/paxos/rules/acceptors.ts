@@ -2,7 +2,7 @@
  * Holds each reply of an acceptor against its other replies, of all lives. Replies wait for the disk and may leave
  * in any order, so nothing is concluded from the order in which they leave.
  */
-import type { Invariant, NodeId, Watch, WireMessage } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import { s } from '../../kit/words.ts';
 import {
@@ -23,7 +23,7 @@ type Yes = Said<{ readonly ballot: Ballot; readonly method: string }>;
 
 class Dossier {
   readonly #id: NodeId;
-  readonly #watch: Watch;
+  readonly #watch: InvariantContext;
   crashedMs = -1;
   #forgotten: Slot = 0;
   #highest: Yes | undefined;
@@ -34,7 +34,7 @@ class Dossier {
   readonly #promises: Said<Prepare & Promised>[] = [];
   readonly #accepted: Said<Proposal>[] = [];
 
-  constructor(id: NodeId, watch: Watch) {
+  constructor(id: NodeId, watch: InvariantContext) {
     this.#id = id;
     this.#watch = watch;
   }

@@ -1,12 +1,16 @@
 /** Holds what nodes take for chosen against what is, and what acceptors are told to forget against what replicas have. */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 import type { Outputs, Slot } from '../contract.ts';
 import { ledgerOf } from '../ledger.ts';
 import { valueWords } from '../words.ts';
 import { concernsAcceptor } from './form.ts';
 
-export function expectChosen(watch: Watch, node: NodeId, { slot, value }: Outputs['apply']): void {
+export function expectChosen(
+  watch: InvariantContext,
+  node: NodeId,
+  { slot, value }: Outputs['apply'],
+): void {
   const ledger = ledgerOf(watch);
   const choice = ledger.chosen.get(slot);
   if (choice !== undefined && choice.value === value) return;

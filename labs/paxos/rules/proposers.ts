@@ -2,7 +2,7 @@
  * Holds each proposal against the promises that had reached its proposer. So a mistake is found when it is made, and
  * not only in the rare run in which two values get chosen.
  */
-import type { Invariant, NodeId, Watch } from 'faultlab';
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { callsOf, lastCalls } from '../../kit/calls.ts';
 import { s } from '../../kit/words.ts';
 import {
@@ -43,7 +43,7 @@ const reportWords = ({ acceptor, proposal }: Report) =>
   `${acceptor} ${proposal ? `${valueWords(proposal.value)} in ${ballotWords(proposal.ballot)}` : 'nothing'}`;
 
 /** Who was first to let go of a slot, as far as that is still known. */
-function forgetting(watch: Watch, slot: number): string {
+function forgetting(watch: InvariantContext, slot: number): string {
   const call = callsOf(watch).find(
     ({ method, args }) =>
       method === 'forget' && ((args as { below?: number } | null)?.below ?? 0) > slot,
@@ -51,7 +51,7 @@ function forgetting(watch: Watch, slot: number): string {
   return call === undefined ? '' : ` by ${call.from} at ${s(call.atMs)}`;
 }
 
-function expectSafe(proposal: Proposal, reports: readonly Report[], watch: Watch): void {
+function expectSafe(proposal: Proposal, reports: readonly Report[], watch: InvariantContext): void {
   const { ballot, slot, value } = proposal;
   const { majority, acceptors, replicas, chosen, offered } = ledgerOf(watch);
   const choice = chosen.get(slot);

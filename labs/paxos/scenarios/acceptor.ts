@@ -16,7 +16,7 @@ const ONE = { a: 1, t: 1 };
 
 /** The acceptor loses power, and all that is not synced, in the instant in which its first reply leaves. */
 function crashAtReply(cluster: Cluster, ...requests: readonly Request[]): void {
-  const { a1 } = cluster.cast;
+  const { a1 } = cluster.ids;
   cluster.run(BOOT_MS);
   cluster.onCrash(a1, 'lose');
   cluster.crashAt(a1, 'send', 1);
@@ -28,9 +28,9 @@ function crashAtReply(cluster: Cluster, ...requests: readonly Request[]): void {
 
 const actions = {
   prepare: (cluster: Cluster, { round, slot }: { round: number; slot: number }) =>
-    send(cluster, cluster.cast.a1, prepare(ballot(round), slot)),
+    send(cluster, cluster.ids.a1, prepare(ballot(round), slot)),
   accept: (cluster: Cluster, { round, slot }: { round: number; slot: number }) =>
-    send(cluster, cluster.cast.a1, accept(ballot(round), slot, `v${round}-${slot}`)),
+    send(cluster, cluster.ids.a1, accept(ballot(round), slot, `v${round}-${slot}`)),
 };
 
 export const acceptor: readonly Scenario[] = [
@@ -42,7 +42,7 @@ export const acceptor: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how are two ballots compared?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       const promised = ballot(round, 'p5');
       ask(
@@ -70,7 +70,7 @@ export const acceptor: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a promise tell its proposer?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       for (const [later, slots] of [[0, 2, 3], [2, 5], [0]].entries()) {
         const next = ballot(round + later);
@@ -92,7 +92,7 @@ export const acceptor: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'may a lower proposal replace a higher one?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       ask(
         cluster,
@@ -113,7 +113,7 @@ export const acceptor: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what is on the disk when a reply leaves?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       cluster.disk(a1, { fsyncMs: 20 });
       // Each request once, and then twice at a time: the second one finds its work done, but not yet durable.
@@ -152,7 +152,7 @@ export const acceptor: readonly Scenario[] = [
     lookAt: 'what can happen during an await?',
     run(cluster) {
       cluster.run(3000);
-      ask(cluster, cluster.cast.a1, prepare(ballot(100)));
+      ask(cluster, cluster.ids.a1, prepare(ballot(100)));
     },
   },
 ];

@@ -53,7 +53,7 @@ export const forgetting: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what may an acceptor forget?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       ask(
         cluster,
@@ -75,7 +75,7 @@ export const forgetting: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'who knows what all replicas have?',
     run(cluster) {
-      const { a1 } = cluster.cast;
+      const { a1 } = cluster.ids;
       cluster.filter(({ to, method }) => (to === a1 && method === 'forget' ? 'drop' : undefined));
       cluster.note(`each forget to ${a1} is lost`);
       fill(cluster, settle(cluster));

@@ -80,7 +80,7 @@ export const log: readonly Scenario[] = [
     lookAt: 'what does a new leader owe the slots before its first command?',
     run(cluster) {
       const { replicas } = ledgerOf(cluster);
-      const { a1, a2, a3 } = cluster.cast;
+      const { a1, a2, a3 } = cluster.ids;
       for (const node of replicas) cluster.absent(node);
       const last = newValue(cluster);
       ask(
@@ -173,7 +173,7 @@ export const log: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what must a replica remember, even before part D?',
     run(cluster) {
-      const { r1, a1, a2, a3 } = cluster.cast;
+      const { r1, a1, a2, a3 } = cluster.ids;
       cluster.disk(r1, { fsyncMs: 30 });
       cluster.onCrash(r1, 'lose');
       elect(cluster);

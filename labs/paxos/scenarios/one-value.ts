@@ -27,7 +27,7 @@ export const oneValue: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
-      const { p1, p2 } = cluster.cast;
+      const { p1, p2 } = cluster.ids;
       expectDecided(cluster, p1);
       expectDecided(cluster, p2);
     },
@@ -42,10 +42,10 @@ export const oneValue: readonly Scenario[] = [
     run(cluster) {
       const [back, gone] = cluster.draw.shuffle(ledgerOf(cluster).acceptors) as [NodeId, NodeId];
       crashAll(cluster, [back, gone]);
-      decide(cluster, cluster.cast.p1);
+      decide(cluster, cluster.ids.p1);
       cluster.run(2500);
       cluster.restart(back);
-      expectDecided(cluster, cluster.cast.p1);
+      expectDecided(cluster, cluster.ids.p1);
     },
   },
   {
@@ -71,7 +71,7 @@ export const oneValue: readonly Scenario[] = [
       crashAll(cluster, gone);
       // The reply that matters is neither the first nor the last.
       cluster.filter(({ from }) => 1 + 12 * Math.max(0, [one, three, two].indexOf(from)));
-      expectDecided(cluster, cluster.cast.p1);
+      expectDecided(cluster, cluster.ids.p1);
     },
   },
   {
@@ -82,7 +82,7 @@ export const oneValue: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a refusal tell about the next round to try?',
     run(cluster) {
-      const { p1, a1, a2, a3 } = cluster.cast;
+      const { p1, a1, a2, a3 } = cluster.ids;
       cluster.filter(({ from, to, method }) =>
         from === p1 && to !== a1 && method === 'accept' ? 'drop' : undefined,
       );
@@ -105,7 +105,7 @@ export const oneValue: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what must a proposer remember?',
     run(cluster) {
-      const { p1, a1 } = cluster.cast;
+      const { p1, a1 } = cluster.ids;
       cluster.disk(p1, { fsyncMs: 30 });
       cluster.onCrash(p1, 'lose');
       cluster.filter(({ to, method }) => (to !== a1 && method === 'accept' ? 'drop' : undefined));
@@ -140,10 +140,10 @@ export const oneValue: readonly Scenario[] = [
     sweep: ['fsync', 'send'],
     lookAt: 'what does the node remember of the step at which it crashed?',
     run(cluster) {
-      const { p1, p2 } = cluster.cast;
+      const { p1, p2 } = cluster.ids;
       decide(cluster, p1);
       cluster.run(300);
-      powerFailure(cluster, cluster.cast.a1);
+      powerFailure(cluster, cluster.ids.a1);
       decide(cluster, p2);
       cluster.run(300);
       recover(cluster);
@@ -158,7 +158,7 @@ export const oneValue: readonly Scenario[] = [
     ...storm({ durationMs: 2000, asks: ['decide'] }),
     lookAt: 'to which ballot does a late reply belong?',
     run(cluster) {
-      const { p1, p2, p3 } = cluster.cast;
+      const { p1, p2, p3 } = cluster.ids;
       recover(cluster);
       expectDecided(cluster, p1, p2, p3);
     },

@@ -8,7 +8,7 @@ import { expectAnswer, read } from '../reads.ts';
 import { commit, elect, lose, loseNothing, propose, settle, WITHIN_MS } from '../workload.ts';
 
 const fsyncsOf = (cluster: Cluster) =>
-  cluster.nodes.reduce((sum, node) => sum + cluster.passed(node, 'fsync'), 0);
+  cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
 
 export const reading: readonly Scenario[] = [
   {
@@ -47,7 +47,7 @@ export const reading: readonly Scenario[] = [
       cluster.pause(leader);
       cluster.clockRate(leader, 0.01);
       // One acceptor stays with it, and goes on saying ok.
-      const behind = [leader, cluster.cast.a1];
+      const behind = [leader, cluster.ids.a1];
       cluster.partition(behind, without(cluster.nodes, ...behind));
       commit(cluster, without(ledgerOf(cluster).replicas, leader));
       cluster.clockRate(leader, 1);

@@ -60,7 +60,7 @@ const guarded: ServerScenario = {
       lookAt: 'what is the primary waiting for?',
     });
     await workload.stop();
-    drill.tell(
+    drill.reportMetric(
       `${(await walMb(primary)).toFixed(0)} MB of WAL, ${percent(await freeShare(primary))} of the disk free`,
     );
     await expectFollows(drill, await catchingUp(drill, standby));

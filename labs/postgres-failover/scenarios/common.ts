@@ -1,6 +1,5 @@
 /** What the scenarios of this lab share. */
 import {
-  type Broken,
   type Drill,
   lsnToBytes,
   type Members,
@@ -8,6 +7,7 @@ import {
   type PgServer,
   seconds,
   sleep,
+  type Violation,
   type Workload,
   type Write,
 } from 'faultlab';
@@ -83,7 +83,8 @@ export async function expectLeader(
   const [first] = few();
   const tookMs = (first?.answeredAtMs ?? 0) - sinceMs;
   drill.note(`${first?.node} acknowledges, ${(tookMs / leaseMs).toFixed(1)} lease periods later`);
-  if (tookMs > leaseMs / 10) drill.tell(`${when}: ${(tookMs / leaseMs).toFixed(1)} lease periods`);
+  if (tookMs > leaseMs / 10)
+    drill.reportMetric(`${when}: ${(tookMs / leaseMs).toFixed(1)} lease periods`);
   return drill.node(first?.node ?? '');
 }
 
@@ -123,7 +124,9 @@ export async function expectWhole(story: Story, lookAt: string): Promise<void> {
   );
   for (const { name } of drill.cluster.nodes) await drill.expectKept(workload, name, lookAt);
   const unknown = workload.with('unknown').length;
-  drill.tell(`${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`);
+  drill.reportMetric(
+    `${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`,
+  );
 }
 
 async function leaderOf({ drill }: Story): Promise<PgServer> {
@@ -157,7 +160,7 @@ async function streamsFromOne({ drill }: Story): Promise<boolean> {
 const notOneLine = (
   story: Story,
   what: string,
-): Omit<Broken, 'evidence'> & {
+): Omit<Violation, 'evidence'> & {
   evidence: () => Promise<string>;
 } => ({
   ruleId: 'not-rejoined',

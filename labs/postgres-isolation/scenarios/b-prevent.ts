@@ -177,7 +177,7 @@ const perform =
 function expectCommitted(drill: Drill, history: readonly Recorded[], share: number): void {
   const all = history.length - 1;
   const ok = history.filter(({ outcome }) => outcome === 'ok').length - 1;
-  drill.tell(`${ok} of ${all} transactions committed`);
+  drill.reportMetric(`${ok} of ${all} transactions committed`);
   drill.expect(ok >= share * all, {
     kind: 'liveness',
     ruleId: 'gives-up',

@@ -73,7 +73,7 @@ const fresh: ServerScenario = {
     await drill.submission();
     await readYourWrites(drill);
     const share = await oldReads(drill, 50);
-    drill.tell(
+    drill.reportMetric(
       `${share.toFixed(0)} statements on the primary for 100 reads that any node could serve`,
     );
     drill.expect(share <= 20, {

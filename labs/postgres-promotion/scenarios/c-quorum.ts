@@ -100,7 +100,9 @@ const nothingLost: ServerScenario = {
       standbys.filter((node) => node !== chosen),
     );
     const unknown = workload.with('unknown').length;
-    drill.tell(`${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`);
+    drill.reportMetric(
+      `${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`,
+    );
   },
 };
 

@@ -42,7 +42,7 @@ const both: ServerScenario = {
     await expectSalvaged(drill, parted);
     await expectUntouched(drill, parted);
     await expectOne(drill, parted);
-    drill.tell(`${parted.lost.length} rows of ${parted.old.name} are saved`);
+    drill.reportMetric(`${parted.lost.length} rows of ${parted.old.name} are saved`);
   },
 };
 
@@ -106,7 +106,7 @@ const cheap: ServerScenario = {
     await expectOne(drill, parted);
     const megabytes = (links.bytes(young.name, old.name) - before) / 1024 / 1024;
     const words = `${megabytes.toFixed(1)} MB went from ${young.name} to ${old.name}`;
-    drill.tell(`${words}; a copy of everything is more than 40 MB`);
+    drill.reportMetric(`${words}; a copy of everything is more than 40 MB`);
     drill.expect(megabytes <= REJOIN_MB_MAX, {
       ruleId: 'copied-all',
       rule: `Coming back costs only what differs: at most ${REJOIN_MB_MAX} MB here (handout, The contract)`,

@@ -147,7 +147,9 @@ const bounded: ServerScenario = {
     // Recycling may need another checkpoint to see that the slot has been given up.
     await primary.sql('CHECKPOINT');
     const size = await walMegabytes(primary);
-    drill.tell(`pg_wal has ${size} MB after ${WAL_MB_MAX + 20} MB of WAL that a standby missed`);
+    drill.reportMetric(
+      `pg_wal has ${size} MB after ${WAL_MB_MAX + 20} MB of WAL that a standby missed`,
+    );
     drill.expect(size <= WAL_MB_MAX, {
       ruleId: 'wal-unbounded',
       rule: `pg_wal stays within ${WAL_MB_MAX} MB, whoever is away (handout, The contract)`,

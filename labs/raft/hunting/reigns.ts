@@ -2,7 +2,7 @@
  * Plans that say who leads next, who hears it, and whom its entries reach. Faults at random times seldom make logs
  * that differ in the ways of Figures 7 and 8; a few short reigns of rivals do.
  */
-import type { Actions, Cast, Cluster, Draw, NodeId, StepOf } from 'faultlab';
+import type { Actions, Cluster, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
 import { restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { carries } from '../scenarios/steer.ts';
@@ -57,7 +57,7 @@ type ReignStep = StepOf<ReturnType<typeof reignActions>>;
 
 const REIGNS = 8;
 
-export function drawReigns(draw: Draw, cast: Cast): ReignStep[] {
+export function drawReigns(draw: Draw, cast: NodeIds): ReignStep[] {
   const nodes = Object.values<NodeId>(cast);
   const bare = Math.floor(nodes.length / 2);
   const steps: ReignStep[] = [];

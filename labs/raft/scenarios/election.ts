@@ -210,7 +210,7 @@ export const election: readonly Scenario[] = [
     lookAt: 'what does a candidate forget when it hears of a leader of its own term?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       // Three nodes sleep past their election timeouts, and wake up as candidates of one term.
       for (const node of [n4, n5]) cluster.clockRate(node, 0.1);
       cluster.run(50);

@@ -181,7 +181,7 @@ export const extensions: readonly Scenario[] = [
     lookAt: 'what does a new leader know of commitIndex? (§8, thesis §6.4 step 1)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       // n2 and n3 take the entry, but never hear that it is committed; n1 applies it and dies.
@@ -236,7 +236,7 @@ export const extensions: readonly Scenario[] = [
     lookAt: 'what exactly would a voter have to check before it says that it would vote?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);
@@ -271,7 +271,7 @@ export const extensions: readonly Scenario[] = [
     lookAt: 'what does a node do with the term in the reply to a pre-vote?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n2);

@@ -20,7 +20,7 @@ function powerOn(cluster: Cluster): void {
 /** n1 leads all. What it takes next it may count for itself only when its disk, which is slow, has it. */
 function expectCountedWhenDurable(cluster: Cluster): void {
   const workload = raft(cluster);
-  const { n1, n2, n3 } = cluster.cast;
+  const { n1, n2, n3 } = cluster.ids;
   cluster.isolate(n3);
   cluster.disk(n1, { fsyncMs: 300, writeMs: 5 });
   cluster.onCrash(n1, 'lose');
@@ -98,7 +98,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
     run(cluster) {
       const workload = raft(cluster);
-      makeLeader(cluster, cluster.cast.n1);
+      makeLeader(cluster, cluster.ids.n1);
       workload.commit();
       expectCountedWhenDurable(cluster);
     },
@@ -117,7 +117,7 @@ export const persistence: readonly Scenario[] = [
         cluster.onCrash(node, cluster.draw.pick(['lose', 'keep', 'torn'] as const));
         cluster.crashAt(node, boundary, cluster.draw.int(1, 4));
       });
-      cluster.sometimes('a node crashed at a boundary', cluster.hits('crash') > 0);
+      cluster.sometimes('a node crashed at a boundary', cluster.faultCount('crash') > 0);
     },
   },
   {
@@ -184,7 +184,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'what does a node know about its disk after an fsync has failed?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
@@ -251,7 +251,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n3);
       workload.commit();
       cluster.crash(n3);
@@ -280,7 +280,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'what does a follower answer when it has the entry already, but its disk does not?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);
@@ -304,7 +304,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'what may have changed while the candidate waited for its disk?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       cluster.run(50);
       // n1 is the first to campaign, and its disk takes more than a second for its vote.
       cluster.disk(n1, { fsyncMs: 2000 });
@@ -356,7 +356,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'when does currentTerm reach the disk, if the node does not vote? (Figure 2)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       makeLeader(cluster, n1);
       workload.commit();
@@ -395,7 +395,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'how do the files say that entries are gone?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n1);
@@ -426,7 +426,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'what does a node write when it boots, and is the vote in it?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       // n2 asks all for their votes, and only n1 hears it: both are in a term that the others do not know.
       for (const node of [n1, n3, n4, n5]) cluster.clockRate(node, 0.1);
       let isVoted = false;
@@ -467,7 +467,7 @@ export const persistence: readonly Scenario[] = [
     lookAt: 'what does a node know of its own disk once its log has been replaced?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n1);

@@ -87,7 +87,7 @@ export const replication: readonly Scenario[] = [
       'may a leader call an entry of an older term committed because a majority has it? (§5.4.2)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       // (a) n1 leads; its new entry reaches n2 only.
       makeLeader(cluster, n1);
       workload.commit();
@@ -182,7 +182,7 @@ export const replication: readonly Scenario[] = [
     lookAt: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n1);
@@ -211,7 +211,7 @@ export const replication: readonly Scenario[] = [
     lookAt: 'when exactly may a follower delete entries? (Figure 2, AppendEntries, 3)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);
@@ -234,7 +234,7 @@ export const replication: readonly Scenario[] = [
       cluster.restart(n1);
       cluster.heal();
       workload.commit();
-      cluster.sometimes('some AppendEntries came late', cluster.hits('late') > 0);
+      cluster.sometimes('some AppendEntries came late', cluster.faultCount('late') > 0);
     },
   },
   {
@@ -277,7 +277,7 @@ export const replication: readonly Scenario[] = [
       'which parts of nextIndex and matchIndex may outlive a term? (Figure 2, volatile state on leaders)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3, n4, n5 } = cluster.cast;
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
       // n2 takes ten entries from n1, and says so twice; the first reply is very late. The clocks of
@@ -326,7 +326,7 @@ export const replication: readonly Scenario[] = [
     lookAt: 'what does success in a reply say, and about which index?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       // n2 hears heartbeats and acknowledges them, but entries do not reach it; n3 is away.
@@ -391,7 +391,7 @@ export const replication: readonly Scenario[] = [
     lookAt: 'which messages reset the election timer, and does one that is refused?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);
@@ -453,7 +453,7 @@ export const replication: readonly Scenario[] = [
       'up to which entry has an AppendEntries shown that the logs agree? (Figure 2, AppendEntries, 5)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n1);
@@ -477,7 +477,7 @@ export const replication: readonly Scenario[] = [
     lookAt: 'is matchIndex worked out from what was sent, or from what it was before?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);

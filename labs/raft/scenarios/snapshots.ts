@@ -117,7 +117,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'what is a snapshot worth that ends before what has been applied already?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       workload.snapshotEvery = 5;
       makeLeader(cluster, n1);
       workload.commit();
@@ -188,7 +188,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n3);
       workload.commit();
       // n3 goes astray by thirty entries; the others commit half as many, with snapshots.
@@ -231,7 +231,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
       const [soon, later] = [index + 8, index + 10];
@@ -276,7 +276,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'what are the last index and term of a log without entries?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       cluster.isolate(n3);
@@ -302,7 +302,7 @@ export const snapshots: readonly Scenario[] = [
     lookAt: 'what does the leader conclude from the reply to InstallSnapshot?',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n2, n3 } = cluster.cast;
+      const { n1, n2, n3 } = cluster.ids;
       workload.snapshotEvery = 5;
       makeLeader(cluster, n1);
       workload.commit();
@@ -332,7 +332,7 @@ export const snapshots: readonly Scenario[] = [
       'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {
       const workload = raft(cluster);
-      const { n1, n3 } = cluster.cast;
+      const { n1, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       workload.commit();
       // n3 takes and applies what n1 sends, and n1 hears nothing of it.

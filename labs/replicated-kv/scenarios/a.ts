@@ -20,7 +20,7 @@ export const disk: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'where is a value when put resolves, and who reads it from there after a boot?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.run(1);
       programs.expectPut(s1, 'on a disk without any fault');
@@ -41,7 +41,7 @@ export const disk: readonly Scenario[] = [
     seeds: { test: 6, grade: 60 },
     lookAt: 'what may a crash still take back when put resolves, or when get does?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.disk(s1, { fsyncMs: 5, writeMs: 1 });
       cluster.run(1);
@@ -56,7 +56,7 @@ export const disk: readonly Scenario[] = [
         programs.expectAll(s1, 2);
       }
       programs.expectPut(s1, 'after six crashes');
-      cluster.sometimes('the store crashed', cluster.hits('crash') > 0);
+      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 0);
     },
   },
   {
@@ -67,15 +67,18 @@ export const disk: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.disk(s1, { fsyncMs: 10, writeMs: 0.05 });
       cluster.run(100);
       programs.expectPut(s1, 'with an fsync of 10 ms');
-      const [before, startMs] = [cluster.passed(s1, 'fsync'), cluster.nowMs];
+      const [before, startMs] = [cluster.boundaryCount(s1, 'fsync'), cluster.nowMs];
       programs.work(s1, { callers: 20, puts: 400, keys: 10 });
-      const [fsyncs, tookMs] = [cluster.passed(s1, 'fsync') - before, cluster.nowMs - startMs];
-      cluster.tell(`400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${s(tookMs)}`);
+      const [fsyncs, tookMs] = [
+        cluster.boundaryCount(s1, 'fsync') - before,
+        cluster.nowMs - startMs,
+      ];
+      cluster.reportMetric(`400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${s(tookMs)}`);
       const rule = '400 puts by 20 callers cost at most 100 fsyncs (handout, The contract)';
       cluster.expect(fsyncs <= 100, {
         kind: 'contract',
@@ -89,9 +92,9 @@ export const disk: readonly Scenario[] = [
         rule: '400 puts by 20 callers, with an fsync of 10 ms, take at most 1.2 s (handout, The contract)',
         evidence: `they took ${s(tookMs)}, with ${fsyncs} fsyncs`,
       });
-      const alone = cluster.passed(s1, 'fsync');
+      const alone = cluster.boundaryCount(s1, 'fsync');
       programs.work(s1, { callers: 1, puts: 50, keys: 10 });
-      const cost = cluster.passed(s1, 'fsync') - alone;
+      const cost = cluster.boundaryCount(s1, 'fsync') - alone;
       cluster.expect(cost <= 75, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
@@ -110,7 +113,7 @@ export const disk: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which records does nobody need any more, and since when?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.run(1);
       programs.expectPut(s1, 'with an empty log');
@@ -129,9 +132,9 @@ export const disk: readonly Scenario[] = [
       }
       const { draw } = cluster;
       // The log must not be rewritten all the time.
-      const before = cluster.passed(s1, 'fsync');
+      const before = cluster.boundaryCount(s1, 'fsync');
       programs.work(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
-      const cost = cluster.passed(s1, 'fsync') - before;
+      const cost = cluster.boundaryCount(s1, 'fsync') - before;
       cluster.expect(cost <= 300, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
@@ -149,7 +152,7 @@ export const disk: readonly Scenario[] = [
     sweep: ['fsync', 'write'],
     lookAt: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       const mode = SWEPT[(cluster.seed - 1) % SWEPT.length] ?? 'torn';
       cluster.onCrash(s1, mode);

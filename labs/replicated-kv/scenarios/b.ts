@@ -80,7 +80,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'whose disks have the entry when the put is acknowledged?',
     run(cluster) {
-      const { c1, c2, n2, n3 } = cluster.cast;
+      const { c1, c2, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       for (const node of [n2, n3]) cluster.disk(node, { fsyncMs: cluster.draw.int(5, 40) });
       programs.begin('sync');
@@ -111,7 +111,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how many are "all"?',
     run(cluster) {
-      const { c1, n3 } = cluster.cast;
+      const { c1, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('sync');
       programs.mustPut(c1, 'a1', 'all replicas are well');
@@ -137,7 +137,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which copies count, and when is one a copy?',
     run(cluster) {
-      const { c1, n1, n2, n3 } = cluster.cast;
+      const { c1, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'a1', 'all replicas are well');
@@ -175,7 +175,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which puts may be missing on a follower, and which may not?',
     run(cluster) {
-      const { c1, n1, n2, n3 } = cluster.cast;
+      const { c1, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       cluster.disk(n1, { fsyncMs: 15 });
       programs.begin('async');
@@ -222,7 +222,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
-      const { c1, n3 } = cluster.cast;
+      const { c1, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('async');
       let applied = 0;
@@ -260,7 +260,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does the primary learn where the log of the follower ends?',
     run(cluster) {
-      const { c1, n3 } = cluster.cast;
+      const { c1, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       for (let i = 1; i <= 30; i++) programs.mustPut(c1, `a${i}`, 'all replicas are well');
@@ -295,7 +295,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the primary do when it has thrown away what a follower lacks?',
     run(cluster) {
-      const { c1, n3 } = cluster.cast;
+      const { c1, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       const work = (client: NodeId, left: number) => {
@@ -382,7 +382,7 @@ export const replication: readonly Scenario[] = [
       })),
     ]),
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const programs = replicas(cluster);
       const copies = cluster.draw.pick([0, 0.1, 0.3]);
       cluster.filter((m) => {
@@ -409,7 +409,7 @@ export const replication: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
     run(cluster) {
-      const { c1, n1, n2, n3 } = cluster.cast;
+      const { c1, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'a1', 'all replicas are well');

@@ -37,14 +37,14 @@ function expectNothingLost(cluster: Cluster): void {
 function expectOnDisks(cluster: Cluster): void {
   const programs = replicas(cluster);
   blackout(cluster, programs.names);
-  programs.mustPut(cluster.cast.c2, 'end', 'all have lost power', FAILOVER_WITHIN_MS);
+  programs.mustPut(cluster.ids.c2, 'end', 'all have lost power', FAILOVER_WITHIN_MS);
   expectNothingLost(cluster);
 }
 
 /** While gets wait for the others, the primary takes a put of the same key that they never hear of. */
 function expectNotShown(cluster: Cluster): void {
   const programs = replicas(cluster);
-  const { c1, n1 } = cluster.cast;
+  const { c1, n1 } = cluster.ids;
   const alone = programs.newValue();
   cluster.filter(({ kind, method, body }: WireMessage) => {
     if (method !== 'append') return undefined;
@@ -84,7 +84,7 @@ const strike =
   (begin: (cluster: Cluster, node: NodeId) => (() => void) | undefined) =>
   (cluster: Cluster, { inMs, forMs, who, unsynced }: Strike): void =>
     cluster.after(inMs, () => {
-      const node = who === 'primary' ? replicas(cluster).primary || cluster.cast.n1 : who;
+      const node = who === 'primary' ? replicas(cluster).primary || cluster.ids.n1 : who;
       cluster.onCrash(node, unsynced);
       const end = begin(cluster, node);
       if (end !== undefined) cluster.after(forMs, end);
@@ -138,7 +138,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a replica do when the view names it as primary?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       for (let round = 1; round <= 3; round++) {
@@ -169,7 +169,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
     run(cluster) {
-      const { c1, c2, n1, n2 } = cluster.cast;
+      const { c1, c2, n1, n2 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'a1', 'all is well');
@@ -211,7 +211,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a follower do with an append of an epoch that is over?',
     run(cluster) {
-      const { c1, c2, n1 } = cluster.cast;
+      const { c1, c2, n1 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -249,7 +249,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a primary know, when it answers a get, that it still is one?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -280,7 +280,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'where is the promise when the reply to fence leaves?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -351,7 +351,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'an entry with the same index and another epoch: whose is right?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -397,7 +397,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which replica has most of what was acknowledged?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('async');
       const work = (i: number) => {
@@ -431,7 +431,7 @@ export const failover: readonly Scenario[] = [
       programs.settle();
       programs.mustPut(c2, 'b2', `${n1} is back`, FAILOVER_WITHIN_MS);
       programs.expectSame();
-      cluster.tell(`lost in the failover: ${gone.length} of ${acknowledged.length} puts`);
+      cluster.reportMetric(`lost in the failover: ${gone.length} of ${acknowledged.length} puts`);
       cluster.sometimes('something was lost', gone.length > 0);
     },
   },
@@ -460,7 +460,7 @@ export const failover: readonly Scenario[] = [
       }),
     ]),
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mingle(5000, 2, 40);
@@ -488,7 +488,7 @@ export const failover: readonly Scenario[] = [
     sweep: ['fsync', 'write'],
     lookAt: 'which operation was the last before the crash, and what does it leave?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const programs = replicas(cluster);
       for (const node of programs.names) cluster.onCrash(node, cluster.seed % 2 ? 'torn' : 'lose');
       programs.begin('quorum');
@@ -517,7 +517,7 @@ export const failover: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what may a primary have sent that is not on its own disk?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');

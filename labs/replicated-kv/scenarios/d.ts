@@ -11,7 +11,7 @@ const RANDOM = { test: 10, grade: 80 };
 const CREW = { n: 3, v: 1, c: 2 };
 
 /** The primary can no longer send to `node`, but still hears it. */
-const starve = (cluster: Cluster, node: NodeId) => cluster.cut(cluster.cast.n1, node);
+const starve = (cluster: Cluster, node: NodeId) => cluster.cut(cluster.ids.n1, node);
 
 function begin(cluster: Cluster, mode: Mode = 'quorum') {
   const sessions = sessionsOf(cluster);
@@ -46,7 +46,7 @@ export const sessions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the client know that the follower does not?',
     run(cluster) {
-      const { c1, n2, n3 } = cluster.cast;
+      const { c1, n2, n3 } = cluster.ids;
       const { sessions, programs } = begin(cluster);
       const first = programs.mustPut(c1, 'k1', 'all is well');
       sessions.mustRead(c1, first, n3, 'all is well');
@@ -68,7 +68,7 @@ export const sessions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which answers tell a client how far the others are?',
     run(cluster) {
-      const { c1, c2, c3, n2, n3 } = cluster.cast;
+      const { c1, c2, c3, n2, n3 } = cluster.ids;
       const { sessions, programs } = begin(cluster);
       sessions.mustRead(c2, programs.mustPut(c1, 'k1', 'all is well'), n3, 'all is well');
       starve(cluster, n3);
@@ -101,7 +101,7 @@ export const sessions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'whom must a follower ask before it answers?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, programs } = begin(cluster);
       const put = programs.mustPut(c1, 'k1', 'all is well');
       sessions.mustRead(c1, put, n3, 'all is well');
@@ -126,7 +126,7 @@ export const sessions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'the follower has the entry on its disk: what is it not sure of?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const { sessions, programs } = begin(cluster, 'sync');
       const first = programs.mustPut(c1, 'k1', 'all is well');
       sessions.mustRead(c2, first, n2, 'all is well');
@@ -168,7 +168,7 @@ export const sessions: readonly Scenario[] = [
       }),
     ),
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const { sessions, programs } = begin(cluster);
       const { draw } = cluster;
       const endMs = cluster.nowMs + 3500;
@@ -202,7 +202,7 @@ export const sessions: readonly Scenario[] = [
     lookAt: 'which wait does a mode save, and with which loss does it pay for that?',
     run(cluster) {
       const figures = (['sync', 'quorum', 'async'] as const).map((mode) => measure(cluster, mode));
-      for (const row of rowsOf(figures)) cluster.tell(row);
+      for (const row of rowsOf(figures)) cluster.reportMetric(row);
       const [sync, quorum, asynchronous] = figures;
       if (!sync || !quorum || !asynchronous) return;
       for (const { mode, lost } of [sync, quorum]) {

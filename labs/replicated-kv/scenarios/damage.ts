@@ -20,21 +20,21 @@ interface Strike {
 const faults = {
   crash(cluster, { inMs, unsynced }: Strike) {
     cluster.after(inMs, () => {
-      cluster.onCrash(cluster.cast.s1, unsynced);
-      cluster.crash(cluster.cast.s1);
+      cluster.onCrash(cluster.ids.s1, unsynced);
+      cluster.crash(cluster.ids.s1);
     });
   },
   fail(cluster, { inMs }: Strike) {
-    cluster.after(inMs, () => stores(cluster).failFsync(cluster.cast.s1));
+    cluster.after(inMs, () => stores(cluster).failFsync(cluster.ids.s1));
   },
   full(cluster, { inMs }: Strike) {
-    const limit = (bytes: number) => () => cluster.limitDisk(cluster.cast.s1, bytes);
-    cluster.after(inMs, () => limit(cluster.diskBytes(cluster.cast.s1))());
+    const limit = (bytes: number) => () => cluster.limitDisk(cluster.ids.s1, bytes);
+    cluster.after(inMs, () => limit(cluster.diskBytes(cluster.ids.s1))());
     cluster.after(inMs + 20, limit(Number.POSITIVE_INFINITY));
   },
   slow(cluster, { inMs }: Strike) {
-    cluster.after(inMs, () => cluster.disk(cluster.cast.s1, { fsyncMs: 20 }));
-    cluster.after(inMs + 60, () => cluster.disk(cluster.cast.s1, { fsyncMs: 1 }));
+    cluster.after(inMs, () => cluster.disk(cluster.ids.s1, { fsyncMs: 20 }));
+    cluster.after(inMs + 60, () => cluster.disk(cluster.ids.s1, { fsyncMs: 1 }));
   },
 } satisfies Actions;
 
@@ -47,7 +47,7 @@ export const damage: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'where does the next record begin, when only a part of the one before it is there?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.run(1);
       for (let round = 0; round < 6; round++) {
@@ -59,7 +59,7 @@ export const damage: readonly Scenario[] = [
         programs.expectAll(s1, 3);
       }
       programs.expectPut(s1, 'after six torn writes');
-      cluster.sometimes('the store crashed', cluster.hits('crash') > 6);
+      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);
     },
   },
   {
@@ -70,7 +70,7 @@ export const damage: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which bytes does the reader believe without a checksum?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.run(1);
       programs.expectPut(s1, 'before anything rots');
@@ -116,7 +116,9 @@ export const damage: readonly Scenario[] = [
         });
       }
       programs.expectLinearizable();
-      cluster.tell(`${noticed} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`);
+      cluster.reportMetric(
+        `${noticed} of ${cluster.nodes.length - 1} rotten bits noticed, 0 served`,
+      );
     },
   },
   {
@@ -127,7 +129,7 @@ export const damage: readonly Scenario[] = [
     seeds: { test: 6, grade: 60 },
     lookAt: 'what does the kernel do with the pages of a failed fsync? (handout, part A)',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.disk(s1, { fsyncMs: 2 });
       cluster.run(1);
@@ -162,7 +164,7 @@ export const damage: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what is in the file after an append that failed?',
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       cluster.run(1);
       programs.work(s1, { callers: 2, puts: 20, keys: 3, valueBytes: 100 });
@@ -200,7 +202,7 @@ export const damage: readonly Scenario[] = [
       }),
     ),
     run(cluster) {
-      const { s1 } = cluster.cast;
+      const { s1 } = cluster.ids;
       const programs = stores(cluster);
       programs.work(s1, { callers: 4, puts: 800, keys: 3, reads: 0.3, valueBytes: 300 });
       cluster.run(1000);

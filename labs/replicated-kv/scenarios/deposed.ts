@@ -18,7 +18,7 @@ export const deposed: readonly Scenario[] = [
     lookAt:
       'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -73,7 +73,7 @@ export const deposed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a primary do, at once, when it answers a fence?',
     run(cluster) {
-      const { c1, c2, n1, n2 } = cluster.cast;
+      const { c1, c2, n1, n2 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -122,7 +122,7 @@ export const deposed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'the entry is in some logs: what can a replaced primary say of it?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3 } = cluster.cast;
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -151,7 +151,7 @@ export const deposed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'a replica learns of a new epoch from an append: where does it keep that?',
     run(cluster) {
-      const { c1, c2, n1, n2, n3, n4, n5 } = cluster.cast;
+      const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -200,7 +200,7 @@ export const deposed: readonly Scenario[] = [
     lookAt:
       'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
     run(cluster) {
-      const { c1, c2, n1, n3 } = cluster.cast;
+      const { c1, c2, n1, n3 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');
@@ -249,7 +249,7 @@ export const deposed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'the last primary knew which entries are committed: since when does this one?',
     run(cluster) {
-      const { c1, c2, n1 } = cluster.cast;
+      const { c1, c2, n1 } = cluster.ids;
       const programs = replicas(cluster);
       programs.begin('quorum');
       programs.mustPut(c1, 'k1', 'all is well');

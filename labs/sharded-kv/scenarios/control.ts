@@ -113,7 +113,7 @@ export function expectOneHistory(cluster: Cluster): void {
 function finish(cluster: Cluster): void {
   expectOneHistory(cluster);
   const { num: latest } = view(cluster).latest;
-  sharded(cluster).loseLeaders(cluster.cast.c1);
+  sharded(cluster).loseLeaders(cluster.ids.c1);
   for (const num of [1, latest, -1])
     sharded(cluster).control1(sharded(cluster).reader, { kind: 'query', num });
   expectOneHistory(cluster);
@@ -172,7 +172,7 @@ export const control: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which changes make a configuration, and what is in it?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       const made: Config[] = [NO_CONFIG];
       const makes = (change: Change) => made.push(workload.change1(c1, change));
@@ -216,7 +216,7 @@ export const control: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'which shards may stay where they are?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       const { draw } = cluster;
       const all = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
@@ -254,7 +254,7 @@ export const control: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what decides which shard goes where, when two choices are equally good?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       workload.change1(c1, join('p', 'q', 'r'));
       for (const ids of ['ab', 'de', 'fg', 'hi']) {
@@ -284,7 +284,7 @@ export const control: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a controller know that it has made this change before?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.elect();
       workload.change1(c1, join('p', 'q'));
@@ -316,7 +316,7 @@ export const control: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a controller know that it still leads, and that it has applied everything?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       const old = workload.leader(CONTROLLERS);
       workload.change1(c1, join('p'));
@@ -343,7 +343,7 @@ export const control: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'does the snapshot hold all that a controller needs to decide as the others do?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.elect();
       workload.change1(c1, join('p', 'q'));
@@ -372,7 +372,7 @@ export const control: readonly Scenario[] = [
         ...actions,
         turns: (cluster, { untilMs }: { untilMs: number }) => {
           // One that stays, so that each of the others may always leave.
-          sharded(cluster).change1(cluster.cast.c1, join('p'));
+          sharded(cluster).change1(cluster.ids.c1, join('p'));
           turns(cluster, cluster.clients, untilMs);
         },
       },
@@ -391,7 +391,7 @@ export const control: readonly Scenario[] = [
       },
     ),
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       calm(cluster);
       const workload = sharded(cluster);
       cluster.run(Math.max(0, TURNS_MS - cluster.nowMs));

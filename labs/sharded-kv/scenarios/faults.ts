@@ -1,12 +1,12 @@
 /** Faults by role, and messages by what they are for: shared by the scenarios of all parts. */
 import {
   type Actions,
-  type Cast,
   type Cluster,
   clientsOf,
   type Draw,
   endAfter,
   type NodeId,
+  type NodeIds,
   type StepOf,
   type WireMessage,
 } from 'faultlab';
@@ -104,7 +104,7 @@ export interface PlanOptions {
 }
 
 /** Operations all the time, loss and delays, moves, and a fault about every second: all explicit. */
-export function plan(options: PlanOptions): (draw: Draw, cast: Cast) => ShardStep[] {
+export function plan(options: PlanOptions): (draw: Draw, cast: NodeIds) => ShardStep[] {
   const { durationMs, groups, faults, movers = [], shards = 4, reads = 0.3 } = options;
   return (draw, cast) => {
     const profile = {
@@ -143,7 +143,7 @@ export function plan(options: PlanOptions): (draw: Draw, cast: Cast) => ShardSte
  * faults. Where times matter a late message is refused, so none is later than the bound on clocks.
  */
 export function disturbed<const Use extends { readonly atMs: number }>(
-  [draw, cast]: readonly [Draw, Cast],
+  [draw, cast]: readonly [Draw, NodeIds],
   durationMs: number,
   use: Use,
 ): (ShardStep | Use)[] {

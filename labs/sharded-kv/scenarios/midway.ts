@@ -41,7 +41,7 @@ export function settleOwners(cluster: Cluster): void {
  * record no longer: what it decides is no decision.
  */
 export function moveMidway(cluster: Cluster, when: 'open' | 'decided' | 'twice'): void {
-  const { c1, c2, c3 } = cluster.cast;
+  const { c1, c2, c3 } = cluster.ids;
   const work = transacted(cluster);
   const store = sharded(cluster);
   const [P1, , Q1] = fourKeys(cluster);
@@ -83,7 +83,7 @@ export function moveMidway(cluster: Cluster, when: 'open' | 'decided' | 'twice')
  * on its own must neither read nor append to what was there before.
  */
 export function undecidedAtOne(cluster: Cluster, keys: readonly [string, string]): void {
-  const { c1, c2, c3 } = cluster.cast;
+  const { c1, c2, c3 } = cluster.ids;
   const work = transacted(cluster);
   const nodesOf = (group: GroupId) => view(cluster).nodesOf(group);
   const [key = ''] = cluster.draw.shuffle(keys);
@@ -110,7 +110,7 @@ export function undecidedAtOne(cluster: Cluster, keys: readonly [string, string]
  * Meanwhile somebody appends to what was read, and then looks at what is not written yet.
  */
 export function readBefore(cluster: Cluster, keys: readonly [string, string]): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const work = transacted(cluster);
   const [read, written] = keys;
   cluster.filter((m) => (isMigration(m) && m.kind === 'request' ? 80 : undefined));
@@ -124,7 +124,7 @@ export function readBefore(cluster: Cluster, keys: readonly [string, string]): v
 
 /** A client is cut off somewhere in its transaction. Whoever wants the same keys does not wait for it. */
 export function cutOffMidway(cluster: Cluster, keys: readonly [string, string]): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const work = transacted(cluster);
   const [first, second] = cluster.draw.shuffle(keys) as [string, string];
   work.transact(c1, [work.append(first), work.append(second)]);
@@ -141,7 +141,7 @@ export function cutOffMidway(cluster: Cluster, keys: readonly [string, string]):
  * transaction as well, though the time of the value is in its future; even when the shard is with `q` by then.
  */
 export function readAfterGet(cluster: Cluster, key: string): void {
-  const { c1, c2, c3 } = cluster.cast;
+  const { c1, c2, c3 } = cluster.ids;
   const work = transacted(cluster);
   const store = sharded(cluster);
   work.expectSerializable();
@@ -167,7 +167,7 @@ export function readAfterGet(cluster: Cluster, key: string): void {
  * moves to `r`, which has not heard of that time, and is written again.
  */
 export function writeAfterCommit(cluster: Cluster): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const work = transacted(cluster);
   const store = sharded(cluster);
   const { shards } = store.join('r');

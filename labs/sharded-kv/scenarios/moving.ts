@@ -33,7 +33,7 @@ function runUntilConfig(cluster: Cluster, group: GroupId, num = view(cluster).la
  * know that yet, and asks for the shard again; the answer comes when clients have already written.
  */
 function installTwice(cluster: Cluster, shard: Shard): void {
-  const { c2 } = cluster.cast;
+  const { c2 } = cluster.ids;
   const workload = sharded(cluster);
   const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
   workload.expectSettled();
@@ -62,7 +62,7 @@ export const moving: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does the new owner of a shard need, and whom must it ask for it?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p');
       for (let round = 0; round < 3; round++) workload.fill();
@@ -106,7 +106,7 @@ export const moving: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'which is the last write that the old owner may execute?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       const { draw } = cluster;
@@ -134,7 +134,7 @@ export const moving: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'does a shard travel with all that its next owner needs to decide as this one would?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       for (let round = 0; round < 4; round++) {
@@ -167,7 +167,7 @@ export const moving: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what happened to the shard in the configurations in between?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q', 'r');
       workload.fill();
@@ -192,7 +192,7 @@ export const moving: readonly Scenario[] = [
     seeds: { test: 8, grade: 40 },
     lookAt: 'how does a new leader know what the one before had begun?',
     run(cluster) {
-      const { c2 } = cluster.cast;
+      const { c2 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       for (let round = 0; round < 4; round++) {
@@ -220,7 +220,7 @@ export const moving: readonly Scenario[] = [
     seeds: { test: 10, grade: 60 },
     lookAt: 'when may the old owner throw away what it has given, and who tells it so?',
     run(cluster) {
-      const { c2 } = cluster.cast;
+      const { c2 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
@@ -263,7 +263,7 @@ export const moving: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which shards are in the snapshot of a replica: only those that it serves?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
@@ -294,7 +294,7 @@ export const moving: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
-      const { c2, c3 } = cluster.cast;
+      const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       const { draw } = cluster;
@@ -325,7 +325,7 @@ export const moving: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'may a group serve a shard that it owns, but does not have yet?',
     run(cluster) {
-      const { c2 } = cluster.cast;
+      const { c2 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
@@ -352,7 +352,7 @@ export const moving: readonly Scenario[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'what does a leader that has missed two configurations still believe?',
     run(cluster) {
-      const { c2, c3 } = cluster.cast;
+      const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       begin(cluster);
       for (let round = 0; round < 3; round++) {

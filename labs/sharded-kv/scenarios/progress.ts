@@ -165,7 +165,7 @@ export const progress: readonly Scenario[] = [
     seeds: { test: 6, grade: 30 },
     lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
     run(cluster) {
-      const { c2 } = cluster.cast;
+      const { c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p');
       workload.fill();
@@ -208,7 +208,7 @@ export const progress: readonly Scenario[] = [
     seeds: { test: 2, grade: 10 },
     lookAt: 'what does a snapshot of a replica hold that nobody will ask for again?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       for (const shard of [0, 1, 2, 3])
@@ -245,7 +245,7 @@ export const progress: readonly Scenario[] = [
     seeds: { test: 3, grade: 10 },
     lookAt: 'which messages are sent although nothing has changed, and which are sent twice?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       const [shard = 0] = ownedBy(cluster, 'p');

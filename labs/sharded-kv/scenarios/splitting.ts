@@ -47,7 +47,7 @@ const nodesOf = (cluster: Cluster, group: GroupId): NodeId[] => view(cluster).no
 
 /** Every key gets a value: one after the other. */
 function fill(cluster: Cluster, keys: readonly string[]): void {
-  const { c1 } = cluster.cast;
+  const { c1 } = cluster.ids;
   const workload = sharded(cluster);
   for (const key of keys) workload.append1(c1, key);
 }
@@ -73,7 +73,7 @@ function split(cluster: Cluster, at: string): Config {
 
 /** A change that shares out evenly: all shards, the new ones included. */
 function shareOut(cluster: Cluster, kind: 'join' | 'leave', group: GroupId): void {
-  const { c1 } = cluster.cast;
+  const { c1 } = cluster.ids;
   const workload = sharded(cluster);
   const before = view(cluster).latest;
   const change =
@@ -96,19 +96,19 @@ const splits = {
   ...actions,
   use(cluster) {
     const ms = DURATION_MS - cluster.nowMs;
-    const { c2, c3, c4, c5 } = cluster.cast;
+    const { c2, c3, c4, c5 } = cluster.ids;
     const keys = [...['1', '4', '7'].map((tail) => hotKey(cluster, tail)), keyIn(cluster, 1, '7')];
     transacted(cluster).begin(ms, transactedKeys(cluster), [c2, c3]);
     sharded(cluster).begin(ms, { clients: [c4, c5], keys });
   },
   splitAt(cluster, { key }: { key: string }) {
-    const { c1 } = cluster.cast;
+    const { c1 } = cluster.ids;
     if (sharded(cluster).isBusy(c1)) return;
     const at = keyAt(cluster, key);
     sharded(cluster).ask(c1, { kind: 'split', shard: shardNow(cluster, at), at });
   },
   moveKey(cluster, { key, group }: { key: string; group: GroupId }) {
-    const { c1 } = cluster.cast;
+    const { c1 } = cluster.ids;
     if (sharded(cluster).isBusy(c1)) return;
     const shard = shardNow(cluster, keyAt(cluster, key));
     sharded(cluster).ask(c1, { kind: 'move', shard, group });
@@ -124,7 +124,7 @@ export const splitting: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which shard is a key in, for the client, for the group, and at which entry?',
     run(cluster) {
-      const { c1, c2, c3, c4 } = cluster.cast;
+      const { c1, c2, c3, c4 } = cluster.ids;
       const workload = sharded(cluster);
       const hot = hotKeys(cluster);
       workload.join('p', 'q');
@@ -167,7 +167,7 @@ export const splitting: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a shard know that belongs to no single key, and which half needs it?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       const hot = hotKeys(cluster);
       const [first, lower, upper, last] = hot;
@@ -226,7 +226,7 @@ export const splitting: readonly Scenario[] = [
     seeds: { test: 6, grade: 40 },
     lookAt: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       const hot = hotKeys(cluster);
       const [first, lower, upper, last] = hot;
@@ -281,7 +281,7 @@ export const splitting: readonly Scenario[] = [
     seeds: { test: 5, grade: 30 },
     lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
-      const { c4 } = cluster.cast;
+      const { c4 } = cluster.ids;
       const { draw } = cluster;
       sharded(cluster).join('p', 'q', 'r');
       const keys: string[] = [];
@@ -309,7 +309,7 @@ export const splitting: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which time has the shard reached, and which half must not go back before it?',
     run(cluster) {
-      const { c1, c2, c3, c4, c5 } = cluster.cast;
+      const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timed(cluster);
       const workload = sharded(cluster);
       workload.join('p', 'q');
@@ -355,13 +355,13 @@ export const splitting: readonly Scenario[] = [
       const before = meter.measure({ hot, other });
       split(cluster, hotKey(cluster, '5'));
       workload.move(shardNow(cluster, last), 'q');
-      cluster.mark('the half from d5 on goes to q');
+      cluster.markChart('the half from d5 on goes to q');
       workload.expectSettled();
       for (const client of cluster.clients)
         for (const key of hot) workload.ask1(client, { kind: 'get', key });
       const after = meter.measure({ hot, other });
       cluster.filter(undefined);
-      for (const line of inLines(before, after)) cluster.tell(line);
+      for (const line of inLines(before, after)) cluster.reportMetric(line);
       const isRelieved =
         after.shareOfP <= 75 &&
         after.hotPerSecond >= 1.3 * before.hotPerSecond &&
@@ -431,7 +431,7 @@ interface Division {
  * under way; in the end it has been done in all three, or in none.
  */
 function divide(cluster: Cluster, division: Division): void {
-  const { c3 } = cluster.cast;
+  const { c3 } = cluster.ids;
   const { lower, upper, far, when } = division;
   const work = transacted(cluster);
   own(cluster, lower, 'p');
@@ -457,7 +457,7 @@ const appends = (cluster: Cluster, ...keys: string[]) =>
  * is told that it is. Then the shard is split, and the upper half goes to `r`, which can hear everybody.
  */
 function splitBehind(cluster: Cluster, { lower, upper, at, far, when }: Division): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const work = transacted(cluster);
   const store = sharded(cluster);
   const cut = () => {
@@ -477,7 +477,7 @@ function splitBehind(cluster: Cluster, { lower, upper, at, far, when }: Division
 
 /** The client knows of two shards, and asks p for two promises; p has not heard of the split, and has one. */
 function splitUnheard(cluster: Cluster, { lower, upper, at, far }: Division): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const store = sharded(cluster);
   cutBetween(cluster, nodesOf(cluster, 'k'), nodesOf(cluster, 'p'));
   cluster.note('p cannot hear the controllers');

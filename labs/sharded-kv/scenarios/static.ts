@@ -23,7 +23,7 @@ const anyKeyIn = (cluster: Cluster, shard: Shard): string => {
 };
 
 function expectResult(cluster: Cluster, input: KeyOperation, expected: Result): void {
-  const given = sharded(cluster).ask1(cluster.cast.c1, input);
+  const given = sharded(cluster).ask1(cluster.ids.c1, input);
   const lookAt =
     'does an operation go to the group that owns the shard of its key, and to its key only?';
   expectAlone(cluster, describe(input), { given, expected }, lookAt);
@@ -34,7 +34,7 @@ const LATE_MS = MAX_OFFSET_MS - 10;
 
 /** Copies arrive when their client has gone on, and when they would have another result. */
 function sendLateCopies(cluster: Cluster, key: string): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const workload = sharded(cluster);
   delayNext(cluster, c1, LATE_MS);
   workload.append1(c1, key);
@@ -85,7 +85,7 @@ export const fixed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: "what does a client do when a shard is nobody's, or its group has not heard of it yet?",
     run(cluster) {
-      const { c2, c3 } = cluster.cast;
+      const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       workload.elect();
       workload.append(c2, keyIn(cluster, 0));
@@ -139,7 +139,7 @@ export const fixed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'how does a shard know that it has done this request before?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       workload.fill([0, 1, 2, 3]);
@@ -204,7 +204,7 @@ export const fixed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: "what do the groups, and a client's requests to them, have to do with each other?",
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       workload.fill();
@@ -248,7 +248,7 @@ export const fixed: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a snapshot of a replica hold besides keys?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       workload.fill();

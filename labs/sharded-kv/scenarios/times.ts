@@ -50,14 +50,14 @@ function setApart(cluster: Cluster, group: GroupId, share: number): void {
 
 /** p, and c2, which reads there, are as far ahead of q as may be; clients tell q nothing. */
 export function setPAhead(cluster: Cluster): void {
-  const { c2 } = cluster.cast;
+  const { c2 } = cluster.ids;
   setApart(cluster, 'p', NEAR);
   cluster.jumpClock(c2, NEAR * MAX_OFFSET_MS);
 }
 
 /** The end of every scenario with times. */
 export function finish(cluster: Cluster, keys: readonly string[] = fourKeys(cluster)): void {
-  const { c1 } = cluster.cast;
+  const { c1 } = cluster.ids;
   const store = timed(cluster);
   store.settle();
   sharded(cluster).settle();
@@ -79,7 +79,7 @@ function fillLog(
   not: readonly string[],
   isEnough: (toSnapshot: number) => boolean,
 ): void {
-  const { c1 } = cluster.cast;
+  const { c1 } = cluster.ids;
   const workload = sharded(cluster);
   const key = ownedBy(cluster, 'p')
     .map((shard) => keyIn(cluster, shard))
@@ -96,7 +96,7 @@ function readLongAfter(
   cluster: Cluster,
   [often = '', once = '', ...never]: readonly string[],
 ): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const store = timed(cluster);
   const keys = [often, once, ...never];
   cluster.run(0.6 * HISTORY_MS);
@@ -117,7 +117,7 @@ function readLongAfter(
  * for is still wrong. Whoever believes it writes in the future from then on.
  */
 function askTooEarly(cluster: Cluster, keys: readonly string[]): void {
-  const { c1, c2 } = cluster.cast;
+  const { c1, c2 } = cluster.ids;
   const store = timed(cluster);
   const byMs = cluster.draw.int(6, 40) * MAX_OFFSET_MS;
   cluster.jumpClock(c1, byMs);
@@ -138,7 +138,7 @@ export const times: readonly Scenario[] = [
     lookAt:
       'which versions of a key does a shard keep, and which of them does a read at a time take?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const store = timed(cluster);
       const keys = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -164,7 +164,7 @@ export const times: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a server that is behind do with a time that somebody else has seen?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const store = timed(cluster);
       sharded(cluster).join('p', 'q');
       // What p writes is in the future of q, whose clock is behind, but within the bound.
@@ -212,7 +212,7 @@ export const times: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'who knows that somebody has read at this time, once another node leads?',
     run(cluster) {
-      const { c1, c2, c3, c4, c5 } = cluster.cast;
+      const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timed(cluster);
       const workload = sharded(cluster);
       workload.join('p', 'q');
@@ -256,7 +256,7 @@ export const times: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a shard bring along besides the last value of each key?',
     run(cluster) {
-      const { c1, c2, c3, c4, c5 } = cluster.cast;
+      const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timed(cluster);
       const workload = sharded(cluster);
       workload.join('p', 'q');
@@ -286,7 +286,7 @@ export const times: readonly Scenario[] = [
     seeds: { test: 8, grade: 40 },
     lookAt: 'who could notice that a clock is wrong, before anything is written by it?',
     run(cluster) {
-      const { c1, c2, c3 } = cluster.cast;
+      const { c1, c2, c3 } = cluster.ids;
       const store = timed(cluster);
       const workload = sharded(cluster);
       const keys = fourKeys(cluster);

@@ -87,7 +87,7 @@ export const transactions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'what does a transaction read, and what does it ask the shards to write?',
     run(cluster) {
-      const { c1 } = cluster.cast;
+      const { c1 } = cluster.ids;
       const work = transacted(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -117,7 +117,7 @@ export const transactions: readonly Scenario[] = [
     seeds: DIRECTED,
     lookAt: 'which of the things that a transaction has read may have changed before it commits?',
     run(cluster) {
-      const { c1, c2, c3, c4 } = cluster.cast;
+      const { c1, c2, c3, c4 } = cluster.ids;
       const work = transacted(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -145,7 +145,7 @@ export const transactions: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
-      const { c1, c2, c3, c4 } = cluster.cast;
+      const { c1, c2, c3, c4 } = cluster.ids;
       const work = transacted(cluster);
       const keys = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -161,7 +161,7 @@ export const transactions: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
-      const { c1, c2, c3, c4, c5 } = cluster.cast;
+      const { c1, c2, c3, c4, c5 } = cluster.ids;
       const work = transacted(cluster);
       const store = timed(cluster);
       const keys = fourKeys(cluster);
@@ -205,7 +205,7 @@ export const transactions: readonly Scenario[] = [
     seeds: { test: 8, grade: 40 },
     lookAt: 'how does a new leader know which transactions are not over?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const work = transacted(cluster);
       const [P1, , Q1] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -240,7 +240,7 @@ export const transactions: readonly Scenario[] = [
     seeds: RANDOM,
     lookAt: 'a request to lock comes after its transaction is over: who notices, and when?',
     run(cluster) {
-      const { c1, c2 } = cluster.cast;
+      const { c1, c2 } = cluster.ids;
       const work = transacted(cluster);
       const [P1, , Q1] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
@@ -271,7 +271,7 @@ export const transactions: readonly Scenario[] = [
     seeds: { test: 8, grade: 40 },
     lookAt: 'who sees through a transaction whose record has moved, and who keeps its promises?',
     run(cluster) {
-      const { c2, c3, c4 } = cluster.cast;
+      const { c2, c3, c4 } = cluster.ids;
       const work = transacted(cluster);
       const store = sharded(cluster);
       const keys = fourKeys(cluster);

@@ -29,7 +29,7 @@ export function comesBack({ settings = {}, forMs = 5000 }: Case = {}) {
     const { asked } = region;
     const wellAfterMs = survivesCut(cluster, region, forMs);
     const perServer = (region.asked - asked) / region.servers.length;
-    cluster.tell(
+    cluster.reportMetric(
       `well ${at(wellAfterMs)} after the cut; ${perServer.toFixed(1)} questions per server since it began`,
     );
   };
@@ -104,7 +104,7 @@ export function calmIsCheap(cluster: Cluster): void {
   const sorted = [...region.tookMs].sort((a, b) => a - b);
   const p99Ms = sorted[Math.floor(sorted.length * 0.99)] ?? Number.POSITIVE_INFINITY;
   const perPeriod = region.asked / region.servers.length / (240_000 / region.renewEveryMs);
-  cluster.tell(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
+  cluster.reportMetric(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
   // Needless answers delay the others: the next claim names that cause.
   const isWasteful = (perPeriod * region.confirmed) / region.asked > 1.2;
   if (!isWasteful && (region.left > 0 || p99Ms > 1000))
@@ -137,7 +137,7 @@ export function oneAlone(cluster: Cluster): void {
   const region = new Region(cluster);
   const [alone = '', ...others] = region.servers;
   runChecked(cluster, region, CUT_AT_MS);
-  cluster.mark(`${alone} loses the network for 150 s`);
+  cluster.markChart(`${alone} loses the network for 150 s`);
   region.cutOff([alone], 150_000);
   runChecked(cluster, region, 150_000);
   cluster.expect(region.inService >= others.length / region.servers.length, {

@@ -2,13 +2,13 @@
  * Part R: the trigger. What makes this outage what it was is not that servers left – any failure does
  * that – but that the region stays down with nothing broken, busy with work for nobody.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
 import { at, percent } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
 import { Region } from '../region.ts';
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'cut-network': { share: [0, 0.6], atMs: [60_000, 90_000], forMs: [0, 10_000] },
@@ -72,7 +72,7 @@ export function staysDown(cluster: Cluster): void {
   const answers = now.answered - before.answered;
   const inTime = (now.confirmed - before.confirmed) / Math.max(1, answers);
   const times = (now.asked - before.asked) / seconds / askedPerS;
-  cluster.tell(
+  cluster.reportMetric(
     `from ${at(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${times.toFixed(0)} × the questions`,
   );
   cluster.expect(region.otherCause === undefined, {

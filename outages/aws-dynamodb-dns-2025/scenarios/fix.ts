@@ -79,7 +79,7 @@ export function survivesLoss(cluster: Cluster): void {
   const control = new ControlPlane(cluster);
   watch(cluster, control, WARM_UP_MS);
   const lost = cluster.draw.pick(control.enactors);
-  cluster.mark(`${lost} is gone for good`);
+  cluster.markChart(`${lost} is gone for good`);
   cluster.crash(lost);
   watch(cluster, control, AFTER_MS);
   stallManyTimes(cluster, control);
@@ -128,7 +128,7 @@ export function survivesLateChanges(cluster: Cluster): void {
     // Each costs its enactor a round. One that works alone, under a lease, needs whole ones in between.
     notBeforeMs = cluster.nowMs + 2 * NEXT_PLAN_MS;
     cluster.after(0, () =>
-      cluster.mark(`a change of ${message.from} will arrive ${at(OUTDATING_MS)} late`),
+      cluster.markChart(`a change of ${message.from} will arrive ${at(OUTDATING_MS)} late`),
     );
     return OUTDATING_MS;
   });
@@ -152,10 +152,10 @@ export function survivesWithoutPlanner(cluster: Cluster): void {
 export function catchesUp(cluster: Cluster): void {
   const control = new ControlPlane(cluster);
   watch(cluster, control, AFTER_MS);
-  cluster.mark('all enactors are killed');
+  cluster.markChart('all enactors are killed');
   for (const enactor of control.enactors) cluster.crash(enactor);
   cluster.run(CALM_MS);
-  cluster.mark('all enactors start again');
+  cluster.markChart('all enactors start again');
   for (const enactor of control.enactors) cluster.restart(enactor);
   cluster.runUntil(() => control.empty.length > 0, STALE_MAX_MS);
   expectAddresses(cluster, control);
@@ -181,7 +181,9 @@ export function calmIsCheap(cluster: Cluster): void {
   watch(cluster, control, CALM_MS);
   const perS = (1000 * cluster.count('requests')) / CALM_MS;
   const { newest } = control;
-  cluster.tell(`${perS.toFixed(1)} requests a second, ${control.plans} of ${newest} plans kept`);
+  cluster.reportMetric(
+    `${perS.toFixed(1)} requests a second, ${control.plans} of ${newest} plans kept`,
+  );
   cluster.expect(perS <= 40, {
     ruleId: 'too-many-requests',
     rule: 'In normal operation there are at most 40 requests a second (handout, The limits)',

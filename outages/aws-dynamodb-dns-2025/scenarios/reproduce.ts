@@ -2,7 +2,7 @@
  * Part R: the trigger. There are many ways to an endpoint without addresses; in this one every process
  * runs, every single step is as intended, and nobody can mend what they have done together.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { pullTrigger } from '../../../labs/kit/outages.ts';
 import { at } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
@@ -10,7 +10,7 @@ import { ControlPlane, KEPT } from '../control.ts';
 
 const TIMES = { atMs: [60_000, 90_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'stall-enactor': { enactor: [1, 3], afterChanges: [1, 12], generations: [1, 20], ...TIMES },
@@ -63,7 +63,7 @@ export function staysEmpty(cluster: Cluster): void {
   if (empty === undefined) return;
   const { endpoint, plan, by, atMs, newest } = empty;
   const remover = control.removedBy(plan) ?? 'nobody';
-  cluster.tell(
+  cluster.reportMetric(
     `${control.empty.length} endpoints: ${by} wrote plan ${plan} when ${newest} was the newest, ${remover} removed it; ${control.inconsistent - inconsistent} changes refused since`,
   );
   cluster.expect(newest - plan > KEPT, {

@@ -2,7 +2,7 @@
  * Part F: dead links of many shapes, and everything that elections are there for. A store that never elects
  * anybody is never disturbed; so leaders die here, and some lead nobody.
  */
-import { type Cluster, fleet } from 'faultlab';
+import { type Cluster, nodesOfKind } from 'faultlab';
 import { without } from '../../../labs/kit/nodes.ts';
 import { at } from '../../../labs/kit/words.ts';
 import { OwnRaft } from '../own-raft.ts';
@@ -169,7 +169,7 @@ export function leadersDie(cluster: Cluster): void {
 export function badNetwork(cluster: Cluster): void {
   const store = begin(cluster);
   goesOn(cluster, store, threeLinks(cluster), CUT_MS / 2);
-  cluster.mark('one in five messages between members is lost');
+  cluster.markChart('one in five messages between members is lost');
   for (const from of store.members) {
     for (const to of store.members) {
       if (from !== to) cluster.network({ typicalMs: 20, dropChance: 0.2 }, { from, to });
@@ -215,7 +215,7 @@ export function bareMajority(cluster: Cluster): void {
     2 * CUT_MS,
   );
   cluster.run(CUT_MS / 2);
-  cluster.mark(`one in ten messages from n${leader} to n${between} is lost`);
+  cluster.markChart(`one in ten messages from n${leader} to n${between} is lost`);
   cluster.network({ dropChance: 0.1 }, { from: `n${leader}`, to: `n${between}` });
   cluster.run(CUT_MS);
   expectNoElection(cluster, store, fromMs);
@@ -243,8 +243,8 @@ export function longestLogIsOld(cluster: Cluster): void {
   goesOn(cluster, store, threeLinks(cluster), CUT_MS / 2);
   const old = store.leader;
   const others = store.members.filter((name) => name !== old);
-  cluster.mark(`${old} reaches no member, and is the only one to get reports`);
-  cluster.partition([old, ...fleet(cluster, 'd')], others);
+  cluster.markChart(`${old} reaches no member, and is the only one to get reports`);
+  cluster.partition([old, ...nodesOfKind(cluster, 'd')], others);
   cluster.runUntil(() => store.leader !== old, FOUND_MS);
   // The entry with which the new leader begins its term reaches the others.
   cluster.run(500);
@@ -267,7 +267,7 @@ export function failedCandidate(cluster: Cluster): void {
   store.crash(old);
   cluster.runUntil(() => store.firstUnrest(diedMs) !== undefined, FOUND_MS);
   const candidate = store.firstUnrest(diedMs)?.name ?? old;
-  cluster.mark(`all links of ${candidate} are dead`);
+  cluster.markChart(`all links of ${candidate} are dead`);
   cluster.isolate(candidate);
   cluster.run(FOUND_MS);
   cluster.expect(store.leader !== old, {
@@ -280,7 +280,7 @@ export function failedCandidate(cluster: Cluster): void {
   });
   const [follower = ''] = without(store.members, old, candidate, store.leader);
   const fromMs = cluster.nowMs;
-  cluster.mark(`the link ${candidate}–${follower} works again`);
+  cluster.markChart(`the link ${candidate}–${follower} works again`);
   cluster.mend(candidate, follower);
   cluster.mend(follower, candidate);
   cluster.run(STAYS_MS);

@@ -2,7 +2,7 @@
  * Part R: the trigger. A store can be read-only for many reasons; in this one nothing is down, a majority could
  * agree at any moment, and does, again and again, on somebody else.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
 import { at } from '../../../labs/kit/words.ts';
 import type { Disturbance, Trigger } from '../contract.ts';
@@ -11,7 +11,7 @@ import { Store } from '../store.ts';
 const TIMES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
 const MEMBER = [1, 5] as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 4,
   kinds: {
     cut: { a: MEMBER, b: MEMBER, ...TIMES },
@@ -93,7 +93,7 @@ export function nobodyLeadsForLong(cluster: Cluster): void {
   const { store, events, fromMs, untilMs, leaders } = trigger(cluster);
   const refused = 100 - store.writtenPercent(fromMs);
   const lastLeaders = store.electedSince(untilMs - LONG_MS).length;
-  cluster.tell(
+  cluster.reportMetric(
     `${percent(refused)} of the reports not written; ${leaders} leaders in ${at(untilMs - fromMs)}; term ${store.term}`,
   );
   cluster.expect(store.otherCause === undefined, {

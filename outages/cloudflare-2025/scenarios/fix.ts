@@ -50,7 +50,7 @@ export function withstandsRestarts(cluster: Cluster): void {
   const network = changed(cluster);
   network.say('the database has lost all features', nothing);
   watch(cluster, network, EVERY_MS);
-  cluster.mark('a quarter of the edges are restarted, one after another');
+  cluster.markChart('a quarter of the edges are restarted, one after another');
   const quarter = cluster.draw.shuffle(network.edges).slice(0, network.edges.length / 4);
   for (const edge of quarter) {
     cluster.after(cluster.draw.real(0, EVERY_MS), () => network.restart([edge]));
@@ -76,7 +76,7 @@ export function withstandsLostEdges(cluster: Cluster): void {
   const network = changed(cluster);
   const { edges } = network;
   const lost = [0, edges.length / 2, -1].flatMap((place) => edges.at(place) ?? []);
-  cluster.mark(`${lost.join(', ')} are gone for good`);
+  cluster.markChart(`${lost.join(', ')} are gone for good`);
   for (const edge of lost) cluster.crash(edge);
   watch(cluster, network, AFTER_MS);
 }

@@ -2,7 +2,7 @@
  * Part R: the trigger. A file that does not fit takes every edge down; what made this outage hard to see is
  * that the next file fits, and the one after that does not.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { pullTrigger } from '../../../labs/kit/outages.ts';
 import { at, percent } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
@@ -10,7 +10,7 @@ import { EVERY_MS, minus, Network, shareOf } from '../network.ts';
 
 const TIMES = { atMs: [60_000, 90_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'change-permissions': { shards: [0, 10], ...TIMES, everyMs: [0, 120_000] },
@@ -65,7 +65,7 @@ export function comesAndGoes(cluster: Cluster): void {
       lookAt: 'which shards may the generator ask, and how many features does it find there?',
     });
   }
-  cluster.tell(
+  cluster.reportMetric(
     `the network came back ${recoveries} × by itself, and ${network.crashes} edges crashed`,
   );
   cluster.expect(network.otherCause === undefined, {

@@ -34,7 +34,9 @@ export function withstands({ settings = {}, inCache = true }: Case = {}) {
     const { queries } = site;
     withstandsInvalid(cluster, site, { inCache });
     const perS = (site.queries - queries) / ((INVALID_MS + AFTER_MS) / 1000);
-    cluster.tell(`${perS.toFixed(2)} queries a second, of ${site.capacityPerS} that can be done`);
+    cluster.reportMetric(
+      `${perS.toFixed(2)} queries a second, of ${site.capacityPerS} that can be done`,
+    );
   };
 }
 
@@ -55,7 +57,7 @@ export function withstandsLoss(cluster: Cluster): void {
     if (!isRepair || lost.has(from)) return undefined;
     lost.add(from);
     cluster.after(1, () => {
-      cluster.mark(`${from} goes down while it waits for the database`);
+      cluster.markChart(`${from} goes down while it waits for the database`);
       cluster.crash(from);
     });
     return undefined;
@@ -65,7 +67,7 @@ export function withstandsLoss(cluster: Cluster): void {
   site.correct({ inCache: false });
   watch(cluster, site, AFTER_MS);
   cluster.sometimes('somebody was lost while it repaired', lost.size > 0);
-  cluster.mark('the lost servers are back');
+  cluster.markChart('the lost servers are back');
   for (const server of lost) site.restart(server);
   watch(cluster, site, AFTER_MS);
 }

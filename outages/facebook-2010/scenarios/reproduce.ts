@@ -2,7 +2,7 @@
  * Part R: the trigger. That no page can be made without a valid value is no wonder; what makes this outage
  * what it was is that none can be made with one: those who repair the cache keep it empty.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
 import { at, percent } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
@@ -10,7 +10,7 @@ import { Site } from '../site.ts';
 
 const TIMES = { atMs: [60_000, 90_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'publish-invalid': { ...TIMES, forMs: [0, 60_000] },
@@ -87,7 +87,7 @@ function expectFeedback(cluster: Cluster, site: Site, before: Measured, seconds:
   const answers = now.answers - before.answers;
   const inTime = (now.inTime - before.inTime) / Math.max(1, answers);
   const queriesPerS = (now.queries - before.queries) / seconds;
-  cluster.tell(
+  cluster.reportMetric(
     `${queriesPerS.toFixed(0)} queries a second, ${percent(inTime)} of the answers in time; a valid value was removed from the cache ${now.removedValid} ×`,
   );
   cluster.expect(site.otherCause === undefined, {

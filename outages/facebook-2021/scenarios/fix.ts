@@ -38,13 +38,13 @@ export function withstandsSteps(cluster: Cluster): void {
   const backbone = new Backbone(cluster);
   watch(cluster, backbone, WARM_UP_MS);
   oneAlone(cluster, backbone);
-  cluster.mark('one site after another is cut off');
+  cluster.markChart('one site after another is cut off');
   for (const site of backbone.pick(backbone.sites.length)) {
     backbone.cutOff([site]);
     watch(cluster, backbone, STEP_MS);
   }
   watch(cluster, backbone, 2 * SETTLED_MS);
-  cluster.mark('one after another is back');
+  cluster.markChart('one after another is back');
   for (const site of backbone.pick(backbone.sites.length)) {
     backbone.mend([site]);
     watch(cluster, backbone, STEP_MS);
@@ -69,10 +69,10 @@ function oneAlone(cluster: Cluster, backbone: Backbone): void {
 }
 
 function cutForAWhile(cluster: Cluster, backbone: Backbone, cut: readonly string[]): void {
-  cluster.mark(`${cut.length} of ${backbone.up.length} sites are cut off`);
+  cluster.markChart(`${cut.length} of ${backbone.up.length} sites are cut off`);
   backbone.cutOff(cut);
   watch(cluster, backbone, 2 * SETTLED_MS);
-  cluster.mark('they are back');
+  cluster.markChart('they are back');
   backbone.mend(cut);
   watch(cluster, backbone, 2 * SETTLED_MS);
 }
@@ -110,14 +110,14 @@ export function othersChange(cluster: Cluster): void {
   const backbone = new Backbone(cluster);
   const few = backbone.pick(backbone.sites.length / 5);
   const most = backbone.sites.filter((site) => !few.includes(site));
-  cluster.mark('all questions between sites are lost');
+  cluster.markChart('all questions between sites are lost');
   cluster.filter(({ method }) => (method === 'view' ? 'drop' : undefined));
   cutAndWatch(cluster, backbone, backbone.sites);
-  cluster.mark(`questions arrive again, and ${most.length} sites are back on the backbone`);
+  cluster.markChart(`questions arrive again, and ${most.length} sites are back on the backbone`);
   cluster.filter(undefined);
   backbone.mend(most);
   watch(cluster, backbone, JUDGED_MS);
-  cluster.mark('all are back');
+  cluster.markChart('all are back');
   backbone.mend(few);
   watch(cluster, backbone, JUDGED_MS);
   backbone.stop(most);
@@ -126,7 +126,7 @@ export function othersChange(cluster: Cluster): void {
 }
 
 function cutAndWatch(cluster: Cluster, backbone: Backbone, cut: readonly string[]): void {
-  cluster.mark(`${cut.length} of ${backbone.up.length} sites are cut off`);
+  cluster.markChart(`${cut.length} of ${backbone.up.length} sites are cut off`);
   backbone.cutOff(cut);
   watch(cluster, backbone, JUDGED_MS);
 }

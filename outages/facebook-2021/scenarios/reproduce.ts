@@ -2,7 +2,7 @@
  * Part R: the trigger. A backbone that is gone is an outage in any case; what made this one long is that
  * every site, by itself and for a good reason, took itself off the internet, and all tools with it.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { pullTrigger } from '../../../labs/kit/outages.ts';
 import { at } from '../../../labs/kit/words.ts';
 import { Backbone, ON_SITE_REPAIR_MS } from '../backbone.ts';
@@ -11,7 +11,7 @@ import type { Trigger } from '../contract.ts';
 const TIMES = { atMs: [60_000, 90_000] } as const;
 const FOR = { ...TIMES, forMs: [0, 3_600_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'run-command': { share: [0, 1], ...TIMES },
@@ -56,7 +56,9 @@ function trigger(cluster: Cluster): Backbone {
 
 export function allWithdraw(cluster: Cluster): void {
   const backbone = trigger(cluster);
-  cluster.tell(`${backbone.withdrawals} sites have withdrawn, with every DNS server running`);
+  cluster.reportMetric(
+    `${backbone.withdrawals} sites have withdrawn, with every DNS server running`,
+  );
 }
 
 export function toolsAreGone(cluster: Cluster): void {

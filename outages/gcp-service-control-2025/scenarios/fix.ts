@@ -38,7 +38,9 @@ function expectBack(cluster: Cluster, region: Region, withinMs: number): void {
   const beganAtMs = cluster.nowMs;
   const { starts, tooSlow, workedMs } = region;
   const isBack = cluster.runUntil(() => region.up >= BACK, withinMs);
-  cluster.tell(`back after ${at(cluster.nowMs - beganAtMs)}, ${region.tooSlow} starts in vain`);
+  cluster.reportMetric(
+    `back after ${at(cluster.nowMs - beganAtMs)}, ${region.tooSlow} starts in vain`,
+  );
   const busy = (region.workedMs - workedMs) / (region.cpus * withinMs);
   if (!isBack)
     cluster.fail({

@@ -2,7 +2,7 @@
  * Part R: the trigger. Bad data crashes everybody, which is half of this outage. The other half begins
  * when the data is good again.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
 import { at, percent } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
@@ -10,7 +10,7 @@ import { Region } from '../region.ts';
 
 const AT = { atMs: [60_000, 90_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'blank-policy': { ...AT, forMs: [0, 300_000] },
@@ -51,7 +51,7 @@ export function staysDown(cluster: Cluster): void {
   }
   const utilisation = (region.workedMs - workedMs) / (region.cpus * (cluster.nowMs - beganAtMs));
   const inVain = region.tooSlow - tooSlow;
-  cluster.tell(
+  cluster.reportMetric(
     `after the trigger: datastore ${percent(utilisation)} busy, ${region.starts - starts} starts ended well, ${inVain} were too slow`,
   );
   cluster.expect(region.otherCause === undefined && region.crashes >= region.tasks.length, {

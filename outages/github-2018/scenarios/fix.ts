@@ -141,7 +141,7 @@ export function longCut(cluster: Cluster): void {
   watch(cluster, sites, REJOINED_MS);
   expectNothingLost(cluster, sites);
   expectAllFollow(cluster, sites);
-  cluster.tell(`${sites.setAside} writes set aside, ${sites.discarded.length} taken away`);
+  cluster.reportMetric(`${sites.setAside} writes set aside, ${sites.discarded.length} taken away`);
 }
 
 /** Short cuts, one after the other: none of them is a reason for anything. */

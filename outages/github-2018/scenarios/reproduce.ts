@@ -2,7 +2,7 @@
  * Part R: the trigger. Writes can be lost in many ways; in this one each side has taken writes that the
  * other lacks, nothing is broken any more, and there is no way back.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
 import { at } from '../../../labs/kit/words.ts';
 import type { Trigger } from '../contract.ts';
@@ -10,7 +10,7 @@ import { Sites } from '../sites.ts';
 
 const TIMES = { atMs: [60_000, 90_000], forMs: [0, 60_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: { 'cut-east': TIMES, 'hang-east': TIMES, 'hang-primary': TIMES, 'cut-controller': TIMES },
 };
@@ -55,7 +55,7 @@ export function noWayBack(cluster: Cluster): void {
   const { splits } = sites;
   const splitMs = (splits.at(-1)?.old.atMs ?? 0) - (splits[0]?.new.atMs ?? 0);
   const waitsMs = sites.eastWaitsMs(10_000);
-  cluster.tell(
+  cluster.reportMetric(
     `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${at(splitMs)}; a write in the East takes ${waitsMs} ms, ${waitedMs} before`,
   );
   cluster.expect(sites.otherCause === undefined, {
@@ -92,7 +92,7 @@ export function repairedByHand(cluster: Cluster): void {
   cluster.run(30_000);
   const behind = sites.behind(MANY);
   const { lost } = sites;
-  cluster.tell(`${sites.setAside} writes are to be brought back in by hand`);
+  cluster.reportMetric(`${sites.setAside} writes are to be brought back in by hand`);
   cluster.expect(behind.length === 0 && lost.length === 0, {
     ruleId: 'not-repaired',
     rule: 'Once the writes of the East are set aside, its databases follow again (handout, Part R)',

@@ -79,7 +79,9 @@ const leastLoss: ServerScenario = {
     const there = new Set(await readWrites(primary));
     const missing = best.known.filter((id) => !there.has(id)).length;
     const all = workload.acknowledged;
-    drill.tell(`${all - best.known.length} of ${all} acknowledged writes could not be saved`);
+    drill.reportMetric(
+      `${all - best.known.length} of ${all} acknowledged writes could not be saved`,
+    );
     drill.expect(missing === 0, {
       ruleId: 'more-lost-than-needed',
       rule: 'No more is lost than was written since the newest copy that can be restored (handout, The contract)',

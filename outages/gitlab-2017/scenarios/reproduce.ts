@@ -1,9 +1,15 @@
 /** Part R: a standby that is lost to load alone, a backup that nobody made, and the wrong host. */
-import { type Budget, callTrigger, type Drill, type ServerScenario, type Workload } from 'faultlab';
+import {
+  callTrigger,
+  type Drill,
+  type ServerScenario,
+  type TriggerBudget,
+  type Workload,
+} from 'faultlab';
 import { begin, dumpsOf, more, PATIENT, restored, snapshot } from '../site.ts';
 import { pgDump } from '../skeleton/omnibus.ts';
 
-const BUDGET: Budget = {
+const BUDGET: TriggerBudget = {
   eventsMax: 4,
   kinds: {
     load: { megabytes: [1, 64] },
@@ -141,7 +147,7 @@ const theDay: ServerScenario = {
     if (typeof ids === 'string') throw new Error(`the snapshot of staging: ${ids}`);
     const kept = new Set(ids);
     const lost = workload.with('ok').filter(({ id }) => !kept.has(id)).length;
-    drill.tell(`restored from the snapshot, ${lost} acknowledged writes are gone`);
+    drill.reportMetric(`restored from the snapshot, ${lost} acknowledged writes are gone`);
     drill.expect(lost >= LOST_MIN, {
       ruleId: 'little-lost',
       rule: `${LOST_MIN} acknowledged writes or more are lost (handout, Part R)`,

@@ -112,7 +112,7 @@ const again: ServerScenario = {
       lookAt: 'what will happen in half a year?',
     });
     const age = await oldestAge(primary);
-    drill.tell(`the oldest transaction is ${age} transactions old now`);
+    drill.reportMetric(`the oldest transaction is ${age} transactions old now`);
     drill.expect(age < HALF, {
       ruleId: 'not-frozen',
       rule: 'Less than half of the transactions are used up in every database (handout, The contract)',

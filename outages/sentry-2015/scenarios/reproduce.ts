@@ -1,5 +1,5 @@
 /** Part R: no transaction is left, and vacuum changes nothing. */
-import { type Budget, callTrigger, type Drill, type ServerScenario } from 'faultlab';
+import { callTrigger, type Drill, type ServerScenario, type TriggerBudget } from 'faultlab';
 import {
   begin,
   createSlot,
@@ -11,7 +11,7 @@ import {
   SETTINGS,
 } from '../site.ts';
 
-const BUDGET: Budget = {
+const BUDGET: TriggerBudget = {
   eventsMax: 3,
   kinds: {
     writes: { millions: [2, 2147] },

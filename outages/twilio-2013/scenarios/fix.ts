@@ -47,7 +47,7 @@ export function restartsOld(cluster: Cluster): void {
 
 /** Some answers of the gateway are lost: the worker does not know whether a card was charged. */
 export function answersLost(cluster: Cluster): void {
-  cluster.mark(`${LOST * 100} % of the answers to requests to charge are lost`);
+  cluster.markChart(`${LOST * 100} % of the answers to requests to charge are lost`);
   const isMeant = (message: WireMessage) =>
     message.kind === 'reply' && message.method === 'charge' && cluster.draw.chance(LOST);
   cluster.filter((message) => (isMeant(message) ? 'drop' : undefined));
@@ -56,7 +56,7 @@ export function answersLost(cluster: Cluster): void {
 
 /** The store is slow: it adds everything it is asked to, but some of it when nobody is waiting any more. */
 export function storeIsSlow(cluster: Cluster): void {
-  cluster.mark(`${SLOW * 100} % of the requests to add are up to ${at(LATE_MS)} late`);
+  cluster.markChart(`${SLOW * 100} % of the requests to add are up to ${at(LATE_MS)} late`);
   const isMeant = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'add' && cluster.draw.chance(SLOW);
   cluster.filter((message) => (isMeant(message) ? cluster.draw.real(1000, LATE_MS) : undefined));
@@ -65,7 +65,9 @@ export function storeIsSlow(cluster: Cluster): void {
 
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
 export function chargesLate(cluster: Cluster): void {
-  cluster.mark(`${LOST * 100} % of the requests to charge a card are up to ${at(LATE_MS)} late`);
+  cluster.markChart(
+    `${LOST * 100} % of the requests to charge a card are up to ${at(LATE_MS)} late`,
+  );
   const isMeant = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(LOST);
   cluster.filter((message) => (isMeant(message) ? cluster.draw.real(2000, LATE_MS) : undefined));
@@ -74,7 +76,7 @@ export function chargesLate(cluster: Cluster): void {
 
 /** Workers are killed while an answer is on its way to them. */
 export function workersCrash(cluster: Cluster): void {
-  cluster.mark('workers are killed when an answer is on its way to them');
+  cluster.markChart('workers are killed when an answer is on its way to them');
   const chances: Readonly<Record<string, number>> = { charge: LOST, charges: 0.1, add: 0.01 };
   cluster.filter(({ kind, method, to }) => {
     if (kind === 'reply' && cluster.draw.chance(chances[method] ?? 0)) {
@@ -98,7 +100,7 @@ export function storeUnreachable(cluster: Cluster): void {
 /** No answer means that nothing was charged for a minute, and the opposite for another. */
 export function gatewayIsSilent(cluster: Cluster): void {
   const lose = (lost: WireMessage['kind'], words: string) => {
-    cluster.mark(words);
+    cluster.markChart(words);
     cluster.filter(({ kind, method }) =>
       kind === lost && method === 'charge' ? 'drop' : undefined,
     );
@@ -134,7 +136,7 @@ export function calmIsCheap(cluster: Cluster): void {
   const perCharge = toGateway / Math.max(1, books.charges);
   const toStore = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
   const perUsage = toStore / books.used;
-  cluster.tell(
+  cluster.reportMetric(
     `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge`,
   );
   cluster.expect(perCharge <= 3 && perUsage <= 5, {

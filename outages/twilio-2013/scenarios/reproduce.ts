@@ -2,7 +2,7 @@
  * Part R: the trigger. Cards can be charged twice in many ways; in this one a store that answers is
  * believed, and everybody pays for one and the same usage again and again.
  */
-import type { Budget, Cluster } from 'faultlab';
+import type { Cluster, TriggerBudget } from 'faultlab';
 import { pullTrigger } from '../../../labs/kit/outages.ts';
 import { at, percent } from '../../../labs/kit/words.ts';
 import { Books } from '../books.ts';
@@ -10,7 +10,7 @@ import type { Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [60_000, 90_000], forMs: [0, 120_000] } as const;
 
-export const BUDGET: Budget = {
+export const BUDGET: TriggerBudget = {
   eventsMax: 1,
   kinds: {
     'restart-store': { loads: [0, 1], writable: [0, 1], ...TIMES },
@@ -59,7 +59,7 @@ export function chargesAgain(cluster: Cluster): void {
   const { books, before } = trigger(cluster);
   const charges = books.charges - before.charges;
   const refused = books.refused - before.refused;
-  cluster.tell(
+  cluster.reportMetric(
     `${charges} charges in ${at(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${books.waiting} usages wait`,
   );
   cluster.expect(books.otherCause === undefined, {
@@ -107,7 +107,7 @@ export function staysCharged(cluster: Cluster): void {
     lookAt: 'does your trigger end?',
   });
   const { wrong } = books;
-  cluster.tell(`${wrong.length} balances are wrong in the end, though nothing is broken`);
+  cluster.reportMetric(`${wrong.length} balances are wrong in the end, though nothing is broken`);
   cluster.expect(wrong.length >= MANY * books.accounts.length, {
     ruleId: 'balances-right',
     rule: `What was charged does not show in the balances of ${percent(MANY)} of the accounts (handout, Part R)`,

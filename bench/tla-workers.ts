@@ -1,0 +1,71 @@
+/**
+ * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it stands what the
+ * machine can give: the gain of two checks at once, each with one worker. It needs two idle cores, and four minutes.
+ *
+ *     npm run ts -- bench/tla-workers.ts [Spec.tla, and options of lab tla check]
+ */
+import { deepStrictEqual } from 'node:assert';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { execa } from 'execa';
+import { ROOT } from '../grader/os/root.ts';
+import { sample } from '../grader/tla/testing/models.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'faultlab-workers-'));
+process.on('exit', () => rmSync(scratch, { recursive: true }));
+
+/** A shorter check gains less, as each worker compiles for itself. */
+const STATES = 3_000_000;
+
+/** The arguments for the first states of a model of tla/testdata, made larger. */
+function enlarged(name: string, change: (config: string) => string): string[] {
+  const config = join(scratch, `${name}.cfg`);
+  writeFileSync(config, sample(name, change).config.text);
+  const spec = join(ROOT, 'grader', 'tla', 'testdata', `${name}.tla`);
+  return [spec, '--config', config, '--max-states', `${STATES}`];
+}
+
+async function timed(args: readonly string[], workers: number) {
+  const { stdout, stderr, durationMs } = await execa(
+    process.execPath,
+    [join(ROOT, 'bin', 'lab.mjs'), 'tla', 'check', ...args, '--json', '--workers', `${workers}`],
+    { reject: false },
+  );
+  if (stdout === '') {
+    console.error(stderr);
+    process.exit(2);
+  }
+  const { verdict, distinct, generated, depth } = JSON.parse(stdout);
+  return { answer: { verdict, distinct, generated, depth }, seconds: durationMs / 1000 };
+}
+
+const given = process.argv.slice(2);
+const models =
+  given.length > 0
+    ? [given]
+    : [
+        enlarged('Paxos', (config) =>
+          config.replace('Max = 1', 'Max = 3').replace('SYMMETRY Names', ''),
+        ),
+        enlarged('Commit', (config) => config.replace('m3', 'm3, m4, m5, m6, m7, m8, m9, m10')),
+      ];
+
+const print = (name: string, ...cells: readonly string[]) =>
+  console.log(name.padEnd(20) + cells.map((cell) => cell.padStart(12)).join(''));
+
+print('', 'states', 'one, s', 'two, s', 'gain', 'two checks');
+for (const args of models) {
+  const one = await timed(args, 1);
+  const two = await timed(args, 2);
+  deepStrictEqual(two.answer, one.answer);
+  const pair = await Promise.all([timed(args, 1), timed(args, 1)]);
+  const ofMachine = pair.reduce((sum, { seconds }) => sum + one.seconds / seconds, 0);
+  const figures = [one.seconds, two.seconds, one.seconds / two.seconds, ofMachine];
+  print(
+    basename(args[0] ?? ''),
+    `${one.answer.distinct}`,
+    ...figures.map((each) => each.toFixed(2)),
+  );
+}
+console.log('the bar is a gain of 1.70');

@@ -1,0 +1,56 @@
+/** Earlier names of exports of `faultlab`. Labs that import them keep working; new labs use the current ones. */
+
+import { describeTransactionResult } from './checkers/transactions/tell.ts';
+import { setAnomalies } from './checkers/weak/convergence.ts';
+import type { ChartSeries, InvariantContext } from './cluster/interface.ts';
+import type { Randomization } from './cluster/node-rules.ts';
+import { randomName } from './lab/aliases.ts';
+import type { NoOpPrograms } from './lab/mutant.ts';
+import { mutantsIn } from './lab/mutant.ts';
+import type { TriggerBudget } from './lab/outage.ts';
+import { nodesOfKind } from './lab/outage.ts';
+import type { QuestionDraft } from './lab/question.ts';
+import { citeEvent, describeEvent, formatList } from './questions/words.ts';
+import type { DescribedOperation } from './results/report.ts';
+import type { Violation } from './servers/harness/drill/failed.ts';
+import type { NodeIds } from './sim/names.ts';
+import type { Diagnosis, TimelineEntry } from './trace/close-up.ts';
+
+/** @deprecated Use {@link InvariantContext}. */
+export type Watch = InvariantContext;
+/** @deprecated Use {@link ChartSeries}. */
+export type Measure = ChartSeries;
+/** @deprecated Use {@link Randomization}. */
+export type Varies = Randomization;
+/** @deprecated Use {@link Diagnosis}. */
+export type CloseUp = Diagnosis;
+/** @deprecated Use {@link TimelineEntry}. */
+export type Moment = TimelineEntry;
+/** @deprecated Use {@link NodeIds}. */
+export type Cast = NodeIds;
+/** @deprecated Use {@link NoOpPrograms}. */
+export type Idlers = NoOpPrograms;
+/** @deprecated Use {@link TriggerBudget}. */
+export type Budget = TriggerBudget;
+/** @deprecated Use {@link QuestionDraft}. */
+export type Draft = QuestionDraft;
+/** @deprecated Use {@link DescribedOperation}. */
+export type ToldOperation = DescribedOperation;
+/** @deprecated Use {@link Violation}. */
+export type Broken = Violation;
+/** @deprecated Use {@link mutantsIn}. */
+export const plantIn = mutantsIn;
+/** @deprecated Use {@link randomName}. */
+export const alias = randomName;
+/** @deprecated Use {@link nodesOfKind}. */
+export const fleet = nodesOfKind;
+/** @deprecated Use {@link describeEvent}. */
+export const told = describeEvent;
+/** @deprecated Use {@link citeEvent}. */
+export const named = citeEvent;
+/** @deprecated Use {@link formatList}. */
+export const listed = formatList;
+/** @deprecated Use {@link describeTransactionResult}. */
+export const tellTransactions = describeTransactionResult;
+/** @deprecated Use {@link setAnomalies}. */
+export const setFaults = setAnomalies;

@@ -1,0 +1,48 @@
+/**
+ * The catalog lists every lab that can be started. A lab is any folder of `labs/` or `outages/` that has a `lab.ts`,
+ * so adding or removing one edits no other file. `labs/syllabus.json` only gives their order.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../os/root.ts';
+import { findWorkspace, labsIn, ownLabs } from '../os/workspace.ts';
+import type { Lab } from './lab.ts';
+import { loadLab, loadSolutionList } from './load.ts';
+import type { Mutant, Variant } from './mutant.ts';
+
+/** A lab by name. Its modules are loaded on demand. */
+export interface CatalogEntry {
+  readonly slug: string;
+  readonly load: () => Promise<Lab>;
+  /** Empty where the solutions are not installed. */
+  readonly mutants: () => Promise<readonly Mutant[]>;
+  readonly variants: () => Promise<readonly Variant[]>;
+}
+
+const entryOf = (slug: string): CatalogEntry => ({
+  slug,
+  load: () => loadLab(slug),
+  mutants: () => loadSolutionList<Mutant>(slug, 'mutants'),
+  variants: () => loadSolutionList<Variant>(slug, 'variants'),
+});
+
+const { order } = JSON.parse(readFileSync(join(ROOT, 'labs', 'syllabus.json'), 'utf8')) as {
+  order: readonly string[];
+};
+
+/** Labs that the syllabus does not name come last, alphabetically. */
+const rankOf = (slug: string) => (order.includes(slug) ? order.indexOf(slug) : order.length);
+
+const entriesIn = (collection: string): readonly CatalogEntry[] =>
+  labsIn(join(ROOT, collection))
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .map(entryOf);
+
+export const syllabus = entriesIn('labs');
+export const outages = entriesIn('outages');
+
+/** The labs that the workspace around the current folder adds. */
+export const additions: readonly CatalogEntry[] = ownLabs(findWorkspace()).map(entryOf);
+
+/** Everything, in the order of `lab list`. */
+export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...additions];

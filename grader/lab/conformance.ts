@@ -1,0 +1,35 @@
+/**
+ * Trace validation: a lab says how the events of a run map to the actions of a TLA+ specification, and `lab conform`
+ * asks the model checker whether the specification allows them in that order.
+ */
+import type { NodeId } from '../node.ts';
+import type { TraceRecord } from '../trace/trace.ts';
+
+/** An array stands for a set. */
+export type ActionArgument =
+  | number
+  | string
+  | readonly ActionArgument[]
+  | { readonly [field: string]: ActionArgument };
+
+/** The name of an action, and its arguments. They must leave the action at most one way to happen. */
+export type ActionCall = readonly [action: string, ...ActionArgument[]];
+
+export interface ConformanceStep {
+  readonly call: ActionCall;
+  readonly event: TraceRecord;
+  /** The arrival of the request that the event answers, or that the node got last. */
+  readonly request: TraceRecord | undefined;
+}
+
+export interface Conformance {
+  /** The lab whose `modules/` has the specification. */
+  readonly lab: string;
+  readonly module: string;
+  readonly constants: (nodes: readonly NodeId[]) => Readonly<Record<string, ActionArgument>>;
+  /** Translates a trace up to the first event that is malformed. Events without a step are stuttering steps. */
+  readonly stepsOf: (trace: readonly TraceRecord[]) => {
+    readonly steps: readonly ConformanceStep[];
+    readonly malformed: { readonly event: TraceRecord; readonly evidence: string } | undefined;
+  };
+}

@@ -1,0 +1,34 @@
+/** Earlier names of the fields of a lab. A lab that uses them is translated when it is loaded. */
+import type { Randomization } from '../cluster/node-rules.ts';
+import type { WireMessage } from '../sim/network.ts';
+import type { Diagnoser } from '../trace/close-up.ts';
+
+export interface DeprecatedLabFields {
+  /** @deprecated Use `randomize`. */
+  readonly varies?: Randomization;
+  /** @deprecated Use `diagnose`. */
+  readonly closeUp?: Diagnoser;
+  /** @deprecated Use `messageFormatters`. */
+  readonly messageWords?: Readonly<Record<string, (message: WireMessage) => string>>;
+  /** @deprecated Use `outputFormatters`. */
+  readonly outputWords?: Readonly<Record<string, (value: unknown) => string>>;
+}
+
+const SUCCESSORS = new Map<string, string>(
+  Object.entries({
+    varies: 'randomize',
+    closeUp: 'diagnose',
+    messageWords: 'messageFormatters',
+    outputWords: 'outputFormatters',
+  } satisfies Record<keyof DeprecatedLabFields, string>),
+);
+
+/** The same lab with each deprecated field under its current name. Anything but an object is returned as it is. */
+export function withCurrentNames<L>(lab: L): L {
+  if (typeof lab !== 'object' || lab === null) return lab;
+  const fields = Object.entries(lab);
+  if (!fields.some(([name]) => SUCCESSORS.has(name))) return lab;
+  return Object.fromEntries(
+    fields.map(([name, value]) => [SUCCESSORS.get(name) ?? name, value]),
+  ) as L;
+}

@@ -1,0 +1,28 @@
+/** Breakpoints in a student's files: a debugger is told where the source of a realm's script is. */
+import inspector from 'node:inspector';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { emptyLab, loadText, nodeSource, scenarioOf } from '../../testing/run.ts';
+import { openLoaded } from './open.ts';
+
+test('the scripts of a debugged run name the files of the submission', async () => {
+  const result = await loadText(nodeSource('async start() {}'));
+  if ('problems' in result) throw new Error(JSON.stringify(result.problems));
+  const folder = join('/', 'home', 'somebody', 'work', 'test');
+  const sources: string[] = [];
+  const debug = new inspector.Session();
+  debug.connect();
+  debug.on('Debugger.scriptParsed', ({ params: { sourceMapURL = '', url } }) => {
+    // Submissions that no debugger watched may have run in this process before.
+    if (url !== 'submission.js' || sourceMapURL === '') return;
+    const map = Buffer.from(sourceMapURL.split(',')[1] as string, 'base64').toString();
+    sources.push(...(JSON.parse(map) as { sources: string[] }).sources);
+  });
+  debug.post('Debugger.enable');
+  const session = await openLoaded(emptyLab(), result.loaded, { debugging: folder });
+  await session.run(scenarioOf({ nodes: 1, run: (cluster) => cluster.run(1) }), 1);
+  session.close();
+  debug.disconnect();
+  expect(sources).toContain(pathToFileURL(join(folder, 'node.ts')).href);
+});

@@ -1,0 +1,40 @@
+/** The given system of an outage or a lab is in one bundle with the submission, which must not change it. */
+import { expect, test } from 'vitest';
+import { simulated } from '../../lab/lab.ts';
+import { loadLab } from '../../lab/load.ts';
+import type { Scenario } from '../../lab/scenario.ts';
+import { solutionFolder } from '../../os/paths.ts';
+import { openSession } from './open.ts';
+
+const OUTAGE = { slug: 'cloudflare-2020', file: 'trigger.ts' };
+
+/** The first scenario, with this code in a file of the solution. */
+async function runWith(code: string, { slug, file } = OUTAGE) {
+  const lab = simulated(await loadLab(slug));
+  const edits = [{ file, find: 'export default', replace: `${code}\nexport default` }];
+  const session = await openSession(lab, solutionFolder(lab.slug), { edits });
+  // Kept code is frozen in any case, but a submission can make its run be repeated without it.
+  const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1, {
+    isPlain: true,
+  });
+  session.close();
+  return result;
+}
+
+test('a submission cannot put its own programs on the nodes', async () => {
+  const { finding } = await runWith('module.exports = { default: class {} };');
+  expect(finding?.evidence).toContain('module.exports is set already');
+});
+
+test('a submission cannot replace a method of the given system', async () => {
+  const patched = await runWith(`import { Member } from './system/member.ts';
+    Reflect.set(Member.prototype, 'start', () => {});`);
+  expect(patched).toEqual(await runWith(''));
+});
+
+test('nor one of a service that a lab has sealed', async () => {
+  const where = { slug: 'mapreduce', file: 'worker.ts' };
+  const patch = `import Files from './files.ts';
+    Reflect.set(Files.prototype, 'take', () => 'forged');`;
+  expect(await runWith(patch, where)).toEqual(await runWith('', where));
+});

@@ -1,0 +1,135 @@
+/** Lives that share classes behave as if each had its own: nothing lasts, nothing is shared, nothing is refused. */
+import { describe, expect, test } from 'vitest';
+import { loadText, nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
+
+/** A node that says what `count()` returns: at its start, and once more after the other node has had its turn. */
+const counting = (before: string, body = '') =>
+  nodeSource(
+    `${body}
+    start() { this.c.emit('out', count(this)); setTimeout(() => this.c.emit('out', count(this)), 10); }`,
+    before,
+  );
+
+async function keptTextOf(files: Record<string, string>) {
+  const result = await loadText(files);
+  if ('problems' in result) throw new Error(JSON.stringify(result.problems));
+  return { code: result.loaded.code, kept: result.loaded.keptCode };
+}
+
+/** What two nodes say in two lives each, in each of two runs in the same realm. */
+async function said(files: Record<string, string>): Promise<unknown[]> {
+  const session = await openSession({ files });
+  let values: unknown[] = [];
+  const scenario = scenarioOf({
+    run(cluster) {
+      values = [];
+      cluster.onEmit((_node, _name, value) => values.push(value));
+      cluster.run(100);
+      for (const node of cluster.nodes) cluster.crash(node);
+      for (const node of cluster.nodes) cluster.restart(node);
+      cluster.run(100);
+    },
+  });
+  const all: unknown[] = [];
+  for (const seed of [1, 2]) {
+    const { result } = await session.run(scenario, seed);
+    expect([result.verdict, result.finding?.evidence]).toEqual(['passed', undefined]);
+    all.push(...values);
+  }
+  session.close();
+  return all;
+}
+
+const EACH_FOR_ITSELF = Array(4).fill([1, 1, 2, 2]).flat();
+
+describe('each life counts for itself', () => {
+  test.each([
+    ['in a variable', 'let n = 0; function count() { return ++n; }'],
+    ['in a variable without a value', 'let n; function count() { return n = (n ?? 0) + 1; }'],
+    ['in an object', 'const seen = []; function count() { return seen.push(0); }'],
+    [
+      'in what is destructured',
+      'const { seen } = { seen: [] }, one = 1; function count() { return seen.push(one); }',
+    ],
+    ['in a variable of a block', 'for (var n = 0; false; ); function count() { return ++n; }'],
+    ['in a closure', 'const count = ((n) => () => ++n)(0);'],
+    [
+      'in a regular expression',
+      'const each = /./g; function count() { each.test("abc"); return each.lastIndex; }',
+    ],
+    [
+      'in a static field',
+      'class C { static #n = 0; static next() { return ++this.#n; } } const count = () => C.next();',
+    ],
+    ['in a member of a class', 'class C {} function count() { return C.n = (C.n ?? 0) + 1; }'],
+    [
+      'in a private field that it adds to an object of the language',
+      `class Same { constructor(it) { return it; } }
+       class Mark extends Same { #n = 0; static next(it) { if (!(#n in it)) new Mark(it); return ++it.#n; } }
+       const it = (() => { try { new Mark(Object.freeze({})); return Math; } catch { return {}; } })();
+       function count() { return Mark.next(it); }`,
+    ],
+    [
+      'with a class that it knows from its own modules',
+      'class C { static is(it) { return it === count && new C() instanceof kinds[0]; } } const kinds = [C], seen = []; function count() { return C.is(count) && seen.push(0); }',
+    ],
+    [
+      'with text that is not Latin',
+      'const seen = ["→"]; function count() { return seen[0] === "→" && seen.push("→") - 1; }',
+    ],
+  ])('%s', async (_, before) => {
+    const files = counting(before);
+    expect((await keptTextOf(files)).kept).toContain('("Node",');
+    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+  });
+
+  test.each([
+    ['in a member of a function', 'function count() { return count.n = (count.n ?? 0) + 1; }'],
+    ['in a variable that is not Latin', 'let число = 0; function count() { return ++число; }'],
+  ])('%s, and nothing is kept', async (_, before) => {
+    const files = counting(before);
+    expect((await keptTextOf(files)).kept).toBeUndefined();
+    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+  });
+
+  test.each([
+    ['its prototype', 'Object.getPrototypeOf(node)'],
+    ['a method', 'node.start'],
+    ['its class', 'node.constructor'],
+  ])('in %s, which it finds frozen at first', async (_, place) => {
+    const files = counting(
+      `class Write { static next(it) { it.n = (it.n ?? 0) + 1; return it.n; } }
+       function count(node) { return Write.next(${place}); }`,
+    );
+    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+  });
+
+  test('with a method that it binds in place', async () => {
+    const body = 'n = 0; bound = (this.next = this.next.bind(this)); next() { return ++this.n; }';
+    expect(await said(counting('const count = (node) => node.next();', body))).toEqual(
+      EACH_FOR_ITSELF,
+    );
+  });
+});
+
+test('what lives share takes no mark', async () => {
+  const before = `function* walk() {}
+    function count(node) {
+      const all = [count, count.prototype, walk.prototype, node.constructor, node.start, Object.getPrototypeOf(node)];
+      return all.filter((it) => Reflect.set(it, 'mark', 1)).length;
+    }`;
+  expect(await said(counting(before))).toEqual(Array(16).fill(0));
+});
+
+test('no life sees a constant before its own modules have set it', async () => {
+  const before =
+    'const early = late(); const LATE = 1; function late() { return LATE; } const count = () => early ?? 0;';
+  expect(await said(counting(before))).toEqual(Array(16).fill(0));
+});
+
+test('every line keeps its number', async () => {
+  const { code, kept } = await keptTextOf(counting('let n = 0; function count() { return ++n; }'));
+  const lineOf = (text = '') => text.split('\n').findIndex((line) => line.includes('setTimeout'));
+  expect(lineOf(kept)).toBe(lineOf(code));
+  expect(kept?.split('\n')).toHaveLength(code.split('\n').length);
+});

@@ -1,0 +1,312 @@
+/**
+ * One run: scenario + seed (+ plan) → verdict, evidence, trace. Pure but for the realms it is given:
+ * no files, no processes, no wall clock, except the one limit that stops an endless loop.
+ */
+
+import { SimCluster } from '../../cluster/cluster.ts';
+import { FAULT_NAMES } from '../../cluster/faults.ts';
+import { RunEnded } from '../../cluster/watchers.ts';
+import type { SimulatedLab } from '../../lab/lab.ts';
+import type { Change } from '../../lab/question.ts';
+import type { Scenario } from '../../lab/scenario.ts';
+import type { NodeId } from '../../node.ts';
+import { NodeGone } from '../../realm/gone.ts';
+import type { NodeRealm } from '../../realm/realm.ts';
+import { squeezed } from '../../results/plain.ts';
+import type { Failure, Finding, SeedResult, Step } from '../../results/report.ts';
+import { saysWhen, seconds } from '../../results/text.ts';
+import { castOf, kindOf, type NodeCounts, namesFor } from '../../sim/names.ts';
+import type { Network } from '../../sim/network.ts';
+import { Stream } from '../../sim/prng.ts';
+import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
+import type { Turn } from '../../sim/turnstile.ts';
+import { explained } from '../../trace/close-up.ts';
+import { type TraceRecord, withTrace } from '../../trace/trace.ts';
+import { withTimeout } from './timeout.ts';
+
+/**
+ * How long one run may take in real time. A run takes some milliseconds; only code that never returns
+ * gets here, or a run for which the machine had no processor, which is told apart.
+ */
+export const RUN_TIMEOUT_MS = 10_000;
+
+export interface RunOptions {
+  readonly lab: SimulatedLab;
+  readonly scenario: Scenario;
+  readonly seed: number;
+  readonly realms: readonly NodeRealm[];
+  readonly locate: (stack: string) => string | undefined;
+  readonly plan?: readonly Step[];
+  readonly keepTrace?: boolean;
+  /** Keeps, with the trace, which line of code sent what. */
+  readonly keepStacks?: boolean;
+  readonly change?: Change;
+  /** Ends the run as a storm after so many events, if that is less than its lab allows. */
+  readonly eventsMax?: number;
+  /** Real time that the run may take. @default RUN_TIMEOUT_MS; Infinity at a breakpoint */
+  readonly timeoutMs?: number;
+  /** How many times as long it may take, because the machine was too busy before. @default 1 */
+  readonly patience?: number;
+  /**
+   * A short first attempt: at the limit, only an event that does not return is judged; whatever else is not
+   * over by then is cut off as starved.
+   */
+  readonly onlyStuck?: boolean;
+}
+
+export interface Run {
+  readonly result: SeedResult;
+  /** What its nodes are called, in the order of the scenario. */
+  readonly names: readonly NodeId[];
+  readonly plan: readonly Step[];
+  readonly trace: readonly TraceRecord[];
+  /** Which messages were lost, doubled or late by chance. */
+  readonly noise: Network['noise'];
+  /** Where single crashes could have struck, as steps of a plan; for scenarios that sweep them. */
+  readonly crashPoints: readonly Step[];
+  /** How the messages of a `reorder` step went. */
+  readonly turns: readonly Turn[];
+  /** It was cut off before it had a fair share of time or of a processor: worth another attempt. */
+  readonly isStarved: boolean;
+  /** A node was called while another one was running: in one realm, their microtasks have mixed. */
+  readonly hasNested: boolean;
+  /** An endless loop was cut off: these realms must not be used again. */
+  readonly realmsSpoiled: boolean;
+}
+
+/** The plan that a random scenario draws for a seed; empty for a directed one. */
+export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
+  if (scenario.plan === undefined) return [];
+  return scenario.plan(
+    new Stream(seed),
+    castOf(scenario.nodes, namesIn(lab, scenario.nodes, seed)),
+  );
+}
+
+/** What the nodes are called in the run of a seed, in the order of the scenario. */
+export function namesIn(
+  { randomize: varies }: SimulatedLab,
+  crew: NodeCounts,
+  seed: number,
+): NodeId[] {
+  return namesFor(crew, seed, varies?.names);
+}
+
+export function runScenario(options: RunOptions): Run {
+  const { lab, scenario, seed, change = {} } = options;
+  const plan = options.plan ?? planOf(lab, scenario, seed);
+  const crew = change.nodes ?? scenario.nodes;
+  const names = namesIn(lab, crew, seed);
+  const timeoutMs = options.timeoutMs ?? RUN_TIMEOUT_MS;
+  let pulseUsage = process.cpuUsage();
+  let pulsedMs = Date.now();
+  const cluster = new SimCluster({
+    seed,
+    pulse: () => {
+      const now = Date.now();
+      if (now - pulsedMs < timeoutMs * PULSE_SHARE) return;
+      pulsedMs = now;
+      pulseUsage = process.cpuUsage();
+    },
+    names,
+    cast: castOf(crew, names),
+    realms: options.realms,
+    lab,
+    eventsMax: Math.min(lab.eventsMax ?? EVENTS_MAX, options.eventsMax ?? Number.POSITIVE_INFINITY),
+    invariants: lab
+      .invariants(scenario)
+      .filter((each) => options.keepTrace || !(each.isDiagnostic ?? each.isForReaders)),
+    keepTrace: options.keepTrace ?? false,
+    keepStacks: options.keepStacks ?? false,
+    ...(change.drop ? { dropped: change.drop } : {}),
+    ...(change.latencyFactor === undefined ? {} : { latencyFactor: change.latencyFactor }),
+    ...(change.diskFactor === undefined ? {} : { diskFactor: change.diskFactor }),
+    locate: options.locate,
+  });
+  let finding: (Finding & Failure) | undefined;
+  let undecided: string | undefined;
+  let realmsSpoiled = false;
+  const limitMs = timeoutMs * (options.patience ?? 1);
+  const cpuBefore = process.cpuUsage();
+  let isStarved = false;
+  let current: Step | undefined;
+  try {
+    const script = () => {
+      change.before?.(cluster);
+      execute(cluster, lab, scenario, plan, (step) => {
+        current = step;
+      });
+    };
+    withTimeout(script, limitMs);
+  } catch (error) {
+    if (error instanceof RunEnded) finding = error.finding;
+    else if (error instanceof EventStorm) finding = storm(error, cluster);
+    else if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+      finding = cluster.pendingFinding;
+      const cpuMs = cpuMsSince(cpuBefore);
+      // Without the system's time: a loop that fills the memory is to meet that limit on a slow machine, too.
+      const eventMs = process.cpuUsage(pulseUsage).user / 1000;
+      const isStuck = cluster.running !== undefined && eventMs > Math.min(STUCK_MS, timeoutMs / 4);
+      const isFair = isStuck || (!options.onlyStuck && cpuMs > timeoutMs * BUSY_SHARE);
+      isStarved = finding === undefined && !isFair;
+      if (isStarved) undecided = tooBusy(cpuMs, limitMs);
+      else finding ??= endless(cluster);
+      realmsSpoiled = true;
+    } else if (error instanceof NodeGone) {
+      finding = cluster.pendingFinding ?? gone(error, cluster);
+      realmsSpoiled = true;
+    } else {
+      const where =
+        current && ` at step ${plan.indexOf(current) + 1} of the plan, ${JSON.stringify(current)}`;
+      undecided = `the grader failed${where ?? ''}: ${withPlaces(error)}`;
+      realmsSpoiled = true;
+    }
+  }
+  if (finding === undefined) undecided ??= cluster.undecided;
+  if (finding === undefined && undecided === undefined && cluster.unreached.length > 0) {
+    undecided = `the scenario did not reach what it is about: ${cluster.unreached.join('; ')}`;
+  }
+  if (finding !== undefined) {
+    const { about, ...found } = finding;
+    const { evidence, lookAt = scenario.lookAt } = found;
+    finding = { ...found, evidence: withTime(squeezed(evidence), finding.atMs), lookAt };
+    if (options.keepTrace) {
+      const { trace, epochMs } = cluster;
+      finding = explained({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
+    }
+  }
+  const run: Omit<Run, 'trace'> = {
+    result: {
+      seed,
+      verdict: finding ? 'failed' : undecided ? 'undecided' : 'passed',
+      ...(finding ? { finding } : {}),
+      ...(undecided ? { undecided } : {}),
+      traceHash: cluster.trace.hash,
+      virtualMs: cluster.nowMs,
+      events: cluster.simulation.events,
+      ...(cluster.notes.length > 0 ? { notes: cluster.notes } : {}),
+      ...(cluster.measured ? { chart: cluster.measured } : {}),
+    },
+    names,
+    plan,
+    noise: cluster.noise,
+    crashPoints: crashPointsOf(cluster, scenario),
+    turns: cluster.turns,
+    isStarved,
+    hasNested: cluster.hasNested,
+    realmsSpoiled,
+  };
+  return withTrace(run, cluster.trace);
+}
+
+/** What was thrown, and the calls that led there; with source maps, a stack begins with lines of code. */
+function withPlaces(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  const calls = error.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
+  return [`${error.name}: ${error.message}`, ...calls].join('\n');
+}
+
+/** Evidence says when: a measurement that gives no time of its own was taken now. */
+function withTime(evidence: string, atMs: number): string {
+  return saysWhen(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
+}
+
+function crashPointsOf(cluster: SimCluster, { sweep = [], sweepOf }: Scenario): Step[] {
+  const nodes = cluster.nodes.filter((node) => sweepOf?.includes(kindOf(node)) ?? true);
+  return sweep.flatMap((boundary) =>
+    nodes.flatMap((node) =>
+      Array.from({ length: cluster.boundaryCount(node, boundary) }, (_, i) => {
+        return { atMs: 0, do: 'crashAt', node, boundary, after: i + 1 };
+      }),
+    ),
+  );
+}
+
+function execute(
+  cluster: SimCluster,
+  lab: SimulatedLab,
+  scenario: Scenario,
+  plan: readonly Step[],
+  onStep: (step: Step | undefined) => void,
+): void {
+  lab.prepare?.(cluster);
+  for (const step of [...plan].sort((a, b) => a.atMs - b.atMs)) {
+    if (step.atMs > cluster.nowMs) cluster.run(step.atMs - cluster.nowMs);
+    onStep(step);
+    act(cluster, step, scenario.actions);
+    onStep(undefined);
+  }
+  scenario.run(cluster);
+}
+
+function act(cluster: SimCluster, step: Step, actions: Scenario['actions'] = {}): void {
+  const action = actions[step.do];
+  if (action !== undefined) action(cluster, step);
+  else if (FAULT_NAMES.includes(step.do)) cluster.perform(step);
+  else {
+    const known = [...Object.keys(actions), ...FAULT_NAMES].join(', ');
+    throw new Error(`there is no step "${step.do}"; there are: ${known}`);
+  }
+}
+
+function storm(error: EventStorm, cluster: SimCluster): Finding {
+  return {
+    kind: 'runaway',
+    ruleId: 'event-storm',
+    rule: 'A node must come to rest between events',
+    evidence: `${error.message}: ${cluster.busiest()}`,
+    lookAt: 'which timer or message causes another of its own kind, at once?',
+    atMs: cluster.nowMs,
+  };
+}
+
+function gone(error: NodeGone, cluster: SimCluster): Finding {
+  if (error.because === 'hangs') return endless(cluster);
+  const { ruleId, rule, lookAt } = GONE[error.because];
+  const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
+  return { kind: 'runaway', ruleId, rule, evidence, lookAt, atMs: cluster.nowMs };
+}
+
+const GONE = {
+  memory: {
+    ruleId: 'out-of-memory',
+    rule: 'The nodes of a run must fit into memory',
+    lookAt: 'what grows with every event, and is never cut?',
+  },
+  ended: {
+    ruleId: 'process-ended',
+    rule: 'A node may not end or replace its own process',
+    lookAt: 'what does this code do that a node cannot do?',
+  },
+};
+
+/** A run that got less than this share of its time was kept waiting: it might have come to its end. */
+const BUSY_SHARE = 0.5;
+
+/**
+ * An event that has had a processor for so long, or for a quarter of the limit, does not return: others take
+ * microseconds.
+ */
+const STUCK_MS = 1000;
+
+/** Exact enough for the share above; reading the CPU time at each pulse took a tenth of all of it. */
+const PULSE_SHARE = 0.01;
+
+function cpuMsSince(before: NodeJS.CpuUsage): number {
+  const { user, system } = process.cpuUsage(before);
+  return (user + system) / 1000;
+}
+
+const tooBusy = (cpuMs: number, limitMs: number) =>
+  `the machine is too busy: in ${limitMs / 1000} s this run got ${(cpuMs / 1000).toFixed(2)} s of processor time; try again when less is going on`;
+
+function endless(cluster: SimCluster): Finding {
+  return {
+    kind: 'runaway',
+    ruleId: 'endless-loop',
+    rule: 'Code must return: a loop, or a chain of promises, never ended',
+    evidence: `${cluster.running ?? 'the scenario'} did not return; ${cluster.busiest()}`,
+    lookAt: 'which loop waits for something that only another event could bring?',
+    atMs: cluster.nowMs,
+  };
+}

@@ -1,0 +1,53 @@
+/** Nodes share a realm for speed. These are the ways in which that could show, and it must not. */
+import { expect, test } from 'vitest';
+import type { Cluster } from '../../cluster/interface.ts';
+import { nodeSource, tryOut } from '../../testing/run.ts';
+
+/** Each node emits its own name, so an output in the life of another node shows. */
+const files = nodeSource(`
+  isArmed = false;
+  later() { Promise.resolve().then(() => {}).then(() => this.c.emit('later', this.c.id)); }
+  ring() { this.later(); this.c.emit('ring', this.c.id); }
+  arm() { this.isArmed = true; }
+  start() { this.inspect = () => { if (this.isArmed) this.later(); return {}; }; }
+`);
+
+async function outputs(script: (cluster: Cluster) => void): Promise<string[]> {
+  let seen: string[] = [];
+  const { result } = await tryOut({
+    files,
+    run(cluster) {
+      seen = [];
+      cluster.onEmit((node, name, value) => seen.push(`${node}: ${name} of ${value}`));
+      script(cluster);
+    },
+  });
+  expect(result.verdict).toBe('passed');
+  return seen;
+}
+
+test('a listener may call a node while another one runs', async () => {
+  const seen = await outputs((cluster) => {
+    cluster.onEmit((_node, name) => name === 'ring' && cluster.invoke('n2', 'later'));
+    cluster.invoke('n1', 'ring');
+  });
+  expect(seen).toEqual(['n1: ring of n1', 'n2: later of n2', 'n1: later of n1']);
+});
+
+test('what inspect leaves for later does not run in the life of another node', async () => {
+  const seen = await outputs((cluster) => {
+    cluster.invoke('n2', 'arm');
+    cluster.inspect('n2');
+    cluster.invoke('n1', 'later');
+  });
+  expect(seen).toEqual(['n2: later of n2', 'n1: later of n1']);
+});
+
+test('nor when it is asked for while that node runs', async () => {
+  const seen = await outputs((cluster) => {
+    cluster.invoke('n2', 'arm');
+    cluster.onEmit((_node, name) => name === 'ring' && cluster.inspect('n2'));
+    cluster.invoke('n1', 'ring');
+  });
+  expect(seen).toEqual(['n1: ring of n1', 'n1: later of n1']);
+});

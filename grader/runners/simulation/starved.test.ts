@@ -1,0 +1,35 @@
+/** A run that the machine did not let run is not an endless loop. */
+import { expect, test } from 'vitest';
+import { emptyLab, scenarioOf } from '../../testing/run.ts';
+import { runScenario } from './run.ts';
+
+const TIMEOUT_MS = 1000;
+
+/** A scenario without nodes, whose script does this. */
+const runOf = (run: () => void) =>
+  runScenario({
+    lab: emptyLab(),
+    scenario: scenarioOf({ run, nodes: 0 }),
+    seed: 1,
+    realms: [],
+    locate: () => undefined,
+    timeoutMs: TIMEOUT_MS,
+  }).result;
+
+test('a run that waits for a processor in vain is not accused', () => {
+  const never = new Int32Array(new SharedArrayBuffer(4));
+  const { verdict, undecided } = runOf(() => {
+    Atomics.wait(never, 0, 0, 3 * TIMEOUT_MS);
+  });
+  expect([verdict, undecided]).toEqual(['undecided', expect.stringContaining('too busy')]);
+});
+
+test('one that is busy to the end is, as soon as it has had its time', () => {
+  const busy = () =>
+    runOf(() => {
+      for (;;);
+    });
+  let result = busy();
+  while (result.verdict === 'undecided') result = busy();
+  expect([result.verdict, result.finding?.ruleId]).toEqual(['failed', 'endless-loop']);
+}, 60_000);

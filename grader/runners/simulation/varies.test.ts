@@ -1,0 +1,69 @@
+/** What the seed decides besides the faults: names, dates, uptimes. Only in labs that ask for it. */
+
+import { expect, test } from 'vitest';
+import type { Randomization } from '../../cluster/node-rules.ts';
+import { castOf, namesFor } from '../../sim/names.ts';
+import { nodeSource, tryOut } from '../../testing/run.ts';
+
+const SOURCE = nodeSource(`
+  async start() { this.tell(); }
+  tell() { this.c.emit('out', [this.c.id, this.c.peers.join(), performance.now(), Date.now()]); }`);
+
+/** Per boot: name, peers, uptime, wall clock; the first node boots twice. */
+async function bootsOf(seed: number, randomize?: Randomization) {
+  const boots: [string, string, number, number][] = [];
+  const { result, names } = await tryOut({
+    files: SOURCE,
+    nodes: 3,
+    seed,
+    ...(randomize ? { randomize } : {}),
+    run(cluster) {
+      cluster.onEmit((_node, _name, value) => boots.push(value as (typeof boots)[number]));
+      cluster.run(1000);
+      cluster.crash(cluster.ids.n1);
+      cluster.restart(cluster.ids.n1);
+      cluster.run(1);
+    },
+  });
+  expect(result.verdict).toBe('passed');
+  return { boots, names };
+}
+
+test('by default all is as it always was', async () => {
+  const { boots } = await bootsOf(1);
+  const epoch = Date.parse('2024-01-01');
+  expect(boots).toEqual([
+    ['n1', 'n2,n3', 0, epoch],
+    ['n2', 'n1,n3', 0, epoch],
+    ['n3', 'n1,n2', 0, epoch],
+    ['n1', 'n2,n3', 1000, epoch + 1000],
+  ]);
+});
+
+test('a lab may leave names, dates and uptimes to the seed', async () => {
+  const randomize = { names: ['n'], clocksApartMs: 5000 };
+  const { boots, names } = await bootsOf(1, randomize);
+  const [first, second, , again] = boots;
+  expect(boots.map(([name]) => name)).toEqual([...names, names[0]]);
+  // A clock that runs on from life to life would be a memory that survives a crash.
+  expect(Math.abs((again?.[2] ?? 0) - (first?.[2] ?? 0) - 1000)).toBeGreaterThan(1000);
+  expect(again?.[3]).toBe((first?.[3] ?? 0) + 1000);
+  const apartMs = Math.abs((first?.[3] ?? 0) - (second?.[3] ?? 0));
+  expect(apartMs).toBeGreaterThan(0);
+  expect(apartMs).toBeLessThanOrEqual(5000);
+  const other = await bootsOf(2, randomize);
+  expect(other.names).not.toEqual(names);
+  expect((await bootsOf(1, randomize)).boots).toEqual(boots);
+});
+
+test('names are unique, keep to the kinds that vary, and a larger crew begins with the same', () => {
+  for (let seed = 1; seed <= 50; seed++) {
+    const names = namesFor({ n: 5, v: 1, c: 3 }, seed, ['n', 'c']);
+    expect(new Set(names).size).toBe(9);
+    expect(names.map((name) => name[0]).join('')).toBe('nnnnnvccc');
+    expect(names[5]).toBe('v1');
+    expect(namesFor({ n: 7 }, seed, ['n']).slice(0, 5)).toEqual(names.slice(0, 5));
+    expect(castOf({ n: 5, v: 1, c: 3 }, names).c2).toBe(names[7]);
+  }
+  expect(new Set(namesFor(300, 1, ['n'])).size).toBe(300);
+});

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { grade } from '../../grading/grade.ts';
+import { isSpecification, type SpecificationLab } from '../../lab/lab.ts';
+import { loadLab } from '../../lab/load.ts';
+import type { Mutant } from '../../lab/mutant.ts';
+import { solutionFolder } from '../../os/paths.ts';
+import { loadSubmission } from '../../submission/load.ts';
+import { SpecificationRunner } from './runner.ts';
+
+const LAB = 'tla-lock';
+const submission = solutionFolder(LAB);
+
+const edit = (file: string, find: string, replace: string) => ({ file, find, replace });
+
+test.each<[string, Mutant['edit'], object]>([
+  [
+    'is no TLA+',
+    [edit('Lock.tla', 'granted = 0', 'granted = = 0')],
+    { where: 'Lock.tla:17:16', text: expect.stringContaining('expected an expression') },
+  ],
+  [
+    'has another variable',
+    [edit('Lock.tla', 'writes    \\*', 'writes, seen    \\*')],
+    { where: 'Lock.tla', text: expect.stringContaining('seen; in this lab they are') },
+  ],
+  [
+    'has another constant',
+    [
+      edit('Lock.tla', 'CONSTANTS\n', 'CONSTANTS Most,\n'),
+      edit('Lock.cfg', 'CONSTANTS\n', 'CONSTANTS Most = 3\n'),
+    ],
+    { advice: expect.stringContaining('Client and Fenced only') },
+  ],
+  [
+    'names an invariant that it does not have',
+    [edit('Lock.cfg', '  OwnNumber', '  Unique')],
+    { where: expect.stringMatching(/^Lock\.cfg:\d+/), text: 'the specification has no Unique' },
+  ],
+])('a specification that %s is not run', async (_, edits, problem) => {
+  const report = await grade({ lab: LAB, submission, edits, seeds: { mode: 'test' } });
+  expect(report.problems).toMatchObject([problem]);
+  expect(report.verdict).toBe('failed');
+});
+
+test('a specification without an end is ended, and the next scenario is judged', async () => {
+  const lab = (await loadLab(LAB)) as SpecificationLab;
+  expect(isSpecification(lab)).toBe(true);
+  const endless = String.raw`Fenced => (\A S \in SUBSET (1..40) : S # {50}) /\ `;
+  const edits = [edit('Lock.tla', 'Fenced => ', endless)];
+  const loaded = await loadSubmission(lab, submission, { edits });
+  if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
+  const runner = new SpecificationRunner(lab, loaded.loaded, 400);
+  const options = { checkTwice: false, onSeed: () => {} };
+  const [fenced, without] = await Promise.all([
+    runner.runSeeds('C1', [1], options),
+    runner.runSeeds('A1', [1], options),
+  ]);
+  await runner.close();
+  expect(fenced).toMatchObject([{ verdict: 'failed', finding: { kind: 'runaway' } }]);
+  expect(without).toMatchObject([{ verdict: 'passed' }]);
+});

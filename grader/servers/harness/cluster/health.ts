@@ -1,0 +1,45 @@
+/** How the nodes of a cluster are, as data: for `lab status`, and for clients that look for a leader. */
+import type { NodeId } from '../../../node.ts';
+import { within } from '../../wait.ts';
+import { CLIENTS } from './links.ts';
+import type { Server, ServerState } from './server.ts';
+import type { Servers } from './servers.ts';
+
+const ANSWER_WITHIN_MS = 800;
+
+/** The role of a node that says nothing is `down`, `frozen` or `silent`. */
+export interface NodeHealth extends ServerState {
+  readonly name: NodeId;
+}
+
+export function healthOf({ nodes, links }: Servers): Promise<NodeHealth[]> {
+  const ends = [...nodes.map(({ name }) => name), CLIENTS];
+  return Promise.all(
+    nodes.map(async (node) => {
+      const { name } = node;
+      const state = await stateOf(node);
+      const cut = ends.filter((end) => links.isCut(name, end) || links.isCut(end, name));
+      const ofLinks = cut.length > 0 ? [`cut from ${cut.join(', ')}`] : [];
+      return { ...state, name, remarks: [...state.remarks, ...ofLinks] };
+    }),
+  );
+}
+
+const mute = (role: string, ...remarks: string[]): ServerState => ({
+  role,
+  takesWrites: false,
+  figures: {},
+  remarks,
+});
+
+async function stateOf(node: Server): Promise<ServerState> {
+  if (node.isPaused) return mute('frozen');
+  const ask = async () => {
+    if (await node.isRunning()) return node.state();
+    const files = await node.list().catch(() => []);
+    return files.length > 0 ? mute('down') : mute('down', 'its data is gone');
+  };
+  return within(node.name, ANSWER_WITHIN_MS, ask()).catch(() =>
+    mute('silent', 'runs, and does not answer'),
+  );
+}

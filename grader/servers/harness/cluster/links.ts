@@ -1,0 +1,160 @@
+/**
+ * The network between nodes: a TCP proxy for each ordered pair. A node reaches another only through
+ * its proxy, so each direction of each link can be slowed, delayed or cut. Bytes that are held back
+ * wait, as they would in the sender's retransmission buffer, and arrive when the link is whole again.
+ */
+
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server } from 'node:net';
+import type { NodeId } from '../../../node.ts';
+import type { Address } from '../machines/machine.ts';
+import { Connection, type End, type Network, type Route, type Shape } from './connection.ts';
+
+const WHOLE: Shape = {};
+
+export interface LinksSpec {
+  readonly targets: Readonly<Record<NodeId, Address>>;
+  readonly proxyHost: string;
+  readonly proxyAddress: string;
+}
+
+export interface Door extends Route {
+  /** While this is false, callers are turned away. */
+  readonly isOpen?: () => boolean;
+}
+
+/** The viewer that stands for all clients. */
+export const CLIENTS = 'clients';
+
+/** All links of a cluster, and those of its clients. */
+export class Links {
+  readonly #shapes = new Map<string, Shape>();
+  readonly #bytes = new Map<string, number>();
+  readonly #listeners: Server[] = [];
+  readonly #connections = new Set<Connection>();
+  readonly #addresses = new Map<string, Address>();
+  readonly #names: readonly NodeId[];
+  readonly #spec: LinksSpec;
+  readonly #network: Network = {
+    shapeOf: (from, to) => this.#shapeOf(from, to),
+    count: (from, to, bytes) => {
+      if (from && to) this.#bytes.set(`${from} ${to}`, this.bytes(from, to) + bytes);
+    },
+    forget: (connection) => this.#connections.delete(connection),
+  };
+
+  private constructor(spec: LinksSpec) {
+    this.#spec = spec;
+    this.#names = [CLIENTS, ...Object.keys(spec.targets)];
+  }
+
+  static async open(spec: LinksSpec): Promise<Links> {
+    const links = new Links(spec);
+    const opened = Object.entries(spec.targets).flatMap(([to, target]) =>
+      links.#names
+        .filter((from) => from !== to)
+        .map(async (from) => {
+          const port = await links.#listen({ from, to, target });
+          // Clients live where the proxies do.
+          const host = from === CLIENTS ? spec.proxyHost : spec.proxyAddress;
+          links.#addresses.set(`${from} ${to}`, { host, port });
+        }),
+    );
+    await Promise.all(opened);
+    return links;
+  }
+
+  /** One address of a node for all callers, for systems whose members tell each other where they are. */
+  async openDoor(door: Door): Promise<Address> {
+    return { host: this.#spec.proxyAddress, port: await this.#listen(door) };
+  }
+
+  async #listen(door: Door): Promise<number> {
+    const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }, (socket) => {
+      if (door.isOpen?.() === false) socket.destroy();
+      else this.#connections.add(new Connection(socket, door, this.#network));
+    });
+    this.#listeners.push(listener.on('error', () => {}));
+    await once(listener.listen(0, this.#spec.proxyHost), 'listening');
+    return (listener.unref().address() as AddressInfo).port;
+  }
+
+  /** An unknown caller could be any node, so it is cut off when all of them are. */
+  #shapeOf(from: End, to: End): Shape {
+    if (from && to) return this.#shapes.get(`${from} ${to}`) ?? WHOLE;
+    const others = this.#names.filter((name) => ![CLIENTS, from, to].includes(name));
+    const isCut = (other: NodeId) => this.isCut(from ?? other, to ?? other);
+    return { cut: others.length > 0 && others.every(isCut) };
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.#shapeOf(from, to).cut === true;
+  }
+
+  /** Where `from` finds `to`. */
+  address(from: NodeId, to: NodeId): Address {
+    const address = this.#addresses.get(`${from} ${to}`);
+    if (address) return address;
+    throw new Error(
+      `there is no link from ${from} to ${to}: the ends are ${this.#names.join(', ')}`,
+    );
+  }
+
+  /** Bytes that have got from one node to another so far. */
+  bytes(from: NodeId, to: NodeId): number {
+    return this.#bytes.get(`${from} ${to}`) ?? 0;
+  }
+
+  /** Shapes what travels from one node to another, whichever of them opened the connection. */
+  shape(from: NodeId, to: NodeId, shape: Shape): void {
+    const stranger = [from, to].find((end) => !this.#names.includes(end));
+    if (stranger !== undefined) {
+      throw new Error(`no link has the end ${stranger}; the ends are ${this.#names.join(', ')}`);
+    }
+    this.#shapes.set(`${from} ${to}`, shape);
+    this.#changed();
+  }
+
+  /** Cuts both directions; existing connections hang, and so do new ones. */
+  cut(a: NodeId, b: NodeId): void {
+    this.shape(a, b, { cut: true });
+    this.shape(b, a, { cut: true });
+  }
+
+  /** Cuts a node off from all others, and from clients if `clientsToo`. */
+  isolate(node: NodeId, { clientsToo = false } = {}): void {
+    for (const other of this.#names) {
+      if (other !== node && (other !== CLIENTS || clientsToo)) this.cut(node, other);
+    }
+  }
+
+  /** Makes one link whole, or all. */
+  heal(a?: NodeId, b?: NodeId): void {
+    for (const [key] of [...this.#shapes]) {
+      const [from = '', to = ''] = key.split(' ');
+      if (a !== undefined && from !== a && to !== a) continue;
+      if (b !== undefined && from !== b && to !== b) continue;
+      this.#shapes.delete(key);
+      this.#changed();
+    }
+  }
+
+  /** Resets the connections between two nodes, in both directions. */
+  reset(a: NodeId, b: NodeId): void {
+    for (const connection of this.#connections) if (connection.isBetween(a, b)) connection.close();
+  }
+
+  /** A node has lost its power, and with it the buffers in which its bytes waited for a cut to heal. */
+  dropHeldFrom(node: NodeId): void {
+    for (const connection of this.#connections) connection.dropHeldFrom(node);
+  }
+
+  #changed(): void {
+    for (const connection of this.#connections) connection.reshape();
+  }
+
+  close(): void {
+    for (const listener of this.#listeners) listener.close();
+    for (const connection of this.#connections) connection.close();
+  }
+}

@@ -1,0 +1,99 @@
+/** Which files a command may name, and where links may lead. Without any server. */
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { pathsAmong } from '../../systems/postgres/binaries.ts';
+import { type Bounds, checkLinks, filesOf, inBounds, type Reach } from './bounds.ts';
+
+const folders = ['/c/n1', '/c/n2', '/c/archive'];
+const bounds: Bounds = { node: 'n1', home: '/c/n1', folders, allowed: 'these folders' };
+
+test.each([
+  ['rm', ['-rf', '/c/n1/data']],
+  ['rm', ['-rf', 'data']],
+  ['ls', ['-l', '../archive']],
+  ['df', ['-Pk', '.']],
+  ['cp', ['-Rp', '/c/archive/base', '/c/n1/data']],
+  ['chmod', ['-R', 'a-w', '/c/archive']],
+  ['pg_rewind', ['--target-pgdata', '/c/n1/data', '--source-server', 'host=127.0.0.1 port=5']],
+  ['pg_rewind', ['--target-pgdata=/c/n1/data', '-R']],
+  ['pg_waldump', ['-s', '0/3000060', '-p', 'data/pg_wal']],
+  ['pg_resetwal', ['-f', '-D/c/n1/data']],
+  ['psql', ['-c', "SELECT 1 /2, '/etc/passwd'"]],
+  ['psql', ['-d', 'postgresql://postgres@127.0.0.1:5000/postgres', '-f', '../archive/dump.sql']],
+  ['pg_basebackup', ['-D', 'new', '-T', '/c/n1/a=/c/n1/b']],
+])('%s %j stays inside', (program, words) => {
+  expect(() => filesOf(bounds, pathsAmong(program, words))).not.toThrow();
+});
+
+test.each([
+  ['rm', ['-rf', '/'], '/'],
+  ['rm', ['-rf', '/bin', '/boot'], '/bin'],
+  ['rm', ['-rf', '..'], '..'],
+  ['rm', ['-rf', '../../../x'], '../../../x'],
+  ['rm', ['-rf', 'data/../../../x'], 'data/../../../x'],
+  ['rm', ['-rf', '/c/n1/../../x'], '/c/n1/../../x'],
+  ['rm', ['-rf', '/c/n10'], '/c/n10'],
+  ['mv', ['data', '/x'], '/x'],
+  ['cat', ['/x/*'], '/x/*'],
+  ['cp', ['--target-directory=/x', 'data'], '/x'],
+  ['cp', ['-t/x', 'data'], '/x'],
+  ['pg_resetwal', ['-fD/x'], '/x'],
+  ['pg_resetwal', ['-D../../x'], '../../x'],
+  ['initdb', ['--pgdata=../../x'], '../../x'],
+  ['pg_basebackup', ['-T', '/c/n1/a=/x'], '/x'],
+  ['pg_dump', ['host=127.0.0.1 sslkey = /x'], '/x'],
+  ['pg_dump', ['-h', '/x/socket'], '/x/socket'],
+])('%s %j names a file outside: %s', (program, words, named) => {
+  expect(() => filesOf(bounds, pathsAmong(program, words))).toThrow(
+    `${named} is not a file of this cluster, so nothing was done: n1 reaches these folders`,
+  );
+});
+
+test('a path is seen from the folder that it is relative to', () => {
+  expect(inBounds(bounds, 'base', '/c/n1/data')).toBe('/c/n1/data/base');
+  expect(inBounds(bounds, '../notes', '/c/n1/data')).toBe('/c/n1/notes');
+});
+
+const all = realpathSync(mkdtempSync(join(tmpdir(), 'faultlab-bounds-')));
+afterAll(() => rmSync(all, { recursive: true }));
+
+/** A home with a link to a folder outside, one to a file that is not there, and one that stays inside. */
+function disk(): Bounds {
+  const home = mkdtempSync(join(all, 'home-'));
+  for (const folder of ['data', 'deep']) mkdirSync(join(home, folder));
+  mkdirSync(join(all, 'outside'), { recursive: true });
+  writeFileSync(join(all, 'outside', 'file'), 'precious');
+  symlinkSync(join(all, 'outside'), join(home, 'deep', 'out'));
+  symlinkSync(join(all, 'missing'), join(home, 'nowhere'));
+  symlinkSync(join(home, 'data'), join(home, 'in'));
+  return { ...bounds, home, folders: [home] };
+}
+
+test.each<[string, Reach]>([
+  ['data', 'content'],
+  ['in/new/file', 'file'],
+  ['in', 'content'],
+  ['deep', 'file'],
+  ['deep/out', 'way'],
+  ['nowhere', 'way'],
+  ['.', 'way'],
+])('links allow %s: %s', (path, reach) => {
+  const inside = disk();
+  expect(() => checkLinks(inside, join(inside.home, path), reach)).not.toThrow();
+});
+
+test.each<[string, Reach, string]>([
+  ['deep', 'content', 'outside'],
+  ['deep/out', 'file', 'outside'],
+  ['deep/out/file', 'file', 'outside/file'],
+  ['deep/out/file', 'way', 'outside'],
+  ['deep/out/new/one', 'file', 'outside/new/one'],
+  ['nowhere', 'file', 'a file that is not there'],
+])('links lead %s out: %s', (path, reach, end) => {
+  const inside = disk();
+  expect(() => checkLinks(inside, join(inside.home, path), reach)).toThrow(
+    new RegExp(`leads out of this cluster, to .*${end}, so nothing was done`),
+  );
+});

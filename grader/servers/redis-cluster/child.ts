@@ -1,6 +1,0 @@
-/** The process of a submission that imports `faultlab/redis-cluster`. */
-import { host } from '../drill/remote.ts';
-import { world } from '../redis/world.ts';
-import * as api from './api.ts';
-
-host({ api, ClientError: api.RedisError, world });

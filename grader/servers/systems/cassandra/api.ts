@@ -1,0 +1,118 @@
+/** `faultlab/cassandra`: what a submission can do with the nodes of a ring. Nothing is retried, or sent to another node. */
+import { ClientError, type ToolResult } from '../../common.ts';
+
+export type { ToolResult, UntilOptions } from '../../common.ts';
+export { ServerError, sleep, TimeoutError, until } from '../../common.ts';
+
+/** How many replicas have to answer. */
+export type Consistency =
+  | 'ANY'
+  | 'ONE'
+  | 'TWO'
+  | 'THREE'
+  | 'QUORUM'
+  | 'ALL'
+  | 'LOCAL_ONE'
+  | 'LOCAL_QUORUM'
+  | 'SERIAL';
+
+export interface CqlOptions {
+  /** One for each `?` of the statement. */
+  readonly values?: readonly (string | number | boolean | null)[];
+  /** @default 'ONE' */
+  readonly consistency?: Consistency;
+}
+
+/** Values are those of JSON. In the result of `cql`, a `bigint`, a `uuid` or a `timestamp` is a text. */
+export type Row = Readonly<Record<string, unknown>>;
+
+/** A line of `nodetool status`: `UN` is up and normal. */
+export interface RingMember {
+  readonly name: string;
+  readonly hostId: string;
+  readonly isUp: boolean;
+  readonly state: 'normal' | 'joining' | 'leaving';
+}
+
+/** Where Cassandra takes addresses, these take names of nodes. */
+export interface Settings {
+  /** Whom it asks first for the ring: `n1,n2`. @default all nodes */
+  readonly seeds?: string;
+  /** Whether a node with an empty disk fetches its rows before it serves them. A seed never does. @default 'true' */
+  readonly auto_bootstrap?: 'true' | 'false';
+  /** The dead member whose place a node with an empty disk takes. That may be the node itself. */
+  readonly replace_address_first_boot?: string;
+}
+
+/** A machine with one Cassandra server. */
+export interface CassandraNode {
+  readonly name: string;
+  /** As the other nodes and nodetool know it: `127.0.0.1:40123`. */
+  readonly address: string;
+  readonly dataDir: string;
+
+  /** One statement, with this node as its coordinator. `R` is not checked. @throws {CassandraError} */
+  cql<R = Row>(statement: string, options?: CqlOptions): Promise<R[]>;
+  /** The members as this node sees them now, sorted by name. @throws {CassandraError} */
+  ring(): Promise<RingMember[]>;
+  /** The living rows of `keyspace.table` that this node stores. It asks no other, and repairs nothing. @throws {CassandraError} */
+  held<R = Row>(table: string): Promise<R[]>;
+  /** Resolves to the output: `nodetool('flush', 'shop')`. @throws {ServerError} when it fails */
+  nodetool(...args: readonly string[]): Promise<string>;
+
+  settings(): Promise<Settings>;
+  /** For every later start. `null` brings back the default. */
+  configure(settings: { readonly [Name in keyof Settings]?: Settings[Name] | null }): Promise<void>;
+  isRunning(): Promise<boolean>;
+  /** Resolves when it takes statements. The others may hear of it seconds later. @throws {ServerError} with the reason */
+  start(): Promise<void>;
+  stop(): Promise<void>;
+  restart(): Promise<void>;
+
+  /** Runs `nodetool`, or `ls`, `cp`, `mv` and the like. A failure is an `exitCode`, not an error. */
+  run(program: string, ...args: readonly string[]): Promise<ToolResult>;
+  /** Paths are full, or in the data directory. */
+  readFile(path: string): Promise<string>;
+  writeFile(path: string, text: string): Promise<void>;
+  /** @default the data directory */
+  list(path?: string): Promise<string[]>;
+  /** @default the data directory: tables, commit log and hints */
+  remove(path?: string): Promise<void>;
+  /** The last lines of its log. @default 20 */
+  logTail(lines?: number): Promise<string>;
+}
+
+/** The machines of a lab, whether they are members of the ring or not. */
+export interface CassandraCluster {
+  readonly nodes: readonly CassandraNode[];
+  /** A folder that all nodes reach. */
+  readonly archiveDir: string;
+  /** @throws {ServerError} when there is no node of this name */
+  node(name: string): CassandraNode;
+  /** Adds a line to the record of the run. `console.log` does the same. */
+  log(...values: readonly unknown[]): void;
+}
+
+/**
+ * - `unreachable`: there was no connection, so the statement was not sent.
+ * - `unavailable`: the coordinator takes too few replicas for alive, and has asked none.
+ * - `timeout`: it has asked the replicas, and too few have confirmed in time.
+ * - `no-answer`: the statement was sent; then the connection broke, or the coordinator failed or said nothing.
+ * - `invalid`: the statement or its values are wrong.
+ */
+export type CassandraErrorCode =
+  | 'unreachable'
+  | 'unavailable'
+  | 'timeout'
+  | 'no-answer'
+  | 'invalid';
+
+export class CassandraError extends ClientError {
+  override readonly name = 'CassandraError';
+  readonly code: CassandraErrorCode;
+
+  constructor(fields: { code: CassandraErrorCode; message: string }) {
+    super(fields.message);
+    this.code = fields.code;
+  }
+}

@@ -1,0 +1,109 @@
+/** A ring of Cassandra nodes, each behind one door for all its peers. */
+import { basename } from 'node:path';
+import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+import {
+  type Ground,
+  type Introduction,
+  onNewGround,
+  Servers,
+  type ServersSpec,
+} from '../../harness/cluster/servers.ts';
+import type { WriteStore } from '../../harness/cluster/workload.ts';
+import type { Backend } from '../../harness/machines/machine.ts';
+import { waitFor } from '../../wait.ts';
+import { callerIn } from './handshake.ts';
+import { CassandraServer, peerAddressOf } from './server.ts';
+import { tellRequest } from './words.ts';
+import { type KeyspaceSpec, rowsOfWrites } from './writes.ts';
+
+const GOSSIP = { withinMs: 90_000, everyMs: 200 };
+
+export interface CassandraSpec extends ServersSpec {
+  /** A machine that is not started, and that the ring has never heard of. */
+  readonly spare?: string;
+  /** For the cassandra.yaml of every node: `{ max_hint_window: '1s' }`. */
+  readonly yaml?: Readonly<Record<string, string | number | boolean>>;
+}
+
+export class CassandraServers extends Servers<CassandraServer> {
+  readonly system = 'cassandra';
+  readonly writes: WriteStore = rowsOfWrites(this);
+
+  /** Boots a ring; resolves when all members see each other. */
+  static create(backend: Backend, spec: CassandraSpec): Promise<CassandraServers> {
+    return onNewGround(backend, spec, async (ground) => {
+      const cluster = new CassandraServers(ground, await nodesOn(ground, spec));
+      const founders = cluster.nodes.filter(({ name }) => name !== spec.spare);
+      if (spec.spare) await cluster.node(spec.spare).remove();
+      try {
+        for (const node of founders) await node.launch({ isFounder: true });
+        await Promise.all(founders.map((node) => node.ready()));
+        await cluster.settled(founders);
+        return cluster;
+      } catch (error) {
+        for (const node of founders) await node.forget();
+        throw error;
+      }
+    });
+  }
+
+  /** Waits until each of these nodes sees all of them as up and normal. */
+  async settled(among: readonly CassandraServer[] = this.nodes): Promise<void> {
+    for (const node of among) {
+      const seesAll = async () => {
+        const well = (await node.ring()).filter(({ isUp, state }) => isUp && state === 'normal');
+        return among.every((other) => well.some(({ name }) => name === other.name));
+      };
+      await waitFor(`${node.name} to see the other nodes`, seesAll, GOSSIP);
+    }
+  }
+
+  /** Makes a keyspace with its tables, and waits until all nodes that run have them. */
+  async define(keyspace: string, { replicas, tables }: KeyspaceSpec): Promise<void> {
+    await this.changeSchema(
+      `CREATE KEYSPACE IF NOT EXISTS ${keyspace} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': ${replicas}}`,
+    );
+    for (const table of tables)
+      await this.changeSchema(`CREATE TABLE IF NOT EXISTS ${keyspace}.${table}`);
+  }
+
+  /** Waits until all nodes that run have the change. */
+  async changeSchema(statement: string): Promise<void> {
+    const running: CassandraServer[] = [];
+    for (const node of this.nodes) if (await node.isRunning()) running.push(node);
+    await (running[0] ?? this.node('n1')).cql(statement);
+    const agree = async () => {
+      const all = await Promise.all(
+        running.map((node) =>
+          node.cql("SELECT schema_version FROM system.local WHERE key = 'local'"),
+        ),
+      );
+      return new Set(all.map(([row]) => row?.schema_version)).size === 1;
+    };
+    await waitFor('the nodes to agree on the schema', agree, GOSSIP);
+  }
+
+  facts() {
+    const nodes = this.nodes.map(({ name, address, dataDir }) => ({ name, address, dataDir }));
+    return { nodes, archiveDir: this.archiveDir };
+  }
+
+  tell(request: Request): ToldRequest {
+    return tellRequest(request);
+  }
+
+  async introduce(): Promise<Introduction> {
+    return { nodes: this.nodes.map(({ address }) => `known as ${address}`), hasArchive: true };
+  }
+}
+
+async function nodesOn({ site, links }: Ground, spec: CassandraSpec): Promise<CassandraServer[]> {
+  const nodes: CassandraServer[] = [];
+  const from = (bytes: Buffer) => nodes.find(({ address }) => address === callerIn(bytes))?.name;
+  const yaml = { cluster_name: basename(site.folder), ...spec.yaml };
+  for (const machine of site.machines) {
+    const door = await links.openDoor({ from, to: machine.name, target: peerAddressOf(machine) });
+    nodes.push(new CassandraServer({ machine, links, door, nodes, yaml }));
+  }
+  return nodes;
+}

@@ -1,0 +1,141 @@
+/** Finds Java and Cassandra's jars, and says how a server and nodetool are run. No script of the distribution is used. */
+import { delimiter, dirname, join } from 'node:path';
+import { ServerError } from '../../common.ts';
+import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
+import {
+  type Distribution,
+  findDistribution,
+  findJava,
+  type Java,
+  quickJvmFlags,
+} from '../../harness/machines/java.ts';
+import type { Address, Machine } from '../../harness/machines/machine.ts';
+import { BASE_PROPERTIES, propertyFlags } from './conf.ts';
+import { loadDriver } from './session.ts';
+
+const ADVICE =
+  'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder';
+
+/** What Cassandra reaches into. */
+const OPENED = [
+  ...[
+    'java.io',
+    'java.nio',
+    'java.net',
+    'java.math',
+    'java.lang',
+    'java.lang.reflect',
+    'java.util',
+    'java.util.concurrent',
+    'java.util.concurrent.atomic',
+    'sun.nio.ch',
+    'jdk.internal.misc',
+    'jdk.internal.ref',
+  ].map((name) => `java.base/${name}`),
+  'java.management/com.sun.jmx.remote.security',
+  'java.management.rmi/com.sun.jmx.remote.internal.rmi',
+  'java.rmi/sun.rmi.registry',
+  'java.rmi/sun.rmi.server',
+  'jdk.management/com.sun.management.internal',
+];
+
+export const JMX_USER = 'lab';
+/** Beside the data directory, so that it outlasts a wipe. */
+export const jmxPasswordFileOf = ({ dataDir }: Machine) => join(dirname(dataDir), 'jmx.password');
+const jmxOf = ({ otherAddresses }: Machine) => otherAddresses.jmx as Address;
+
+export interface Programs extends Distribution {
+  readonly java: Java;
+}
+
+/** @throws {Error} that says what is missing and what to install */
+export async function findCassandra(env = process.env): Promise<Programs> {
+  const distribution = findDistribution(
+    {
+      variable: 'CASSANDRA_HOME',
+      jarsIn: 'lib',
+      mainJar: /^apache-cassandra-(\d.*)\.jar$/,
+      versionMin: '5.0',
+      advice: ADVICE,
+    },
+    env,
+  );
+  // LabNode.java is written against the classes of this series.
+  if (!distribution.version.startsWith('5.0.'))
+    throw new Error(
+      `CASSANDRA_HOME has version ${distribution.version}; the labs need 5.0: ${ADVICE}`,
+    );
+  const java = await findJava({ majorMin: 17, majorMax: 17 }, env);
+  await loadDriver();
+  return { ...distribution, java };
+}
+
+interface Prepared {
+  /** Has the classes of LabNode.java, and logback.xml. */
+  readonly folder: string;
+  /** Makes a JVM use the archive of classes, or list the classes for it. */
+  readonly classFlag: (program: 'server' | 'nodetool') => string;
+}
+
+export function installationOf(
+  { home, version, jars, java }: Programs,
+  { folder, classFlag }: Prepared,
+): Installation {
+  const common = ({ dataDir }: Machine) => [
+    ...OPENED.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
+    ...propertyFlags({ 'java.io.tmpdir': dirname(dataDir), 'user.home': dirname(dataDir) }),
+    '-XX:+ExitOnOutOfMemoryError',
+  ];
+  const env = { CLASSPATH: [...jars, folder].join(delimiter) };
+  return {
+    title: 'Cassandra',
+    version,
+    folder: home,
+    tools: new Set(['nodetool']),
+    otherPorts: ['peer', 'jmx'],
+    logFile: 'cassandra.log',
+    server: (machine, args) => ({
+      program: java.program,
+      env,
+      args: [
+        ...quickJvmFlags({ heapMb: 192 }),
+        classFlag('server'),
+        ...common(machine),
+        ...propertyFlags({
+          ...BASE_PROPERTIES,
+          'cassandra.storagedir': machine.dataDir,
+          'cassandra.triggers_dir': folder,
+          // This binds the loopback address only.
+          'cassandra.jmx.local.port': jmxOf(machine).port,
+          'com.sun.management.jmxremote.authenticate': true,
+          'com.sun.management.jmxremote.password.file': jmxPasswordFileOf(machine),
+        }),
+        ...args,
+        'LabNode',
+      ],
+    }),
+    toolRunner: java.program,
+    toolEnv: () => env,
+    toolArgs: (machine) => [
+      ...quickJvmFlags({ heapMb: 64 }),
+      classFlag('nodetool'),
+      ...common(machine),
+      '-Dlab.log=ERROR',
+      'org.apache.cassandra.tools.NodeTool',
+      ...['--host', jmxOf(machine).host, '--port', String(jmxOf(machine).port)],
+      ...['--username', JMX_USER, '--password-file', jmxPasswordFileOf(machine)],
+      // Nodes differ in nothing else.
+      '--print-port',
+    ],
+    checkTool,
+  };
+}
+
+/** A later host or port would win over those of the node, and `sjk` attaches to any JVM. */
+export function checkTool({ node, program, args }: ToolCall): void {
+  const word = args.find((arg) => /^(-h(?!osts$)|-p(?![a-z])|--(host|port)\b|sjk$)/.test(arg));
+  if (program !== 'nodetool' || word === undefined) return;
+  throw new ServerError(
+    `nodetool asks only ${node} here, so nothing was done: leave out ${word}; nodetool help lists the commands`,
+  );
+}

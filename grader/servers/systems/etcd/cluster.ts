@@ -1,0 +1,98 @@
+/** A cluster of etcd members, each behind one door for all its peers. */
+import { basename } from 'node:path';
+import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+import {
+  type Ground,
+  type Introduction,
+  onNewGround,
+  Servers,
+  type ServersSpec,
+} from '../../harness/cluster/servers.ts';
+import type { Backend } from '../../harness/machines/machine.ts';
+import { waitFor } from '../../wait.ts';
+import { EtcdServer, peerAddressOf, urlOf } from './server.ts';
+import { tellRequest } from './words.ts';
+import { keysOfWrites } from './writes.ts';
+
+const ELECT_WITHIN_MS = 30_000;
+
+export interface EtcdSpec extends ServersSpec {
+  /** For every member, without the dashes: `{ 'quota-backend-bytes': '4000000' }`. */
+  readonly flags?: Readonly<Record<string, string>>;
+}
+
+export class EtcdServers extends Servers<EtcdServer> {
+  readonly system = 'etcd';
+  readonly writes = keysOfWrites(this.links, (name) => this.node(name).client);
+
+  /** Boots a cluster; resolves when every member serves clients. */
+  static create(backend: Backend, spec: EtcdSpec): Promise<EtcdServers> {
+    return onNewGround(backend, spec, async (ground) => {
+      const cluster = new EtcdServers(ground, await membersOn(ground, backend, spec));
+      const { nodes, folder } = cluster;
+      for (const node of nodes) {
+        node.configure({
+          'initial-cluster': nodes.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(','),
+          'initial-cluster-state': 'new',
+          'initial-cluster-token': basename(folder),
+        });
+      }
+      await Promise.all(nodes.map((node) => node.start()));
+      await cluster.leader();
+      return cluster;
+    });
+  }
+
+  /** Waits until these members agree that one of them leads. */
+  leader(among: readonly EtcdServer[] = this.nodes): Promise<EtcdServer> {
+    const agreed = async () => {
+      const all = await Promise.all(among.map(({ client }) => client.status())).catch(() => []);
+      return among[all.findIndex(({ id }) => all.every(({ leader }) => leader === id))];
+    };
+    const what = `${among.map(({ name }) => name).join(', ')} to agree on a leader`;
+    return waitFor(what, agreed, { withinMs: ELECT_WITHIN_MS, everyMs: 50 });
+  }
+
+  facts() {
+    const nodes = this.nodes.map(({ name, port, peerUrl, dataDir }) => ({
+      name,
+      port,
+      peerUrl,
+      dataDir,
+    }));
+    return { nodes, archiveDir: this.archiveDir };
+  }
+
+  tell(request: Request): ToldRequest {
+    return tellRequest(request);
+  }
+
+  async introduce(): Promise<Introduction> {
+    return { nodes: this.nodes.map(({ peerUrl }) => `peer ${peerUrl}`), hasArchive: true };
+  }
+}
+
+async function membersOn(
+  { site, links }: Ground,
+  { can }: Backend,
+  { flags = {} }: EtcdSpec,
+): Promise<EtcdServer[]> {
+  const nodes: EtcdServer[] = [];
+  // Each request that carries messages of Raft names its sender's URL. Unlike an id, that outlasts a replacement.
+  const from = (bytes: Buffer) => {
+    const url = /^x-peerurls: (\S+)/im.exec(bytes.toString('latin1'))?.[1];
+    return nodes.find(({ peerUrl }) => peerUrl === url)?.name;
+  };
+  for (const [i, machine] of site.machines.entries()) {
+    // Members that start together would each wait a second for every other one to answer.
+    const isOpen = () => !nodes[i]?.isStarting;
+    const door = await links.openDoor({
+      from,
+      to: machine.name,
+      target: peerAddressOf(machine),
+      isOpen,
+    });
+    nodes.push(new EtcdServer({ machine, links, can, peerUrl: urlOf(door), fixedFlags: flags }));
+  }
+  return nodes;
+}

@@ -1,0 +1,220 @@
+/** One etcd member: its flags, its start, and the requests that it takes. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { resolve } from 'node:path';
+import { ServerError } from '../../common.ts';
+import type { Links } from '../../harness/cluster/links.ts';
+import { Handle, type Operations, operationsOf } from '../../harness/cluster/operations.ts';
+import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
+import type { Address, Capability, Machine } from '../../harness/machines/machine.ts';
+import { InfrastructureError, waitFor } from '../../wait.ts';
+import type { EtcdAdmin, EtcdClient, EtcdNode, Flag, WatchOptions } from './api.ts';
+import { adminOf, clientOf } from './client.ts';
+
+const START_WITHIN_MS = 30_000;
+const KNOCK_WITHIN_MS = 1000;
+
+const FLAGS: readonly Flag[] = [
+  'initial-cluster',
+  'initial-cluster-state',
+  'initial-cluster-token',
+  'force-new-cluster',
+];
+
+const BASE_FLAGS = {
+  // Half of etcd's defaults, as nobody likes to wait in a lab.
+  'heartbeat-interval': 50,
+  'election-timeout': 500,
+  // These two are the defaults since etcd 3.5.
+  'pre-vote': true,
+  logger: 'zap',
+  // A killed process loses nothing by this, as the system's page cache survives.
+  'unsafe-no-fsync': true,
+};
+
+export interface EtcdServerOptions {
+  readonly machine: Machine;
+  readonly links: Links;
+  readonly can: ReadonlySet<Capability>;
+  readonly peerUrl: string;
+  /** Those of the scenario, which a submission cannot change. */
+  readonly fixedFlags: Readonly<Record<string, string>>;
+}
+
+export const urlOf = ({ host, port }: Address): string => `http://${host}:${port}`;
+export const peerAddressOf = ({ otherAddresses }: Machine) => otherAddresses.peer as Address;
+
+const argsOf = (flags: object) =>
+  Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
+
+export class EtcdServer extends Server {
+  readonly peerUrl: string;
+  /** Reaches the member directly, whichever links are cut. */
+  readonly client: EtcdClient & EtcdAdmin;
+  readonly #options: EtcdServerOptions;
+  readonly #flags = new Map<string, string>();
+  #isStarting = false;
+
+  constructor(options: EtcdServerOptions) {
+    super(options.machine, options.links);
+    this.#options = options;
+    this.peerUrl = options.peerUrl;
+    this.client = { ...clientOf(options.machine), ...adminOf(options.machine) };
+  }
+
+  /** Its port is open then, but nobody answers there. */
+  get isStarting(): boolean {
+    return this.#isStarting;
+  }
+
+  get #identity() {
+    return {
+      name: this.name,
+      'data-dir': this.dataDir,
+      'initial-advertise-peer-urls': this.peerUrl,
+    };
+  }
+
+  async launch(): Promise<void> {
+    await this.machine.launch(
+      argsOf({
+        ...this.#identity,
+        'listen-client-urls': urlOf(this.machine.address),
+        'advertise-client-urls': urlOf(this.machine.address),
+        'listen-peer-urls': urlOf(peerAddressOf(this.machine)),
+        ...BASE_FLAGS,
+        ...this.#options.fixedFlags,
+        ...this.flags(),
+      }),
+    );
+    this.#isStarting = true;
+  }
+
+  async ready(): Promise<void> {
+    const listens = async () => {
+      if (await this.isRunning()) return answers(peerAddressOf(this.machine));
+      throw new ServerError(`${this.name} did not start: ${await this.#lastWords()}`);
+    };
+    try {
+      await waitFor(`${this.name} to start`, listens, {
+        withinMs: START_WITHIN_MS,
+        seen: () => this.#lastWords(),
+      });
+    } finally {
+      this.#isStarting = false;
+    }
+  }
+
+  async #lastWords(): Promise<string> {
+    return (await this.whyEnded()) || (await this.logTail(1)) || '(its log is empty)';
+  }
+
+  /** Why it has given up; '' when its log names no reason. @throws {InfrastructureError} when the machine is why */
+  async whyEnded(): Promise<string> {
+    const lines = (await this.logTail(100)).split('\n');
+    const ofThisLife = lines.slice(
+      lines.findLastIndex((line) => line.includes('configuring peer listeners')) + 1,
+    );
+    const grave = /"level":"(fatal|panic)"|^panic: |^invalid .*value|has been permanently removed/;
+    const line = ofThisLife.findLast((text) => grave.test(text)) ?? '';
+    const taken = /[\d.:]+: bind: address already in use/.exec(line)?.[0];
+    if (taken)
+      throw new InfrastructureError(
+        `another program has a port of ${this.name} (${taken}); try again`,
+      );
+    try {
+      const { msg, error } = JSON.parse(line);
+      return error ? `${msg}: ${error}` : msg;
+    } catch {
+      return line;
+    }
+  }
+
+  configure(flags: Parameters<EtcdNode['configure']>[0]): void {
+    for (const [name, value] of Object.entries(flags)) {
+      if (!FLAGS.includes(name as Flag)) {
+        throw new ServerError(
+          `${JSON.stringify(name)} is not a flag that can be set here: there are ${FLAGS.join(', ')}`,
+        );
+      }
+      if (value === null) this.#flags.delete(name);
+      else this.#flags.set(name, String(value));
+    }
+  }
+
+  flags(): Partial<Record<Flag, string>> {
+    return Object.fromEntries(this.#flags);
+  }
+
+  async restore(snapshotFile: string): Promise<void> {
+    if (await this.isRunning()) throw new ServerError(`${this.name} is running: stop it first`);
+    const ofCluster = [...this.#flags].filter(([name]) => /^initial-cluster(-token)?$/.test(name));
+    const flags = argsOf({ ...this.#identity, ...Object.fromEntries(ofCluster) });
+    const tool = this.#options.can.has('etcdutl') ? 'etcdutl' : 'etcdctl';
+    await this.mustRun(tool, 'snapshot', 'restore', snapshotFile, ...flags);
+  }
+
+  /** By etcdctl, which finds it in every version. */
+  async hash(revision: number): Promise<number> {
+    const output = await this.mustRun(
+      'etcdctl',
+      'endpoint',
+      'hashkv',
+      '--command-timeout=30s',
+      `--rev=${revision}`,
+      '-w',
+      'json',
+    );
+    return Number(/"hash":(\d+)/.exec(output)?.[1] ?? 0);
+  }
+
+  /** The output of a tool. @throws {ServerError} when it fails */
+  async mustRun(tool: string, ...args: readonly string[]): Promise<string> {
+    const { exitCode, output } = await this.run(tool, ...args);
+    if (exitCode === 0) return output;
+    throw new ServerError(`${this.name}: ${tool}: ${output.trim().split('\n').at(-1)}`);
+  }
+
+  /** A fault: wherever a file has these bytes, it gets others of the same length. */
+  damage(path: string, { from, to }: { readonly from: string; readonly to: string }): void {
+    const file = resolve(this.dataDir, path);
+    const bytes = readFileSync(file, 'latin1');
+    if (!bytes.includes(from))
+      throw new ServerError(`${file} has no ${JSON.stringify(from)} in it`);
+    writeFileSync(file, bytes.replaceAll(from, to), 'latin1');
+  }
+
+  operations(): Operations {
+    return {
+      ...operationsOf(this, [...MACHINE_OPERATIONS, 'configure', 'flags', 'restore', 'hash']),
+      ...this.client,
+      watch: async (prefix: string, options?: WatchOptions) =>
+        new Handle(
+          this.name,
+          operationsOf(await this.client.watch(prefix, options), ['next', 'close']),
+        ),
+    };
+  }
+
+  async state(): Promise<ServerState> {
+    const { id, leader, isLearner, term, revision, alarms } = await this.client.status();
+    const otherwise = isLearner ? 'learner' : 'follower';
+    return {
+      role: leader === id ? 'leader' : otherwise,
+      takesWrites: leader === id,
+      figures: { term, revision },
+      remarks: [...(leader ? [] : ['has no leader']), ...alarms.map((alarm) => `alarm ${alarm}`)],
+    };
+  }
+}
+
+function answers(peer: Address): Promise<boolean> {
+  return new Promise((resolve) => {
+    const signal = AbortSignal.timeout(KNOCK_WITHIN_MS);
+    get({ ...peer, path: '/version', agent: false, signal }, (response) => {
+      response.resume();
+      resolve(true);
+    }).on('error', () => resolve(false));
+  });
+}

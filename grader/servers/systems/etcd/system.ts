@@ -1,0 +1,28 @@
+/** etcd: members that keep one store by Raft. */
+import type { System } from '../../system.ts';
+import { EtcdServers, type EtcdSpec } from './cluster.ts';
+import { backends } from './installation.ts';
+
+export const system: System<EtcdServers, EtcdSpec> = {
+  title: 'etcd',
+  backends,
+  create: EtcdServers.create,
+  healthy: { nodes: 3 },
+  shell: {
+    client: 'etcdctl',
+    example: 'member list',
+    verbs: {
+      set: {
+        takes: '<flag> [value]',
+        help: 'a flag of etcd, for every later start; without a value, it is removed',
+        request: ([flag = '', value = null]) => ['configure', { [flag.replace(/^--/, '')]: value }],
+      },
+      flags: { takes: '', help: 'the flags that are set', request: () => ['flags'] },
+      restore: {
+        takes: '<snapshot>',
+        help: 'makes the data directory from a snapshot, by the flags that are set',
+        request: ([file]) => ['restore', file],
+      },
+    },
+  },
+};

@@ -1,0 +1,97 @@
+/** Single requests to one broker. The package kafka-ts speaks the protocol; its retries and routing are not used. */
+import type { API, Client } from 'kafka-ts';
+import type { Address } from '../../harness/machines/machine.ts';
+import { KafkaError } from './api.ts';
+
+type Kind = keyof typeof API;
+type Body<K extends Kind> = Parameters<(typeof API)[K]['request']>[1];
+type Answer<K extends Kind> = Awaited<ReturnType<(typeof API)[K]['response']>>;
+type Connection = ReturnType<Client['createCluster']>;
+
+const CONNECT_WITHIN_MS = 5000;
+const ANSWER_WITHIN_MS = 10_000;
+
+/** Only who runs Kafka installs it. @throws {Error} that says how */
+export async function loadLibrary() {
+  const library = await import('kafka-ts').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+    throw new Error('the package kafka-ts is not installed: npm install kafka-ts');
+  });
+  // It would print a line for each broker that is down.
+  library.setLogLevel(library.LogLevel.ERROR);
+  return library;
+}
+
+/** The only item of a list in an answer: each request here is about one thing. */
+export const only = <T>([item]: readonly T[]): T => item as T;
+
+export class Channel {
+  readonly #name: string;
+  readonly #address: Address;
+  /** A broker answers a connection in order, so each request has one to itself. */
+  readonly #idle: Connection[] = [];
+  readonly #topicIds = new Map<string, string>();
+
+  constructor(name: string, address: Address) {
+    this.#name = name;
+    this.#address = address;
+  }
+
+  /** @throws {KafkaError} */
+  async send<K extends Kind>(kind: K, body: Body<K>): Promise<Answer<K>> {
+    const { API, KafkaTSApiError, createKafkaClient } = await loadLibrary();
+    const connection =
+      this.#idle.pop() ??
+      createKafkaClient({
+        clientId: 'faultlab',
+        bootstrapServers: [this.#address],
+        connectTimeout: CONNECT_WITHIN_MS,
+        requestTimeout: ANSWER_WITHIN_MS,
+      }).createCluster();
+    await connection.ensureConnected().catch(() => {
+      throw this.#error('UNREACHABLE: the broker takes no connection');
+    });
+    try {
+      const answer = await connection.sendRequest(API[kind] as never, body);
+      this.#idle.push(connection);
+      return answer as Answer<K>;
+    } catch (error) {
+      if (!(error instanceof KafkaTSApiError)) {
+        void connection.disconnect();
+        throw this.#error(`NO_ANSWER: ${(error as Error).message}`);
+      }
+      this.#idle.push(connection);
+      // A topic that was deleted and made again has another id.
+      this.#topicIds.clear();
+      throw this.#error(error.message);
+    }
+  }
+
+  #error(text: string): KafkaError {
+    return new KafkaError({ code: only(text.split(':')), message: `${this.#name}: ${text}` });
+  }
+
+  /** One topic, or all. */
+  async describe(...names: [] | [string]) {
+    const topics = names.map((name) => ({ name }));
+    return (
+      await this.send('DESCRIBE_TOPIC_PARTITIONS', {
+        topics,
+        responsePartitionLimit: 2000,
+        cursor: null,
+      })
+    ).topics;
+  }
+
+  /** Newer versions of a request take a topic's id in place of its name. */
+  async topic(name: string): Promise<{ name: string; topicId: string }> {
+    const topicId = this.#topicIds.get(name) ?? only(await this.describe(name)).topicId;
+    this.#topicIds.set(name, topicId);
+    return { name, topicId };
+  }
+
+  /** Closes the connections that are kept for later. */
+  close(): void {
+    for (const connection of this.#idle.splice(0)) void connection.disconnect();
+  }
+}

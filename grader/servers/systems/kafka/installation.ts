@@ -1,0 +1,65 @@
+/** Finds Kafka's jars and a Java for them, and says how they are run. The scripts of a distribution are not used. */
+import { delimiter, dirname } from 'node:path';
+import type { Installation } from '../../harness/machines/installation.ts';
+import {
+  type Distribution,
+  findDistribution,
+  findJava,
+  type Java,
+  quickJvmFlags,
+} from '../../harness/machines/java.ts';
+import { loadLibrary } from './channel.ts';
+
+export interface Kafka extends Distribution {
+  readonly java: Java;
+}
+
+/** @throws {Error} that says what is missing and what to install */
+export async function findKafka(): Promise<Kafka> {
+  const distribution = findDistribution({
+    variable: 'KAFKA_HOME',
+    jarsIn: 'libs',
+    mainJar: /^kafka_[\d.]+-([\d.]+)\.jar$/,
+    // Since then a new cluster tracks eligible leader replicas, which changes who may lead.
+    versionMin: '4.1',
+    advice:
+      'unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder; it needs Java 17',
+  });
+  const java = await findJava({ majorMin: 17 });
+  await loadLibrary();
+  return { ...distribution, java };
+}
+
+export interface Tuning {
+  readonly classArchive?: string;
+  readonly serverFlags?: readonly string[];
+}
+
+/** Its only tool is `java`, whose first argument is a class. */
+export function installationOf(
+  { java, jars, version }: Kafka,
+  { classArchive, serverFlags = [] }: Tuning,
+): Installation {
+  const flags = [
+    ...quickJvmFlags({ heapMb: 256, classArchive }),
+    // Or a setting that a client sends could quote any file.
+    '-Dorg.apache.kafka.automatic.config.providers=none',
+  ];
+  const env = { CLASSPATH: jars.join(delimiter) };
+  return {
+    title: 'Kafka',
+    version,
+    folder: dirname(java.program),
+    tools: new Set(['java']),
+    otherPorts: ['broker', 'controller'],
+    logFile: 'kafka.log',
+    server: (_, args) => ({
+      program: java.program,
+      args: [...flags, ...serverFlags, '-Dlog4j2.level=INFO', 'kafka.Kafka', ...args],
+      env,
+    }),
+    toolEnv: () => env,
+    // A tool prints its error, and would log it again with a stack trace.
+    toolArgs: () => [...flags, '-Dlog4j2.level=OFF'],
+  };
+}

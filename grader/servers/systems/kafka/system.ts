@@ -1,0 +1,49 @@
+/** Kafka: brokers that copy logs from their leaders, and controllers that choose those. */
+import type { System } from '../../system.ts';
+import { KafkaServers, type KafkaSpec } from './cluster.ts';
+import { findKafka } from './installation.ts';
+import { templatedBackend } from './template.ts';
+
+function logOf([word = '']: readonly string[]) {
+  const [, topic, partition] = /^(.+)-(\d+)$/.exec(word) ?? [];
+  if (topic) return { topic, partition: Number(partition) };
+  throw new Error(`"${word}" names no log: give a topic and a partition, such as writes-0`);
+}
+
+export const system: System<KafkaServers, KafkaSpec> = {
+  title: 'Kafka',
+  backends: { local: async () => templatedBackend(await findKafka()) },
+  create: KafkaServers.create,
+  healthy: { nodes: 3 },
+  shell: {
+    client: 'kafka-topics',
+    example: '--describe',
+    verbs: {
+      format: {
+        takes: '',
+        help: 'prepares a new disk, so that the node can start',
+        request: () => ['format'],
+      },
+      set: {
+        takes: '<topic> <name> [value]',
+        help: 'a setting of a topic; without a value, the default',
+        request: ([topic, name = '', value = null]) => ['configure', topic, { [name]: value }],
+      },
+      end: {
+        takes: '<log>',
+        help: "where this broker's own copy ends; a log is a topic and a partition: writes-0",
+        request: (args) => ['logEnd', logOf(args)],
+      },
+      reassign: {
+        takes: '<log> <nodes>',
+        help: 'its replicas, in the order in which they are elected: n2,n3,n1',
+        request: (args) => ['reassign', logOf(args), args[1]?.split(',')],
+      },
+      'elect-unclean': {
+        takes: '<log>',
+        help: 'the first replica that is alive becomes the leader, whatever it lacks',
+        request: (args) => ['electUnclean', logOf(args)],
+      },
+    },
+  },
+};

@@ -1,0 +1,231 @@
+/** One PostgreSQL server: what runbooks may do to it (`PgNode`), and what only the grader may. */
+
+import type { Links } from '../../harness/cluster/links.ts';
+import { Handle, type Operations, operationsOf } from '../../harness/cluster/operations.ts';
+import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
+import type { Capability, Machine } from '../../harness/machines/machine.ts';
+import { Overdue, waitFor } from '../../wait.ts';
+import {
+  type PgNode,
+  type PgSession,
+  ServerError,
+  type SqlResult,
+  type SqlRow,
+  type ToolResult,
+} from './api.ts';
+import { changedSettings, quoted } from './conf.ts';
+import { openSqlSession, type SqlSession } from './sql.ts';
+
+const START_WITHIN_MS = 30_000;
+const BACKUP_WITHIN_MS = 120_000;
+
+const STATE = `SELECT standby, EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') AS streams,
+  CASE WHEN standby THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS position,
+  CASE WHEN standby THEN greatest((SELECT received_tli FROM pg_stat_wal_receiver), (pg_control_checkpoint()).timeline_id)
+    ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END AS timeline
+  FROM pg_is_in_recovery() AS standby`;
+
+export interface ServerOptions {
+  readonly machine: Machine;
+  readonly links: Links;
+  readonly can: ReadonlySet<Capability>;
+  readonly find: (name: string) => PgServer;
+}
+
+/** A setting's name: SQL would take more, the labs do not. */
+const SETTING = /^[a-z_][a-z0-9_.]*$/i;
+
+const GRAVE = /\b(FATAL|PANIC|ERROR)\b/;
+/** Logged only as LOG, and the FATAL after it does not name the setting. */
+const WRONG_SETTING = /LOG: .*(parameter|in file) "/;
+
+export class PgServer extends Server implements PgNode {
+  readonly #can: ReadonlySet<Capability>;
+  readonly #find: (name: string) => PgServer;
+  /** A connection for single statements, when one is free. */
+  #idle: SqlSession | undefined;
+
+  constructor({ machine, links, can, find }: ServerOptions) {
+    super(machine, links);
+    this.#can = can;
+    this.#find = find;
+  }
+
+  async sql<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<Row[]> {
+    return (await this.query<Row>(text, params)).rows;
+  }
+
+  /** As `sql`, with everything that the server answered. */
+  async query<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<SqlResult<Row>> {
+    const session = this.#take() ?? (await openSqlSession(this.machine.address));
+    try {
+      return await session.query<Row>(text, params);
+    } finally {
+      this.#giveBack(session);
+    }
+  }
+
+  #take(): SqlSession | undefined {
+    const session = this.#idle;
+    this.#idle = undefined;
+    return session?.isLost ? undefined : session;
+  }
+
+  #giveBack(session: SqlSession): void {
+    if (!session.isLost && this.#idle === undefined) this.#idle = session;
+    else void session.close();
+  }
+
+  /** Closes the connection that is kept for single statements. */
+  override async forget(): Promise<void> {
+    await this.#take()?.close();
+  }
+
+  connect(application?: string): Promise<PgSession> {
+    return openSqlSession(this.machine.address, application === undefined ? {} : { application });
+  }
+
+  /** Spawns the server without waiting for it. */
+  async launch(): Promise<void> {
+    await this.forget();
+    await this.machine.launch();
+  }
+
+  /** Waits until the server takes connections. @throws {ServerError} with the end of its log */
+  async ready(withinMs = START_WITHIN_MS): Promise<void> {
+    const take = async () => {
+      const isUp = await this.machine.isUp();
+      const text = await this.machine.readFile('postmaster.pid').catch(() => '');
+      // Line 8 is the server's own word on its state; "ready" on a standby, too, once it answers.
+      if (isUp && text.split('\n')[7]?.trim() === 'ready') return true;
+      if (isUp) return false;
+      throw new ServerError(`${this.name} did not start: ${await this.#lastWords()}`);
+    };
+    try {
+      await waitFor(`${this.name} to take connections`, take, { withinMs, everyMs: 5 });
+    } catch (error) {
+      if (!(error instanceof Overdue)) throw error;
+      throw new ServerError(`${error.message}; its log ends: ${await this.#lastWords()}`);
+    }
+  }
+
+  async #lastWords(): Promise<string> {
+    const lines = (await this.machine.logTail(30)).split('\n');
+    const last = lines.findLast((line) => GRAVE.test(line));
+    // Of the same process: what an earlier start has left in the log would mislead.
+    const process = last?.match(/\[\d+\]/)?.[0] ?? '';
+    const own = lines.filter((line) => line.includes(process));
+    const first = own.findIndex((line) => GRAVE.test(line) || WRONG_SETTING.test(line));
+    const telling = own
+      .slice(first)
+      .filter((line) => !/ LOG: /.test(line) || WRONG_SETTING.test(line));
+    return (last ? telling : lines).slice(-3).join(' | ') || '(its log is empty)';
+  }
+
+  override async stop(mode: 'smart' | 'fast' | 'immediate' = 'fast'): Promise<void> {
+    const signals = { smart: 'SIGTERM', fast: 'SIGINT', immediate: 'SIGQUIT' } as const;
+    if (!Object.hasOwn(signals, mode)) {
+      throw new ServerError(`stop got ${JSON.stringify(mode)}: smart, fast or immediate`);
+    }
+    await this.stopBy(signals[mode]);
+  }
+
+  async configure(settings: Readonly<Record<string, string | null>>): Promise<void> {
+    for (const name of Object.keys(settings)) {
+      if (!SETTING.test(name)) throw new ServerError(`${JSON.stringify(name)} is not a setting`);
+    }
+    if (!(await this.isRunning())) {
+      const file = 'postgresql.auto.conf';
+      const text = await this.machine.readFile(file).catch(() => '');
+      await this.machine.writeFile(file, changedSettings(text, settings));
+      return;
+    }
+    for (const [name, value] of Object.entries(settings)) {
+      if (value === null) await this.sql(`ALTER SYSTEM RESET ${name}`);
+      else await this.sql(`ALTER SYSTEM SET ${name} = ${quoted(value)}`);
+    }
+    await this.sql('SELECT pg_reload_conf()');
+  }
+
+  conninfo(peer: string): string {
+    if (peer === this.name) throw new ServerError(`${peer} does not follow itself`);
+    const { host, port } = this.links.address(this.name, this.#find(peer).name);
+    return `host=${host} port=${port} user=postgres application_name=${this.name}`;
+  }
+
+  override async run(program: string, ...args: readonly string[]): Promise<ToolResult> {
+    if (program === 'pg_ctl' && args.some((arg) => /^(re)?start$/.test(arg))) {
+      throw new ServerError('pg_ctl does not know the address of this node: use start or restart');
+    }
+    return super.run(program, ...args);
+  }
+
+  async baseBackup(from: string, { slot }: { readonly slot?: string } = {}): Promise<void> {
+    const source = this.#find(from);
+    if (await this.isRunning()) throw new ServerError(`${this.name} is running: stop it first`);
+    const there = await this.machine.list(this.dataDir).catch(() => []);
+    if (there.length > 0) {
+      throw new ServerError(`the data directory of ${this.name} is not empty: ${this.dataDir}`);
+    }
+    await (this.#can.has('pg_basebackup')
+      ? this.#backupByTool(source.name, slot)
+      : this.#backupByHand(source));
+    await this.machine.writeFile('standby.signal', '');
+    const settings = { primary_conninfo: this.conninfo(from), primary_slot_name: slot ?? null };
+    await this.configure(settings);
+  }
+
+  async #backupByTool(from: string, slot: string | undefined): Promise<void> {
+    const args = ['-D', this.dataDir, '-d', this.conninfo(from), '-X', 'stream', '-c', 'fast'];
+    args.push('--no-sync', ...(slot === undefined ? [] : ['-S', slot]));
+    const { exitCode, output } = await this.machine.run('pg_basebackup', args, BACKUP_WITHIN_MS);
+    if (exitCode !== 0) throw new ServerError(`pg_basebackup: ${output.trim()}`);
+  }
+
+  /** The low-level protocol, for installations without the tool; there, all disks are one disk. */
+  async #backupByHand(source: PgServer): Promise<void> {
+    const session = await source.connect('base backup');
+    try {
+      await session.query(
+        "SELECT pg_create_physical_replication_slot('base_backup_' || pg_backend_pid(), true, true)",
+      );
+      await session.query("SELECT pg_backup_start('base backup', true)");
+      // Files may vanish while they are copied: the WAL since the start makes up for that.
+      await this.machine.run('cp', ['-Rp', source.dataDir, this.dataDir], BACKUP_WITHIN_MS);
+      const { rows } = await session.query('SELECT labelfile FROM pg_backup_stop(false)');
+      await this.machine.run('cp', ['-Rp', `${source.dataDir}/pg_wal`, this.dataDir]);
+      for (const name of [
+        'postmaster.pid',
+        'postmaster.opts',
+        'standby.signal',
+        'recovery.signal',
+      ]) {
+        await this.machine.remove(name);
+      }
+      for (const name of await this.machine.list(`${this.dataDir}/pg_replslot`)) {
+        await this.machine.remove(`pg_replslot/${name}`);
+      }
+      await this.machine.writeFile('backup_label', rows[0]?.labelfile);
+    } finally {
+      await session.close();
+    }
+  }
+
+  operations(): Operations {
+    return {
+      ...operationsOf(this, [...MACHINE_OPERATIONS, 'sql', 'conninfo', 'configure', 'baseBackup']),
+      connect: async () =>
+        new Handle(this.name, operationsOf(await this.connect('runbook'), ['query', 'close'])),
+    };
+  }
+
+  async state(): Promise<ServerState> {
+    const [row = {}] = await this.sql(STATE);
+    return {
+      role: row.standby ? 'standby' : 'primary',
+      takesWrites: !row.standby,
+      figures: { timeline: row.timeline, position: row.position },
+      remarks: row.standby && !row.streams ? ['does not stream'] : [],
+    };
+  }
+}

@@ -1,0 +1,58 @@
+/** The numbered writes of a workload, as rows of a table. */
+import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
+import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+import type { PgNode, SqlError, SqlNotice, SqlResult } from './api.ts';
+import { openSqlSession } from './sql.ts';
+
+const TABLE = 'writes';
+
+const CREATE_TABLE = `CREATE TABLE IF NOT EXISTS ${TABLE} (
+  id bigint PRIMARY KEY, client int NOT NULL, body text NOT NULL, node text NOT NULL)`;
+
+const INSERT = `INSERT INTO ${TABLE} VALUES ($1, $2, $3, current_setting('cluster_name'))
+  RETURNING left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline`;
+
+/** Errors after which a statement may have been committed all the same. */
+function mayHaveHappened({ wasSent, code }: SqlError): boolean {
+  // The connection broke, an administrator or a crash ended it, or the wait for a standby was cancelled.
+  return wasSent && (code.startsWith('08') || code.startsWith('57'));
+}
+
+/** "canceling wait for synchronous replication": it is committed here, and perhaps nowhere else. */
+export const isLocalOnly = ({ severity, message }: SqlNotice): boolean =>
+  severity === 'WARNING' && /synchronous replication/.test(message);
+
+function answered({ notices, rows }: SqlResult): WriteAnswer {
+  const warning = notices.find(isLocalOnly);
+  if (warning) return { outcome: 'unknown', said: warning.message };
+  return {
+    outcome: 'ok',
+    said: 'acknowledged',
+    timeline: Number.parseInt(rows[0]?.timeline ?? '', 16),
+  };
+}
+
+function refused(error: SqlError): WriteAnswer {
+  return { outcome: mayHaveHappened(error) ? 'unknown' : 'fail', said: error.message };
+}
+
+export function tableOfWrites(links: Links, find: (name: string) => PgNode): WriteStore {
+  return {
+    async prepare(node) {
+      await find(node).sql(CREATE_TABLE);
+    },
+    async connect(node, client) {
+      const session = await openSqlSession(links.address(CLIENTS, node), {
+        application: `client ${client}`,
+      });
+      return {
+        write: ({ id }, body) => session.query(INSERT, [id, client, body]).then(answered, refused),
+        isLost: () => session.isLost,
+        close: () => session.close(),
+      };
+    },
+    async read(node) {
+      return (await find(node).sql<{ id: number }>(`SELECT id FROM ${TABLE}`)).map(({ id }) => id);
+    },
+  };
+}

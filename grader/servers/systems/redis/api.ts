@@ -1,0 +1,85 @@
+/** `faultlab/redis`: what a submission can do with Redis servers and their Sentinels. Nothing is retried or redirected. */
+import { ClientError, type ToolResult } from '../../common.ts';
+
+export type { ToolResult, UntilOptions } from '../../common.ts';
+export { ServerError, sleep, TimeoutError, until } from '../../common.ts';
+
+/** The name under which the Sentinels know the master: `SENTINEL GET-MASTER-ADDR-BY-NAME main`. */
+export const MASTER_NAME = 'main';
+
+export type Word = string | number;
+/** An error inside a list, as `EXEC` can give, is `{ error }`. */
+export type Reply = string | number | null | { readonly error: string } | readonly Reply[];
+
+/** One connection: for commands that refer to each other, as `WAIT`, `ASKING` and `MULTI` do. */
+export interface RedisSession {
+  /** `T` is your word for what Redis answers; it is not checked. @throws {RedisError} */
+  command<T extends Reply = Reply>(...words: readonly Word[]): Promise<T>;
+  close(): Promise<void>;
+}
+
+/** A machine with one server or one Sentinel. You reach it whichever links between the machines are cut. */
+export interface RedisNode {
+  readonly name: string;
+  readonly kind: 'server' | 'sentinel';
+  /** Where other nodes reach it: what `REPLICAOF` and `MIGRATE` take, and what Sentinels and redirects name. */
+  readonly address: { readonly host: string; readonly port: number };
+
+  /** One command on a connection of its own: `command('SET', 'x', 1)`. @throws {RedisError} */
+  command: RedisSession['command'];
+  /** @throws {RedisError} `unreachable` */
+  connect(): Promise<RedisSession>;
+  /** The fields of a section of `INFO`. @default 'replication' */
+  info(section?: string): Promise<Readonly<Record<string, string>>>;
+
+  isRunning(): Promise<boolean>;
+  /** With its configuration file, as `CONFIG REWRITE` has left it. Resolves when it has loaded its data. */
+  start(): Promise<void>;
+  /** @throws {ServerError} when it is not running */
+  stop(): Promise<void>;
+  restart(): Promise<void>;
+  /** Runs `redis-cli`, which asks this node and knows the password. A failure is an `exitCode`, not an error. */
+  run(program: string, ...args: readonly string[]): Promise<ToolResult>;
+  /** The last lines of its log. @default 20 */
+  logTail(lines?: number): Promise<string>;
+}
+
+/** The machines of a lab. */
+export interface RedisCluster {
+  readonly nodes: readonly RedisNode[];
+  readonly servers: readonly RedisNode[];
+  readonly sentinels: readonly RedisNode[];
+  /** Your connections have given it already. `MIGRATE … AUTH` needs it. */
+  readonly password: string;
+  /** @throws {ServerError} when there is no node of this name */
+  node(name: string): RedisNode;
+  /** The node whose `address` has this port. @throws {ServerError} when there is none */
+  nodeAt(port: Word): RedisNode;
+  /** Adds a line to the record of the run. `console.log` does the same. */
+  log(...values: readonly unknown[]): void;
+}
+
+/** A list of names and values, as `CONFIG GET` and `SENTINEL MASTER` give, as an object. */
+export function fieldsOf(list: readonly string[]): Readonly<Record<string, string>> {
+  return Object.fromEntries(list.flatMap((name, i) => (i % 2 ? [] : [[name, list[i + 1] ?? '']])));
+}
+
+/**
+ * - `unreachable`: there was no connection, so the command was not sent.
+ * - `no-answer`: it was sent; then the connection broke, or 10 s passed.
+ * - `refused`: the server answered with an error.
+ */
+export type RedisErrorCode = 'unreachable' | 'no-answer' | 'refused';
+
+export class RedisError extends ClientError {
+  override readonly name = 'RedisError';
+  readonly code: RedisErrorCode;
+  /** The server's own words, if it has refused: `MOVED 3999 127.0.0.1:6381`. Otherwise empty. */
+  readonly reply: string;
+
+  constructor(fields: { code: RedisErrorCode; message: string; reply?: string }) {
+    super(fields.message);
+    this.code = fields.code;
+    this.reply = fields.reply ?? '';
+  }
+}

@@ -1,0 +1,11 @@
+/** Finds the node that a Sentinel or a redirect names, in the grader and in the process of a submission alike. */
+import { ServerError } from '../../common.ts';
+import type { RedisNode, Word } from './api.ts';
+
+/** @throws {ServerError} when no node has this port */
+export function nodeAt<N extends RedisNode>(nodes: readonly N[], port: Word): N {
+  const found = nodes.find(({ address }) => address.port === Number(port));
+  if (found) return found;
+  const all = nodes.map(({ name, address }) => `${address.port} (${name})`).join(', ');
+  throw new ServerError(`no node has the port ${JSON.stringify(port)}: there are ${all}`);
+}

@@ -1,0 +1,52 @@
+/** Redis's protocol, version 2. The clients on npm reconnect, retry and follow redirects, which is what the labs teach. */
+import { inspect } from 'node:util';
+import { ServerError } from '../../common.ts';
+import type { Reply } from './api.ts';
+
+const isWord = (word: unknown) => typeof word === 'string' || Number.isFinite(word);
+
+/** @throws {ServerError} when these are not the words of a command */
+export function encode(words: readonly unknown[]): string {
+  if (words.length === 0 || !words.every(isWord)) {
+    throw new ServerError(
+      `a command is texts and numbers, as in command('SET', 'x', 1), and this is command(${words.map((word) => inspect(word)).join(', ')})`,
+    );
+  }
+  const texts = words.map(String).map((text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`);
+  return `*${words.length}\r\n${texts.join('')}`;
+}
+
+interface Decoded {
+  readonly reply: Reply;
+  /** Where the next one begins. */
+  readonly end: number;
+}
+
+/** The reply that begins at `start`; undefined while it is incomplete. @throws {Error} on another protocol */
+export function decode(bytes: Buffer, start = 0): Decoded | undefined {
+  const lineEnd = bytes.indexOf('\r\n', start);
+  if (lineEnd < 0) return undefined;
+  const type = bytes.toString('latin1', start, start + 1);
+  const line = bytes.toString('utf8', start + 1, lineEnd);
+  const [count, end] = [Number(line), lineEnd + 2];
+  if (type === '+') return { reply: line, end };
+  if (type === '-') return { reply: { error: line }, end };
+  if (type === ':') return { reply: count, end };
+  if (count < 0) return { reply: null, end };
+  if (type === '*') return decodeList(bytes, end, count);
+  if (type !== '$') throw new Error(`a reply begins with "${type}", and only RESP2 is spoken here`);
+  if (bytes.length < end + count + 2) return undefined;
+  return { reply: bytes.toString('utf8', end, end + count), end: end + count + 2 };
+}
+
+function decodeList(bytes: Buffer, start: number, count: number): Decoded | undefined {
+  const reply: Reply[] = [];
+  let end = start;
+  while (reply.length < count) {
+    const item = decode(bytes, end);
+    if (item === undefined) return undefined;
+    reply.push(item.reply);
+    end = item.end;
+  }
+  return { reply, end };
+}

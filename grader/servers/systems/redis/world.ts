@@ -1,0 +1,16 @@
+/** The first argument of a submission's functions, made in its own process. */
+import { remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
+import type { RedisCluster, RedisNode } from './api.ts';
+import { nodeAt } from './node-at.ts';
+import type { RedisServers } from './servers.ts';
+
+export function world(facts: ReturnType<RedisServers['facts']>): RedisCluster {
+  const nodes = facts.nodes.map((known) => remoteNode<RedisNode>(known));
+  return {
+    ...remoteCluster(nodes),
+    servers: nodes.filter(({ kind }) => kind === 'server'),
+    sentinels: nodes.filter(({ kind }) => kind === 'sentinel'),
+    password: facts.password,
+    nodeAt: (port) => nodeAt(nodes, port),
+  };
+}

@@ -1,0 +1,31 @@
+/** The numbered writes of a workload, as a list. Its clients believe every answer, as most clients of Redis do. */
+import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+import type { RedisError } from './api.ts';
+import type { RedisServer } from './server.ts';
+
+export function answerTo(write: Promise<unknown>): Promise<WriteAnswer> {
+  return write.then(
+    () => ({ outcome: 'ok', said: 'acknowledged' }),
+    ({ code, message }: RedisError) => ({
+      outcome: code === 'no-answer' ? 'unknown' : 'fail',
+      said: message,
+    }),
+  );
+}
+
+export const idsOf = (entries: readonly string[]) =>
+  entries.map((entry) => Number.parseInt(entry, 10));
+
+export function listOfWrites(find: (name: string) => RedisServer): WriteStore {
+  return {
+    async connect(name) {
+      const session = await find(name).connectAsClient();
+      return {
+        write: ({ id }, body) => answerTo(session.command('RPUSH', 'writes', `${id} ${body}`)),
+        isLost: () => session.isLost,
+        close: () => session.close(),
+      };
+    },
+    read: async (name) => idsOf(await find(name).command<string[]>('LRANGE', 'writes', 0, -1)),
+  };
+}

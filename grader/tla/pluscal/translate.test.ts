@@ -1,0 +1,202 @@
+/**
+ * The files in `testdata` hold their translation. It is the one that `pcal.trans` of the TLA+ tools writes, with
+ * the same checksums.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { ROOT } from '../../os/root.ts';
+import { check } from '../check.ts';
+import { explainError, TlaError } from '../errors.ts';
+import { translationNotes } from './standing.ts';
+import { translate } from './translate.ts';
+
+const FOLDER = join(ROOT, 'grader', 'tla', 'pluscal', 'testdata');
+const file = (name: string) => ({ name, text: readFileSync(join(FOLDER, name), 'utf8') });
+const TRANSLATION = /\\\* BEGIN TRANSLATION[\s\S]*END TRANSLATION\r?\n/;
+
+const DISTINCT_AND_GENERATED: Readonly<Record<string, readonly [number, number]>> = {
+  Euclid: [154, 206],
+  Relay: [47, 84],
+  Sums: [488, 1338],
+  Ticket: [138, 219],
+};
+
+describe.each(readdirSync(FOLDER).flatMap((name) => /^(\w+)\.tla$/.exec(name)?.[1] ?? []))(
+  '%s',
+  (name) => {
+    const source = file(`${name}.tla`);
+
+    test('is translated as in its file', () => {
+      const bare = source.text.replace(TRANSLATION, '');
+      expect(translate({ name, text: bare }).text).toBe(source.text);
+      expect(translate(source)).toMatchObject({ isChanged: false, text: source.text });
+      expect(translationNotes(source)).toEqual([]);
+    });
+
+    test('has the states that it had', () => {
+      const config = file(`${name}.cfg`);
+      const result = check({ specification: source, config, read: () => undefined });
+      expect(result.outcome).toEqual({ kind: 'holds' });
+      expect([result.distinct, result.generated]).toEqual(DISTINCT_AND_GENERATED[name]);
+    });
+  },
+);
+
+const counter = (body: string, before = 'variables x = 0;') =>
+  `---- MODULE A ----\n(* --algorithm A\n${before}\nbegin\n${body}\nend algorithm *)\n====\n`;
+
+const translated = (text: string) => translate({ name: 'A.tla', text }).text;
+
+/** The lines of one action. */
+const action = (text: string, name: string) => {
+  const lines = text.split('\n');
+  const from = lines.findIndex((line) => line.startsWith(`${name} == `));
+  return lines.slice(from, lines.indexOf('', from)).join('\n');
+};
+
+test('all but the translation stays: line ends, tabs, what stands before and behind', () => {
+  const windows = counter('\ta: x := 1;').replaceAll('\n', '\r\n');
+  const result = translated(`\uFEFFProse\t\r\n${windows}Epilogue`);
+  expect(result.replace(TRANSLATION, '')).toBe(`\uFEFFProse\t\r\n${windows}Epilogue`);
+  expect(result.replaceAll('\r\n', '')).not.toContain('\n');
+});
+
+test('a translation that has pc behind the other variables keeps it there', () => {
+  const now = translated(counter('a: x := 1;'));
+  const old = now
+    .replace('VARIABLES pc, x', 'VARIABLES x, pc')
+    .replace('<< pc, x >>', '<< x, pc >>');
+  expect(translated(old)).toContain('VARIABLES x, pc');
+  expect(translated(old.replaceAll('x := 1', 'x := 2'))).toContain('vars == << x, pc >>');
+});
+
+test('lists keep their shape when a macro puts a longer or a shorter name in them', () => {
+  const macro = `macro m(name) begin
+    await name = 0 /\\ \\/ x = name
+                      \\/ x > 1;
+  end macro;`;
+  const text = translated(counter('a: m(x);\nb: m(x + x);', `variables x = 0;\n${macro}`));
+  expect(action(text, 'a')).toMatchInlineSnapshot(`
+    "a == /\\ pc = "a"
+         /\\ x = 0 /\\ \\/ x = x
+                     \\/ x > 1
+         /\\ pc' = "b"
+         /\\ x' = x"
+  `);
+  expect(action(text, 'b')).toMatchInlineSnapshot(`
+    "b == /\\ pc = "b"
+         /\\ (x + x) = 0 /\\ \\/ x = (x + x)
+                           \\/ x > 1
+         /\\ pc' = "Done"
+         /\\ x' = x"
+  `);
+});
+
+test('options in the file apply', () => {
+  const text = counter('a: x := 1;');
+  const fair = `\\* PlusCal options (-termination, lineWidth 60)\n${text}`;
+  expect(translated(text)).toContain('Spec == Init /\\ [][Next]_vars\n');
+  expect(translated(fair)).toContain('/\\ WF_vars(Next)\n');
+  expect(translate({ name: 'A.tla', text: fair }).configuration).toContain('PROPERTY Termination');
+});
+
+describe('who checks is told', () => {
+  const notes = (text: string) => translationNotes({ name: 'A.tla', text });
+  const text = translated(counter('a: x := 1;'));
+
+  test('that an algorithm has no translation', () => {
+    expect(notes(counter('a: x := 1;'))).toMatchInlineSnapshot(`
+      [
+        "A.tla:2:4: this algorithm has no translation, so it is not checked; do: lab tla translate A.tla",
+      ]
+    `);
+    const config = { name: 'A.cfg', text: 'SPECIFICATION Spec' };
+    const specification = { name: 'A.tla', text: counter('a: x := 1;') };
+    const run = () => check({ specification, config, read: () => undefined });
+    expect(run).toThrow(expect.objectContaining({ notes: notes(specification.text) }));
+  });
+
+  test('that one of the two was changed', () => {
+    expect(notes(text.replace('a: x := 1', 'a: x := 2'))).toMatchInlineSnapshot(`
+      [
+        "A.tla:7:1: this translation is not that of its algorithm: the algorithm was changed after it; do: lab tla translate A.tla",
+      ]
+    `);
+    expect(notes(text.replace("x' = 1", "x' = 2"))).toMatchInlineSnapshot(`
+      [
+        "A.tla:7:1: this translation is not that of its algorithm: it was changed by hand, or the algorithm was; do: lab tla translate A.tla",
+      ]
+    `);
+    const config = { name: 'A.cfg', text: 'SPECIFICATION Spec' };
+    const specification = { name: 'A.tla', text: text.replace('a: x := 1', 'a: x := 2') };
+    expect(check({ specification, config, read: () => undefined }).notes).toHaveLength(1);
+  });
+
+  test('nothing, when the author wants it so, or when there is no algorithm', () => {
+    const own = text.replace(/= "\w+"/g, '\\in STRING').replace("x' = 1", "x' = 2");
+    expect(notes(own)).toEqual([]);
+    expect(notes('---- MODULE A ----\n====')).toEqual([]);
+  });
+});
+
+const inBraces = (body: string) => `(* --algorithm A { variable x = 0;\n${body} } *)`;
+
+const MISTAKES: readonly string[] = [
+  '---- MODULE A ----\n====',
+  '--algorithm A begin skip; end algorithm',
+  '(* --algorithm A begin skip; end algorithm *) Next == TRUE',
+  '(* --algorithm *)',
+  `${counter('a: skip;')}\\* BEGIN TRANSLATION\n`,
+  `\\* PlusCal options (-wff)\n${counter('a: skip;')}`,
+  `\\* PlusCal options (lineWidth 10)\n${counter('a: skip;')}`,
+  ...[
+    'a: x = 1;',
+    'a: x := ;',
+    'a: x := 1 x := 2;',
+    'a: x := 1\nawait x = 2;',
+    'a: x := (1 + 2;',
+    'a: x := 1 + 2);',
+    'a: x := "abc;',
+    'a: await \\A i \\in 1..2;',
+    'a: if x = 1 x := 2; end if;',
+    'a: if x = 1 then end if;',
+    'a: while x < 1 do x := 1; end if;',
+    'a: either skip; end either;',
+    'a: goto b;',
+    'a: call p();',
+    'a: return;',
+    'a: m(1);',
+    'a: y := 1;',
+    'a: x := 1 || x := 2;',
+    'a: with y \\in {1} do b: skip; end with;',
+    'a: with y \\in {1} do x := 1; x := 2; end with;',
+    'a: x := 1;\nx := 2;\ngoto a;\nx := 3;',
+    'a: skip;\na: skip;',
+    'Done: skip;',
+  ].map((body) => counter(body)),
+  counter('a: skip;', 'variables x = 0, x = 1;'),
+  counter('a: skip;', 'variables pc = 0;'),
+  counter('a: skip;', 'variables x = 0\nmacro m() begin skip; end macro;'),
+  counter('a: skip;', 'macro m() begin b: skip; end macro;'),
+  counter('a: m(1, 2);', 'macro m(p) begin p := 1; end macro;'),
+  counter('a: m(1);', 'macro m(p) begin p := 1; end macro;'),
+  counter('a: skip;', 'procedure p(i \\in {1}) begin b: return; end procedure;'),
+  counter('a: call p(1);', 'procedure p() begin b: return; end procedure;'),
+  '(* --algorithm A\nprocess p = 1 begin\n  while TRUE do skip; end while;\nend process; end algorithm *)',
+  inBraces('{ a: if (x = 1) x := 2 x := 3; }'),
+  inBraces('{ a: while (TRUE) { x := 1 } x := 3; }'),
+  inBraces('fair { a: skip; }'),
+];
+
+test('mistakes are told with their place, and what to do', () => {
+  const told = MISTAKES.map((text) => {
+    try {
+      return `accepted: ${translated(text)}`;
+    } catch (error) {
+      if (!(error instanceof TlaError)) throw error;
+      return explainError(error).join('\n');
+    }
+  });
+  expect(told.join('\n\n')).toMatchSnapshot();
+});

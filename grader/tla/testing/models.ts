@@ -1,0 +1,33 @@
+/** Models for tests and benchmarks: those of `testdata/`, and those that a test writes itself. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { ROOT } from '../../os/root.ts';
+import type { ModelSources } from '../model.ts';
+import type { Source } from '../source.ts';
+
+/** @param path below `tla/` */
+export const sourceAt = (path: string): Source => ({
+  name: basename(path),
+  text: readFileSync(join(ROOT, 'grader', 'tla', path), 'utf8'),
+});
+
+export function sample(name: string, change = (config: string) => config): ModelSources {
+  const config = sourceAt(`testdata/${name}.cfg`);
+  return {
+    specification: sourceAt(`testdata/${name}.tla`),
+    config: { ...config, text: change(config.text) },
+    read(module) {
+      const path = `testdata/${module}.tla`;
+      return existsSync(join(ROOT, 'grader', 'tla', path)) ? sourceAt(path) : undefined;
+    },
+  };
+}
+
+/** @param body of a module `M` */
+export function written(body: string, config = 'INIT Init\nNEXT Next'): ModelSources {
+  return {
+    specification: { name: 'M.tla', text: `---- MODULE M ----\n${body}\n====` },
+    config: { name: 'M.cfg', text: config },
+    read: () => undefined,
+  };
+}

@@ -1,0 +1,79 @@
+/**
+ * What `lab conform` is worth. It may accuse neither the solution of `raft` nor a right variant, in any scenario or
+ * hunt: exits with 1 if it does. With `--every 5`, each variant gets every fifth scenario. `--mutants` lists instead
+ * which planted bugs it catches in the first failing run of their scenarios.
+ * `npm run ts -- scripts/verify/conformance.ts [--variant NAME --seed 1 --every 1 --mutants]`
+ */
+
+import { conformance } from '../../cli/runs/conformance.ts';
+import { withSession } from '../../grader/grading/replay.ts';
+import { runnableOf } from '../../grader/lab/lab.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { planOf } from '../../grader/runners/simulation/run.ts';
+import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
+import mutants from '../../solutions/raft/mutants.ts';
+import variants from '../../solutions/raft/variants.ts';
+import { chosen, readOptions, wholeNumber } from '../options.ts';
+
+const SOLUTION = { lab: 'raft', submission: solutionFolder('raft') };
+/** Those of `lab test`. */
+const MUTANT_SEEDS = 5;
+
+const values = readOptions('ts -- scripts/verify/conformance.ts', {
+  variant: { type: 'string' },
+  seed: { type: 'string', default: '1' },
+  every: { type: 'string', default: '1' },
+  mutants: { type: 'boolean' },
+});
+
+async function tryRightOnes(): Promise<void> {
+  const all = [{ name: 'reference', edit: [] }, ...variants];
+  const names = chosen(
+    'variant',
+    all.map(({ name }) => name),
+    values.variant,
+  );
+  const every = Math.max(1, wholeNumber('every', values.every));
+  const total = { runs: 0, steps: 0, accused: 0 };
+  for (const [i, { name, edit }] of all.entries()) {
+    if (!names.has(name)) continue;
+    const seed = wholeNumber('seed', values.seed) + i;
+    await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
+      for (const scenario of runnableOf(lab).filter((_, at) => (at + seed) % every === 0)) {
+        const plan = planOf(lab, scenario, seed);
+        const { steps, deviation } = conformance(
+          raft,
+          await session.run(scenario, seed, { plan, keepTrace: true }),
+        );
+        total.runs++;
+        total.steps += steps;
+        if (deviation === undefined) continue;
+        total.accused++;
+        console.log(`✗ ${name} ${scenario.id} seed ${seed}: ${deviation.evidence}`);
+      }
+    });
+  }
+  console.log(`${total.runs} runs, ${total.steps} steps, ${total.accused} accused`);
+  if (total.accused > 0 || total.steps === 0) process.exitCode = 1;
+}
+
+async function tryMutants(): Promise<void> {
+  let caught = 0;
+  for (const { name, edit, killedBy } of mutants) {
+    const found = await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
+      const scenario = runnableOf(lab).find(({ id }) => id === killedBy);
+      for (let seed = 1; scenario !== undefined && seed <= MUTANT_SEEDS; seed++) {
+        const run = await session.run(scenario, seed, { keepTrace: true });
+        const { deviation } = conformance(raft, run);
+        if (deviation !== undefined) return `seed ${seed}: ${deviation.evidence}`;
+        if (run.result.verdict === 'failed') break;
+      }
+      return undefined;
+    });
+    if (found !== undefined) caught++;
+    console.log(`${found === undefined ? '·' : '✓'} ${name} ${killedBy} ${found ?? ''}`.trimEnd());
+  }
+  console.log(`${caught} of ${mutants.length} caught`);
+}
+
+await (values.mutants ? tryMutants() : tryRightOnes());

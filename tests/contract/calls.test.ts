@@ -1,0 +1,60 @@
+/** The picture of calls, for traffic that no planted bug makes. `messages.txt` of the labs has the usual cases. */
+import type { InvariantContext, WireMessage } from 'faultlab';
+import { expect, test } from 'vitest';
+import { callsOf, keepCalls, lastCallsOf } from '../../labs/kit/calls.ts';
+
+function watched() {
+  let log: unknown;
+  const state = (_name: string, make: () => unknown) => {
+    log ??= make();
+    return log;
+  };
+  const run = { nowMs: 0, state } as InvariantContext;
+  const keeper = keepCalls();
+  keeper.onBoot?.('c1', run);
+  /** Returns what delivers its reply. */
+  const call = (args: unknown, sizeBytes = 10) => {
+    const wire: WireMessage = {
+      kind: 'request',
+      from: 'c1',
+      to: 'n1',
+      method: 'put',
+      body: args,
+      args,
+      sizeBytes,
+    };
+    keeper.onSend?.(wire, run);
+    return (body: unknown) =>
+      keeper.onDeliver?.({ ...wire, kind: 'reply', from: 'n1', to: 'c1', body }, run);
+  };
+  return { run, call };
+}
+
+test('a reply that is late and doubled belongs to its own call', () => {
+  const { run, call } = watched();
+  const answer = call({ key: 'a,b' });
+  call({ key: 'c' });
+  answer(true);
+  answer(true);
+  expect(lastCallsOf(run, 'c1')).toEqual([
+    'Last calls of c1:',
+    '  0.000 c1 → n1 put {key: "a,b"} ⇒ true',
+    '  0.000 c1 → n1 put {key: "c"} ⇒ no reply so far',
+  ]);
+});
+
+test('a long value without spaces is cut, and fits the page', () => {
+  const { run, call } = watched();
+  call('x'.repeat(5000))(undefined);
+  const lines = lastCallsOf(run, 'c1');
+  expect(lines.filter((line) => line.length > 78)).toEqual([]);
+  expect(lines.join(' ').replace(/ +/g, ' ')).toContain('… (5002 characters) ⇒ undefined');
+});
+
+test('large messages are not kept for long, and the picture does not say that there were none', () => {
+  const { run, call } = watched();
+  for (let i = 1; i <= 100; i++) call(i, 1_000_000);
+  expect(callsOf(run).length).toBeLessThanOrEqual(4);
+  expect(callsOf(run).at(-1)?.args).toBe(100);
+  expect(lastCallsOf(run, 'c2')).toEqual(['Last calls of c2: none since 0.000']);
+});

@@ -1,0 +1,198 @@
+/**
+ * The lab `consistency` takes its catalogue for the truth. Here random experiments hold each store to it: none breaks
+ * what the store keeps, and some break each thing that it lacks. Also: what a malformed experiment is told.
+ */
+import { join } from 'node:path';
+import type { Draw } from 'faultlab';
+import { afterAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../grader/os/paths.ts';
+import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import { loadSubmission } from '../../grader/submission/load.ts';
+import {
+  causal,
+  FLAWED,
+  leader,
+  quorum,
+  SESSION_STORES,
+  type Store,
+  sequential,
+  TRANSACTIONAL,
+} from '../../labs/consistency/catalogue.ts';
+import {
+  type Experiment,
+  type Fault,
+  GUARANTEES,
+  ISOLATIONS,
+  read,
+  write,
+} from '../../labs/consistency/contract.ts';
+import { CLIENTS, NODES, whyMalformed } from '../../labs/consistency/form.ts';
+import lab from '../../labs/consistency/lab.ts';
+import { CREW, perform } from '../../labs/consistency/perform.ts';
+import { isOk, type Recorded, tableOf } from '../../labs/consistency/record.ts';
+import { type Claim, judge } from '../../labs/consistency/verdict.ts';
+import { LONG, QUICK } from './messages.ts';
+
+const OPERATIONS = 24;
+const SEEDS = Number(process.env.STORE_SEEDS ?? 40);
+
+const submission = await loadSubmission(lab, join(ROOT, 'solutions', lab.slug));
+if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
+const session = await openLoaded(lab, submission.loaded);
+afterAll(() => session.close());
+
+const hasTransactions = ({ design }: Store) => design.kind === 'transactions';
+
+function randomFault(draw: Draw, spanMs: number): Fault {
+  const [node = 'n1', to = 'n2'] = draw.shuffle(NODES);
+  const when = { node, atMs: draw.real(0, spanMs), forMs: draw.int(1, draw.pick([10, 200, 800])) };
+  return draw.pick<Fault>([
+    { ...when, do: 'isolate' },
+    { ...when, do: 'crash' },
+    { ...when, do: 'cut', to },
+    { ...when, do: 'slow', byMs: draw.int(1, draw.pick([90, 500])) },
+    { ...when, do: 'clock', byMs: draw.int(-2000, 2000) },
+  ]);
+}
+
+function randomExperiment(draw: Draw, store: Store): Experiment {
+  const spanMs = draw.pick([30, 400, 2000]);
+  const keys = ['x', 'y', 'z'].slice(0, draw.int(1, 3));
+  let value = 0;
+  const actions = () => {
+    const reads = draw.shuffle(keys).slice(0, draw.int(1, 3)).map(read);
+    if (draw.chance(0.55)) return reads;
+    const one = () => write(draw.pick(reads).key, value++);
+    return hasTransactions(store)
+      ? [...reads, ...Array.from({ length: draw.int(1, 2) }, one)]
+      : [one()];
+  };
+  return {
+    operations: Array.from({ length: OPERATIONS }, () => ({
+      atMs: draw.real(0, spanMs),
+      client: draw.pick(CLIENTS),
+      node: draw.pick(NODES),
+      do: actions(),
+    })),
+    faults: Array.from({ length: hasTransactions(store) ? 0 : draw.pick([0, 3, 10]) }, () =>
+      randomFault(draw, spanMs),
+    ),
+  };
+}
+
+/** One operation at a time, and no faults. */
+const calmExperiment = (draw: Draw, store: Store): Experiment => ({
+  operations: randomExperiment(draw, store).operations.map((one, i) => ({ ...one, atMs: 40 * i })),
+});
+
+async function record(store: Store, seed: number, make = randomExperiment): Promise<Recorded> {
+  let recorded: Recorded | undefined;
+  const { result } = await session.run(
+    {
+      id: 'T1',
+      title: store.name,
+      points: 0,
+      lookAt: '',
+      nodes: CREW,
+      run(cluster) {
+        recorded = perform(cluster, make(cluster.draw, store), {
+          store,
+          leader: cluster.draw.pick(NODES),
+        });
+      },
+    },
+    seed,
+  );
+  expect(result.finding ?? result.undecided).toBeUndefined();
+  return recorded!;
+}
+
+const breaks = (recorded: Recorded, claim: Claim) => judge(recorded, claim).type === 'broken';
+
+async function expectKept(store: Store, seeds: number): Promise<void> {
+  let answered = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const recorded = await record(store, seed);
+    const broken = store.keeps.filter((claim) => breaks(recorded, claim));
+    expect(broken, [`seed ${seed}`, ...tableOf(recorded)].join('\n')).toEqual([]);
+    answered += recorded.operations.filter(isOk).length;
+  }
+  // A store that refuses everything would keep everything.
+  expect(answered).toBeGreaterThan((seeds * OPERATIONS) / 2);
+}
+
+for (const store of [causal, sequential, quorum, leader, ...TRANSACTIONAL.slice(-2)])
+  test(`${store.name} keeps its guarantees in a few experiments`, QUICK, () =>
+    expectKept(store, 5),
+  );
+
+for (const store of [...SESSION_STORES, sequential, quorum, leader, ...TRANSACTIONAL]) {
+  describe(store.name, LONG, () => {
+    test('keeps its guarantees', () => expectKept(store, SEEDS));
+
+    test('breaks all others', async () => {
+      let unbroken = [...(hasTransactions(store) ? ISOLATIONS : GUARANTEES)].filter(
+        (claim) => !store.keeps.includes(claim),
+      );
+      for (let seed = 1; seed <= 500 && unbroken.length > 0; seed++) {
+        const recorded = await record(store, seed);
+        unbroken = unbroken.filter((claim) => !breaks(recorded, claim));
+      }
+      expect(unbroken).toEqual([]);
+    });
+  });
+}
+
+// Part B shows, with each seed, that a fault brings the flaw out.
+for (const store of [...Object.values(FLAWED), quorum, leader]) {
+  test(`${store.name} is linearizable and answers in 30 ms while all is calm`, LONG, async () => {
+    for (let seed = 1; seed <= SEEDS / 10; seed++) {
+      const recorded = await record(store, seed, calmExperiment);
+      expect(judge(recorded, 'linearizable').type).toBe('no-proof');
+      expect(
+        recorded.operations.filter((one) => !isOk(one) || one.endedMs - one.calledMs > 30),
+      ).toEqual([]);
+    }
+  });
+}
+
+test('a malformed experiment is told the place, the value and what is allowed', () => {
+  const one = { atMs: 0, client: 'c1', node: 'n1', do: [read('x')] };
+  const withOperation = (change: object) => ({ operations: [{ ...one, ...change }] });
+  const withFault = (fault: object) => ({
+    operations: [one],
+    faults: [{ atMs: 0, forMs: 1, node: 'n1', ...fault }],
+  });
+  const told = [
+    undefined,
+    { steps: [] },
+    { operations: [] },
+    { operations: [null] },
+    withOperation({ atMs: Number.NaN }),
+    withOperation({ client: 'c5' }),
+    withOperation({ do: read('x') }),
+    withOperation({ do: [read('__proto__')] }),
+    withOperation({ do: [write('x', 0.5)] }),
+    withOperation({ do: [read('x'), write('x', 1)] }),
+    withFault({ do: 'constructor' }),
+    withFault({ do: 'slow' }),
+    withFault({ do: 'cut', to: 'n1' }),
+  ].map((given) =>
+    whyMalformed(given, 'mine', { operationsMax: 8, faultsMax: 1, hasTransactions: false }),
+  );
+  expect(told.join('\n')).toMatchInlineSnapshot(`
+    "mine is missing; allowed: an object
+    a member of mine is "steps"; allowed: operations, faults
+    mine.operations.length is 0; allowed: 1 to 8
+    mine.operations[0] is null; allowed: an object
+    mine.operations[0].atMs is NaN; allowed: 0 to 30000
+    mine.operations[0].client is "c5"; allowed: c1, c2, c3, c4
+    mine.operations[0].do is {"kind":"read","key":"x"}; allowed: a list
+    mine.operations[0].do[0].key is "__proto__"; allowed: a letter, and up to 7 more letters or digits
+    mine.operations[0].do[0].value is 0.5; allowed: a whole number from 0 to 9999
+    mine.operations[0] has a write among 2 actions; this store has no transactions, so give the write an operation of its own
+    mine.faults[0].do is "constructor"; allowed: isolate, cut, slow, crash, clock
+    mine.faults[0].byMs is missing; allowed: 1 to 500
+    mine.faults[0] cuts n1 from itself; "to" must be another node"
+  `);
+});

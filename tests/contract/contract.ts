@@ -1,0 +1,241 @@
+/**
+ * The contract of every lab: the solution passes, the skeleton scores nothing and breaks nothing,
+ * programs that do no work earn no more than is listed, every mutant is killed by the scenario that says
+ * so, and one seed gives one run. What a student reads
+ * about each mutant, and about the skeleton, is kept beside the solution in `messages.txt`: whoever
+ * changes a scenario sees there what it says now.
+ *
+ * Of a lab whose runs are costly, `npm test` takes the first scenario of each part. The rest has the tag `long`.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import picocolors from 'picocolors';
+import { describe, expect, test } from 'vitest';
+import type { Loaded } from '../../grader/bundler/load.ts';
+import { course } from '../../grader/lab/catalog.ts';
+import {
+  isSimulated,
+  type Lab,
+  pointsOfPart,
+  type SimulatedLab,
+  scenariosOf,
+  seedCounts,
+} from '../../grader/lab/lab.ts';
+import type { Mutant, NoOpPrograms } from '../../grader/lab/mutant.ts';
+import type { Scenario } from '../../grader/lab/scenario.ts';
+import { labFolder, ROOT } from '../../grader/os/paths.ts';
+import { failureLines } from '../../grader/report/terminal.ts';
+import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts';
+import { openLoaded } from '../../grader/runners/simulation/open.ts';
+import type { Session } from '../../grader/runners/simulation/session.ts';
+import { loadSubmission } from '../../grader/submission/load.ts';
+import { idlePrograms, type Means } from './idle.ts';
+import { LONG, lazy, messageTests, QUICK } from './messages.ts';
+
+const { createColors } = picocolors;
+async function bundle(
+  lab: SimulatedLab,
+  folder: string,
+  edits: Mutant['edit'] = [],
+): Promise<Loaded> {
+  const used = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
+  const submission = await loadSubmission(lab, folder, { edits, uses: Object.fromEntries(used) });
+  if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
+  return submission.loaded;
+}
+
+async function open(...what: Parameters<typeof bundle>): Promise<Session> {
+  const [lab] = what;
+  return openLoaded(lab, await bundle(...what));
+}
+
+/** More seeds: npm run soundness. */
+const FIRST_SEED = 1;
+
+/** How the solution does in each scenario, and what it needed for that. */
+async function solve(lab: SimulatedLab, solution: string, scenarios: readonly Scenario[]) {
+  const runs = new Map<Scenario, { first: SeedResult; needs: ReadonlySet<Means> }>();
+  let needs = new Set<Means>();
+  const watched: SimulatedLab = {
+    ...lab,
+    prepare(cluster) {
+      cluster.onBoot((node) => {
+        if (cluster.diskBytes(node) > 0) needs.add('memory');
+      });
+      lab.prepare?.(cluster);
+    },
+    invariants: (scenario) => [
+      { name: 'uses the network', onSend: () => void needs.add('network') },
+      ...lab.invariants(scenario),
+    ],
+  };
+  const session = await open(watched, solution);
+  for (const scenario of scenarios) {
+    needs = new Set();
+    const { result: first } = await session.run(scenario, FIRST_SEED);
+    runs.set(scenario, { first, needs });
+  }
+  session.close();
+  return runs;
+}
+
+/** What the lab says of programs that do no work; see `grader/lab/mutant.ts`. */
+async function idlersOf(solution: string): Promise<NoOpPrograms> {
+  const file = join(solution, 'idle.ts');
+  if (!existsSync(file)) return {};
+  return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
+}
+
+/** The first run of seeds 1 … count that does not pass, with its trace. */
+async function firstBad(session: Session, scenario: Scenario, count: number) {
+  // Of a sweep, which is hundreds of runs, only the one that fails is told.
+  const keepTrace = scenario.sweep === undefined;
+  for (let seed = 1; seed <= count; seed++) {
+    const { result, plan } = await session.run(scenario, seed, { keepTrace });
+    if (result.verdict === 'passed') continue;
+    if (keepTrace) return result;
+    return (await session.run(scenario, seed, { keepTrace: true, plan })).result;
+  }
+  return undefined;
+}
+
+async function passes(session: Session, scenario: Scenario, seeds: number): Promise<boolean> {
+  for (let seed = 1; seed <= seeds; seed++) {
+    if ((await session.run(scenario, seed)).result.verdict !== 'passed') return false;
+  }
+  return true;
+}
+
+/** What a student reads about a failing seed, as it was drawn. */
+function message(lab: Lab, scenario: Scenario, result: SeedResult): string {
+  const lines = failureLines(lab.slug, scenarioResultOf(scenario, result), STYLE);
+  const where = `${scenario.id} ${result.finding?.ruleId}`;
+  expect(result.finding?.lookAt, `${where} asks no question`).toContain('?');
+  expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([]);
+  return lines.join('\n');
+}
+
+const STYLE = { colours: createColors(false), command: 'lab' };
+
+function scenarioResultOf(scenario: Scenario, firstBad: SeedResult): ScenarioResult {
+  const { id, title, points } = scenario;
+  const { verdict, virtualMs, events, chart } = firstBad;
+  const counts = { earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs, events };
+  return { id, title, points, verdict, firstBad, ...counts, ...(chart ? { chart } : {}) };
+}
+
+/** Declares the tests of a lab; each has a file of its own, so that they run side by side. */
+export async function contract(slug: string, { isCostly = false } = {}): Promise<void> {
+  const entry = course.find((one) => one.slug === slug);
+  if (entry === undefined) throw new Error(`the course has no ${slug}`);
+  const lab = await entry.load();
+  // Those on real servers have a contract test of their own: npm run servers.
+  if (!isSimulated(lab)) throw new Error(`${slug} is on real servers`);
+  const subject = { lab, solution: join(ROOT, 'solutions', slug) };
+  const mutants = await entry.mutants();
+  const scenarios = lab.parts.flatMap((part) => part.scenarios);
+  const quick = isCostly ? lab.parts.flatMap((part) => part.scenarios.slice(0, 1)) : scenarios;
+  const rest = scenarios.filter((scenario) => !quick.includes(scenario));
+
+  describe(slug, async () => {
+    test('points are whole, and sum to 100', () => {
+      const points = scenarios.map((scenario) => scenario.points);
+      expect(points.every(Number.isInteger)).toBe(true);
+      expect(lab.parts.map(pointsOfPart).reduce((a, b) => a + b, 0)).toBe(100);
+      expect(new Set(scenarios.map((s) => s.id)).size).toBe(scenarios.length);
+    });
+
+    const idle = await idlePrograms(lab, await idlersOf(subject.solution), (edits) =>
+      bundle(lab, subject.solution, edits),
+    );
+    pointsAreEarned(subject, idle, quick);
+    if (rest.length > 0)
+      describe('the other scenarios', LONG, () => pointsAreEarned(subject, idle, rest));
+
+    test('the correct variants build; npm run soundness runs them', LONG, async () => {
+      for (const { edit } of await entry.variants()) await bundle(lab, subject.solution, edit);
+    });
+
+    const { fails, areApproved } = messageTests(subject.solution);
+    const skeleton = lazy(() => bundle(lab, join(labFolder(slug), 'skeleton')));
+    for (const scenario of scenarios) {
+      fails(
+        `the skeleton fails ${scenario.id}, with a finding`,
+        quick.includes(scenario),
+        async () => {
+          const result = await failure(await openLoaded(lab, await skeleton()), scenario, 1);
+          expect(['liveness', 'safety', 'contract']).toContain(result.finding?.kind);
+          return `the skeleton\n${message(lab, scenario, result)}`;
+        },
+      );
+    }
+    const firstOf = ({ id }: Scenario) => mutants.find(({ killedBy }) => killedBy === id);
+    const quickMutants = isCostly ? quick.map(firstOf) : mutants;
+    for (const mutant of mutants) {
+      const { name, killedBy, edit, equivalent } = mutant;
+      if (equivalent !== undefined) {
+        test(`${name}, which is harmless, builds`, async () =>
+          void (await bundle(lab, subject.solution, edit)));
+        continue;
+      }
+      fails(`${killedBy} kills ${name}`, quickMutants.includes(mutant), async () => {
+        const scenario = scenarios.find(({ id }) => id === killedBy);
+        if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
+        const session = await open(lab, subject.solution, edit);
+        const result = await failure(session, scenario, scenario.seeds?.test ?? 5);
+        return `${name}\n${message(lab, scenario, result)}`;
+      });
+    }
+
+    areApproved();
+  });
+}
+
+/** The first failing run of some seeds; there has to be one. Closes the session. */
+async function failure(session: Session, scenario: Scenario, seeds: number): Promise<SeedResult> {
+  const result = await firstBad(session, scenario, seeds).finally(() => session.close());
+  expect(result?.verdict).toBe('failed');
+  return result as SeedResult;
+}
+
+/** Declares that the solution passes these scenarios, and that programs that do no work do not. */
+function pointsAreEarned(
+  { lab, solution }: { lab: SimulatedLab; solution: string },
+  idle: Awaited<ReturnType<typeof idlePrograms>>,
+  scenarios: readonly Scenario[],
+): void {
+  const solved = lazy(() => solve(lab, solution, scenarios));
+  const others = scenariosOf(lab).filter((one) => !scenarios.some(({ id }) => id === one.id));
+
+  test('the solution passes, and one seed gives one run', QUICK, async () => {
+    const again = await open(lab, solution);
+    // Realms in which other scenarios have run before, the trace kept and the code not: the run is the same.
+    for (const [scenario, { first }] of [...(await solved())].reverse()) {
+      expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
+      const { result: second } = await again.run(scenario, FIRST_SEED, {
+        keepTrace: true,
+        isPlain: true,
+      });
+      expect([scenario.id, second.traceHash]).toEqual([scenario.id, first.traceHash]);
+    }
+    again.close();
+  });
+
+  for (const { does, loaded, isAsked, earns } of idle) {
+    test(`a program that ${does} earns only what is listed`, QUICK, async () => {
+      const passed: string[] = [];
+      const session = await openLoaded(lab, loaded);
+      for (const [scenario, { needs }] of await solved()) {
+        const seeds = seedCounts(lab, scenario).test;
+        if (isAsked(scenario, needs) && (await passes(session, scenario, seeds)))
+          passed.push(scenario.id);
+      }
+      session.close();
+      const listed = Object.keys(earns).filter((id) => !others.some((other) => other.id === id));
+      const where = `scenarios that it passes, and those that solutions/${lab.slug}/idle.ts lists; does a "never" lack its "but then it does"?`;
+      expect(passed, where).toEqual(listed);
+    });
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * The contract of a lab about a specification: the solution and right variants pass, the skeleton earns nothing,
+ * each planted mistake is found by the scenario that it names, and invariants that say nothing, or forbid
+ * everything, earn nothing where invariants are judged. `messages.txt` keeps what a student reads each time.
+ */
+import { join } from 'node:path';
+import picocolors from 'picocolors';
+import { describe, expect, test } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { isSpecification, pointsOfPart, scenariosOf } from '../../grader/lab/lab.ts';
+import type { Mutant } from '../../grader/lab/mutant.ts';
+import type { SpecificationScenario } from '../../grader/lab/scenario.ts';
+import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
+import { failureLines } from '../../grader/report/terminal.ts';
+import type { SeedResult } from '../../grader/results/report.ts';
+import { judge, problemsOf, type Specification } from '../../grader/runners/specification/judge.ts';
+import { openSpecification } from '../../grader/runners/specification/open.ts';
+import { loadSubmission } from '../../grader/submission/load.ts';
+import { LONG, messageTests, QUICK } from './messages.ts';
+
+const STYLE = { colours: picocolors.createColors(false), command: 'lab' };
+
+/** The first mistake of each part. */
+const sampleOf = (mutants: readonly Mutant[]) =>
+  mutants.filter(({ killedBy }, i) => killedBy[0] !== mutants[i - 1]?.killedBy[0]);
+
+/**
+ * Declares the tests of a lab. Of one that `isCostly`, `npm test` judges solution, skeleton and a sample of the
+ * mistakes. The rest has the tag `long`.
+ */
+export async function specificationContract(
+  slug: string,
+  { isCostly = false } = {},
+): Promise<void> {
+  const rest = isCostly ? LONG : QUICK;
+  const entry = course.find((one) => one.slug === slug);
+  const lab = await entry?.load();
+  if (entry === undefined || lab === undefined || !isSpecification(lab))
+    throw new Error(`the course has no lab ${slug} about a specification`);
+  const [mutants, variants] = [await entry.mutants(), await entry.variants()];
+  const quick = isCostly ? sampleOf(mutants) : mutants;
+  const solution = solutionFolder(slug);
+  const scenarios = scenariosOf(lab);
+
+  async function open(folder: string, edits: Mutant['edit'] = []): Promise<Specification> {
+    const submission = await loadSubmission(lab as NonNullable<typeof lab>, folder, { edits });
+    if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
+    return openSpecification(lab as Specification['lab'], submission.loaded);
+  }
+  const verdicts = (of: Specification, which = scenarios) =>
+    which.map((scenario) => [scenario.id, judge(of, scenario)] as const);
+  const passes = (of: Specification) =>
+    expect(verdicts(of).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : []))).toEqual(
+      [],
+    );
+
+  /** What a student reads. */
+  function message({ id, title, points }: SpecificationScenario, firstBad: SeedResult): string {
+    const { verdict, virtualMs, events, finding, states = 0 } = firstBad;
+    const counts = { earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs, events, states };
+    const lines = failureLines(slug, { id, title, points, verdict, firstBad, ...counts }, STYLE);
+    expect(finding?.lookAt, `${id} ${finding?.ruleId} asks no question`).toContain('?');
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    return lines.join('\n');
+  }
+
+  describe(slug, () => {
+    const { fails, areApproved } = messageTests(solution);
+
+    test('the solution passes every scenario', async () => {
+      const opened = await open(solution);
+      expect(problemsOf(opened)).toEqual([]);
+      passes(opened);
+    });
+
+    fails('the skeleton fails every scenario', true, async () => {
+      const messages: string[] = [];
+      const skeleton = await open(join(labFolder(slug), 'skeleton'));
+      expect(problemsOf(skeleton)).toEqual([]);
+      for (const [i, [id, result]] of verdicts(skeleton).entries()) {
+        expect([id, result.verdict]).toEqual([id, 'failed']);
+        messages.push(`the skeleton\n${message(scenarios[i] as SpecificationScenario, result)}`);
+      }
+      return messages.join('\n\n');
+    });
+
+    test('points are whole, and sum to 100', () => {
+      expect(scenarios.every(({ points }) => Number.isInteger(points))).toBe(true);
+      expect(lab.parts.map(pointsOfPart).reduce((a, b) => a + b, 0)).toBe(100);
+    });
+
+    test.each([
+      ['says nothing', ''],
+      ['forbids everything', 'INVARIANT ForbidsEverything'],
+    ])(
+      'an invariant that %s earns nothing where invariants are judged',
+      rest,
+      async (_, statement) => {
+        const { texts, ...opened } = await open(solution);
+        const config = lab.entry.replace(/\.tla$/, '.cfg');
+        const named = texts[config]?.replace(/^(INVARIANT|PROPERT)[\s\S]*/m, statement);
+        const module = texts[lab.entry]?.replace(/^={4,}/m, 'ForbidsEverything == FALSE\n$&');
+        const idle = {
+          ...opened,
+          texts: { ...texts, [config]: named ?? '', [lab.entry]: module ?? '' },
+        };
+        const judging = scenarios.filter(({ checks }) => checks.some(({ claims }) => !claims));
+        const earned = verdicts(idle, judging).filter(([, { verdict }]) => verdict !== 'failed');
+        expect(earned).toEqual([]);
+      },
+    );
+
+    for (const mutant of mutants) {
+      const { killedBy, name, edit } = mutant;
+      fails(`${killedBy} finds ${name}`, quick.includes(mutant), async () => {
+        const scenario = scenarios.find(({ id }) => id === killedBy);
+        if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
+        const result = judge(await open(solution, edit), scenario);
+        expect(result.verdict).toBe('failed');
+        return `${name}\n${message(scenario, result)}`;
+      });
+    }
+
+    for (const { name, edit } of variants)
+      test(`${name} is right, too`, rest, async () => passes(await open(solution, edit)));
+
+    areApproved();
+  });
+}
