@@ -1,6 +1,8 @@
 /** What a step changed, in as few words as will do: one entry of a function, one element of a set. */
+
+import { StringValue } from './values/atoms.ts';
 import { format, formatWhole } from './values/format.ts';
-import { FunctionValue, SetValue, StringValue, type Value } from './values/value.ts';
+import { FunctionValue, SetValue, type Value } from './values/value.ts';
 
 export interface Change {
   /** `rmState[r1]` or `msg.type` */

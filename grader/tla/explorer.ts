@@ -10,8 +10,9 @@ import { type Judgement, Machine, takenOf } from './search/machine.ts';
 import { Library } from './stdlib/library.ts';
 import { type Config, type ConfigValue, parseConfig } from './syntax/config.ts';
 import { parseExpression } from './syntax/parse.ts';
+import { modelValue } from './values/atoms.ts';
 import { format } from './values/format.ts';
-import { modelValue, type Value } from './values/value.ts';
+import type { Value } from './values/value.ts';
 
 /** A state of a behaviour. */
 export interface Position {

@@ -9,7 +9,8 @@ import type { Place, Source } from './source.ts';
 import { Library } from './stdlib/library.ts';
 import { type Config, type ConfigValue, type Named, parseConfig } from './syntax/config.ts';
 import { parseModules } from './syntax/parse.ts';
-import { modelValue, setOf, string, type Value } from './values/value.ts';
+import { modelValue, string } from './values/atoms.ts';
+import { setOf, type Value } from './values/value.ts';
 
 /** A formula with the name by which people know it. */
 export interface Claim {

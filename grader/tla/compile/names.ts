@@ -1,6 +1,6 @@
 /** What all generated code shares: names, constants, places for functions, and the kinds of values. */
 import type { Core, Definition, Type } from '../meaning/core.ts';
-import { StringValue } from '../values/value.ts';
+import { StringValue } from '../values/atoms.ts';
 import type { Block, Code, Piece } from './code.ts';
 import { Analysis, type Facts } from './facts.ts';
 

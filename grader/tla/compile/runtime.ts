@@ -3,6 +3,7 @@ import { type Frame, fail, TlaError } from '../errors.ts';
 import type { Place } from '../source.ts';
 import { items } from '../stdlib/language.ts';
 import { drawn } from '../stdlib/session.ts';
+import { ModelValue, StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
   difference,
@@ -24,9 +25,7 @@ import {
   isFunction,
   LazyFunction,
   LazySet,
-  ModelValue,
   SetValue,
-  StringValue,
   setOf,
   tuple,
   type Value,
@@ -112,7 +111,7 @@ function* singly(all: Iterable<Value>): Iterable<Value[]> {
 
 function makeFunction(set: Value, rule: (argument: Value) => Value): Value {
   if (set.constructor !== SetValue && sizeOf(asSet(set)) > EAGER_MAX)
-    return new LazyFunction(asSet(set), rule, false);
+    return new LazyFunction(asSet(set), rule, { memoize: false });
   const domain = asListed(set);
   const { length } = domain.items;
   const values = new Array<Value>(length);
@@ -121,7 +120,7 @@ function makeFunction(set: Value, rule: (argument: Value) => Value): Value {
 }
 
 function recursiveFunction(set: Value, rule: (argument: Value) => Value): Value {
-  return new LazyFunction(asSet(set), rule, true);
+  return new LazyFunction(asSet(set), rule, { memoize: true });
 }
 
 function filter(set: Value, test: (item: Value) => boolean): Value {

@@ -3,7 +3,8 @@ import { TlaError } from '../errors.ts';
 import type { Place } from '../source.ts';
 import { LANGUAGE, type LanguageOperator } from '../stdlib/language.ts';
 import type { Bound, Expr, ExprOf, Name, PathPart, Selector } from '../syntax/tree.ts';
-import { string, type Value } from '../values/value.ts';
+import { string } from '../values/atoms.ts';
+import type { Value } from '../values/value.ts';
 import {
   type Binder,
   type Core,

@@ -5,16 +5,14 @@
  * A value is stored as a row, too: its kind, then the ids of its parts. That takes a fraction of the room of an
  * object, and all threads can read it. Each thread keeps objects only for the values that it is working with.
  */
+
+import { ModelValue, modelValue, StringValue, string } from '../values/atoms.ts';
 import {
   domainOf,
   FunctionValue,
   type LazyFunction,
   type LazySet,
-  ModelValue,
-  modelValue,
   SetValue,
-  StringValue,
-  string,
   tuple,
   type Value,
 } from '../values/value.ts';

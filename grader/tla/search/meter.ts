@@ -1,5 +1,7 @@
 /** How far a search has come: for its limits, for whoever waits for it, and for `TLCGet`. */
-import { FunctionValue, recordDomain, string, type Value } from '../values/value.ts';
+
+import { string } from '../values/atoms.ts';
+import { FunctionValue, recordDomain, type Value } from '../values/value.ts';
 import type { Limit } from './finding.ts';
 
 export interface Limits {

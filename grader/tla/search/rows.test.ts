@@ -1,8 +1,9 @@
 /** Rows, and the values that are stored as rows, come back as they went in. */
 import { expect, it } from 'vitest';
 import { evaluate } from '../evaluate.ts';
+import { modelValue } from '../values/atoms.ts';
 import { portable } from '../values/portable.ts';
-import { modelValue, tuple } from '../values/value.ts';
+import { tuple } from '../values/value.ts';
 import { Interner, sharedValues } from './interner.ts';
 import { Rows, rowsIn, rowsMemory } from './rows.ts';
 

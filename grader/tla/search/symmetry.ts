@@ -3,16 +3,9 @@
  * looked up by the least of the rows that its permutations give.
  */
 import { TlaError } from '../errors.ts';
-import {
-  domainOf,
-  FunctionValue,
-  hash,
-  ModelValue,
-  mix,
-  SetValue,
-  setOf,
-  type Value,
-} from '../values/value.ts';
+import { ModelValue } from '../values/atoms.ts';
+import { hash, mix } from '../values/hash.ts';
+import { domainOf, FunctionValue, SetValue, setOf, type Value } from '../values/value.ts';
 import type { Interner } from './interner.ts';
 import { withRoom } from './numbers.ts';
 

@@ -1,6 +1,7 @@
 /** Sequences, FiniteSets, and what the community modules compute by recursion and we by a loop. */
 import { fail } from '../errors.ts';
 import type { Primitive } from '../meaning/core.ts';
+import { StringValue, string } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import { cardinality, isFiniteSet, remove, SequenceSet, subsetsOf } from '../values/sets.ts';
 import {
@@ -8,9 +9,7 @@ import {
   asSet,
   FunctionValue,
   LazyFunction,
-  StringValue,
   setOf,
-  string,
   tuple,
   type Value,
 } from '../values/value.ts';

@@ -1,6 +1,7 @@
 /** The operators that need no module. */
 import { fail } from '../errors.ts';
 import type { Primitive } from '../meaning/core.ts';
+import { StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
   BOOLEANS,
@@ -20,7 +21,6 @@ import {
   equal,
   FunctionValue,
   LazyFunction,
-  StringValue,
   sequenceDomain,
   type Value,
 } from '../values/value.ts';

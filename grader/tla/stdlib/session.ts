@@ -2,7 +2,8 @@
  * What a few operators of module TLC see of the search that evaluates them. A search is synchronous and
  * puts itself in place before it evaluates anything.
  */
-import { string, type Value } from '../values/value.ts';
+import { string } from '../values/atoms.ts';
+import type { Value } from '../values/value.ts';
 
 export interface Session {
   /** Of the state whose successors are being computed; initial states have 1. */

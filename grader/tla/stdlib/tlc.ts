@@ -1,6 +1,7 @@
 /** Modules TLC, TLCExt, Randomization, IOUtils and Json, as far as they do not touch files. */
 import { fail } from '../errors.ts';
 import type { Primitive } from '../meaning/core.ts';
+import { modelValue, StringValue, string } from '../values/atoms.ts';
 import { format, formatWhole } from '../values/format.ts';
 import { ANYTHING, FunctionSet, ProductSet, union } from '../values/sets.ts';
 import {
@@ -13,12 +14,9 @@ import {
   isFunction,
   isSet,
   LazyFunction,
-  modelValue,
   recordDomain,
   SetValue,
-  StringValue,
   setOf,
-  string,
   tuple,
   type Value,
 } from '../values/value.ts';

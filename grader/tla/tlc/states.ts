@@ -2,14 +2,13 @@
 import { TlaError } from '../errors.ts';
 import { parseExpression } from '../syntax/parse.ts';
 import type { Expr } from '../syntax/tree.ts';
+import { modelValue, string } from '../values/atoms.ts';
 import {
   compare,
   domainOf,
   FunctionValue,
-  modelValue,
   SetValue,
   setOf,
-  string,
   tuple,
   type Value,
 } from '../values/value.ts';

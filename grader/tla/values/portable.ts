@@ -1,15 +1,16 @@
-/** Values as JSON, for pages and checkpoints. Unlike their text, it is read back without a specification. */
+/**
+ * Serializes values to JSON for the viewer and for checkpoints. Unlike TLA+ syntax, this form can
+ * be read back without a specification.
+ */
+
+import { ModelValue, modelValue, StringValue, string } from './atoms.ts';
 import {
   asListed,
   domainOf,
   FunctionValue,
   isSet,
-  ModelValue,
-  modelValue,
   recordDomain,
   SetValue,
-  StringValue,
-  string,
   tuple,
   type Value,
 } from './value.ts';

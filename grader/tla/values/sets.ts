@@ -1,5 +1,6 @@
-/** Sets that are described, not listed. Each yields its elements in the order of `compare`. */
+/** Lazy sets and the set operators. Lazy sets yield their elements in the order of `compare`. */
 import { fail } from '../errors.ts';
+import { ModelValue, StringValue } from './atoms.ts';
 import { format } from './format.ts';
 import {
   type AnySet,
@@ -13,15 +14,16 @@ import {
   isSet,
   LazyFunction,
   LazySet,
-  ModelValue,
   SetValue,
-  StringValue,
   sequenceDomain,
   setOf,
   type Value,
 } from './value.ts';
 
-/** False for a model value. @throws {TlaError} for anything else, as TLC does */
+/**
+ * Tests membership of a value of the wrong kind: false for an untyped model value.
+ * @throws {TlaError} for anything else, as TLC does
+ */
 function wrongElement(value: Value, set: AnySet, kind: string): false {
   if (value instanceof ModelValue && value.type === '') return false;
   return fail(
@@ -112,7 +114,7 @@ export class PowerSet extends LazySet {
   }
 }
 
-/** The subsets of one size, in their order. */
+/** Yields the subsets of one size in the order of `compare`. */
 export function* subsetsOf(set: AnySet, size: number): Iterable<SetValue> {
   const { items } = asListed(set);
   if (size > items.length) return;
@@ -127,7 +129,7 @@ export function* subsetsOf(set: AnySet, size: number): Iterable<SetValue> {
   }
 }
 
-/** Functions with a set of values for each argument: records `[a: S, b: T]`, tuples `S \X T`. */
+/** A Cartesian product: the records `[a: S, b: T]` or the tuples `S \X T`. */
 export class ProductSet extends LazySet {
   readonly domain: Domain;
   readonly sets: readonly AnySet[];
@@ -272,7 +274,7 @@ class UnionSet extends LazySet {
   }
 }
 
-/** `{x \in S : P}` over a set that is not listed, and `S \ T` and `S \cap T` of one. */
+/** `{x \in S : P}`, `S \ T` or `S \cap T`, where S is a lazy set. */
 export class FilteredSet extends LazySet {
   readonly #base: AnySet;
   readonly #test: (value: Value) => boolean;
@@ -304,11 +306,11 @@ export class FilteredSet extends LazySet {
   }
 }
 
-/** `Nat`, `STRING` and the like: membership is all that can be asked. */
+/** `Nat`, `STRING` and the like, which support only membership tests. */
 export class InfiniteSet extends LazySet {
   readonly #name: string;
   readonly #kind: string;
-  /** Undefined for a value of another kind. */
+  /** Returns undefined for a value of the wrong kind. */
   readonly #test: (value: Value) => boolean | undefined;
 
   constructor(name: string, kind: string, test: (value: Value) => boolean | undefined) {
@@ -393,7 +395,7 @@ export function union(a: Value, b: Value): AnySet {
     if (sizeOf(x) === 0) return y;
     if (sizeOf(y) === 0) return x;
     if (sizeOf(x) > LISTED_MAX || sizeOf(y) > LISTED_MAX) return new UnionSet(x, y);
-    // A set of functions or subsets is cheaper to ask than to list.
+    // For sets of functions or subsets, testing membership is cheaper than enumerating.
     if (x instanceof LazySet && y instanceof LazySet) return new UnionSet(x, y);
     return union(asListed(x), asListed(y));
   }

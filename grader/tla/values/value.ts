@@ -1,126 +1,38 @@
 /**
- * The values of TLA+, with equality, an order and hashes.
+ * TLA+ values: sets and functions, and the equality and total order on all values.
  *
- * Numbers and booleans are those of JavaScript. Strings and model values exist once each. Sets are
- * sorted arrays without duplicates. Functions, records and tuples are one type: a domain, which many
- * of them share, and an array of values. Nothing changes after it was made, except for what is
- * remembered: hashes, and the `id` that a search gives, with the search that it is from.
+ * Numbers and booleans are JavaScript's own. A set is a sorted array without duplicates. Functions,
+ * records and tuples are one type: a shared domain and an array of values. Values are immutable,
+ * except for two caches: the hash, and the `id` assigned by the interner that `idFrom` names.
  *
- * Sets and functions are made by the million. Their fields are only `declare`d: a field of a class is first
- * undefined, which takes a call, and hides its type from V8. For the same reason the paths that are taken most ask
- * for the `constructor`: that is one look at the shape of a value, where `instanceof` is a loop.
+ * A search creates millions of sets and functions, so their fields are only `declare`d: a real
+ * class field is first initialized to undefined, which costs a call and hides its type from V8. For
+ * the same reason hot paths test `constructor`, which is one shape check, whereas `instanceof`
+ * walks the prototype chain.
  *
- * Equality is as strict as that of TLC: asking whether 1 equals "a" is an error, not false, since it
- * is nearly always a mistake in the specification.
+ * Equality is as strict as TLC's: comparing 1 with "a" is an error rather than false, because it is
+ * nearly always a bug in the specification.
  */
 import { fail } from '../errors.ts';
-import { format } from './format.ts';
+import { ModelValue, StringValue, string } from './atoms.ts';
+import { format, formatWhole } from './format.ts';
+import { hash, mix } from './hash.ts';
 
 export type Value = boolean | number | StringValue | ModelValue | AnySet | AnyFunction;
 export type AnySet = SetValue | LazySet;
 export type AnyFunction = FunctionValue | LazyFunction;
 
-/** Spreads the bits of a number over 32. */
-export function mix(bits: number): number {
-  let h = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
-  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return h ^ (h >>> 16);
-}
-
-export function hash(value: Value): number {
-  if (typeof value === 'number')
-    return mix((value | 0) + 0x51ed2701 + Math.imul(Math.floor(value / 0x100000000), 0x9e3779b1));
-  if (typeof value === 'boolean') return value ? 0x3c6ef372 : 0x1b873593;
-  return value.hash();
-}
-
-function textHash(text: string, seed: number): number {
-  let h = seed;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return mix(h);
-}
-
-/** The first letters as one number: it decides most comparisons of names. */
-function prefixOf(text: string): number {
-  let prefix = 0;
-  for (let i = 0; i < 4; i++) {
-    const code = i < text.length ? text.charCodeAt(i) : 0;
-    prefix = (prefix << 7) | Math.min(code, 127);
-  }
-  return prefix;
-}
-
-export class StringValue {
-  readonly text: string;
-  readonly prefix: number;
-  readonly #hash: number;
-  id = -1;
-  idFrom = 0;
-
-  /** Use `string`, which makes each one once. */
-  constructor(text: string) {
-    this.text = text;
-    this.prefix = prefixOf(text);
-    this.#hash = textHash(text, 0x811c9dc5);
-  }
-
-  hash(): number {
-    return this.#hash;
-  }
-}
-
-const strings = new Map<string, StringValue>();
-
-export function string(text: string): StringValue {
-  let value = strings.get(text);
-  if (value === undefined) {
-    value = new StringValue(text);
-    strings.set(text, value);
-  }
-  return value;
-}
-
-/** A value that equals only itself: `r1` in `RM = {r1, r2}`. */
-export class ModelValue {
-  readonly name: string;
-  readonly prefix: number;
-  /** `A` of `A_1`: comparing it with anything but an `A_…` is an error. Others may meet any value. */
-  readonly type: string;
-  readonly #hash: number;
-  id = -1;
-  idFrom = 0;
-
-  constructor(name: string) {
-    this.name = name;
-    this.prefix = prefixOf(name);
-    this.type = name.length > 2 && name[1] === '_' ? name.slice(0, 1) : '';
-    this.#hash = textHash(name, 0x7f4a7c15);
-  }
-
-  hash(): number {
-    return this.#hash;
-  }
-}
-
-const modelValues = new Map<string, ModelValue>();
-
-export function modelValue(name: string): ModelValue {
-  let value = modelValues.get(name);
-  if (value === undefined) {
-    value = new ModelValue(name);
-    modelValues.set(name, value);
-  }
-  return value;
-}
+/** Larger lazy sets are printed symbolically, as in `SUBSET S`. */
+const PRINTED_ELEMENTS_MAX = 64;
 
 export class SetValue {
-  /** Sorted by `compare`, each once. */
+  /** Sorted by `compare`, without duplicates. */
   declare readonly items: readonly Value[];
-  /** Of the hashes of the items; 0 when it is not known. */
+  /** The sum of the items' hashes; 0 until computed. */
   declare private sum: number;
   declare id: number;
   declare idFrom: number;
-  /** Itself as the domain of functions, once there was one. */
+  /** Caches the result of `domainOf`. */
   declare asDomain: Domain | undefined;
 
   constructor(items: readonly Value[]) {
@@ -136,6 +48,10 @@ export class SetValue {
     return mix(this.sum + Math.imul(this.items.length + 1, 0x9e3779b1));
   }
 
+  format(): string {
+    return `{${this.items.map(formatWhole).join(', ')}}`;
+  }
+
   has(value: Value): boolean {
     const { items } = this;
     const { length } = items;
@@ -143,7 +59,7 @@ export class SetValue {
     if (length > 8) return this.position(value) >= 0;
     for (let i = 0; i < length; i++) if (isSame(items[i] as Value, value)) return true;
     if (typeof value === 'number' || value.constructor === StringValue) {
-      // The last is no model value unless all are, and the rest have one type.
+      // Model values sort first and all other items have one type, so checking the last is enough.
       const last = items[length - 1] as Value;
       const isAlike =
         typeof value === 'number' ? typeof last === 'number' : last.constructor === StringValue;
@@ -153,7 +69,7 @@ export class SetValue {
     return false;
   }
 
-  /** Where `value` is, or `-1 - i` when it belongs at `i`. */
+  /** Binary search. Returns the index of `value`, or `-1 - i` if it would be inserted at `i`. */
   position(value: Value): number {
     const { items } = this;
     let low = 0;
@@ -169,24 +85,27 @@ export class SetValue {
   }
 }
 
-/** A set that is not listed unless somebody needs its elements: `SUBSET S`, `[S -> T]`, `Nat`. */
+/** A set that is enumerated only on demand: `SUBSET S`, `[S -> T]`, `Nat`. */
 export abstract class LazySet {
   id = -1;
   idFrom = 0;
   #listed: SetValue | undefined;
 
   abstract has(value: Value): boolean;
-  /** How many elements, or at most how many; Infinity when it cannot be listed. */
+  /** The number of elements or an upper bound on it; Infinity for an infinite set. */
   abstract readonly size: number;
   /** Whether `size` is exact. */
   get counted(): boolean {
     return true;
   }
   abstract toString(): string;
-  /** All elements in their order. */
+  /** Yields all elements in the order of `compare`. */
   protected abstract generate(): Iterable<Value>;
 
-  /** @throws {TlaError} when there are too many to be listed */
+  /**
+   * Enumerates the set.
+   * @throws {TlaError} if it is infinite or too large
+   */
   list(): SetValue {
     if (this.#listed === undefined) {
       if (this.size > 20_000_000)
@@ -209,26 +128,30 @@ export abstract class LazySet {
   hash(): number {
     return this.list().hash();
   }
+
+  format(): string {
+    return this.size <= PRINTED_ELEMENTS_MAX ? this.list().format() : this.toString();
+  }
 }
 
 export function isSet(value: Value): value is AnySet {
   return value instanceof SetValue || value instanceof LazySet;
 }
 
-/** @throws {TlaError} when it is none */
+/** @throws {TlaError} if the value is not a set */
 export function asSet(value: Value): AnySet {
   if (value.constructor === SetValue || value instanceof LazySet) return value;
   return fail(`a set is needed here, not ${format(value)}`);
 }
 
-/** With its elements listed. */
+/** Like `asSet`, but enumerates a lazy set. */
 export function asListed(value: Value): SetValue {
   if (value.constructor === SetValue) return value;
   if (value instanceof LazySet) return value.list();
   return fail(`a set is needed here, not ${format(value)}`);
 }
 
-/** A set of any values, in any order, with duplicates. */
+/** Builds a set from items in any order, possibly with duplicates. Takes over the array. */
 export function setOf(items: Value[]): SetValue {
   const { length } = items;
   if (length > 1) {
@@ -248,15 +171,15 @@ export function setOf(items: Value[]): SetValue {
   return new SetValue(items);
 }
 
-/** What functions with the same arguments share. */
+/** The domain of a function, with an index of its keys. Many functions share one. */
 export class Domain {
   readonly keys: readonly Value[];
   readonly size: number;
-  /** The first, when they are consecutive integers; else NaN. */
+  /** The first key if the keys are consecutive integers, otherwise NaN. */
   readonly low: number;
   readonly isInterval: boolean;
   readonly isRecord: boolean;
-  /** The keys, when they are a few strings or model values: looking at each is faster than a map. */
+  /** The keys if they are a few strings or model values, for which a scan beats a map. */
   readonly #names: readonly Value[] | undefined;
   readonly #positions: Map<Value, number> | undefined;
   #set: SetValue | undefined;
@@ -281,7 +204,7 @@ export class Domain {
     }
   }
 
-  /** Its sequences are `1..n`, and the empty function is the empty sequence. */
+  /** Whether the domain is `1..n`. The empty function is the empty sequence. */
   get isSequence(): boolean {
     return this.low === 1;
   }
@@ -294,7 +217,7 @@ export class Domain {
     return this.#set;
   }
 
-  /** Of the key at each position. */
+  /** The hash of each key. */
   get hashes(): Int32Array {
     if (this.#hashes === undefined) {
       this.#hashes = new Int32Array(this.size);
@@ -360,7 +283,7 @@ export function recordDomain(names: readonly string[]): Domain {
 export class FunctionValue {
   declare readonly domain: Domain;
   declare readonly values: readonly Value[];
-  /** Of the hashes of its pairs; 0 when it is not known. */
+  /** The sum of the hashes of its key-value pairs; 0 until computed. */
   declare private sum: number;
   declare id: number;
   declare idFrom: number;
@@ -381,7 +304,17 @@ export class FunctionValue {
     return mix(this.sum + Math.imul(this.values.length + 1, 0x27d4eb2f));
   }
 
-  /** With another value at one position. */
+  format(): string {
+    const { keys, isSequence, isRecord } = this.domain;
+    const values = this.values.map(formatWhole);
+    if (isSequence) return `<<${values.join(', ')}>>`;
+    const names = isRecord ? keys.map((key) => (key as StringValue).text) : undefined;
+    if (names?.every((name) => /^\w+$/.test(name)))
+      return `[${names.map((name, i) => `${name} |-> ${values[i]}`).join(', ')}]`;
+    return `(${keys.map((key, i) => `${formatWhole(key)} :> ${values[i]}`).join(' @@ ')})`;
+  }
+
+  /** Returns this function with the value at one position replaced. */
   with(position: number, value: Value): FunctionValue {
     const old = this.values[position] as Value;
     if (isSame(old, value)) return this;
@@ -391,7 +324,7 @@ export class FunctionValue {
   }
 }
 
-/** A function that is computed for each argument: one on `Nat`, or one that uses itself. */
+/** A function that is evaluated on demand, because its domain is huge or it is recursive. */
 export class LazyFunction {
   readonly set: AnySet;
   id = -1;
@@ -400,14 +333,14 @@ export class LazyFunction {
   readonly #known: ValueMap<Value> | undefined;
   #listed: FunctionValue | undefined;
 
-  /** @param remembers whether results are kept: a function that uses itself needs them again */
-  constructor(set: AnySet, rule: (argument: Value) => Value, remembers: boolean) {
+  /** Recursive functions set `memoize`, because they need their results repeatedly. */
+  constructor(set: AnySet, rule: (argument: Value) => Value, { memoize }: { memoize: boolean }) {
     this.set = set;
     this.#rule = rule;
-    this.#known = remembers ? new ValueMap() : undefined;
+    this.#known = memoize ? new ValueMap() : undefined;
   }
 
-  /** For an argument of its domain. */
+  /** The argument must be in the domain. */
   apply(argument: Value): Value {
     if (this.#known === undefined) return this.#rule(argument);
     let value = this.#known.get(argument);
@@ -430,6 +363,12 @@ export class LazyFunction {
   hash(): number {
     return this.list().hash();
   }
+
+  format(): string {
+    const { set } = this;
+    const isLarge = set instanceof LazySet && set.size > PRINTED_ELEMENTS_MAX;
+    return isLarge ? `a function on ${format(set)}` : this.list().format();
+  }
 }
 
 export function isFunction(value: Value): value is AnyFunction {
@@ -440,7 +379,7 @@ export function tuple(values: readonly Value[]): FunctionValue {
   return new FunctionValue(sequenceDomain(values.length), values);
 }
 
-/** `===`, which is a call where it has met both numbers and objects. */
+/** Equivalent to `===`, which V8 compiles to a call once it has seen both numbers and objects. */
 function isSame(a: Value, b: Value): boolean {
   if (typeof a === 'object') return typeof b === 'object' && a === b;
   return typeof a === 'number' && typeof b === 'number'
@@ -454,7 +393,10 @@ function isString(value: Value): boolean {
   return value instanceof StringValue;
 }
 
-/** False for a model value that may meet anything. @throws {TlaError} otherwise */
+/**
+ * Compares values of different kinds: false if either is an untyped model value.
+ * @throws {TlaError} otherwise
+ */
 function differentKinds(a: Value, b: Value): false {
   if (a instanceof ModelValue && a.type === '') return false;
   if (b instanceof ModelValue && b.type === '') return false;
@@ -486,7 +428,7 @@ export function equal(a: Value, b: Value): boolean {
   return differentKinds(a, b);
 }
 
-/** For two that are not the same object. */
+/** `a` and `b` must be distinct objects. */
 function equalObjects(a: Extract<Value, object>, b: Extract<Value, object>): boolean {
   const kind = a.constructor;
   const other = b.constructor;
@@ -531,16 +473,16 @@ function equalItems(a: readonly Value[], b: readonly Value[]): boolean {
 }
 
 /**
- * An order of all values that can stand in one set, in which sets are kept and CHOOSE looks: model
- * values by name and before others, strings by their text, sets and functions by size first.
- * @throws {TlaError} when the two are of different kinds
+ * The total order in which sets are stored and CHOOSE searches. Model values come first, ordered by
+ * name; strings are ordered by their text, sets and functions by size first.
+ * @throws {TlaError} if the two are of different kinds
  */
 export function compare(a: Value, b: Value): number {
   if (typeof a === 'object' && typeof b === 'object') return a === b ? 0 : compareObjects(a, b);
   return typeof a === 'number' && typeof b === 'number' ? a - b : compareOthers(a, b);
 }
 
-/** For two that are not the same object. */
+/** `a` and `b` must be distinct objects. */
 function compareObjects(a: Extract<Value, object>, b: Extract<Value, object>): number {
   const kind = a.constructor;
   if (kind !== b.constructor) return compareOthers(a, b);
@@ -595,7 +537,7 @@ function compareItems(a: readonly Value[], b: readonly Value[]): number {
   return 0;
 }
 
-/** A map from values, with their equality. */
+/** A map whose keys are compared by TLA+ equality. */
 export class ValueMap<Item> {
   readonly #atoms = new Map<Value, Item>();
   readonly #others = new Map<number, [Value, Item][]>();
