@@ -2,7 +2,7 @@
  * ▲ CPU seconds of `lab tla check` beside those of TLC with one worker, on ten models of tlaplus/Examples. Bar: a
  * median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with TLC, the community modules and TLAPS.tla.
  *
- *     npm run ts -- bench/tla-speed.ts ~/Examples
+ *     TLA_EXAMPLES=~/Examples npm run bench -- tla-speed
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,16 +24,16 @@ const MODELS = [
   ['lamport_mutex', 'MCLamportMutex', 'MCLamportMutex'],
 ] as const;
 
-const specifications = join(process.argv[2] ?? '', 'specifications');
+const specifications = join(process.env.TLA_EXAMPLES ?? '', 'specifications');
 const { TLA2TOOLS_JAR } = process.env;
 if (!existsSync(specifications) || !TLA2TOOLS_JAR) {
-  console.error('tla-speed: set TLA2TOOLS_JAR, and give a checkout of github.com/tlaplus/Examples');
-  process.exit(2);
+  console.log('skipped: set TLA2TOOLS_JAR, and TLA_EXAMPLES to a checkout of tlaplus/Examples');
+  process.exit(0);
 }
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
-/** Of all its threads. Node does not tell the CPU time of a child, but a shell does. */
+/** Measures the CPU time of all threads of a command. Node does not report it for a child, but a shell does. */
 function timed(folder: string, command: readonly string[]) {
   const { stdout, stderr } = execaSync('bash', ['-c', 'time "$@"', 'bash', ...command], {
     cwd: join(specifications, folder),

@@ -2,7 +2,7 @@
  * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it stands what the
  * machine can give: the gain of two checks at once, each with one worker. It needs two idle cores, and four minutes.
  *
- *     npm run ts -- bench/tla-workers.ts [Spec.tla, and options of lab tla check]
+ *     [MODEL='Spec.tla --config Big.cfg'] npm run bench -- tla-workers
  */
 import { deepStrictEqual } from 'node:assert';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ process.on('exit', () => rmSync(scratch, { recursive: true }));
 /** A shorter check gains less, as each worker compiles for itself. */
 const STATES = 3_000_000;
 
-/** The arguments for the first states of a model of tla/testdata, made larger. */
+/** The arguments for the first states of a model of grader/tla/testdata, made larger. */
 function enlarged(name: string, change: (config: string) => string): string[] {
   const config = join(scratch, `${name}.cfg`);
   writeFileSync(config, sample(name, change).config.text);
@@ -40,10 +40,10 @@ async function timed(args: readonly string[], workers: number) {
   return { answer: { verdict, distinct, generated, depth }, seconds: durationMs / 1000 };
 }
 
-const given = process.argv.slice(2);
+const customModel = process.env.MODEL?.split(' ');
 const models =
-  given.length > 0
-    ? [given]
+  customModel !== undefined
+    ? [customModel]
     : [
         enlarged('Paxos', (config) =>
           config.replace('Max = 1', 'Max = 3').replace('SYMMETRY Names', ''),
@@ -60,8 +60,8 @@ for (const args of models) {
   const two = await timed(args, 2);
   deepStrictEqual(two.answer, one.answer);
   const pair = await Promise.all([timed(args, 1), timed(args, 1)]);
-  const ofMachine = pair.reduce((sum, { seconds }) => sum + one.seconds / seconds, 0);
-  const figures = [one.seconds, two.seconds, one.seconds / two.seconds, ofMachine];
+  const machineGain = pair.reduce((sum, { seconds }) => sum + one.seconds / seconds, 0);
+  const figures = [one.seconds, two.seconds, one.seconds / two.seconds, machineGain];
   print(
     basename(args[0] ?? ''),
     `${one.answer.distinct}`,

@@ -1,43 +1,43 @@
 /**
- * The command-line options of the checks. An unknown name is refused, with a list of the known ones: a
- * check of nothing would pass.
+ * Command-line options of the repository's scripts. An unknown name is refused with a list of the known ones, because
+ * a check that selects nothing would pass.
  */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
-type Options = NonNullable<ParseArgsConfig['options']>;
+type OptionsConfig = NonNullable<ParseArgsConfig['options']>;
 
-/** The options of `npm run NAME -- …`. */
-export function readOptions<const Known extends Options>(name: string, options: Known) {
+/** Parses the options of `npm run <script> -- …`. */
+export function parseOptions<const Config extends OptionsConfig>(script: string, options: Config) {
   try {
     return parseArgs({ options }).values;
   } catch (error) {
-    const known = Object.entries(options).map(([option, { type }]) =>
+    const usage = Object.entries(options).map(([option, { type }]) =>
       type === 'string' ? `--${option} …` : `--${option}`,
     );
-    const [what = ''] = (error as Error).message.split('. ');
-    return refuse(what, `npm run ${name} -- [${known.join('] [')}]`);
+    const [problem = ''] = (error as Error).message.split('. ');
+    return exitWithUsage(problem, `npm run ${script} -- [${usage.join('] [')}]`);
   }
 }
 
-/** `A1,B2` as names, each of which must be one of `all`; all of them when nothing was asked for. */
-export function chosen(
-  what: string,
+/** Splits a list such as `A1,B2`, whose names must be among `all`. Without a list, selects all of them. */
+export function selectNames(
+  kind: string,
   all: readonly string[],
-  asked: string | undefined,
+  list: string | undefined,
 ): ReadonlySet<string> {
-  const names = asked?.split(',') ?? all;
+  const names = list?.split(',') ?? all;
   const unknown = names.find((name) => !all.includes(name));
-  if (unknown !== undefined) return refuse(`there is no ${what} "${unknown}"`, all.join(', '));
+  if (unknown !== undefined) exitWithUsage(`there is no ${kind} "${unknown}"`, all.join(', '));
   return new Set(names);
 }
 
-/** A count; it may be 0. */
-export function wholeNumber(option: string, text: string): number {
+/** Parses a count, which may be 0. */
+export function parseWholeNumber(option: string, text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
-  return refuse(`--${option} is "${text}"`, 'whole numbers');
+  return exitWithUsage(`--${option} is "${text}"`, 'whole numbers');
 }
 
-function refuse(what: string, allowed: string): never {
-  console.error(`${what}\n  allowed: ${allowed}`);
+function exitWithUsage(problem: string, allowed: string): never {
+  console.error(`${problem}\n  allowed: ${allowed}`);
   process.exit(2);
 }

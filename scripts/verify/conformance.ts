@@ -13,13 +13,13 @@ import { planOf } from '../../grader/runners/simulation/run.ts';
 import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import variants from '../../solutions/raft/variants.ts';
-import { chosen, readOptions, wholeNumber } from '../options.ts';
+import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
 const SOLUTION = { lab: 'raft', submission: solutionFolder('raft') };
 /** Those of `lab test`. */
 const MUTANT_SEEDS = 5;
 
-const values = readOptions('ts -- scripts/verify/conformance.ts', {
+const values = parseOptions('ts -- scripts/verify/conformance.ts', {
   variant: { type: 'string' },
   seed: { type: 'string', default: '1' },
   every: { type: 'string', default: '1' },
@@ -28,16 +28,16 @@ const values = readOptions('ts -- scripts/verify/conformance.ts', {
 
 async function tryRightOnes(): Promise<void> {
   const all = [{ name: 'reference', edit: [] }, ...variants];
-  const names = chosen(
+  const names = selectNames(
     'variant',
     all.map(({ name }) => name),
     values.variant,
   );
-  const every = Math.max(1, wholeNumber('every', values.every));
+  const every = Math.max(1, parseWholeNumber('every', values.every));
   const total = { runs: 0, steps: 0, accused: 0 };
   for (const [i, { name, edit }] of all.entries()) {
     if (!names.has(name)) continue;
-    const seed = wholeNumber('seed', values.seed) + i;
+    const seed = parseWholeNumber('seed', values.seed) + i;
     await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
       for (const scenario of runnableOf(lab).filter((_, at) => (at + seed) % every === 0)) {
         const plan = planOf(lab, scenario, seed);

@@ -1,14 +1,16 @@
 /**
- * Every planted bug against every scenario. Bars: with the seeds of `lab test`, at least 95 % of the
- * bugs are found; with those of `lab grade`, all of them, each also by the scenario that it names; and
- * docs/kill-matrix.md is up to date.
- * `npm run mutants [-- --lab SLUG --mutant NAME,NAME --scenario ID,ID --new --update]`
+ * Runs every mutant against every scenario. With the seeds of `lab test`, at least 95 % of the mutants must be killed.
+ * With those of `lab grade` all must be, each by the scenario that it names. docs/kill-matrix.md must be up to date.
  *
- * `--mutant` runs only these rows, `--scenario` these columns, and `--new` the cells that the page lacks.
- * Together they add up. `--update` writes the page; cells that were not run stay as they are.
+ *     npm run mutants [-- --lab SLUG --mutant NAME,NAME --scenario ID,ID --new --kills --update]
+ *
+ * Without further options all cells are run. Otherwise `--mutant` selects rows, `--scenario` columns, `--new` the
+ * cells that the page lacks, and `--kills` those and every kill that it claims. Cells that are not run are taken from
+ * the page. `--update` writes the page.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { performAll } from '../../grader/authoring/bulk-runs.ts';
 import {
   isFoundByAny,
   killMatrix,
@@ -16,41 +18,47 @@ import {
   matrixLines,
 } from '../../grader/authoring/matrix.ts';
 import { course } from '../../grader/lab/catalog.ts';
-import { isSimulated, type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
+import { isSimulated, type SimulatedLab, scenariosOf, seedCounts } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { ROOT } from '../../grader/os/paths.ts';
-import { chosen, readOptions } from '../options.ts';
+import { wrap } from '../../grader/results/text.ts';
+import { parseOptions, selectNames } from '../options.ts';
 import { cellsOnPage, withMatrix } from './matrix-page.ts';
 
-const TEST_SHARE_MIN = 0.95;
-const COLUMNS = 80;
+const KILLED_BY_TEST_MIN = 0.95;
 const PAGE = join(ROOT, 'docs', 'kill-matrix.md');
 
-const killsOf = ({ foundAt }: MatrixRow) => [...foundAt].filter(([, at]) => at !== 0);
-const isFoundByItsOwn = ({ foundAt, killedBy }: MatrixRow) => (foundAt.get(killedBy) ?? 0) > 0;
+const options = parseOptions('mutants', {
+  lab: { type: 'string' },
+  mutant: { type: 'string' },
+  scenario: { type: 'string' },
+  new: { type: 'boolean', default: false },
+  kills: { type: 'boolean', default: false },
+  update: { type: 'boolean', default: false },
+});
+const selectsCells = options.scenario !== undefined || options.new || options.kills;
+const runsAllCells = options.mutant === undefined && !selectsCells;
+const hasAllRows = options.mutant === undefined || selectsCells || options.update;
 
-/** Name, first killing scenario and seed; below, all that kill, as `A7:12`. */
-function print(row: MatrixRow): void {
-  const kills = killsOf(row).map(([id, at]) => `${id}:${at ?? '?'}`);
-  const mark = isFoundByItsOwn(row) ? ' ' : isFoundByAny(row) ? '!' : '✗';
+const isKilledByItsScenario = ({ foundAt, killedBy }: MatrixRow) =>
+  (foundAt.get(killedBy) ?? 0) > 0;
+
+/** Prints the mutant with the scenario that it names, and below it each kill as `A7:12`: scenario and seed. */
+function printRow(row: MatrixRow): void {
+  const kills = [...row.foundAt].flatMap(([id, seed]) =>
+    seed === 0 ? [] : `${id}:${seed ?? '?'}`,
+  );
+  const mark = isKilledByItsScenario(row) ? ' ' : isFoundByAny(row) ? '!' : '✗';
   console.log(`${mark} ${row.name.padEnd(46)}${kills.length > 0 ? row.killedBy : 'survives'}`);
-  let line = '     ';
-  for (const kill of kills) {
-    if (line.length + kill.length + 1 > COLUMNS) {
-      console.log(line);
-      line = '     ';
-    }
-    line += ` ${kill}`;
-  }
-  if (kills.length > 0) console.log(line);
+  if (kills.length > 0) for (const line of wrap(kills.join(' '), 74)) console.log(`      ${line}`);
 }
 
 /**
- * In an outage, part R runs without the repair, and part F without the trigger. Such a cell would be a run
- * of the solution, which `npm run soundness` makes.
+ * In an outage, part R runs without the repair and part F without the trigger. So a scenario may load none of the
+ * edited files, and the cell would be a run of the reference.
  */
-function cannotMeet(
+function isUnaffected(
   { shipped, entry }: SimulatedLab,
   { edit }: Mutant,
   scenario: Scenario,
@@ -59,105 +67,115 @@ function cannotMeet(
   return edit.every(({ file }) => (scenario.shipped ? shipped.includes(file) : file === entry));
 }
 
-/** The rows of these bugs. Only the cells that are not `known` are run. */
-async function complete(
-  lab: SimulatedLab,
-  mutants: readonly Mutant[],
-  known: (mutant: Mutant, scenario: Scenario) => number | undefined,
-): Promise<readonly MatrixRow[]> {
-  const scenarios = lab.parts.flatMap((part) => part.scenarios);
-  const rows = new Map<string, MatrixRow>();
-  const byColumns = new Map<string, Mutant[]>();
-  for (const mutant of mutants) {
-    const foundAt = new Map(scenarios.map((one) => [one.id, known(mutant, one)]));
-    rows.set(mutant.name, { name: mutant.name, killedBy: mutant.killedBy, foundAt });
-    const columns = [...foundAt].flatMap(([id, at]) => (at === undefined ? id : [])).join();
-    if (columns !== '') byColumns.set(columns, [...(byColumns.get(columns) ?? []), mutant]);
-  }
-  const onRow = (run: MatrixRow) => {
-    const row = {
-      ...run,
-      foundAt: new Map([...(rows.get(run.name)?.foundAt ?? []), ...run.foundAt]),
-    };
-    rows.set(row.name, row);
-    print(row);
-  };
-  for (const [columns, group] of byColumns) {
-    const isOpen = ({ id }: Scenario) => columns.split(',').includes(id);
-    const parts = lab.parts.map((part) => ({ ...part, scenarios: part.scenarios.filter(isOpen) }));
-    await killMatrix({ lab: { ...lab, parts }, mutants: group, onRow });
-  }
-  return [...rows.values()];
+/** The first killing seed of a cell that need not be run (0: none), or undefined. */
+type KnownCell = (mutant: Mutant, scenario: Scenario) => number | undefined;
+
+/** Runs the cells that are not known. Returns all rows, and the names of those in which something was run. */
+async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCell: KnownCell) {
+  const scenarios = scenariosOf(lab);
+  const rows = mutants.map((mutant) => ({
+    name: mutant.name,
+    killedBy: mutant.killedBy,
+    edit: mutant.edit,
+    foundAt: new Map(scenarios.map((scenario) => [scenario.id, knownCell(mutant, scenario)])),
+  }));
+  const tasks = rows.flatMap((row) => {
+    const open = scenarios
+      .filter(({ id }) => row.foundAt.get(id) === undefined)
+      .map((scenario) => ({ id: scenario.id, seeds: seedCounts(lab, scenario).test }));
+    return open.length === 0
+      ? []
+      : { lab: lab.slug, edit: row.edit, scenarios: open, stopAtFailure: true, name: row.name };
+  });
+  await performAll(tasks, ({ name }, cells) => {
+    const row = rows.find((each) => each.name === name) as (typeof rows)[number];
+    for (const {
+      scenario,
+      failures: [first],
+    } of cells) {
+      if (first === undefined) row.foundAt.set(scenario, 0);
+      else if (first.verdict === 'failed') row.foundAt.set(scenario, first.seed);
+    }
+    printRow(row);
+  });
+  return { rows, rerun: new Set(tasks.map(({ name }) => name)) };
 }
 
-const values = readOptions('mutants', {
-  lab: { type: 'string' },
-  mutant: { type: 'string' },
-  scenario: { type: 'string' },
-  new: { type: 'boolean', default: false },
-  update: { type: 'boolean', default: false },
-});
-const isWhole = values.mutant === undefined && values.scenario === undefined && !values.new;
-const hasAllRows =
-  values.mutant === undefined || values.scenario !== undefined || values.new || values.update;
-const labs = await Promise.all(course.map((entry) => entry.load()));
-const slugs = chosen(
-  'lab in the simulation',
-  labs.filter(isSimulated).map(({ slug }) => slug),
-  values.lab,
-);
-for (const { slug, load, mutants } of course) {
-  if (!slugs.has(slug)) continue;
-  const lab = await load();
-  if (!isSimulated(lab)) continue;
+/** Says which cells the options leave to the page. */
+function knownCellsOf(
+  lab: SimulatedLab,
+  names: readonly string[],
+  rows: ReadonlySet<string>,
+): KnownCell {
   const ids = scenariosOf(lab).map(({ id }) => id);
-  const all = await mutants();
-  const allNames = all.map(({ name }) => name);
-  const names = values.mutant === undefined ? new Set() : chosen('mutant', allNames, values.mutant);
   const columns =
-    values.scenario === undefined ? new Set() : chosen('scenario', ids, values.scenario);
-  const tried = all.filter(({ name }) => hasAllRows || names.has(name));
-  const live = tried.filter(({ equivalent }) => equivalent === undefined);
-  const stored = cellsOnPage(readFileSync(PAGE, 'utf8'), slug, allNames);
-  const run = new Set<string>();
-  console.log(`${slug}: planted bugs × ${ids.length} scenarios, seeds of lab test`);
-  const rows = await complete(lab, live, (mutant, scenario) => {
-    if (cannotMeet(lab, mutant, scenario)) return 0;
-    const isAsked = isWhole || names.has(mutant.name) || columns.has(scenario.id);
-    const at = isAsked ? undefined : stored.get(mutant.name)?.get(scenario.id);
-    if (at === undefined) run.add(mutant.name);
-    return at;
-  });
+    options.scenario === undefined ? new Set() : selectNames('scenario', ids, options.scenario);
+  const onPage = cellsOnPage(readFileSync(PAGE, 'utf8'), lab.slug, names);
+  return (mutant, scenario) => {
+    if (isUnaffected(lab, mutant, scenario)) return 0;
+    if (runsAllCells || rows.has(mutant.name) || columns.has(scenario.id)) return undefined;
+    const seed = onPage.get(mutant.name)?.get(scenario.id);
+    return options.kills && seed !== 0 ? undefined : seed;
+  };
+}
 
+/** Compares the matrix with the page, and writes it if asked to. Returns false if the page stays out of date. */
+function syncPage(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
   const before = readFileSync(PAGE, 'utf8');
+  const ids = scenariosOf(lab).map(({ id }) => id);
   const page = withMatrix(before, lab, matrixLines(ids, rows));
-  const isOld = hasAllRows && page !== before;
-  if (isOld && values.update) writeFileSync(PAGE, page);
+  if (page === before) return true;
+  if (options.update) writeFileSync(PAGE, page);
+  else
+    console.log(
+      `docs/kill-matrix.md is out of date: npm run mutants -- --lab ${lab.slug} --update`,
+    );
+  return options.update;
+}
 
-  // A bug that its own scenario missed in the few seeds of a test is tried with those of a grading.
-  const doubtful = new Set(
-    rows.filter((row) => run.has(row.name) && !isFoundByItsOwn(row)).map(({ name }) => name),
+/** Returns whether the lab meets all bars. */
+async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<boolean> {
+  const names = all.map(({ name }) => name);
+  const selected =
+    options.mutant === undefined ? new Set<string>() : selectNames('mutant', names, options.mutant);
+  const mutants = all.filter(
+    ({ name, equivalent }) => equivalent === undefined && (hasAllRows || selected.has(name)),
   );
-  if (doubtful.size > 0)
-    console.log('\nnot found by the scenario they name; now the seeds of lab grade');
-  const again = await killMatrix({
+  console.log(`${lab.slug}: mutants × ${scenariosOf(lab).length} scenarios, seeds of lab test`);
+  const { rows, rerun } = await fillMatrix(lab, mutants, knownCellsOf(lab, names, selected));
+  const isPageCurrent = !hasAllRows || syncPage(lab, rows);
+
+  const missed = rows.filter((row) => rerun.has(row.name) && !isKilledByItsScenario(row));
+  if (missed.length > 0)
+    console.log('\nnot killed by the scenario they name; now with the seeds of lab grade');
+  const graded = await killMatrix({
     lab,
-    mutants: tried.filter(({ name }) => doubtful.has(name)),
+    mutants: mutants.filter(({ name }) => missed.some((row) => row.name === name)),
     mode: 'grade',
-    onRow: print,
+    onRow: printRow,
   });
 
-  const inTest = rows.filter(isFoundByAny).length;
-  const missed = again.filter((row) => !isFoundByAny(row)).length;
-  const elsewhere = again.filter((row) => !isFoundByItsOwn(row)).length - missed;
+  const killedByTest = rows.filter(isFoundByAny).length;
+  const survivors = graded.filter((row) => !isFoundByAny(row)).length;
+  const misattributed = graded.filter((row) => !isKilledByItsScenario(row)).length - survivors;
   console.log(
-    `\nlab test finds ${inTest} of ${rows.length}, lab grade ${rows.length - missed}; ${elsewhere} not by the scenario they name; ${tried.length - rows.length} equivalent or left out`,
+    `\nlab test kills ${killedByTest} of ${rows.length}, lab grade ${rows.length - survivors}; ${misattributed} not by the scenario they name; ${all.length - rows.length} equivalent or left out`,
   );
-  if (inTest < TEST_SHARE_MIN * rows.length || missed + elsewhere > 0) process.exitCode = 1;
-  if (isOld && !values.update) {
-    const isThere = before.includes(`<!-- ${slug} -->`);
-    const what = `docs/kill-matrix.md ${isThere ? 'is out of date' : 'does not have this lab yet'}`;
-    console.log(`${what}: npm run mutants -- --lab ${slug} --update`);
-    if (isThere) process.exitCode = 1;
-  }
+  return (
+    isPageCurrent &&
+    killedByTest >= KILLED_BY_TEST_MIN * rows.length &&
+    survivors + misattributed === 0
+  );
+}
+
+const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isSimulated);
+const slugs = selectNames(
+  'lab in the simulation',
+  labs.map(({ slug }) => slug),
+  options.lab,
+);
+for (const { slug, mutants } of course) {
+  const lab = labs.find((each) => each.slug === slug);
+  if (lab === undefined || !slugs.has(slug)) continue;
+  if (!(await checkLab(lab, await mutants()))) process.exitCode = 1;
 }

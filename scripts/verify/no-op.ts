@@ -1,6 +1,6 @@
 /**
- * Submissions that do no work, made from the skeleton of a lab on real servers: they export what it does.
- * Whoever grades them must find that they earn nothing.
+ * No-op submissions for a lab on real servers. They export the same names as its skeleton, do no work, and must earn
+ * nothing.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,29 +9,29 @@ import { build } from 'esbuild';
 import type { ServerLab } from '../../grader/lab/lab.ts';
 import { labFolder } from '../../grader/os/paths.ts';
 
-/** An empty list and a refusal at once: one answer for all functions that can say no. */
+/** The result is both an empty list and a refusal, so it fits every function that can say no. */
 const REFUSE = "async () => Object.assign([], { refused: 'no' })";
 const THROW = "async () => { throw new Error('no'); }";
-/** For a controller, which would have ended if it returned. */
-const STAND_STILL = 'async () => new Promise(() => {})';
+/** A controller must not return, so its no-op never does. */
+const NEVER_RETURN = 'async () => new Promise(() => {})';
 
-/** Calls back with the folder of each such submission, and with what it does instead of working. */
-export async function withIdle(
+/** Calls `grade` with the folder of each no-op submission, and with what it does instead of working. */
+export async function withNoOpSubmissions(
   lab: ServerLab,
-  grade: (submission: string, what: string) => Promise<void>,
+  grade: (submission: string, behaviour: string) => Promise<void>,
 ): Promise<void> {
   const skeleton = join(labFolder(lab.slug), 'skeleton', lab.entry);
   const names = await exportsOf(skeleton);
   const neverReturns = readFileSync(skeleton, 'utf8').includes('Promise<never>');
-  const ways = { refuses: neverReturns ? STAND_STILL : REFUSE, throws: THROW };
-  const folder = mkdtempSync(join(tmpdir(), 'faultlab-idle-'));
+  const bodies = { refuses: neverReturns ? NEVER_RETURN : REFUSE, throws: THROW };
+  const folder = mkdtempSync(join(tmpdir(), 'faultlab-no-op-'));
   try {
-    for (const [what, body] of Object.entries(ways)) {
-      const submission = join(folder, what);
+    for (const [behaviour, body] of Object.entries(bodies)) {
+      const submission = join(folder, behaviour);
       mkdirSync(submission);
       const lines = names.map((name) => `export const ${name} = ${body};\n`);
       writeFileSync(join(submission, lab.entry), lines.join(''));
-      await grade(submission, what);
+      await grade(submission, behaviour);
     }
   } finally {
     rmSync(folder, { recursive: true });

@@ -7,19 +7,19 @@
 import { performAll } from '../../grader/authoring/bulk-runs.ts';
 import { outages } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
-import { chosen, readOptions, wholeNumber } from '../options.ts';
+import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
 const SHARE_MIN = 0.95;
 const GRADE_SEEDS = 20;
 
 async function main(): Promise<void> {
-  const values = readOptions('seed-sets', {
+  const values = parseOptions('seed-sets', {
     lab: { type: 'string' },
     sets: { type: 'string', default: '20' },
     mutant: { type: 'string' },
   });
-  const sets = wholeNumber('sets', values.sets);
-  const slugs = chosen(
+  const sets = parseWholeNumber('sets', values.sets);
+  const slugs = selectNames(
     'outage',
     outages.map(({ slug }) => slug),
     values.lab,
@@ -31,7 +31,7 @@ async function main(): Promise<void> {
     if (!isSimulated(lab)) continue;
     const scenarios = scenariosOf(lab);
     const all = (await mutants()).filter(({ equivalent }) => equivalent === undefined);
-    const names = chosen(
+    const names = selectNames(
       'mutant',
       all.map(({ name }) => name),
       values.mutant,

@@ -1,219 +1,207 @@
 /**
- * The contract of the labs and outages on real servers: the solution and other correct ones pass, the
- * skeleton scores nothing and breaks nothing, whoever refuses or throws earns nothing, every mutant is killed
- * by the scenario that it names, and nothing is left behind. `npm run servers [-- --lab SLUG --mutant NAME --repeat 20 --show]`; with
- * `--repeat` only the solution, with `--mutant` only that mutant or correct variant, with `--idle` only those
- * that do no work. `--jobs` says how many clusters run at a time, `--system` takes the labs of one system.
+ * The contract of the labs on real servers: the reference and its variants pass, the skeleton and no-op programs earn
+ * nothing, every mutant is killed by the scenario that it names, and no cluster is left behind.
+ *
+ *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
+ *
+ * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run only the reference.
+ * `--jobs` is the number of clusters at a time, and `--show` prints the failures that are expected, too.
  */
-
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
-import type { CatalogEntry } from '../../grader/lab/catalog.ts';
-import { course } from '../../grader/lab/catalog.ts';
-import { isOnServers, type ServerLab } from '../../grader/lab/lab.ts';
-import type { Mutant } from '../../grader/lab/mutant.ts';
-import { labFolder, ROOT } from '../../grader/os/paths.ts';
+import { type CatalogEntry, course } from '../../grader/lab/catalog.ts';
+import { isOnServers, type ServerLab, scenariosOf } from '../../grader/lab/lab.ts';
+import type { Mutant, Variant } from '../../grader/lab/mutant.ts';
+import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { findBackend } from '../../grader/servers/backend.ts';
-import { type Backend, inWords } from '../../grader/servers/harness/machines/machine.ts';
+import { inWords } from '../../grader/servers/harness/machines/machine.ts';
 import { clusterFolders, thisProcess } from '../../grader/servers/harness/machines/registry.ts';
 import { SYSTEM_NAMES } from '../../grader/servers/systems.ts';
-import { chosen, readOptions, wholeNumber } from '../options.ts';
-import { withIdle } from './no-op.ts';
+import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
+import { withNoOpSubmissions } from './no-op.ts';
 
-const values = readOptions('servers', {
+const CHECKS = ['reference', 'variants', 'skeleton', 'no-op', 'mutants'];
+/** As many as `lab grade` runs on servers. */
+const GRADED_SEEDS = 3;
+const STYLE = { colours: createColors(false), command: 'lab' };
+
+const options = parseOptions('servers', {
   system: { type: 'string' },
   lab: { type: 'string' },
+  only: { type: 'string' },
   mutant: { type: 'string' },
   scenario: { type: 'string' },
   repeat: { type: 'string' },
   jobs: { type: 'string' },
-  idle: { type: 'boolean', default: false },
   show: { type: 'boolean', default: false },
 });
-const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isOnServers);
-const slugs = chosen(
-  'lab on servers',
-  labs.map(({ slug }) => slug),
-  values.lab,
-);
-const systems = chosen('system', SYSTEM_NAMES, values.system);
+const jobs = options.jobs === undefined ? {} : { jobs: parseWholeNumber('jobs', options.jobs) };
+const checks = selectNames('check', CHECKS, options.only ?? impliedChecks());
 
-const jobs = values.jobs === undefined ? {} : { jobs: wholeNumber('jobs', values.jobs) };
-
-const STYLE = { colours: createColors(false), command: 'lab' };
-/** What went wrong, repeated at the end: a run prints more than a CI page keeps. */
-const troubles: string[] = [];
-
-function say(isGood: boolean, text: string): void {
-  console.log(`${isGood ? '✓' : '✗'} ${text}`);
-  if (!isGood) troubles.push(text);
+function impliedChecks(): string | undefined {
+  if (options.mutant !== undefined) return 'variants,mutants';
+  return (options.repeat ?? options.scenario) === undefined ? undefined : 'reference';
 }
 
-const scenarioIdsOf = ({ parts }: ServerLab) =>
-  parts.flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
+/** Printed again at the end, as a run prints more than a CI page keeps. */
+const problems: string[] = [];
 
-const askedScenarios = (lab: ServerLab) =>
-  values.scenario ? { only: [...chosen('scenario', scenarioIdsOf(lab), values.scenario)] } : {};
+function assertThat(holds: boolean, claim: string): void {
+  console.log(`${holds ? '✓' : '✗'} ${claim}`);
+  if (!holds) problems.push(claim);
+}
 
 const resultsOf = (report: Report) => report.parts.flatMap((part) => part.scenarios);
+const firstFindingOf = (report: Report) => resultsOf(report)[0]?.firstBad?.finding;
 
-function show(report: Report): void {
+function printFailures(report: Report): void {
   for (const { where, text } of report.problems) console.log(`    ${where}: ${text}`);
   for (const result of resultsOf(report)) {
     if (result.verdict === 'passed') continue;
     const lines = failureLines(report.lab, result, STYLE);
     for (const line of lines) console.log(`    ${line}`);
-    if (!values.show) troubles.push(...lines);
+    if (!options.show) problems.push(...lines);
   }
 }
 
-async function solution(lab: ServerLab): Promise<void> {
-  const repeats = wholeNumber('repeat', values.repeat ?? '1');
-  for (let round = 1; round <= repeats; round++) {
-    const startMs = performance.now();
-    const report = await run(lab, askedScenarios(lab));
-    const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    const isFull = report.verdict === 'passed';
-    say(isFull, `${lab.slug}: the solution scores ${report.earned}/${report.points}, ${seconds} s`);
-    if (!isFull) show(report);
-  }
-}
-
-async function skeleton(lab: ServerLab): Promise<void> {
-  const submission = join(labFolder(lab.slug), 'skeleton');
-  const report = await run(lab, { submission, seeds: { list: [1] } });
-  for (const { id, verdict, firstBad } of resultsOf(report)) {
-    const kind = firstBad?.finding?.kind ?? firstBad?.undecided ?? '';
-    const isRight = verdict === 'failed' && kind !== 'crash' && kind !== 'runaway';
-    say(isRight, `${lab.slug} ${id}: the skeleton fails it (${kind})`);
-  }
-  if (values.show) show(report);
-}
-
-/** Points are earned: who does no work gets none, not even for a scenario in which there is little to do. */
-async function idle(lab: ServerLab): Promise<void> {
-  await withIdle(lab, async (submission, what) => {
-    const report = await run(lab, { submission, evenIfBlocked: true, seeds: { list: [1] } });
-    const passed = resultsOf(report).filter(({ verdict }) => verdict === 'passed');
-    const why = passed.length > 0 ? `, for ${passed.map(({ id }) => id).join(', ')}` : '';
-    const isRight = report.earned === 0 && report.problems.length === 0;
-    say(isRight, `${lab.slug}: who ${what} earns ${report.earned}/${report.points}${why}`);
-    if (values.show) show(report);
+/** Grades the reference solution, unless `overrides` say otherwise. */
+function gradeLab(
+  { slug, uses = [] }: ServerLab,
+  overrides: Partial<GradeOptions>,
+): Promise<Report> {
+  return grade({
+    lab: slug,
+    submission: solutionFolder(slug),
+    uses: Object.fromEntries(uses.map((used) => [used, solutionFolder(used)])),
+    recordsIn: join(ROOT, '.lab', 'servers'),
+    seeds: { mode: 'grade' },
+    ...jobs,
+    ...overrides,
   });
 }
 
-type Names = ReadonlySet<string>;
-
-/** Other correct submissions: none of them may be accused. */
-async function variants(lab: ServerLab, entry: CatalogEntry, names: Names): Promise<void> {
-  for (const { name, edit } of await entry.variants()) {
-    if (!names.has(name)) continue;
-    const report = await run(lab, { edits: edit, ...askedScenarios(lab) });
-    const isFull = report.verdict === 'passed';
-    say(isFull, `${lab.slug}: ${name} is correct, too: ${report.earned}/${report.points}`);
-    if (!isFull) show(report);
-  }
+async function checkCorrect(
+  lab: ServerLab,
+  { name, edit }: Pick<Variant, 'name' | 'edit'>,
+): Promise<void> {
+  const ids = scenariosOf(lab).map(({ id }) => id);
+  const only = options.scenario
+    ? { only: [...selectNames('scenario', ids, options.scenario)] }
+    : {};
+  const startMs = performance.now();
+  const report = await gradeLab(lab, { edits: edit, ...only });
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
+  const hasPassed = report.verdict === 'passed';
+  assertThat(
+    hasPassed,
+    `${lab.slug}: ${name} scores ${report.earned}/${report.points}, ${seconds} s`,
+  );
+  if (!hasPassed) printFailures(report);
 }
 
-/** Those that `lab grade` runs on servers. */
-const GRADED_SEEDS = 3;
+async function checkSkeleton(lab: ServerLab): Promise<void> {
+  const submission = join(labFolder(lab.slug), 'skeleton');
+  const report = await gradeLab(lab, { submission, seeds: { list: [1] } });
+  for (const { id, verdict, firstBad } of resultsOf(report)) {
+    const kind = firstBad?.finding?.kind ?? firstBad?.undecided ?? '';
+    const failsCleanly = verdict === 'failed' && kind !== 'crash' && kind !== 'runaway';
+    assertThat(failsCleanly, `${lab.slug} ${id}: the skeleton fails it (${kind})`);
+  }
+  if (options.show) printFailures(report);
+}
 
-/** Seed after seed, and no further than the first finding: most kills wait for a deadline to pass. */
-async function untilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report> {
+/** A program that does no work earns nothing, not even in a scenario in which there is little to do. */
+async function checkNoOps(lab: ServerLab): Promise<void> {
+  await withNoOpSubmissions(lab, async (submission, behaviour) => {
+    const report = await gradeLab(lab, { submission, evenIfBlocked: true, seeds: { list: [1] } });
+    const passed = resultsOf(report).filter(({ verdict }) => verdict === 'passed');
+    const where = passed.length > 0 ? `, for ${passed.map(({ id }) => id).join(', ')}` : '';
+    assertThat(
+      report.earned === 0 && report.problems.length === 0,
+      `${lab.slug}: a program that ${behaviour} earns ${report.earned}/${report.points}${where}`,
+    );
+    if (options.show) printFailures(report);
+  });
+}
+
+/** Stops at the first finding, because most kills wait for a deadline to pass. */
+async function gradeUntilKilled(lab: ServerLab, { edit, killedBy }: Mutant): Promise<Report> {
   for (let seed = 1; ; seed++) {
-    const report = await run(lab, { edits: edit, only: [killedBy], seeds: { list: [seed] } });
-    if (seed === GRADED_SEEDS || resultsOf(report)[0]?.firstBad?.finding) return report;
+    const report = await gradeLab(lab, { edits: edit, only: [killedBy], seeds: { list: [seed] } });
+    if (seed === GRADED_SEEDS || firstFindingOf(report)) return report;
   }
 }
 
-async function mutants(lab: ServerLab, entry: CatalogEntry, names: Names): Promise<void> {
-  for (const mutant of await entry.mutants()) {
-    const { name, killedBy, equivalent } = mutant;
-    if (equivalent !== undefined || !names.has(name)) continue;
-    const report = await untilKilled(lab, mutant);
-    const finding = resultsOf(report)[0]?.firstBad?.finding;
-    say(finding !== undefined, `${lab.slug} ${killedBy} kills ${name} (${finding?.ruleId})`);
-    if (finding && !finding.lookAt?.includes('?')) say(false, `${name}: no question is asked`);
-    if (values.show || finding === undefined) show(report);
-  }
+async function checkMutant(lab: ServerLab, mutant: Mutant): Promise<void> {
+  const { name, killedBy } = mutant;
+  const report = await gradeUntilKilled(lab, mutant);
+  const finding = firstFindingOf(report);
+  assertThat(finding !== undefined, `${lab.slug} ${killedBy} kills ${name} (${finding?.ruleId})`);
+  if (finding && !finding.lookAt?.includes('?'))
+    assertThat(false, `${name}: its finding asks a question`);
+  if (options.show || finding === undefined) printFailures(report);
 }
 
-function run({ slug, uses = [] }: ServerLab, options: Partial<GradeOptions>): Promise<Report> {
-  const submission = join(ROOT, 'solutions', slug);
-  const used = Object.fromEntries(uses.map((other) => [other, join(ROOT, 'solutions', other)]));
-  const recordsIn = join(ROOT, '.lab', 'servers');
-  const request = { lab: slug, submission, uses: used, recordsIn, ...jobs };
-  return grade({ ...request, seeds: { mode: 'grade' }, ...options });
+async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
+  const [variants, mutants] = [await entry.variants(), await entry.mutants()];
+  const all = [...variants, ...mutants].map(({ name }) => name);
+  const names = selectNames('mutant or variant', all, options.mutant);
+  const repeats = checks.has('reference') ? parseWholeNumber('repeat', options.repeat ?? '1') : 0;
+  for (let i = 0; i < repeats; i++) await checkCorrect(lab, { name: 'the reference', edit: [] });
+  for (const variant of checks.has('variants') ? variants : [])
+    if (names.has(variant.name)) await checkCorrect(lab, variant);
+  if (checks.has('skeleton')) await checkSkeleton(lab);
+  if (checks.has('no-op')) await checkNoOps(lab);
+  for (const mutant of checks.has('mutants') ? mutants : [])
+    if (names.has(mutant.name) && mutant.equivalent === undefined) await checkMutant(lab, mutant);
 }
 
-/** Their mutants take too long to run with all the others: they run when their lab is named. */
-const LONG = new Set([
-  'postgres-disk-full',
-  'postgres-failover',
-  'kafka-once',
-  'cassandra-repair',
-  'gitlab-2017',
-  'sentry-2015',
-]);
+const announcedSystems = new Set<string>();
 
-/** What the lab needs and this backend cannot do; '' when there is nothing. */
-function missingFor({ parts }: ServerLab, backend: Backend): string {
-  const wanted = parts.flatMap(({ scenarios }) =>
-    scenarios.flatMap(({ requires = [] }) => requires),
-  );
-  return inWords([...new Set(wanted)].filter((name) => !backend.can.has(name)));
-}
-
-const announced = new Set<string>();
-for (const entry of course) {
-  const lab = await entry.load();
-  if (!isOnServers(lab) || !slugs.has(lab.slug) || !systems.has(lab.on)) continue;
+/** Says which backend runs the lab, or why none can. That is a failure only if the lab was asked for. */
+async function canRun(lab: ServerLab): Promise<boolean> {
+  const skip = (reason: string, isRequired: boolean) => {
+    if (isRequired) assertThat(false, reason);
+    else console.log(reason);
+    return false;
+  };
   const backend = await findBackend(lab.on).catch((error: Error) => error);
-  if (backend instanceof Error) {
-    const words = `not on this machine: ${lab.slug}: ${backend.message}`;
-    if ((values.lab ?? values.system) === undefined) console.log(words);
-    else say(false, words);
-    continue;
-  }
-  if (!announced.has(lab.on)) console.log(backend.words);
-  announced.add(lab.on);
-  const missing = missingFor(lab, backend);
-  if (missing !== '') {
-    const words = `not on this backend: ${lab.slug}, for want of ${missing}`;
-    if (values.lab === undefined) console.log(words);
-    else say(false, words);
-    continue;
-  }
-  if (values.idle) {
-    await idle(lab);
-    continue;
-  }
-  if (values.mutant === undefined) await solution(lab);
-  if (values.mutant === undefined && (values.repeat ?? values.scenario) !== undefined) continue;
-  if (values.lab === undefined && LONG.has(lab.slug)) {
-    console.log(`its mutants are not run here: npm run servers -- --lab ${lab.slug}`);
-    continue;
-  }
-  if (values.mutant === undefined) await skeleton(lab);
-  if (values.mutant === undefined) await idle(lab);
-  const all = [...(await entry.variants()), ...(await entry.mutants())];
-  const names = chosen(
-    'mutant or variant',
-    all.map(({ name }) => name),
-    values.mutant,
+  if (backend instanceof Error)
+    return skip(
+      `not on this machine: ${lab.slug}: ${backend.message}`,
+      (options.lab ?? options.system) !== undefined,
+    );
+  if (!announcedSystems.has(lab.on)) console.log(backend.words);
+  announcedSystems.add(lab.on);
+  const required = new Set(scenariosOf(lab).flatMap(({ requires = [] }) => requires));
+  const missing = inWords([...required].filter((capability) => !backend.can.has(capability)));
+  return (
+    missing === '' ||
+    skip(`not on this backend: ${lab.slug} needs ${missing}`, options.lab !== undefined)
   );
-  await variants(lab, entry, names);
-  await mutants(lab, entry, names);
 }
-if (announced.size === 0) say(false, 'no lab was run');
-const left = clusterFolders().filter(({ owner }) => owner?.pid === thisProcess().pid);
-say(
-  left.length === 0,
-  `no cluster is left behind (${left.map(({ folder }) => folder).join(', ')})`,
+
+const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isOnServers);
+const slugs = selectNames(
+  'lab on servers',
+  labs.map(({ slug }) => slug),
+  options.lab,
 );
-if (troubles.length > 0) console.log(`\nWhat went wrong:\n${troubles.join('\n')}`);
-process.exit(troubles.length === 0 ? 0 : 1);
+const systems = selectNames('system', SYSTEM_NAMES, options.system);
+for (const entry of course) {
+  const lab = labs.find(({ slug }) => slug === entry.slug);
+  if (lab === undefined || !slugs.has(lab.slug) || !systems.has(lab.on)) continue;
+  if (await canRun(lab)) await checkLab(lab, entry);
+}
+if (announcedSystems.size === 0) assertThat(false, 'no lab was run');
+const leftovers = clusterFolders().filter(({ owner }) => owner?.pid === thisProcess().pid);
+assertThat(
+  leftovers.length === 0,
+  `no cluster is left behind (${leftovers.map(({ folder }) => folder).join(', ')})`,
+);
+if (problems.length > 0) console.log(`\nWhat went wrong:\n${problems.join('\n')}`);
+process.exit(problems.length === 0 ? 0 : 1);

@@ -1,107 +1,123 @@
 /**
- * No scenario and no hunt may fail a correct submission: runs the solutions and their correct variants over many
- * seeds. Exits with 1 if any run fails or stays undecided, except where a variant may fail.
- * `npm run soundness [-- --lab SLUG --seeds 200 --reference 1000 --variant NAME --scenario ID,ID]`
+ * No scenario and no hunt may fail a correct submission. Runs the reference solutions and their variants with many
+ * seeds, and exits with 1 if a run fails or is undecided, except where a variant says that it may fail.
+ *
+ *     npm run soundness [-- --lab SLUG --seeds 50 --reference 1000 --first-seed 1 --scenario ID,ID]
+ *
+ * `--variant NAME,NAME` runs only these; `--alternatives` only the reference and the independent solutions.
  */
-
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { ProgressLine } from '../../cli/terminal/progress.ts';
 import { performAll } from '../../grader/authoring/bulk-runs.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, runnableOf, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
 import { hasVariations } from '../../grader/lab/scenario.ts';
-import { chosen, readOptions, wholeNumber } from '../options.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
+import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
-/** A seed of a scenario with variations is hundreds of runs. */
-const VARIED = 20;
+/** A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds. */
+const SWEEP_COST = 20;
+const REFERENCE: Variant = { name: 'reference', what: '', edit: [] };
 
-async function main(): Promise<void> {
-  const values = readOptions('soundness', {
-    lab: { type: 'string' },
-    seeds: { type: 'string', default: '50' },
-    reference: { type: 'string', default: '1000' },
-    variant: { type: 'string' },
-    scenario: { type: 'string' },
-  });
-  const labs = await Promise.all(course.map((entry) => entry.load()));
-  const slugs = chosen(
-    'lab in the simulation',
-    labs.filter(isSimulated).map(({ slug }) => slug),
-    values.lab,
-  );
-  for (const { slug, load, variants } of course) {
-    if (!slugs.has(slug)) continue;
-    const lab = await load();
-    if (isSimulated(lab)) await judge(lab, await variants(), values);
-  }
-}
+const options = parseOptions('soundness', {
+  lab: { type: 'string' },
+  seeds: { type: 'string', default: '50' },
+  reference: { type: 'string', default: '1000' },
+  'first-seed': { type: 'string', default: '1' },
+  variant: { type: 'string' },
+  alternatives: { type: 'boolean', default: false },
+  scenario: { type: 'string' },
+});
+const firstSeed = parseWholeNumber('first-seed', options['first-seed']);
+const variantSeeds = parseWholeNumber('seeds', options.seeds);
+const referenceSeeds = parseWholeNumber('reference', options.reference);
 
-interface Values {
-  readonly seeds: string;
-  readonly reference: string;
-  readonly variant?: string | undefined;
-  readonly scenario?: string | undefined;
-}
-
-async function judge(
-  lab: SimulatedLab,
-  variants: readonly Variant[],
-  values: Values,
-): Promise<void> {
-  const all = runnableOf(lab).map(({ id }) => id);
-  const ids = [...chosen('scenario', all, values.scenario)];
-  const slow = new Set(runnableOf(lab).flatMap((each) => (hasVariations(each) ? [each.id] : [])));
-  const reference: Variant = { name: 'reference', what: '', edit: [] };
-  const right = [reference, ...variants];
-  const names = chosen(
+function selectPrograms({ slug }: SimulatedLab, variants: readonly Variant[]): Variant[] {
+  const isAlternative = ({ name }: Variant) =>
+    existsSync(join(solutionFolder(slug), 'alternatives', name));
+  const all = [REFERENCE, ...(options.alternatives ? variants.filter(isAlternative) : variants)];
+  const names = selectNames(
     'variant',
-    right.map(({ name }) => name),
-    values.variant,
+    all.map(({ name }) => name),
+    options.variant,
   );
-  const subjects = right.filter(({ name }) => names.has(name));
-  const seedsOf = {
-    variant: wholeNumber('seeds', values.seeds),
-    reference: wholeNumber('reference', values.reference),
-  };
-  const tasks = subjects.flatMap((subject) => {
-    const seeds = subject === reference ? seedsOf.reference : seedsOf.variant;
-    if (seeds === 0) return [];
-    // The reference has so many seeds that a single task would keep one core busy long after the rest.
-    const groups = subject === reference ? ids.map((id) => [id]) : [ids];
-    return groups.map((group) => {
-      const scenarios = group.map((id) => ({
-        id,
-        seeds: slow.has(id) ? Math.ceil(seeds / VARIED) : seeds,
-      }));
-      return { lab: lab.slug, edit: subject.edit, scenarios, stopAtFailure: false, subject };
-    });
-  });
-  const total = tasks.flatMap(({ scenarios }) => scenarios).reduce((sum, s) => sum + s.seeds, 0);
+  return all.filter(({ name }) => names.has(name));
+}
+
+function tasksOf(lab: SimulatedLab, program: Variant) {
+  const seeds = program === REFERENCE ? referenceSeeds : variantSeeds;
+  if (seeds === 0) return [];
+  const runnable = runnableOf(lab);
+  const ids = selectNames(
+    'scenario',
+    runnable.map(({ id }) => id),
+    options.scenario,
+  );
+  const scenarios = runnable
+    .filter(({ id }) => ids.has(id))
+    .map((scenario) => ({
+      id: scenario.id,
+      seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_COST) : seeds,
+      firstSeed,
+    }));
+  // With many more seeds than the others, one task for the reference would keep a core busy long after the rest.
+  const groups = seeds > variantSeeds ? scenarios.map((scenario) => [scenario]) : [scenarios];
+  return groups.map((group) => ({
+    lab: lab.slug,
+    edit: program.edit,
+    scenarios: group,
+    stopAtFailure: false,
+    program,
+  }));
+}
+
+/** Prints each scenario that fails a program, and returns the number of false positives. */
+async function countFalsePositives(
+  lab: SimulatedLab,
+  programs: readonly Variant[],
+): Promise<number> {
+  const tasks = programs.flatMap((program) => tasksOf(lab, program));
+  const total = tasks
+    .flatMap(({ scenarios }) => scenarios)
+    .reduce((sum, { seeds }) => sum + seeds, 0);
   const progress = new ProgressLine();
   let runs = 0;
-  let wrong = 0;
-  await performAll(tasks, ({ subject: { name, mayFail = {} } }, cells) => {
+  let falsePositives = 0;
+  await performAll(tasks, ({ program: { name, mayFail = {} } }, cells) => {
     for (const { scenario, seeds, failures } of cells) {
       runs += seeds;
       progress.update({ type: 'seeds', done: runs, total });
       const [first] = failures;
       if (first === undefined) continue;
-      const allowed = mayFail[scenario];
-      const isWrong = allowed === undefined || failures.some((f) => f.verdict === 'undecided');
-      if (isWrong) wrong++;
+      const excuse = mayFail[scenario];
+      const isWrong =
+        excuse === undefined || failures.some(({ verdict }) => verdict === 'undecided');
+      if (isWrong) falsePositives++;
       progress.clear();
-      const found = failures.slice(0, 4).map(({ seed }) => seed);
-      const count = `${failures.length}/${seeds} seeds (${found.join(' ')})`;
+      const examples = failures.slice(0, 4).map(({ seed }) => seed);
+      const count = `${failures.length}/${seeds} seeds (${examples.join(' ')})`;
       console.log(`${isWrong ? '✗' : '·'} ${name}  ${scenario}  ${count}  ${first.ruleId}`);
-      console.log(`    ${allowed ?? first.evidence.slice(0, 400)}`);
+      console.log(`    ${excuse ?? first.evidence.slice(0, 400)}`);
     }
   });
   progress.clear();
-  const count = subjects.length;
   console.log(
-    `${lab.slug}: ${count} correct implementations, ${runs} runs, ${wrong} wrongly accused`,
+    `${lab.slug}: ${programs.length} correct programs, ${runs} runs, ${falsePositives} false positives`,
   );
-  if (wrong > 0) process.exitCode = 1;
+  return falsePositives;
 }
 
-await main();
+const labs = (await Promise.all(course.map((entry) => entry.load()))).filter(isSimulated);
+const slugs = selectNames(
+  'lab in the simulation',
+  labs.map(({ slug }) => slug),
+  options.lab,
+);
+for (const { slug, variants } of course) {
+  const lab = labs.find((each) => each.slug === slug);
+  if (lab === undefined || !slugs.has(slug)) continue;
+  const programs = selectPrograms(lab, await variants());
+  if ((await countFalsePositives(lab, programs)) > 0) process.exitCode = 1;
+}

@@ -1,0 +1,178 @@
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { course } from '../../grader/lab/catalog.ts';
+import { isOnServers, isSpecification } from '../../grader/lab/lab.ts';
+import { labFolder } from '../../grader/os/paths.ts';
+import { execute } from './execute.ts';
+import { hashOfPath } from './fingerprint.ts';
+import type { Job, JobResult } from './job.ts';
+import { readLedger, recordPass } from './ledger.ts';
+import { deepSuites, fixedJobs } from './plan.ts';
+import { reseededJobs, runJobs } from './schedule.ts';
+import { summarize } from './summary.ts';
+
+const scratch = mkdtempSync(join(tmpdir(), 'faultlab-ci-'));
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+const labs = await Promise.all(course.map((entry) => entry.load()));
+const suites = deepSuites(labs);
+
+const jobOf = (name: string, lane: Job['lane'] = 'cpu', command = name): Job => ({
+  name,
+  command,
+  lane,
+});
+const resultOf = (job: Job, status: JobResult['status'], tail = ''): JobResult => ({
+  job,
+  status,
+  seconds: 1,
+  tail,
+});
+
+describe('the plan', () => {
+  const names = [...fixedJobs(labs), ...suites].map(({ name }) => name);
+
+  test('names each job once', () => expect(new Set(names).size).toBe(names.length));
+
+  // The long tests try all mutants and variants of a lab about a specification in every run.
+  test.each(labs.filter((lab) => !isSpecification(lab)))('covers $slug', (lab) => {
+    const kinds = [...(isOnServers(lab) ? ['reference'] : []), 'variants', 'mutants'];
+    for (const kind of kinds) expect(names).toContain(`${lab.slug}:${kind}`);
+    for (const suite of suites.filter(({ name }) => name.startsWith(`${lab.slug}:`)))
+      expect(suite.inputs.labs).toEqual([lab.slug]);
+  });
+});
+
+describe('the fingerprint of a lab folder', () => {
+  const original = hashOfPath(labFolder('paxos'));
+  function hashAfter(file: string, edit: (text: string) => string): string {
+    const copy = mkdtempSync(join(scratch, 'lab-'));
+    cpSync(labFolder('paxos'), copy, { recursive: true });
+    const path = join(copy, file);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, '', { flag: 'a' });
+    const text = readFileSync(path, 'utf8');
+    expect(edit(text)).not.toBe(text);
+    writeFileSync(path, edit(text));
+    return hashOfPath(copy);
+  }
+
+  test('changes with code, and with a new file', () => {
+    expect(hashAfter('lab.ts', (text) => text.replace('60_000', '60_001'))).not.toBe(original);
+    expect(hashAfter('modules/New.tla', () => '----')).not.toBe(original);
+  });
+
+  test('ignores comments, types, formatting and the handout', () => {
+    expect(hashAfter('lab.ts', (text) => `// Note\n\n\n${text}\ntype Unused = 1;\n`)).toBe(
+      original,
+    );
+    expect(hashAfter('README.md', (text) => `${text}More.\n`)).toBe(original);
+  });
+});
+
+test('the ledger keeps the passes of other suites, and drops suites that are gone', () => {
+  const file = join(scratch, 'passed.json');
+  const pass = { fingerprint: 'f', seconds: 3 };
+  expect(readLedger(file)).toEqual({});
+  recordPass(file, 'old', pass, ['old', 'a', 'b']);
+  recordPass(file, 'b', pass, ['old', 'a', 'b']);
+  recordPass(file, 'a', { fingerprint: 'g', seconds: 4 }, ['a', 'b']);
+  expect(readLedger(file)).toEqual({ a: { fingerprint: 'g', seconds: 4 }, b: pass });
+});
+
+describe('the scheduler', () => {
+  test('goes on after a failure, and skips only what would not finish', async () => {
+    const seconds: Record<string, number> = { fails: 4, long: 7, short: 5, last: 2 };
+    let nowMs = 0;
+    const results = await runJobs(
+      Object.keys(seconds).map((name) => jobOf(name)),
+      {
+        concurrency: { cpu: 1, servers: 2 },
+        leftMs: () => 10_000 - nowMs,
+        expectedMs: ({ name }) => 1000 * (seconds[name] ?? 0),
+        async run(job) {
+          nowMs += 1000 * (seconds[job.name] ?? 0);
+          return resultOf(job, job.name === 'fails' ? 'failed' : 'passed');
+        },
+      },
+    );
+    expect(results.map(({ status }) => status)).toEqual([
+      'failed',
+      'out of time',
+      'passed',
+      'out of time',
+    ]);
+  });
+
+  test('fills each lane, and no more', async () => {
+    const [running, peak] = [
+      { cpu: 0, servers: 0 },
+      { cpu: 0, servers: 0 },
+    ];
+    const jobs = ['a', 'b', 'c'].flatMap((name) => [jobOf(name), jobOf(name, 'servers')]);
+    await runJobs(jobs, {
+      concurrency: { cpu: 1, servers: 2 },
+      leftMs: () => 1,
+      expectedMs: () => 0,
+      async run(job) {
+        peak[job.lane] = Math.max(peak[job.lane], ++running[job.lane]);
+        await new Promise(setImmediate);
+        running[job.lane]--;
+        return resultOf(job, 'passed');
+      },
+    });
+    expect(peak).toEqual({ cpu: 1, servers: 2 });
+  });
+
+  test('a commit chooses the fresh seeds and their order', () => {
+    const [first] = reseededJobs(suites, '411b252');
+    expect(reseededJobs(suites, '411b252')[0]).toEqual(first);
+    expect(first?.command).toContain(`seed ${1_000_000 + 0x411b252}`);
+    expect(reseededJobs(suites, '411b253')[0]?.name.split(' ')[0]).not.toBe(
+      first?.name.split(' ')[0],
+    );
+  });
+});
+
+test.skipIf(process.platform === 'win32').each([
+  ['echo out; echo err >&2', 60_000, { status: 'passed', tail: 'out\nerr' }],
+  ['echo why; exit 3', 60_000, { status: 'failed', tail: 'why' }],
+  ['sleep 600 & wait', 50, { status: 'out of time' }],
+])('executing `%s` gives its status', async (command, limitMs, expected) => {
+  const options = { cwd: scratch, logFolder: scratch, limitMs };
+  expect(await execute(jobOf('job', 'cpu', command), options)).toMatchObject(expected);
+});
+
+describe('the summary', () => {
+  test('names each failure and each suite that is still due, and ends with the count', () => {
+    const results = [
+      resultOf(jobOf('demo'), 'passed'),
+      resultOf(jobOf('raft:variants', 'cpu', 'npm run soundness'), 'failed', '✗ hasty A1'),
+      resultOf(jobOf('raft:mutants'), 'out of time'),
+    ];
+    const { lines, exitCode } = summarize(results, ['raft:mutants']);
+    expect(exitCode).toBe(1);
+    expect(lines).toEqual([
+      '',
+      '== raft:variants failed',
+      '✗ hasty A1',
+      '',
+      'To repeat what failed:',
+      '  npm run soundness',
+      '',
+      'Due, and not run to the end (1):',
+      '  raft:mutants',
+      'To run and record them: npm run ci -- --due',
+      '1 passed, 1 failed',
+    ]);
+  });
+
+  test('says so when nothing was left out', () => {
+    expect(summarize([resultOf(jobOf('demo'), 'passed')], [])).toEqual({
+      lines: ['', 'No deep suite was left out.', '1 passed, 0 failed'],
+      exitCode: 0,
+    });
+  });
+});

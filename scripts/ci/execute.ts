@@ -1,0 +1,69 @@
+/** Runs one job in a process group of its own, with its output in a log file. */
+import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { execa } from 'execa';
+import type { Job, JobResult } from './job.ts';
+
+/** No job takes half as long, so one that does hangs. */
+const HANG_MS = 60 * 60_000;
+const TAIL_CHARACTERS = 4000;
+
+export interface ExecuteOptions {
+  readonly cwd: string;
+  readonly logFolder: string;
+  /** After this the job is killed, and is `out of time`. */
+  readonly limitMs: number;
+}
+
+const runningGroups = new Set<number>();
+
+/** Ends the jobs that are running, with all that they have started. */
+export function killRunningJobs(): void {
+  for (const pid of runningGroups) killGroup(pid);
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch {
+    // The group has ended by itself.
+  }
+}
+
+export async function execute(job: Job, options: ExecuteOptions): Promise<JobResult> {
+  const { cwd, logFolder, limitMs } = options;
+  mkdirSync(logFolder, { recursive: true });
+  const logFile = join(logFolder, `${job.name.replaceAll(/\W+/g, '-')}.log`);
+  closeSync(openSync(logFile, 'w'));
+  // Real servers have deadlines in real time, so they get the processor first.
+  const niceness = job.lane === 'cpu' ? 10 : 0;
+  const script = `exec >>"$0" 2>&1; ${job.command}`;
+  const child = execa('nice', ['-n', `${niceness}`, 'bash', '-c', script, logFile], {
+    cwd,
+    stdio: 'ignore',
+    detached: true,
+    reject: false,
+  });
+  const { pid } = child;
+  if (pid !== undefined) runningGroups.add(pid);
+  let isKilled = false;
+  const timer = setTimeout(
+    () => {
+      isKilled = true;
+      if (pid !== undefined) killGroup(pid);
+    },
+    Math.min(limitMs, HANG_MS),
+  );
+  const { failed, durationMs, shortMessage = '' } = await child;
+  clearTimeout(timer);
+  if (pid !== undefined) runningGroups.delete(pid);
+  const output = stripVTControlCharacters(readFileSync(logFile, 'utf8')).trimEnd();
+  const isOutOfTime = isKilled && limitMs < HANG_MS;
+  return {
+    job,
+    status: isOutOfTime ? 'out of time' : failed ? 'failed' : 'passed',
+    seconds: Math.round(durationMs / 1000),
+    tail: (output || shortMessage).slice(-TAIL_CHARACTERS),
+  };
+}

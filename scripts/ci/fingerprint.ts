@@ -1,0 +1,107 @@
+/**
+ * The fingerprint of a suite is a hash of all that its outcome depends on. Code counts without its comments, types
+ * and formatting. The simulator counts through the trace hashes that it produces, so a change to it that moves no
+ * hash makes no lab due.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { buildSync, transformSync } from 'esbuild';
+import { isOnServers, isSimulated, type Lab } from '../../grader/lab/lab.ts';
+import { loadLab } from '../../grader/lab/load.ts';
+import { labFolder } from '../../grader/os/paths.ts';
+import { ROOT } from '../../grader/os/root.ts';
+import { traceHashOf } from '../verify/trace-hash.ts';
+import type { Suite } from './job.ts';
+
+/** Handouts, approved messages and tests decide no verdict. */
+const IRRELEVANT = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\//;
+
+const hashOf = (parts: readonly string[]) =>
+  createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+
+/** Hashes a file, or all files below a folder with their names. */
+export function hashOfPath(path: string): string {
+  if (!existsSync(path)) throw new Error(`an input of a suite does not exist: ${path}`);
+  if (!statSync(path).isDirectory()) return hashOf([contentOf(path)]);
+  const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.replaceAll('\\', '/'))
+    .filter((name) => !IRRELEVANT.test(name) && statSync(join(path, name)).isFile());
+  return hashOf(names.sort().flatMap((name) => [name, contentOf(join(path, name))]));
+}
+
+function contentOf(file: string): string {
+  const text = readFileSync(file, 'utf8');
+  if (!file.endsWith('.ts')) return text;
+  return transformSync(text, { loader: 'ts', minifyWhitespace: true }).code;
+}
+
+/** The definition of a lab with all that it imports from `labs/kit` and from other labs. */
+function definitionOf(slug: string): string {
+  const { outputFiles } = buildSync({
+    entryPoints: [join(labFolder(slug), 'lab.ts')],
+    bundle: true,
+    packages: 'external',
+    format: 'esm',
+    minifyWhitespace: true,
+    write: false,
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+/** Matches a use of the checkers: the method of `Cluster`, or a name that `faultlab` exports from them. */
+function checkerPattern(): RegExp {
+  const index = readFileSync(join(ROOT, 'grader', 'index.ts'), 'utf8');
+  const lists = [...index.matchAll(/export \{([^}]*)\} from '\.\/checkers\//g)];
+  const names = lists.flatMap(([, list = '']) => list.match(/\w+(?=\s*(,|$))/g) ?? []);
+  return new RegExp(String.raw`\.expectLinearizable\b|import\{[^}]*\b(${names.join('|')})\b`);
+}
+
+/** The parts of the grader that a lab runs on, other than the simulator. */
+function graderPathsOf(lab: Lab, definition: string): string[] {
+  const checkers = checkerPattern().test(definition) ? ['grader/checkers'] : [];
+  if (isSimulated(lab)) return checkers;
+  if (!isOnServers(lab)) return ['grader/tla', 'grader/runners/specification'];
+  // `redis-cluster` is built on `redis`.
+  const systems = readdirSync(join(ROOT, 'grader', 'servers', 'systems'))
+    .filter((system) => lab.on.startsWith(system))
+    .sort()
+    .map((system) => `grader/servers/systems/${system}`);
+  return [...checkers, ...systems, 'grader/servers/harness', 'grader/runners/servers'];
+}
+
+/** Reads each input once. Make a new one to see later edits. */
+export class Fingerprinter {
+  readonly #paths = new Map<string, string>();
+  readonly #labs = new Map<string, Promise<string>>();
+
+  async of({ command, inputs: { labs = [], paths = [] } }: Suite): Promise<string> {
+    const parts = [command, ...paths.map((path) => this.#ofPath(path))];
+    for (const slug of labs) parts.push(await this.#ofLab(slug));
+    return hashOf(parts);
+  }
+
+  #ofPath(path: string): string {
+    const hash = this.#paths.get(path) ?? hashOfPath(join(ROOT, path));
+    this.#paths.set(path, hash);
+    return hash;
+  }
+
+  #ofLab(slug: string): Promise<string> {
+    const hash = this.#labs.get(slug) ?? this.#computeOfLab(slug);
+    this.#labs.set(slug, hash);
+    return hash;
+  }
+
+  async #computeOfLab(slug: string): Promise<string> {
+    const lab = await loadLab(slug);
+    const definition = definitionOf(slug);
+    const folders = [relative(ROOT, labFolder(slug)), `solutions/${slug}`, 'solutions/edits.ts'];
+    const paths = [...folders, ...graderPathsOf(lab, definition)];
+    const parts = [definition, ...paths.map((path) => this.#ofPath(path))];
+    for (const used of lab.uses ?? []) parts.push(await this.#ofLab(used));
+    // A lab that cannot run is due, and its suites then say what is wrong with it.
+    if (isSimulated(lab)) parts.push(await traceHashOf(lab, 1).then(({ hash }) => hash, String));
+    return hashOf(parts);
+  }
+}

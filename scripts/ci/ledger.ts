@@ -1,0 +1,31 @@
+/** `.ci/passed.json` has, for each deep suite, the fingerprint with which it last passed and how long that took. */
+import { existsSync, readFileSync } from 'node:fs';
+import { writeWhole } from '../../grader/os/files.ts';
+
+export interface Pass {
+  readonly fingerprint: string;
+  readonly seconds: number;
+}
+
+export type Ledger = Readonly<Record<string, Pass>>;
+
+export const readLedger = (file: string): Ledger =>
+  existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+
+/**
+ * Adds a pass, and drops the suites that no longer exist. It reads the file again, as another run may have written it.
+ * Each suite has one line, so that changes to different labs merge.
+ */
+export function recordPass(
+  file: string,
+  suite: string,
+  pass: Pass,
+  suites: readonly string[],
+): void {
+  const ledger = { ...readLedger(file), [suite]: pass };
+  const lines = suites.toSorted().flatMap((name) => {
+    const entry = ledger[name];
+    return entry === undefined ? [] : `  ${JSON.stringify(name)}: ${JSON.stringify(entry)}`;
+  });
+  writeWhole(file, `{\n${lines.join(',\n')}\n}\n`);
+}

@@ -1,0 +1,147 @@
+/** The jobs of CI: those of every run, and the deep suites. */
+import { isOnServers, isSimulated, type Lab, type ServerLab } from '../../grader/lab/lab.ts';
+import type { Job, Suite } from './job.ts';
+
+const npm = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
+const onNode = (version: number, args: string) => `npx -y -p node@${version} node ${args}`;
+
+const NODE_VERSIONS = [22, 24, 26];
+
+/** These start so slowly that every run tries one scenario, and their jars are fetched on first use. */
+const isOnJvm = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
+
+function onLocalServers(lab: ServerLab, args: string): string {
+  const jars = isOnJvm(lab) ? `sh scripts/setup/with-jars.sh ${lab.on} ` : '';
+  return `FAULTLAB_BACKEND=local ${jars}${npm('servers', `--lab ${lab.slug} ${args}`)}`;
+}
+
+/** The README's test command. It runs first and alone, as its duration is a promise to users. */
+export const FRONT_DOOR: Job = { name: 'npm test', command: 'npm test', lane: 'cpu' };
+
+/** What every run checks after {@link FRONT_DOOR}, whatever has changed. */
+export function fixedJobs(labs: readonly Lab[]): Job[] {
+  const cpu = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
+  const servers = (name: string, command: string): Job => ({ name, command, lane: 'servers' });
+  return [
+    cpu('demo', 'npx lab demo'),
+    ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo'))),
+    cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
+    cpu('long tests', npm('test:long')),
+    cpu(
+      'editor tests',
+      'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
+    ),
+    ...labs.filter(isOnServers).map((lab) => {
+      const scenario = isOnJvm(lab) ? ` --scenario ${lab.parts[0]?.scenarios[0]?.id}` : '';
+      return servers(`${lab.slug}:reference`, onLocalServers(lab, `--only reference${scenario}`));
+    }),
+    servers('containers', 'bash scripts/verify/backends.sh containers'),
+  ];
+}
+
+const SIMULATOR = ['sim', 'realm', 'cluster', 'trace', 'bundler', 'runners/simulation'].map(
+  (layer) => `grader/${layer}`,
+);
+
+/** The deep suites. Those that could show a false positive come first. */
+export function deepSuites(labs: readonly Lab[]): Suite[] {
+  const [simulated, onServers] = [labs.filter(isSimulated), labs.filter(isOnServers)];
+  const serverSuite =
+    (name: string, only: string) =>
+    (lab: ServerLab): Suite => ({
+      name: `${lab.slug}:${name}`,
+      command: onLocalServers(lab, `--only ${only}`),
+      lane: 'servers',
+      inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
+    });
+  return [
+    ...simulated.map(soundnessSuite),
+    // Every run has tried the whole reference of the others.
+    ...onServers.map((lab) =>
+      serverSuite('variants', isOnJvm(lab) ? 'reference,variants' : 'variants')(lab),
+    ),
+    ...simulated.filter(({ hunts }) => hunts !== undefined).map(huntSuite),
+    ...simulated.map(mutantSuite),
+    ...onServers.map(serverSuite('mutants', 'skeleton,no-op,mutants')),
+    ...backendSuites(onServers),
+    ...graderSuites(),
+  ];
+}
+
+/** One seed of this lab costs as much as five of any other. */
+const isCostly = ({ slug }: Lab) => slug === 'sharded-kv';
+
+function soundnessSuite(lab: Lab): Suite {
+  const seeds = isCostly(lab) ? '--seeds 1 --reference 2' : '--seeds 5 --reference 30';
+  const command = npm('soundness', `--lab ${lab.slug} ${seeds}`);
+  return {
+    name: `${lab.slug}:variants`,
+    command,
+    lane: 'cpu',
+    inputs: { labs: [lab.slug], paths: ['scripts/verify/soundness.ts'] },
+    reseeded: (firstSeed) => `${command} --first-seed ${firstSeed}`,
+  };
+}
+
+function huntSuite({ slug }: Lab): Suite {
+  const from = (seed: number) => `npx lab hunt ${slug} --solution --seed ${seed} --for 40s`;
+  return {
+    name: `${slug}:hunt`,
+    command: from(1),
+    lane: 'cpu',
+    inputs: { labs: [slug] },
+    reseeded: from,
+  };
+}
+
+function mutantSuite({ slug }: Lab): Suite {
+  return {
+    name: `${slug}:mutants`,
+    command: npm('mutants', `--lab ${slug} --kills`),
+    lane: 'cpu',
+    inputs: { labs: [slug], paths: ['scripts/verify/kill-matrix.ts'] },
+  };
+}
+
+function backendSuites(labs: readonly ServerLab[]): Suite[] {
+  const script = 'scripts/verify/backends.sh';
+  const suite = (name: string, slugs: readonly string[]): Suite => ({
+    name: `backend:${name}`,
+    command: `bash ${script} ${name}`,
+    lane: 'servers',
+    inputs: { labs: slugs, paths: [script] },
+  });
+  const onPostgres = labs.filter(({ on }) => on === 'postgres').map(({ slug }) => slug);
+  return [
+    suite('newest-postgres', onPostgres),
+    suite('embedded', ['postgres-lag']),
+    suite('isolated-node-26', ['postgres-failover']),
+  ];
+}
+
+function graderSuites(): Suite[] {
+  const suite = (name: string, command: string, inputs: Suite['inputs']): Suite => ({
+    name: `grader:${name}`,
+    command,
+    lane: 'cpu',
+    inputs,
+  });
+  const [determinism, conformance] = ['determinism', 'conformance'].map(
+    (name) => `scripts/verify/${name}.ts`,
+  ) as [string, string];
+  return [
+    suite('determinism', npm('ts', `${determinism} ${NODE_VERSIONS.join(' ')}`), {
+      paths: [...SIMULATOR, determinism],
+    }),
+    suite('fuzz', npm('fuzz'), {
+      paths: ['grader/checkers', 'grader/testing/histories', 'grader/course', 'grader/text'],
+    }),
+    suite('repeatability', npm('bench', 'repeat memory'), {
+      paths: [...SIMULATOR, 'grader/grading'],
+    }),
+    suite('conformance', npm('ts', `${conformance} --every 4`), {
+      labs: ['raft', 'tla-raft'],
+      paths: [conformance],
+    }),
+  ];
+}

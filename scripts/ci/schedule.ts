@@ -1,0 +1,48 @@
+/** Decides when each job runs. It does no I/O: the caller gives it a clock, and a way to run a job. */
+import type { Job, JobResult, Suite } from './job.ts';
+
+export interface ScheduleOptions {
+  /** How many jobs of each lane run at a time. */
+  readonly concurrency: Readonly<Record<Job['lane'], number>>;
+  /** The time that is left for this job. */
+  readonly leftMs: (job: Job) => number;
+  /** How long the job took before; 0 if unknown. A job that would not finish is not started. */
+  readonly expectedMs: (job: Job) => number;
+  readonly run: (job: Job, limitMs: number) => Promise<JobResult>;
+}
+
+/** Runs the jobs of each lane in their order, and goes on after a failure. Every job gets a result. */
+export async function runJobs(
+  jobs: readonly Job[],
+  options: ScheduleOptions,
+): Promise<JobResult[]> {
+  const { concurrency, leftMs, expectedMs, run } = options;
+  const results = new Map<Job, JobResult>();
+  const drain = async (queue: IterableIterator<Job>) => {
+    for (const job of queue) {
+      const limitMs = leftMs(job);
+      const skipped: JobResult = { job, status: 'out of time', seconds: 0, tail: '' };
+      results.set(job, limitMs > expectedMs(job) ? await run(job, limitMs) : skipped);
+    }
+  };
+  const workers = Object.entries(concurrency).flatMap(([lane, count]) => {
+    const queue = jobs.filter((job) => job.lane === lane).values();
+    return Array.from({ length: count }, () => drain(queue));
+  });
+  await Promise.all(workers);
+  return jobs.flatMap((job) => results.get(job) ?? []);
+}
+
+/**
+ * Jobs for the time that is left: suites with seeds that the commit's hash chooses, in an order that it chooses too.
+ * So each commit tries something new, and a failure can be repeated.
+ */
+export function reseededJobs(suites: readonly Suite[], commit: string): Job[] {
+  // Far from the seeds 1, 2, 3 … of the usual runs.
+  const firstSeed = 1_000_000 + Number.parseInt(commit.slice(0, 7), 16);
+  const jobs = suites.flatMap(({ name, lane, reseeded }) =>
+    reseeded ? { name: `${name} from seed ${firstSeed}`, lane, command: reseeded(firstSeed) } : [],
+  );
+  const start = firstSeed % jobs.length;
+  return [...jobs.slice(start), ...jobs.slice(0, start)];
+}

@@ -1,0 +1,33 @@
+/** The last lines of a run: each failure, each suite that is still due, and the count. */
+import { wrap } from '../../grader/results/text.ts';
+import type { JobResult } from './job.ts';
+
+export const formatResult = ({ job, status, seconds }: JobResult): string =>
+  `${(status === 'failed' ? 'FAILED' : status).padEnd(11)} ${`${seconds} s`.padStart(6)}  ${job.name}`;
+
+/** @param stillDue the names of the suites that are due, and that this run gave no verdict on */
+export function summarize(
+  results: readonly JobResult[],
+  stillDue: readonly string[],
+): { lines: string[]; exitCode: 0 | 1 } {
+  const passed = results.filter(({ status }) => status === 'passed');
+  const failed = results.filter(({ status }) => status === 'failed');
+  const lines = [
+    ...failed.flatMap(({ job, tail }) => ['', `== ${job.name} failed`, tail]),
+    ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
+    ...failed.map(({ job }) => `  ${job.command}`),
+    '',
+    ...dueLines(stillDue),
+    `${passed.length} passed, ${failed.length} failed`,
+  ];
+  return { lines, exitCode: failed.length > 0 ? 1 : 0 };
+}
+
+function dueLines(names: readonly string[]): string[] {
+  if (names.length === 0) return ['No deep suite was left out.'];
+  return [
+    `Due, and not run to the end (${names.length}):`,
+    ...wrap(names.join(' '), 78).map((line) => `  ${line}`),
+    'To run and record them: npm run ci -- --due',
+  ];
+}

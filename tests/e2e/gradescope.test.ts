@@ -1,0 +1,66 @@
+/** The Gradescope autograder, unpacked and run as the platform does it, though not in its image. */
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { unzipSync } from 'fflate';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import { LONG, lab, run, temporaryFolder } from './shell.ts';
+
+const base = temporaryFolder();
+
+async function autograde(
+  writeSubmission: (folder: string) => void,
+): Promise<{ score: number; output: string }> {
+  for (const folder of ['submission', 'results']) {
+    rmSync(join(base(), folder), { recursive: true, force: true });
+    mkdirSync(join(base(), folder));
+  }
+  writeSubmission(join(base(), 'submission'));
+  await run(join(base(), 'source', 'run_autograder'), [], {
+    cwd: base(),
+    env: { AUTOGRADER: base() },
+  });
+  return JSON.parse(readFileSync(join(base(), 'results', 'results.json'), 'utf8'));
+}
+
+describe('the Gradescope autograder', LONG, () => {
+  beforeAll(async () => {
+    await lab('pack gradescope kv-server --out pack.zip', { cwd: base() });
+    const source = join(base(), 'source');
+    for (const [name, contents] of Object.entries(
+      unzipSync(readFileSync(join(base(), 'pack.zip'))),
+    )) {
+      mkdirSync(dirname(join(source, name)), { recursive: true });
+      writeFileSync(join(source, name), contents);
+    }
+    chmodSync(join(source, 'run_autograder'), 0o755);
+    symlinkSync(join(ROOT, 'node_modules'), join(source, 'faultlab', 'node_modules'));
+  });
+
+  test('gives the reference all points', async () => {
+    const { score } = await autograde((folder) =>
+      cpSync(solutionFolder('kv-server'), folder, { recursive: true }),
+    );
+    expect(score).toBe(100);
+  });
+
+  test('gives a syntax error none', async () => {
+    const { score } = await autograde((folder) =>
+      writeFileSync(join(folder, 'server.ts'), 'export default {'),
+    );
+    expect(score).toBe(0);
+  });
+
+  test('names the file that is missing', async () => {
+    const result = await autograde((folder) => writeFileSync(join(folder, 'notes.md'), 'sorry'));
+    expect(result).toMatchObject({ score: 0, output: expect.stringContaining('has no server.ts') });
+  });
+});

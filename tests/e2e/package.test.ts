@@ -1,0 +1,173 @@
+/**
+ * What `npm pack` makes is small, and works wherever npm puts it (in a project, in the cache of npx, under a global
+ * prefix) without writing there. A lab of one's own needs no more than a folder.
+ */
+import { createHash } from 'node:crypto';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { ROOT } from '../../grader/os/root.ts';
+import { LONG, run, temporaryFolder, withEdit } from './shell.ts';
+
+const BYTES_MAX = 6e6;
+const PACKAGES_MAX = 50;
+
+const base = temporaryFolder();
+let tarball = '';
+
+function subfolder(name: string): string {
+  mkdirSync(join(base(), name), { recursive: true });
+  return join(base(), name);
+}
+
+/** Runs a command with an npm cache of its own. */
+const runIn = (cwd: string, file: string, args: readonly string[], exitCode = 0) =>
+  run(file, args, { cwd, exitCode, env: { npm_config_cache: join(base(), 'cache') } });
+
+/** Changes when any file below the folder is written, created or removed. */
+function digestOf(folder: string): string {
+  const hash = createHash('sha256');
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
+    const { size, mtimeMs } = statSync(join(folder, name), { throwIfNoEntry: false }) ?? {};
+    hash.update(`${name} ${size} ${mtimeMs}\n`);
+  }
+  return hash.digest('hex');
+}
+
+describe('the package', LONG, () => {
+  beforeAll(async () => {
+    const output = await runIn(ROOT, 'npm', ['pack', '--silent', '--pack-destination', base()]);
+    tarball = join(base(), output.trim().split('\n').at(-1) ?? '');
+  }, LONG.timeout);
+
+  test('is small', () => expect(statSync(tarball).size).toBeLessThanOrEqual(BYTES_MAX));
+
+  test('has no variants and no alternative solutions', async () => {
+    const files = (await runIn(base(), 'tar', ['-tzf', tarball])).split('\n');
+    expect(files.filter((file) => /\/alternatives\/|\/variants\./.test(file))).toEqual([]);
+  });
+
+  // In this order: each test goes on from the one before.
+  describe('in a project', () => {
+    const cwd = () => subfolder('project');
+    const modules = () => join(cwd(), 'node_modules');
+    const definition = () => join(cwd(), 'labs', 'two-phase', 'lab.ts');
+    const lab = (args: string, exitCode = 0) =>
+      runIn(cwd(), 'npx', ['lab', ...args.split(' ')], exitCode);
+    const misspelling = { find: 'rule:', replace: 'ruel:' };
+    let installed = '';
+
+    test('installs few other packages', async () => {
+      writeFileSync(join(cwd(), 'package.json'), '{"private":true}');
+      await runIn(cwd(), 'npm', ['install', '--omit=dev', '--no-audit', '--no-fund', tarball]);
+      const { packages } = JSON.parse(readFileSync(join(modules(), '.package-lock.json'), 'utf8'));
+      expect(Object.keys(packages).length).toBeLessThanOrEqual(PACKAGES_MAX);
+      installed = digestOf(modules());
+    });
+
+    test('starts, tests and grades a lab', async () => {
+      await lab('start kv-server');
+      const launch = JSON.parse(readFileSync(join(cwd(), '.vscode', 'launch.json'), 'utf8'));
+      const debugged = launch.configurations[0].program.replace(/\$\{workspaceFolder\}/, cwd());
+      expect(existsSync(debugged)).toBe(true);
+      await lab('test kv-server A1 --seeds 1', 1);
+      writeFileSync(join(cwd(), 'roster.csv'), 'student,dir\nada,work\n');
+      await lab('batch roster.csv --lab kv-server --seeds 1');
+    });
+
+    test('can be imported by Node', async () => {
+      const modules = ['', '/node', '/tla', '/postgres', '/etcd', '/redis'];
+      const program = modules.map((name) => `import 'faultlab${name}';`).join('');
+      await runIn(cwd(), process.execPath, ['--input-type=module', '-e', program]);
+    });
+
+    test('has the mutants without their sources', async () => {
+      await lab('demo');
+      await lab('check kv-server --seeds 1');
+    });
+
+    const hasPostgres = existsSync('/usr/lib/postgresql');
+    test.skipIf(!hasPostgres)('starts real servers', async () => {
+      await lab(
+        'grade node_modules/faultlab/solutions/postgres-lag --lab postgres-lag --scenario A1 --seeds 1',
+      );
+    });
+
+    test('takes a lab of one’s own in every command', async () => {
+      await lab('new two-phase');
+      expect(await lab('check two-phase')).toContain('Ready for students.');
+      await lab('start two-phase');
+      await lab('test two-phase', 1);
+      await lab('hint');
+      await lab('replay two-phase A1 --mutant shouts', 1);
+      await lab('view two-phase A1 --no-open', 1);
+      for (const isolation of ['home', 'course'])
+        await lab(`grade solutions/two-phase --lab two-phase --isolation ${isolation}`);
+      await lab('batch roster.csv --lab two-phase --out grades-own');
+      expect(await lab('list')).toContain('two-phase');
+    });
+
+    test('names a missing or misspelt field of that lab', async () => {
+      expect(await withEdit(definition(), misspelling, () => lab('test two-phase', 3))).toContain(
+        'gives no "rule"',
+      );
+      const unknown = { find: 'hours:', replace: "neds: ['raft'], hours:" };
+      expect(await withEdit(definition(), unknown, () => lab('test two-phase', 2))).toMatch(
+        /labs\/two-phase\/lab\.ts:\d+: .*"neds"/,
+      );
+    });
+
+    test('exports a course with a lock file', async () => {
+      await lab('export students --labs kv-server,two-phase');
+      expect(existsSync(join(cwd(), 'students', 'package-lock.json'))).toBe(true);
+    });
+
+    test('has written nothing below node_modules', () =>
+      expect(digestOf(modules())).toBe(installed));
+
+    test('gives an editor all types', async () => {
+      // The compiler of this checkout: installing one takes longer than all else here.
+      symlinkSync(join(ROOT, 'node_modules', 'typescript'), join(modules(), 'typescript'));
+      const check = (exitCode: number) => lab('check two-phase --seeds 2', exitCode);
+      expect(await withEdit(definition(), misspelling, () => check(1))).toMatch(
+        /lab\.ts:\d+:\d+: .*\n?.*'ruel'/,
+      );
+      expect(await check(0)).toContain('✓ the types are right');
+      const compiler = join(modules(), 'typescript', 'bin', 'tsc');
+      for (const folder of ['work', 'labs', 'solutions'])
+        await runIn(cwd(), process.execPath, [compiler, '-p', folder]);
+    });
+  });
+
+  test('through npx, puts work where it is called', async () => {
+    const cwd = subfolder('by-npx');
+    await runIn(cwd, 'npx', ['--yes', `--package=${tarball}`, 'lab', 'start', 'kv-server']);
+    expect(existsSync(join(cwd, 'work', 'kv-server', 'server.ts'))).toBe(true);
+  });
+
+  test('installed globally, stays as it is, and finds the work of version 0.1.0', async () => {
+    const prefix = subfolder('prefix');
+    await runIn(base(), 'npm', ['install', '--global', '--prefix', prefix, '--no-audit', tarball]);
+    const installed = digestOf(prefix);
+    const [lab, cwd] = [join(prefix, 'bin', 'lab'), subfolder('global')];
+    await runIn(cwd, lab, ['start', 'kv-server']);
+    await runIn(cwd, lab, ['new', 'two-phase']);
+    await runIn(cwd, lab, ['check', 'two-phase', '--seeds', '2']);
+    expect(existsSync(join(cwd, 'work', 'kv-server', 'server.ts'))).toBe(true);
+    expect(digestOf(prefix)).toBe(installed);
+
+    // Version 0.1.0 kept work beside node_modules, from wherever it was called.
+    writeFileSync(join(subfolder('prefix/lib/work/kv-server'), 'server.ts'), '// TODO: mine\n');
+    expect(await runIn(subfolder('elsewhere'), lab, ['status', 'kv-server'])).toContain(
+      'TODO: mine',
+    );
+  });
+});
