@@ -19,6 +19,7 @@ test.skipIf(why)(`a reader steps, evaluates, branches and returns${why}`, async 
   const page = await browser.newPage({ offline: true });
   page.setDefaultTimeout(0);
   await page.setContent(await pageOf(data));
+  await page.waitForSelector('.behaviour strong');
   const actions = () => page.locator('.behaviour strong').allTextContents();
   const found = ['begins', 'Acquire(a)', 'Expire', 'Acquire(b)', 'Write(b)', 'Write(a)'];
   expect(await actions()).toEqual(found);

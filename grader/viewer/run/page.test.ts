@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { samplePage } from '../../testing/page.ts';
+import { embeddedDataOf } from '../shared/build-page.ts';
 import { pageData } from './convert.ts';
-import { pageOf, unpacked } from './page.ts';
+import { pageOf } from './page.ts';
 
 const options = samplePage();
 const data = pageData(options);
 
 test('the page holds the run as data, and nothing of it as markup', async () => {
   const page = await pageOf(options);
-  expect(unpacked(page)).toEqual(data);
+  expect(embeddedDataOf(page)).toEqual(data);
   expect(data.events).toHaveLength(options.replay.trace.length + 1);
   expect(data.finding?.evidence).toContain('</script>');
   expect(page).not.toContain('alert(1)');

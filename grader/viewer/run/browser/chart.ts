@@ -1,6 +1,6 @@
 /** What was measured over time: one curve per measurement, and lines where something happened. */
 import type { Chart } from '../../../results/report.ts';
-import { draw, make } from './dom.ts';
+import { draw, make } from '../../shared/browser/dom.ts';
 
 const WIDTH = 440;
 const LEFT = 118;

@@ -4,8 +4,8 @@
  * well as a hundred. Time between rows is not to scale; each row has its time.
  */
 import { inSeconds } from '../../../results/text.ts';
+import { type Attributes, draw, make } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
-import { type Attributes, draw, make } from './dom.ts';
 import type { Arrow, Band, Operation, Rows } from './model.ts';
 import type { Run } from './run.ts';
 import { symbol } from './symbols.ts';

@@ -1,9 +1,9 @@
 /** What is wrong with the run, at the top of the panel: rule, evidence, story, question, command. */
 
 import { inSeconds } from '../../../results/text.ts';
+import { draw, link, make } from '../../shared/browser/dom.ts';
 import type { PageData, PageFinding, PageOperation } from '../data.ts';
 import { chartOf } from './chart.ts';
-import { draw, link, make } from './dom.ts';
 
 export function findingOf(data: PageData, goTo: (event: number) => void): HTMLElement {
   const { finding, verdict, command, shrunk } = data;

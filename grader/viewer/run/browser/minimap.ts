@@ -1,5 +1,5 @@
 /** The whole run on one strip: where leaders were, where faults struck, where the rule broke. */
-import { make } from './dom.ts';
+import { make } from '../../shared/browser/dom.ts';
 import type { Band, Rows } from './model.ts';
 import type { Run } from './run.ts';
 

@@ -1,6 +1,6 @@
 /** The panel below the finding: the chosen event in full, where it comes from, and the node's state. */
 import { seconds } from '../../../results/text.ts';
-import { draw, link, make } from './dom.ts';
+import { draw, link, make } from '../../shared/browser/dom.ts';
 import { LATE_MS } from './model.ts';
 import { type Run, readable } from './run.ts';
 import { symbol } from './symbols.ts';

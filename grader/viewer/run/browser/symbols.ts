@@ -1,5 +1,5 @@
 /** What marks an event on its lane. Shapes, not colours alone. */
-import { draw } from './dom.ts';
+import { draw } from '../../shared/browser/dom.ts';
 
 /** Square: a crash or a pause; ring: a start; diamond: an output or a new role; triangle: a client. */
 export function symbol(parent: Element, kind: string, x: number, y: number): void {

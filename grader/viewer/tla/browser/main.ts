@@ -1,15 +1,14 @@
 /** The page of a specification: puts its parts together, and keeps them up to date with what the reader does. */
-import { link, make } from '../../run/browser/dom.ts';
+import { link, make } from '../../shared/browser/dom.ts';
+import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { PageData } from '../data.ts';
 import { Checker, type ReplyTo } from './checker.ts';
 import { behaviourView, sourceView, stateView, watchesView, waysView } from './views.ts';
 import { following, taking, type Walk } from './walk.ts';
 
-const carried = (id: string) => JSON.parse(document.getElementById(id)?.textContent ?? '');
-
-const data: PageData = carried('data');
+const data = await readEmbedded<PageData>('data');
 const { model } = data;
-const checker = new Checker(model, carried('worker'));
+const checker = new Checker(model, await readEmbedded<string>('worker'));
 const found: Walk = { steps: data.steps, loopsTo: data.loopsTo, chosen: data.steps.length - 1 };
 
 let walk = found;

@@ -3,7 +3,7 @@
 import { changesBetween } from '../../../tla/changes.ts';
 import { formatWhole } from '../../../tla/values/format.ts';
 import { revived } from '../../../tla/values/portable.ts';
-import { link, make } from '../../run/browser/dom.ts';
+import { link, make } from '../../shared/browser/dom.ts';
 import type { Evaluated, Line, PageModel, PageStep } from '../data.ts';
 import type { ReplyTo } from './checker.ts';
 import { isSameState, isTaken, type Walk } from './walk.ts';

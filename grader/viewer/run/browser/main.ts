@@ -1,7 +1,9 @@
 /** The page of one run: filters above, the diagram, what was wrong beside it. Runs in a browser. */
+
+import { make } from '../../shared/browser/dom.ts';
+import { readEmbedded } from '../../shared/browser/embedded.ts';
 import type { PageData } from '../data.ts';
 import { Diagram } from './diagram.ts';
-import { make } from './dom.ts';
 import { findingOf } from './finding.ts';
 import { Minimap } from './minimap.ts';
 import {
@@ -20,7 +22,7 @@ import { Run } from './run.ts';
 /** More lanes than this leave no room for words. */
 const NODES_MAX = 10;
 
-const data = await unpack();
+const data = await readEmbedded<PageData>('data');
 const run = new Run(data);
 /** Timers and disk operations rarely tell much; without messages, the disk is all there is. */
 const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);
@@ -42,14 +44,6 @@ const diagram = new Diagram(run, nodeHeads(), {
   scroll: () => minimap.frame(diagram.sight),
 });
 const minimap = new Minimap(run, (row) => diagram.scrollTo(row));
-
-/** The page carries its data packed, see `pageOf`. */
-async function unpack(): Promise<PageData> {
-  const base64 = document.querySelector('#data')?.textContent ?? '';
-  const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-  return new Response(stream).json();
-}
 
 /** All of them; when there are very many, those that the finding names. */
 function nodesAtFirst(): Set<number> {
