@@ -9,13 +9,14 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { commitmentOf, parseSeedSet } from '../grader/grading/seed-set.ts';
 import type { SimulatedLab } from '../grader/lab/lab.ts';
 import { readText } from '../grader/os/files.ts';
+import { stateFile } from '../grader/os/workspace.ts';
 import { runNamed } from '../grader/questions/write-up.ts';
 import { namesFor } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/explanation.ts';
 import { keptSchedule, planFor, readSchedule, type Schedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
-import { changeState, openState, readState, type State, stateFile } from './workspace/state.ts';
+import { changeState, openState, readState, type State } from './workspace/state.ts';
 
 const stored = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
 const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));

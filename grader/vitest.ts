@@ -1,19 +1,22 @@
 /**
- * A lab as vitest tests, one per scenario, for editors that run tests: `npx vitest run labs/raft`
- * grades `work/raft`. Runs in the test's own process, so a breakpoint in a student's file works.
+ * Presents a lab as vitest tests, one per scenario, for editors that run tests: `npx vitest run
+ * labs/raft` grades `work/raft`. Scenarios run in the test's own process, so breakpoints in a
+ * student's files work.
  */
 import { existsSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
-import { simulated } from './lab/lab.ts';
+import { afterAll, describe, expect, test } from 'vitest';
+import { type Lab, seedCounts, simulated } from './lab/lab.ts';
 import { loadLab } from './lab/load.ts';
-import { findWorkspace } from './os/workspace.ts';
+import { readText } from './os/files.ts';
+import { solutionFolder } from './os/paths.ts';
+import { findWorkspace, stateFile } from './os/workspace.ts';
 import type { Finding } from './results/report.ts';
 import { openLoaded } from './runners/simulation/open.ts';
 import { loadSubmission } from './submission/load.ts';
 
-/** Defines the tests of a lab; only says so when the lab has not been started. */
+/** Defines the tests of a lab, or one skipped test with a hint if the lab has not been started. */
 export async function labAsTests(
   slug: string,
   folder = join(findWorkspace(), 'work', slug),
@@ -23,27 +26,28 @@ export async function labAsTests(
     test.skip(`${slug} is not started: npx lab start ${slug}`, () => {});
     return;
   }
-  const submission = await loadSubmission(lab, folder);
+  const submission = await loadSubmission(lab, folder, { uses: chosenReferences(lab) });
   if ('problems' in submission) {
     test(`${lab.entry} can be loaded`, () => expect(submission.problems).toEqual([]));
     return;
   }
-  const session = await openLoaded(lab, submission.loaded, {
-    ...(inspector.url() === undefined ? {} : { debugging: folder }),
-  });
-  for (const part of lab.parts) {
+  const isDebugging = inspector.url() !== undefined;
+  const session = await openLoaded(
+    lab,
+    submission.loaded,
+    isDebugging ? { debugging: folder } : {},
+  );
+  afterAll(() => session.close());
+  // Vitest fails an empty suite, which a part that has only questions would be.
+  for (const part of lab.parts.filter(({ scenarios }) => scenarios.length > 0)) {
     describe(`${part.id}  ${part.title}`, () => {
       for (const scenario of part.scenarios) {
         test(`${scenario.id}  ${scenario.title}`, { timeout: 0 }, async () => {
-          const seeds = scenario.seeds?.test ?? 5;
-          for (let seed = 1; seed <= seeds; seed++) {
-            const { result } = await session.run(scenario, seed);
-            if (result.verdict === 'passed') continue;
-            throw new Error(
-              result.finding
-                ? explain(result.finding, `lab replay ${slug} ${scenario.id} --seed ${seed}`)
-                : result.undecided,
-            );
+          for (let seed = 1; seed <= seedCounts(lab, scenario).test; seed++) {
+            const { verdict, finding, undecided } = (await session.run(scenario, seed)).result;
+            if (verdict === 'passed') continue;
+            const replayCommand = `npx lab replay ${slug} ${scenario.id} --seed ${seed}`;
+            throw new Error(finding ? formatFinding(finding, replayCommand) : undecided);
           }
         });
       }
@@ -51,11 +55,28 @@ export async function labAsTests(
   }
 }
 
-function explain(finding: Finding, command: string): string {
+/**
+ * The reference solutions that the last `--with-reference` chose, by slug. `lab test` and
+ * `lab replay` use them too, so all three run the same code.
+ */
+function chosenReferences({ slug, uses = [] }: Lab): Record<string, string> {
+  let chosen: string[];
+  try {
+    const { labs } = JSON.parse(readText(stateFile(findWorkspace())));
+    chosen = labs[slug].reference.split(/\s*,\s*/);
+  } catch {
+    // Nothing was chosen, or the file is damaged, which the `lab` command reports.
+    return {};
+  }
+  const references = uses.filter((used) => chosen.includes(used));
+  return Object.fromEntries(references.map((used) => [used, solutionFolder(used)]));
+}
+
+function formatFinding(finding: Finding, replayCommand: string): string {
   return [
     finding.rule,
     `Evidence  ${finding.evidence}`,
     `Look at   ${finding.lookAt ?? ''}`,
-    `Replay    npx ${command}`,
+    `Replay    ${replayCommand}`,
   ].join('\n');
 }

@@ -86,7 +86,8 @@ class Watch {
       process.stdin.on('keypress', this.#onKey);
       process.stdin.resume();
     }
-    this.#test(undefined);
+    // A save before the initial scan has ended raises no event, so the first run waits for it.
+    this.#files.once('ready', () => this.#test(undefined));
     return ended;
   }
 

@@ -24,8 +24,10 @@ export function typeSettings(): { extends: string; compilerOptions: Record<strin
     extends: join(ROOT, 'tsconfig.json'),
     compilerOptions: {
       // All code is modules, whatever the package.json above it says.
-      ...{ module: 'esnext', moduleResolution: 'bundler' },
-      ...{ paths: Object.fromEntries(paths), typeRoots: [dirname(dirname(ofNode))] },
+      module: 'esnext',
+      moduleResolution: 'bundler',
+      paths: Object.fromEntries(paths),
+      typeRoots: [dirname(dirname(ofNode))],
     },
   };
 }

@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult, Verdict } from '../../grader/results/report.ts';
 import { writeProgram } from '../../grader/testing/program.ts';
 import {
@@ -13,7 +14,6 @@ import {
   readState,
   recordReport,
   type State,
-  stateFile,
 } from './state.ts';
 
 let root: string;

@@ -2,9 +2,9 @@
  * Progress in `.lab/state.json`: readable, versioned, safe to copy to another machine. Scores are
  * the best ever reached with the default seeds; a lucky run of fewer seeds does not count.
  */
-import { join } from 'node:path';
 import { z } from 'zod';
 import { readText, writeWhole } from '../../grader/os/files.ts';
+import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { keepDamaged, keepIfPossible, tellDamage } from './damage.ts';
@@ -79,10 +79,6 @@ const FORMAT: StoredFormat<State> = {
   }),
   migrations: [],
 };
-
-export function stateFile(root: string): string {
-  return join(root, '.lab', 'state.json');
-}
 
 /** What is whole in a file of progress. @throws {UsageError} when a later version of the lab wrote it */
 export function openState(file: string): { state: State; damage: readonly string[] } {

@@ -43,7 +43,7 @@ export const solutionFolder = (slug: string): string => join(homeOf(slug), 'solu
  * workspaces keep their alternatives in `second.ts`, `third.ts` and `independent/`.
  */
 export const testsTheGrader = (path: string): boolean =>
-  /^((mutants|variants|idle|second|third)\.ts$|(alternatives|independent)\/|[^/]+\.txt$)/.test(
+  /^((mutants|variants|idle|second|third)\.ts$|(alternatives|independent)[\\/]|[^\\/]+\.txt$)/.test(
     path,
   );
 

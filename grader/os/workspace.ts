@@ -19,6 +19,9 @@ export function findWorkspace(cwd = process.cwd()): string {
   return nearest(from, hasWork) ?? (isUsable(beside) ? beside : from);
 }
 
+/** The file with the progress and the remembered choices of a workspace. */
+export const stateFile = (workspace: string): string => join(workspace, '.lab', 'state.json');
+
 function nearest(from: string, isIt: (folder: string) => boolean): string | undefined {
   for (let folder = from; ; folder = dirname(folder)) {
     if (isIt(folder)) return folder;

@@ -1,0 +1,111 @@
+/** Runs the real `lab test --watch` in a temporary workspace, and edits files as a student does. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ROOT, solutionFolder } from '../../grader/os/paths.ts';
+import mutants from '../../solutions/kv-server/mutants.ts';
+
+const LAB = 'kv-server';
+/** The last line of each result. */
+const FOOTER = 'Ctrl-C quits\n';
+
+function createWorkspace(): { root: string; folder: string } {
+  const root = mkdtempSync(join(tmpdir(), 'faultlab-watch-'));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  writeFileSync(join(root, 'package.json'), '{"name": "faultlab"}');
+  const folder = join(root, 'work', LAB);
+  cpSync(solutionFolder(LAB), folder, { recursive: true });
+  return { root, folder };
+}
+
+function startWatching(root: string, ...args: string[]) {
+  const command = [join(ROOT, 'bin', 'lab.mjs'), 'test', LAB, '--watch', '--jobs', '1', ...args];
+  const env = { ...process.env, NO_COLOR: '1' };
+  const child = spawn(process.execPath, command, { cwd: root, env });
+  const closed = once(child, 'close');
+  onTestFinished(async () => {
+    child.kill();
+    await closed;
+  });
+  const output = { stdout: '', stderr: '' };
+  for (const stream of ['stdout', 'stderr'] as const) {
+    child[stream].setEncoding('utf8').on('data', (text: string) => {
+      output[stream] += text;
+    });
+  }
+  let resultCount = 0;
+  return {
+    /** Waits for the next complete result, and returns its text. */
+    async nextResult(): Promise<string> {
+      while (output.stdout.split(FOOTER).length <= resultCount + 1) {
+        const hasExited = await Promise.race([
+          once(child.stdout, 'data').then(() => false),
+          closed.then(() => true),
+        ]);
+        if (hasExited) throw new Error(`lab exited early:\n${output.stdout}${output.stderr}`);
+      }
+      return output.stdout.split(FOOTER)[resultCount++] as string;
+    },
+    async stop(signal: NodeJS.Signals) {
+      child.kill(signal);
+      const [code] = await closed;
+      // A slow run logs its progress on stderr.
+      return { code, errors: output.stderr.replaceAll(/^lab: \d+\/\d+ runs.*\n/gm, '') };
+    },
+  };
+}
+
+/** The ids of the scenarios that a result lists, in order. */
+const scenariosIn = (result: string) => [
+  ...new Set([...result.matchAll(/^\s*[✓✗] ([A-Z]\d+) /gm)].map(([, id]) => id)),
+];
+
+test('each save reruns the failing scenario until it passes', { tags: ['long'] }, async () => {
+  const { root, folder } = createWorkspace();
+  const mutant = mutants.find(({ killedBy, edit }) => killedBy[0] === 'B' && edit.length === 1);
+  const [edit] = mutant?.edit ?? [];
+  if (mutant === undefined || edit === undefined) throw new Error('no suitable mutant');
+  const failing = mutant.killedBy;
+  const file = join(folder, edit.file);
+  const correct = readFileSync(file, 'utf8');
+  const broken = correct.replace(edit.find, () => edit.replace);
+  writeFileSync(file, broken);
+
+  const watcher = startWatching(root, 'A1', failing);
+  const first = await watcher.nextResult();
+  expect(first).toContain(`${LAB} all scenarios`);
+  expect(scenariosIn(first)).toEqual(['A1', failing]);
+  expect(first).toContain(`lab replay ${LAB} ${failing} --seed`);
+
+  writeFileSync(file, `${broken}\n// still broken\n`);
+  const second = await watcher.nextResult();
+  expect(scenariosIn(second)).toEqual([failing]);
+  expect(second).toContain(`✗ ${failing}`);
+
+  // A new session remembers the failure, and runs that scenario before the others.
+  expect(await watcher.stop('SIGINT')).toEqual({ code: 0, errors: '' });
+  const restarted = startWatching(root, 'A1', failing);
+  expect(scenariosIn(await restarted.nextResult())).toEqual([failing, 'A1']);
+
+  writeFileSync(file, correct);
+  expect(await restarted.nextResult()).toContain(`${failing} passes now`);
+  expect(await restarted.stop('SIGINT')).toEqual({ code: 0, errors: '' });
+});
+
+test('a syntax error is reported, and watching goes on', { tags: ['long'] }, async () => {
+  const { root, folder } = createWorkspace();
+  const file = join(folder, 'server.ts');
+  const correct = readFileSync(file, 'utf8');
+  const watcher = startWatching(root, 'A1');
+  expect(await watcher.nextResult()).toContain('✓ A1');
+
+  writeFileSync(file, 'export {');
+  expect(await watcher.nextResult()).toContain('server.ts:1:');
+
+  writeFileSync(file, correct);
+  expect(await watcher.nextResult()).toContain('✓ A1');
+  expect(await watcher.stop('SIGTERM')).toEqual({ code: 0, errors: '' });
+});
