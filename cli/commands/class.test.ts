@@ -131,15 +131,22 @@ describe('lab grade --report', () => {
 
   test('Classroom 50: a result without SUBMITTED_AT, and 0 though the submission failed', async () => {
     const facts = {
-      ...{ CLASSROOM: 'ds', ASSIGNMENT: 'kv', ASSIGNMENT_TYPE: 'individual', OWNER: 'ada' },
+      CLASSROOM: 'ds',
+      ASSIGNMENT: 'kv',
+      ASSIGNMENT_TYPE: 'individual',
+      OWNER: 'ada',
       SUBMISSION_TAG: 'submit/2026-11-26T10-00-07Z-0a1b2c3',
-      ...{ COMMIT_URL: 'c', RELEASE_URL: 'r', REVIEW_URL: 'v' },
+      COMMIT_URL: 'c',
+      RELEASE_URL: 'r',
+      REVIEW_URL: 'v',
     };
     for (const [name, value] of Object.entries(facts)) vi.stubEnv(name, value);
     vi.stubEnv('SUBMITTED_AT', undefined);
     expect(await graded({ report: [`classroom50=${at('result.json')}`] })).toBe(0);
     expect(JSON.parse(readFileSync(at('result.json'), 'utf8'))).toMatchObject({
-      ...{ schema: 'classroom50/result/v1', score: 0, 'max-score': 100 },
+      schema: 'classroom50/result/v1',
+      score: 0,
+      'max-score': 100,
       datetime: '2026-11-26T10:00:07Z',
     });
   });

@@ -70,7 +70,13 @@ export const command = defineCommand({
     const { for: forS = Number.POSITIVE_INFINITY } = options;
     const isOver = () => performance.now() - startedMs >= forS * 1000;
     const found = await hunt({
-      ...{ lab, hunts, submission, uses, firstSeed, isOver, signal: controller.signal },
+      lab,
+      hunts,
+      submission,
+      uses,
+      firstSeed,
+      isOver,
+      signal: controller.signal,
       jobs,
       onProgress: (progress) =>
         status.show(() => `${words(progress, startedMs)}  ${progress.doing}`),

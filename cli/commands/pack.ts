@@ -43,7 +43,10 @@ export const command = defineCommand({
     const references = Object.keys(referencesOf(lab, options.withReference));
     const { seedSet } = options;
     const files = gradescopeFiles({
-      ...{ lab: slug, uses: lab.uses ?? [], references, detail: detailOf(options) },
+      lab: slug,
+      uses: lab.uses ?? [],
+      references,
+      detail: detailOf(options),
       ...(seedSet === undefined ? {} : { seedSet: readText(seedSet) }),
     });
     const zip: Zippable = {};

@@ -1,7 +1,7 @@
 /** `lab tla`: checks a TLA+ specification, makes a page to explore it, or translates its PlusCal algorithm. */
-import { totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
+import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
 import type { PageData } from '../../grader/viewer/tla/data.ts';
 import { defineCommand } from '../command.ts';
 import { openInBrowser } from '../terminal/browser.ts';
@@ -16,8 +16,6 @@ const TRANSLATE_OPTIONS = {
   termination: { type: 'flag', help: 'translate: the algorithm has to end, with fair processes' },
   label: { type: 'flag', help: 'translate: add the labels that are missing' },
 } as const;
-
-const MB = 2 ** 20;
 
 export const command = defineCommand({
   summary: 'check a TLA+ specification, or translate PlusCal; needs no Java',
@@ -47,7 +45,13 @@ Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
       });
     const file = specificationFile(spec);
     const config = configFile(options.config ?? file.replace(/\.tla$/, '.cfg'));
-    const job: Job = { task, file, config, options, memoryMb: options.memory ?? most() };
+    const job: Job = {
+      task,
+      file,
+      config,
+      options,
+      memoryMb: options.memory ?? defaultMemoryLimitMb(),
+    };
     refuseMisfits(job);
     const { lines, code, page } = await work(ui, job);
     ui.out(...lines);
@@ -90,10 +94,4 @@ function configFile(config: string): string {
     what: `there is no configuration ${JSON.stringify(config)}`,
     todo: 'write one that names what to check, for example:\n        SPECIFICATION Spec\n        INVARIANT TypeOK\n      or give another file with --config',
   });
-}
-
-/** Most of what this machine, or this container, has. */
-function most(): number {
-  const allowed = process.constrainedMemory();
-  return Math.max(1024, Math.floor((0.7 * Math.min(totalmem(), allowed || Infinity)) / MB));
 }

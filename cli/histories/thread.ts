@@ -1,5 +1,11 @@
-/** The program of a thread that judges one file; see apart.ts. */
-import { parentPort, workerData } from 'node:worker_threads';
+/** The entry point of the worker thread that checks one history file. */
+import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
+import type { CheckHistoryOptions } from './case.ts';
 import { judgeFile } from './judge.ts';
 
-parentPort?.postMessage(judgeFile(workerData.file, workerData.options));
+export interface HistoryJob {
+  readonly file: string;
+  readonly options: CheckHistoryOptions;
+}
+
+serveThreadJobs(({ file, options }: HistoryJob) => judgeFile(file, options));

@@ -1,40 +1,32 @@
-/** Runs the checker in a thread of its own, so that a limit ends the thread and not the command. */
+/** Runs the built-in model checker in a worker thread, under the limits of the job. */
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { ROOT } from '../../grader/os/root.ts';
+import { runInThread } from '../../grader/os/worker-thread.ts';
 import { STACK_MB } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { afterSeconds, cutOff, type Ending, type Job, type ThreadMessage } from './job.ts';
+import { cutOff, type Ending, type Job } from './job.ts';
+import type { CheckerEvent, CheckerReply } from './thread.ts';
 
-/** Threads run JavaScript only. */
-const THREAD_FILE = join(ROOT, 'dist', 'cli', 'tla', 'thread.js');
-
-/** For the search to end by itself when the time is up. */
+/**
+ * The search checks its own deadline between states, and then reports its counts. The thread is
+ * terminated only if a single expression takes this much longer.
+ */
 const GRACE_SECONDS = 3;
 
-export function runApart(ui: Ui, job: Job): Promise<Ending> {
-  const { options, memoryMb } = job;
-  const worker = new Worker(THREAD_FILE, {
-    workerData: job,
-    resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb: memoryMb },
-  });
-  return new Promise((resolve, reject) => {
-    // The search looks at the clock between states; a single expression can take longer.
-    const late = afterSeconds(options.timeout && options.timeout + GRACE_SECONDS, () => {
-      void worker.terminate();
-      resolve(cutOff(job, 'time'));
-    });
-    worker.once('exit', () => clearTimeout(late));
-    worker.on('message', (message: ThreadMessage) => {
-      if (message.kind === 'done') resolve(message.ending);
-      else if (message.kind === 'problem') reject(new UsageError(message.text));
-      else if (message.kind === 'print' && !options.json) ui.out(message.text);
-      else ui.err(message.text);
-    });
-    worker.once('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY') resolve(cutOff(job, 'memory'));
-      else reject(error);
-    });
-  });
+export async function runApart(ui: Ui, job: Job): Promise<Ending> {
+  const { timeout: timeoutSeconds, json } = job.options;
+  const outcome = await runInThread<Job, CheckerReply, CheckerEvent>(
+    {
+      file: join(ROOT, 'dist', 'cli', 'tla', 'thread.js'),
+      heapMb: job.memoryMb,
+      stackMb: STACK_MB,
+      timeoutMs: timeoutSeconds && (timeoutSeconds + GRACE_SECONDS) * 1000,
+    },
+    job,
+    ({ kind, text }) => (kind === 'print' && !json ? ui.out(text) : ui.err(text)),
+  );
+  if (outcome.type === 'limit') return cutOff(job, outcome.limit === 'memory' ? 'memory' : 'time');
+  if ('usageError' in outcome.result) throw new UsageError(outcome.result.usageError);
+  return outcome.result;
 }

@@ -44,10 +44,6 @@ export interface Ending {
   readonly page?: PageData;
 }
 
-export type ThreadMessage =
-  | { readonly kind: 'print' | 'progress' | 'problem'; readonly text: string }
-  | { readonly kind: 'done'; readonly ending: Ending };
-
 /** For a checker that was ended from outside, and has told no counts. */
 export function cutOff({ options, memoryMb }: Job, limit: 'time' | 'memory'): Ending {
   const why =
@@ -56,17 +52,4 @@ export function cutOff({ options, memoryMb }: Job, limit: 'time' | 'memory'): En
       : `${memoryMb} MB were not enough; --memory raises that limit`;
   const json = JSON.stringify({ verdict: 'undecided', limit, notes: [why] }, null, 2);
   return { lines: [options.json ? json : `? undecided: ${why}`], code: 3 };
-}
-
-/** A timer that is longer than this fires at once. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
-
-/** @param seconds undefined for never */
-export function afterSeconds(
-  seconds: number | undefined,
-  act: () => void,
-): NodeJS.Timeout | undefined {
-  return seconds === undefined
-    ? undefined
-    : setTimeout(act, Math.min(seconds * 1000, TIMER_MAX_MS));
 }

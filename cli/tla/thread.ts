@@ -1,68 +1,74 @@
-/** The program of the thread that checks a specification, with a stack for deep recursion. */
-import { parentPort, workerData } from 'node:worker_threads';
+/** The entry point of the worker thread of `lab tla`. Its large stack allows deep recursion. */
+import { BYTES_PER_MB } from '../../grader/os/limits.ts';
+import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
 import { Explorer } from '../../grader/tla/explorer.ts';
 import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
 import { endingOf, unchecked } from './ending.ts';
-import type { Ending, Job, ThreadMessage } from './job.ts';
+import type { Ending, Job } from './job.ts';
 import { sourcesOf } from './sources.ts';
 
-/** Between two lines of progress. */
-const PROGRESS_SECONDS = 5;
-
-const job = workerData as Job;
-const sources = sourcesOf(job);
-const post = (message: ThreadMessage) => parentPort?.postMessage(message);
-
-let toldAtMs = performance.now();
-
-function onProgress({ distinct, generated, depth, waiting, workers, seconds }: Progress): void {
-  if (performance.now() - toldAtMs < PROGRESS_SECONDS * 1000) return;
-  toldAtMs = performance.now();
-  const [known, open, all] = [distinct, waiting, generated].map((count) =>
-    count.toLocaleString('en-US'),
-  );
-  const states =
-    distinct === 0
-      ? `${all} states looked at`
-      : `${known} distinct states, ${open} of them to go on from`;
-  const asked = job.options.workers ?? 1;
-  const fewer = workers < asked ? `, ${workers} of ${asked} workers` : '';
-  post({ kind: 'progress', text: `${states}, depth ${depth}, ${seconds.toFixed(0)} s${fewer}` });
+/** A line to print: the output of the specification's `Print`, or the progress of the search. */
+export interface CheckerEvent {
+  readonly kind: 'print' | 'progress';
+  readonly text: string;
 }
 
-function checked(): Ending {
+export type CheckerReply = Ending | { readonly usageError: string };
+
+const PROGRESS_INTERVAL_MS = 5000;
+
+const formatCount = (count: number) => count.toLocaleString('en-US');
+
+function formatProgress(progress: Progress, requestedWorkers = 1): string {
+  const { distinct, generated, depth, waiting, workers, seconds } = progress;
+  const states =
+    distinct === 0
+      ? `${formatCount(generated)} states looked at`
+      : `${formatCount(distinct)} distinct states, ${formatCount(waiting)} of them to go on from`;
+  const fewer = workers < requestedWorkers ? `, ${workers} of ${requestedWorkers} workers` : '';
+  return `${states}, depth ${depth}, ${seconds.toFixed(0)} s${fewer}`;
+}
+
+function runCheck(job: Job, emit: (event: CheckerEvent) => void): Ending {
   const { maxStates, timeout, simulate, depth, seed, checkpoint, workers } = job.options;
+  const sources = sourcesOf(job);
   const identity = () =>
     JSON.stringify([
       seed,
       ...[sources.specification, sources.config, ...sources.modules].map(({ text }) => text),
     ]);
   const file = checkpoint === undefined ? undefined : new CheckpointFile(checkpoint, identity);
+  let reportedAtMs = performance.now();
   const result = check(sources, {
     limits: {
       statesMax: maxStates,
       seconds: timeout,
-      isFull: () => process.memoryUsage.rss() > job.memoryMb * 2 ** 20,
+      isFull: () => process.memoryUsage.rss() > job.memoryMb * BYTES_PER_MB,
     },
     environment: process.env,
     seed,
-    onPrint: (text) => post({ kind: 'print', text }),
+    onPrint: (text) => emit({ kind: 'print', text }),
     workers,
-    onProgress,
+    onProgress(progress) {
+      if (performance.now() - reportedAtMs < PROGRESS_INTERVAL_MS) return;
+      reportedAtMs = performance.now();
+      emit({ kind: 'progress', text: formatProgress(progress, workers) });
+    },
     checkpoints: file,
     simulation: simulate === undefined ? undefined : { runs: simulate, depth, seed },
   });
   const notes = [...result.notes];
   if (file?.statesFound)
-    notes.push(`went on from ${file.statesFound.toLocaleString('en-US')} states in ${checkpoint}`);
+    notes.push(`went on from ${formatCount(file.statesFound)} states in ${checkpoint}`);
   if (result.outcome.kind !== 'undecided') file?.discard();
   else if (file !== undefined) notes.push(`to go on, check again with --checkpoint ${checkpoint}`);
   return endingOf({ ...result, notes }, job, sources);
 }
 
-function explored(): Ending {
+function runExplore(job: Job): Ending {
+  const sources = sourcesOf(job);
   const { variables } = new Explorer(sources, { seed: job.options.seed });
   if (variables.length > 0) return unchecked(variables, job, sources);
   throw new UsageError({
@@ -71,10 +77,12 @@ function explored(): Ending {
   });
 }
 
-try {
-  post({ kind: 'done', ending: job.task === 'check' ? checked() : explored() });
-} catch (error) {
-  if (error instanceof TlaError) post({ kind: 'problem', text: explainError(error).join('\n') });
-  else if (error instanceof UsageError) post({ kind: 'problem', text: error.message });
-  else throw error;
-}
+serveThreadJobs<Job, CheckerReply, CheckerEvent>((job, emit) => {
+  try {
+    return job.task === 'check' ? runCheck(job, emit) : runExplore(job);
+  } catch (error) {
+    if (error instanceof TlaError) return { usageError: explainError(error).join('\n') };
+    if (error instanceof UsageError) return { usageError: error.message };
+    throw error;
+  }
+});

@@ -6,13 +6,14 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { readText } from '../../grader/os/files.ts';
+import { startTimeout } from '../../grader/os/limits.ts';
 import { asProblem, explainError } from '../../grader/tla/errors.ts';
 import { answerOf } from '../../grader/tla/tlc/answer.ts';
 import { CODES, type Message, MessageReader, messagesOf } from '../../grader/tla/tlc/messages.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { endingOf } from './ending.ts';
-import { afterSeconds, cutOff, type Ending, type Job } from './job.ts';
+import { cutOff, type Ending, type Job } from './job.ts';
 import { isFile, sourcesOf } from './sources.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -41,7 +42,8 @@ export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
     stoppedBy = why;
     child.kill('SIGKILL');
   };
-  const late = afterSeconds(job.options.timeout, () => stop('time'));
+  const { timeout: timeoutSeconds } = job.options;
+  const timer = startTimeout(timeoutSeconds && timeoutSeconds * 1000, () => stop('time'));
   for (const signal of SIGNALS) process.on(signal, stop);
   const reader = new MessageReader();
   const messages: Message[] = [];
@@ -60,7 +62,7 @@ export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
       todo: 'install Java 11 or later, or set JAVA_HOME; or leave out --engine tlc',
     });
   } finally {
-    clearTimeout(late);
+    clearTimeout(timer);
     for (const signal of SIGNALS) process.off(signal, stop);
     rmSync(folder, { recursive: true, force: true });
   }
@@ -93,15 +95,21 @@ function classPath(): string {
 /** @param folder for all that TLC writes */
 function argumentsOf({ file, config, options, memoryMb }: Job, folder: string): string[] {
   return [
-    ...[
-      '-XX:+UseParallelGC',
-      `-Xmx${memoryMb}m`,
-      `-Djava.io.tmpdir=${folder}`,
-      '-Duser.language=en',
-    ],
-    ...['tlc2.TLC', '-tool', '-noGenerateSpecTE', '-metadir', join(folder, 'states')],
-    ...['-workers', `${options.workers ?? 'auto'}`, ...(options.deadlock ? [] : ['-deadlock'])],
-    ...['-config', resolve(config), resolve(file)],
+    '-XX:+UseParallelGC',
+    `-Xmx${memoryMb}m`,
+    `-Djava.io.tmpdir=${folder}`,
+    '-Duser.language=en',
+    'tlc2.TLC',
+    '-tool',
+    '-noGenerateSpecTE',
+    '-metadir',
+    join(folder, 'states'),
+    '-workers',
+    `${options.workers ?? 'auto'}`,
+    ...(options.deadlock ? [] : ['-deadlock']),
+    '-config',
+    resolve(config),
+    resolve(file),
   ];
 }
 

@@ -1,6 +1,7 @@
 /** Bulk runs go on when one of their processes dies, and say what was lost with it. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { BULK_WORKER_FILE, ROOT } from '../os/paths.ts';
 import { performAll } from './bulk-runs.ts';
@@ -20,6 +21,8 @@ test('what was lost with its process is undecided, and the rest is done by anoth
   const tasks = Array.from({ length: 40 }, () => task);
   const rules: (string | undefined)[] = [];
   const all = performAll(tasks, (_, [cell]) => rules.push(cell?.failures[0]?.ruleId));
+  // The workers are forked in microtasks.
+  await setImmediate();
   const found = execFileSync('pgrep', ['-P', `${process.pid}`, '-f', 'bulk-worker'], {
     encoding: 'utf8',
   });

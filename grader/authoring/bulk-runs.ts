@@ -3,13 +3,13 @@
  * wrong one must fail) and the soundness check (no right one may). For code of the course itself:
  * one warm process tries many submissions, and nothing keeps them apart as a grading does.
  */
-import { type ChildProcess, fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { findScenario, simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { BULK_WORKER_FILE, solutionFolder } from '../os/paths.ts';
+import { WorkerProcess } from '../os/worker-process.ts';
 import { SIMULATION_FLAGS } from '../realm/flags.ts';
 import { openSession } from '../runners/simulation/open.ts';
 
@@ -41,8 +41,6 @@ export interface Task {
   readonly stopAtFailure: boolean;
 }
 
-export type TaskReply = { readonly cells: readonly Cell[] } | { readonly error: string };
-
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
 export async function performTask(task: Task): Promise<Cell[]> {
   const { lab: slug, edit, scenarios, stopAtFailure } = task;
@@ -70,8 +68,8 @@ export async function performTask(task: Task): Promise<Cell[]> {
 }
 
 /** The cells of a task that its process did not survive. */
-function lost({ scenarios }: Task, code: number | null, signal: string | null): Cell[] {
-  const evidence = `the process that ran it ended with ${signal ?? `code ${code}`}`;
+function lost({ scenarios }: Task, cause: string): Cell[] {
+  const evidence = `the process that ran it ended with ${cause}`;
   return scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => {
     const failure: BadSeed = { seed, verdict: 'undecided', ruleId: 'process-ended', evidence };
     return { scenario: id, seeds, failures: [failure] };
@@ -86,36 +84,22 @@ export async function performAll<T extends Task>(
   tasks: readonly T[],
   onDone: (task: T, cells: readonly Cell[]) => void,
 ): Promise<void> {
-  const waiting = tasks.values();
-  const work = async () => {
-    let child: ChildProcess | undefined;
-    for (const task of waiting) {
-      child ??= fork(BULK_WORKER_FILE, {
-        execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
-      });
-      const answer = await ask(child, task);
-      if ('error' in answer) {
-        child.disconnect();
-        throw new Error(answer.error);
+  const queue = tasks.values();
+  const drainQueue = async () => {
+    const worker = new WorkerProcess<Task, Cell[]>({
+      file: BULK_WORKER_FILE,
+      execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
+    });
+    try {
+      for (const task of queue) {
+        const outcome = await worker.run(task);
+        if (outcome.type === 'error') throw new Error(outcome.stack);
+        onDone(task, outcome.type === 'result' ? outcome.result : lost(task, outcome.cause));
       }
-      // A child that has ended may still count as connected.
-      if (child.exitCode !== null || child.signalCode !== null) child = undefined;
-      onDone(task, answer.cells);
+    } finally {
+      worker.kill();
     }
-    child?.disconnect();
   };
-  const size = Math.min(tasks.length, availableParallelism());
-  await Promise.all(Array.from({ length: size }, work));
-}
-
-function ask(child: ChildProcess, task: Task): Promise<TaskReply> {
-  return new Promise((resolve) => {
-    const settle = (answer: TaskReply) => {
-      child.removeAllListeners();
-      resolve(answer);
-    };
-    child.on('message', (answer: TaskReply) => settle(answer));
-    child.on('exit', (code, signal) => settle({ cells: lost(task, code, signal) }));
-    child.send(task);
-  });
+  const workerCount = Math.min(tasks.length, availableParallelism());
+  await Promise.all(Array.from({ length: workerCount }, drainQueue));
 }

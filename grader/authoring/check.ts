@@ -214,8 +214,13 @@ function gradeWhole(
   options: Pick<GradeOptions, 'only' | 'edits' | 'jobs'> = {},
 ): Promise<Report> {
   return grade({
-    ...{ lab: lab.slug, submission, seeds, uses: usesOf(lab), shrinkBudget: 0 },
-    ...{ evenIfBlocked: true, only: scenariosOf(lab).map(({ id }) => id) },
+    lab: lab.slug,
+    submission,
+    seeds,
+    uses: usesOf(lab),
+    shrinkBudget: 0,
+    evenIfBlocked: true,
+    only: scenariosOf(lab).map(({ id }) => id),
     ...options,
   });
 }

@@ -20,7 +20,10 @@ export function gradescopeFiles(options: GradescopeOptions): ReadonlyMap<string,
   const { lab, uses, references, detail, seedSet } = options;
   const template = (name: string) => readFileSync(join(ROOT, 'docs', 'templates', name));
   const words = [
-    ...['--lab', lab, '--detail', detail],
+    '--lab',
+    lab,
+    '--detail',
+    detail,
     ...(references.length > 0 ? ['--with-reference', references.join(',')] : []),
     ...(seedSet === undefined ? [] : ['--seed-set', '../seeds.json']),
   ];

@@ -1,88 +1,48 @@
 /**
- * Bundles other people's submissions in a process of its own, which lives as long as this one and is started
- * again when it dies. So a text that brings a compiler down costs its author a build problem, and others nothing.
+ * Bundles untrusted submissions in a worker process (`main.ts`). Source code that crashes the
+ * compiler then costs its author a build problem, and affects nobody else.
  */
-import { type ChildProcess, fork } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { ROOT } from '../os/paths.ts';
+import { WorkerProcess } from '../os/worker-process.ts';
 import type { Bundled } from './bundle.ts';
 import type { LoadOptions } from './load.ts';
-import type { FromBundler } from './main.ts';
-import { makeQueue } from './watched.ts';
 
-const FILE = join(ROOT, 'dist', 'grader', 'bundler', 'main.js');
+/** A crash may be the machine's fault, so a submission is blamed only if it happens again. */
+const ATTEMPTS = 2;
 
-/** Far beyond the limits that the process itself keeps; counted in looks, as these are. */
-const LOOK_EVERY_MS = 1000;
-const LOOKS_MAX = 60;
+let bundler: WorkerProcess<LoadOptions, Bundled> | undefined;
 
-const inTurn = makeQueue();
-let running: ChildProcess | undefined;
-
-/** Whatever is wrong with a submission comes back as problems. @throws {Error} when the machine is at fault */
-export async function bundleApart(options: LoadOptions): Promise<Bundled> {
-  const job = { ...options, folder: resolve(options.folder) };
-  const answer = await inTurn(async () => (await attempt(job)) ?? (await attempt(job)));
-  if (answer?.type === 'bundled') return answer.bundled;
-  const text = 'the compiler breaks down on this submission, each time';
-  return { problems: [{ where: options.entry, text, advice: 'Hand in ordinary source code.' }] };
-}
-
-/** Undefined when the process has died of it, or had to be ended. */
-async function attempt(job: LoadOptions): Promise<FromBundler | undefined> {
-  // It may have died since.
-  if (!running?.connected) running = await start();
-  const child = running;
-  child.ref();
-  child.channel?.ref();
-  child.send(job);
-  const answer = await nextAnswer(child);
-  if (answer === undefined) end(child);
-  child.unref();
-  child.channel?.unref();
-  return answer;
-}
-
-async function start(): Promise<ChildProcess> {
-  // A debugger of the command has no business here.
+function createBundler(): WorkerProcess<LoadOptions, Bundled> {
+  // The child must not inherit a debugger that is attached to the command.
   const { NODE_OPTIONS: _, ...env } = process.env;
-  const child = fork(FILE, [], {
-    // What V8 can only just read here, it can read in a worker as well.
+  return new WorkerProcess({
+    file: join(ROOT, 'dist', 'grader', 'bundler', 'main.js'),
+    // The stack is smaller than a simulation worker's, so whatever V8 parses here, it parses there.
     execArgv: ['--no-warnings', '--stack-size=800'],
     env,
-    // Ctrl-C is for the command, which may want to finish what it is doing.
+    // Ctrl-C must reach only the command, which may want to finish its current work.
     detached: process.platform !== 'win32',
-    // An esbuild that dies prints pages.
+    // esbuild prints pages of stack traces when it crashes.
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-  });
-  if ((await nextAnswer(child)) !== undefined) return child;
-  end(child);
-  throw new Error('the process that bundles submissions cannot be started; try: lab doctor');
-}
-
-/** Undefined when there is none before the process ends, or for a minute. */
-function nextAnswer(child: ChildProcess): Promise<FromBundler | undefined> {
-  return new Promise((resolve) => {
-    let looks = 0;
-    const settle = (answer?: FromBundler) => {
-      clearInterval(timer);
-      child.off('message', settle).off('exit', onEnd).off('error', onEnd);
-      resolve(answer);
-    };
-    const onEnd = () => settle();
-    const timer = setInterval(() => ++looks > LOOKS_MAX && settle(), LOOK_EVERY_MS);
-    child.on('message', settle).on('exit', onEnd).on('error', onEnd);
+    // This is a last resort: the child enforces much lower limits on esbuild itself.
+    timeoutSeconds: 60,
   });
 }
 
-/** With esbuild, which is in its group. */
-function end(child: ChildProcess): void {
-  running = undefined;
-  try {
-    if (child.pid !== undefined && process.platform !== 'win32')
-      process.kill(-child.pid, 'SIGKILL');
-    else child.kill('SIGKILL');
-  } catch {
-    // It has ended by itself.
+/**
+ * Returns whatever is wrong with the submission as problems.
+ * @throws {Error} if the machine is at fault
+ */
+export async function bundleApart(options: LoadOptions): Promise<Bundled> {
+  bundler ??= createBundler();
+  const job = { ...options, folder: resolve(options.folder) };
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const outcome = await bundler.run(job);
+    if (outcome.type === 'result') return outcome.result;
+    if (outcome.type === 'lost' && outcome.during === 'start')
+      throw new Error('the process that bundles submissions cannot be started; try: lab doctor');
   }
+  const text = 'the compiler breaks down on this submission, each time';
+  return { problems: [{ where: options.entry, text, advice: 'Hand in ordinary source code.' }] };
 }

@@ -6,7 +6,9 @@ import { emptyLab, scenarioOf } from '../testing/run.ts';
 import { gradeParts } from './parts.ts';
 
 const partOf = (id: string, scenarios: readonly string[], needs: readonly string[] = []) => ({
-  ...{ id, title: id, needs },
+  id,
+  title: id,
+  needs,
   scenarios: scenarios.map((one) => ({ ...scenarioOf({ run() {} }), id: one })),
 });
 
@@ -28,7 +30,9 @@ function grading() {
     lab,
     runner,
     {
-      ...{ lab: lab.slug, submission: '', seeds: { list: [1] } },
+      lab: lab.slug,
+      submission: '',
+      seeds: { list: [1] },
       onProgress: (step) => step.type === 'scenario' && told.push(step.result.id),
     },
     Promise.resolve(undefined),

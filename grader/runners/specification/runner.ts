@@ -1,58 +1,55 @@
-/** Runs the scenarios of a lab about a specification: in a thread, with limits of time and memory. */
+/** Runs the scenarios of a specification lab in a worker thread, under time and memory limits. */
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import type { Loaded } from '../../bundler/load.ts';
 import { type SpecificationLab, scenariosOf } from '../../lab/lab.ts';
 import { ROOT } from '../../os/root.ts';
+import { type ThreadOutcome, WorkerThread } from '../../os/worker-thread.ts';
 import type { BuildProblem, SeedResult } from '../../results/report.ts';
 import type { Runner } from '../runner.ts';
-import type { Specification } from './judge.ts';
 import { openSpecification } from './open.ts';
-import type { ThreadAnswer, ThreadJob } from './thread.ts';
+import type { SpecificationJob, SpecificationReply } from './thread.ts';
 
-/** Threads run JavaScript only. */
-const THREAD_FILE = join(ROOT, 'dist', 'grader', 'runners', 'specification', 'thread.js');
-
-/** One scenario takes a second at most. What needs so much has no end, on whatever machine. */
+/** A scenario takes at most a second, so one that needs this much is endless on any machine. */
 const CPU_MAX_MS = 5000;
-/** Then the machine is too busy to tell. */
+/** A job that waits this long without reaching the CPU limit is undecided: the machine is busy. */
 const TIMEOUT_MS = 120_000;
-const LOOK_EVERY_MS = 250;
-const MEMORY_MB = 512;
-/** Recursive operators of a specification are recursive functions. */
+const HEAP_MB = 512;
+/** Recursive operators of a specification are compiled to recursive functions. */
 const STACK_MB = 64;
 
-/** Runners with a job under way. Node knows only the CPU of the whole process, so each is charged a share. */
-const busy = new Set<SpecificationRunner>();
-
-/** Why a thread did not answer. */
-interface CutOff {
-  readonly type: 'cut off';
-  readonly why: string;
-  /** Or else the machine did not get to it. */
-  readonly isOwnFault: boolean;
+/** Why a job ended without a result. */
+interface Interruption {
+  readonly reason: string;
+  /** False if the machine or the grader is at fault. */
+  readonly isSubmissionAtFault: boolean;
 }
 
 export class SpecificationRunner implements Runner {
-  readonly #specification: Specification;
+  readonly #lab: SpecificationLab;
   readonly #cpuMaxMs: number;
-  #worker: Worker | undefined;
-  #isClosed = false;
-  /** Ends the job under way. */
-  #settle: (answer: ThreadAnswer | CutOff) => void = () => {};
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #thread: WorkerThread<SpecificationJob, SpecificationReply>;
 
   constructor(lab: SpecificationLab, loaded: Loaded, cpuMaxMs = CPU_MAX_MS) {
+    this.#lab = lab;
     this.#cpuMaxMs = cpuMaxMs;
-    this.#specification = openSpecification(lab, loaded);
+    this.#thread = new WorkerThread({
+      file: join(ROOT, 'dist', 'grader', 'runners', 'specification', 'thread.js'),
+      workerData: openSpecification(lab, loaded),
+      env: {},
+      heapMb: HEAP_MB,
+      stackMb: STACK_MB,
+      cpuMs: cpuMaxMs,
+      timeoutMs: TIMEOUT_MS,
+    });
   }
 
   async problems(): Promise<readonly BuildProblem[]> {
-    const answer = await this.#ask({ type: 'problems' });
-    if (answer.type === 'problems') return answer.problems;
-    // What is the machine's fault, each scenario will say.
-    if (answer.type !== 'cut off' || !answer.isOwnFault) return [];
-    return [{ where: this.#specification.lab.entry, text: `it cannot be read: ${answer.why}` }];
+    const outcome = await this.#thread.run({ type: 'problems' });
+    if (outcome.type === 'result') return outcome.result as readonly BuildProblem[];
+    const { reason, isSubmissionAtFault } = this.#interruptionOf(outcome);
+    // If the machine is at fault, each scenario reports that.
+    if (!isSubmissionAtFault) return [];
+    return [{ where: this.#lab.entry, text: `it cannot be read: ${reason}` }];
   }
 
   async runSeeds(
@@ -60,89 +57,46 @@ export class SpecificationRunner implements Runner {
     [seed = 1]: readonly number[],
     { onSeed }: { onSeed: (result: SeedResult) => void },
   ): Promise<readonly SeedResult[]> {
-    const { lab } = this.#specification;
-    const scenario = scenariosOf(lab).find((one) => one.id === id);
-    if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
-    const answer = await this.#ask({ type: 'judge', scenario });
-    const result = answer.type === 'result' ? answer.result : resultOf(answer as CutOff, seed);
+    const scenario = scenariosOf(this.#lab).find((candidate) => candidate.id === id);
+    if (scenario === undefined) throw new Error(`${this.#lab.slug} has no scenario ${id}`);
+    const outcome = await this.#thread.run({ type: 'scenario', scenario });
+    const result =
+      outcome.type === 'result'
+        ? (outcome.result as SeedResult)
+        : interruptedResult(this.#interruptionOf(outcome), seed);
     onSeed(result);
     return [result];
   }
 
-  /** One job after the other. */
-  #ask(job: ThreadJob): Promise<ThreadAnswer | CutOff> {
-    const answer = this.#last.then(() => this.#answer(job));
-    this.#last = answer;
-    return answer;
+  close(): Promise<void> {
+    return this.#thread.close();
   }
 
-  #answer(job: ThreadJob): Promise<ThreadAnswer | CutOff> {
-    if (this.#isClosed) return Promise.resolve(machine('the grading was ended'));
-    const startedMs = performance.now();
-    let before = process.cpuUsage();
-    let usedMs = 0;
-    busy.add(this);
-    return new Promise((resolve) => {
-      const timer = setInterval(() => {
-        const { user, system } = process.cpuUsage(before);
-        before = process.cpuUsage();
-        usedMs += (user + system) / 1000 / busy.size;
-        const isOwnFault = usedMs > this.#cpuMaxMs;
-        if (!isOwnFault && performance.now() - startedMs < TIMEOUT_MS) return;
-        const why = isOwnFault
-          ? `no end after ${this.#cpuMaxMs / 1000} s of CPU`
-          : `no answer within ${TIMEOUT_MS / 1000} s, on a busy machine`;
-        this.#end({ type: 'cut off', why, isOwnFault });
-      }, LOOK_EVERY_MS);
-      this.#settle = (answer) => {
-        clearInterval(timer);
-        busy.delete(this);
-        resolve(answer);
-      };
-      this.#worker ??= this.#open();
-      this.#worker.postMessage(job);
-    });
-  }
-
-  #open(): Worker {
-    const worker = new Worker(THREAD_FILE, {
-      workerData: this.#specification,
-      env: {},
-      resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB, stackSizeMb: STACK_MB },
-    });
-    worker.on('message', (answer: ThreadAnswer) => this.#settle(answer));
-    worker.on('error', (error: NodeJS.ErrnoException) => {
-      const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
-      const why = isFull ? `it needs more than ${MEMORY_MB} MB` : `the checker: ${error.message}`;
-      this.#end({ type: 'cut off', why, isOwnFault: isFull });
-    });
-    return worker;
-  }
-
-  /** The next job gets a new thread. */
-  #end(answer: CutOff): void {
-    void this.#worker?.terminate();
-    this.#worker = undefined;
-    this.#settle(answer);
-  }
-
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    this.#end(machine('the grading was ended'));
-    await this.#last;
+  #interruptionOf(outcome: Exclude<ThreadOutcome<unknown>, { type: 'result' }>): Interruption {
+    if (outcome.type === 'closed')
+      return { reason: 'the grading was ended', isSubmissionAtFault: false };
+    if (outcome.type === 'error')
+      return { reason: `the checker: ${outcome.error.message}`, isSubmissionAtFault: false };
+    const reasons = {
+      cpu: `no end after ${this.#cpuMaxMs / 1000} s of CPU`,
+      memory: `it needs more than ${HEAP_MB} MB`,
+      time: `no answer within ${TIMEOUT_MS / 1000} s, on a busy machine`,
+    };
+    return { reason: reasons[outcome.limit], isSubmissionAtFault: outcome.limit !== 'time' };
   }
 }
 
-const machine = (why: string): CutOff => ({ type: 'cut off', why, isOwnFault: false });
-
-function resultOf({ why, isOwnFault }: CutOff, seed: number): SeedResult {
+function interruptedResult(
+  { reason, isSubmissionAtFault }: Interruption,
+  seed: number,
+): SeedResult {
   const blank = { seed, traceHash: '', virtualMs: 0, events: 0, states: 0 };
-  if (!isOwnFault) return { ...blank, verdict: 'undecided', undecided: why };
+  if (!isSubmissionAtFault) return { ...blank, verdict: 'undecided', undecided: reason };
   const finding = {
     kind: 'runaway' as const,
     ruleId: 'endless-exploration',
     rule: 'All states of a specification of this lab are explored in a moment',
-    evidence: why,
+    evidence: reason,
     lookAt: 'which set in it is far larger than the constants of the lab?',
     atMs: 0,
   };
