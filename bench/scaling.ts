@@ -16,7 +16,7 @@ const VIRTUAL_MS = 3000;
 const LETTERS = [...'abdefghijlmnopqrstu'];
 
 /** Three controllers, `groups` groups of three replicas, and a client for each. */
-function crew(groups: number): Record<string, number> {
+function nodeCounts(groups: number): Record<string, number> {
   const replicas = Object.fromEntries(LETTERS.slice(0, groups).map((letter) => [letter, 3]));
   return { k: 3, ...replicas, c: Math.max(1, groups) };
 }
@@ -26,7 +26,7 @@ function workload(groups: number): Scenario {
     id: 'bench',
     title: `${groups} groups`,
     points: 1,
-    nodes: crew(groups),
+    nodes: nodeCounts(groups),
     lookAt: '',
     run(cluster) {
       const store = sharded(cluster);
@@ -34,14 +34,14 @@ function workload(groups: number): Scenario {
         store.join(...LETTERS.slice(0, groups));
         store.expectSettled();
       }
-      for (const client of cluster.clients) if (groups > 0) use(cluster, client);
+      for (const client of cluster.clients) if (groups > 0) runClient(cluster, client);
       cluster.run(VIRTUAL_MS);
     },
   };
 }
 
 /** One short value after another into one of a few keys, so that no key or group gets heavier. */
-function use(cluster: Cluster, client: NodeId): void {
+function runClient(cluster: Cluster, client: NodeId): void {
   const store = sharded(cluster);
   const next = () => {
     if (cluster.nowMs >= VIRTUAL_MS) return;

@@ -7,13 +7,13 @@ const MAIN = new URL('../dist/cli/main.js', import.meta.url);
 /** What `lab --help` prints: to load the parser of arguments for it would take most of the time. */
 const HELP = new URL('../dist/cli/help.txt', import.meta.url);
 
-/** What the system says where this user may not write: then what was compiled last has to do. */
+/** Errors that mean this user may not write. Then the last build is used. */
 const READ_ONLY = ['EACCES', 'EPERM', 'EROFS'];
 
 async function run() {
   const args = process.argv.slice(2);
   const asksForHelp = args.length === 1 && args[0] === '--help';
-  // Only the commands have a part in the help.
+  // The help depends only on cli/.
   if (asksForHelp ? isStale(['cli']) : isStale()) {
     const { build } = await import('../scripts/build.mjs');
     try {
@@ -47,13 +47,13 @@ function end(code) {
   process.stderr.write('', () => process.stdout.write('', () => process.exit(code)));
 }
 
-/** Their exit code is a verdict, which counts even where nobody reads to the end. */
-const JUDGES = ['check-history', 'grade', 'tla'];
+/** The exit code of these commands is a verdict, so they go on when their output is closed. */
+const VERDICT_COMMANDS = ['check-history', 'grade', 'tla'];
 
 // `lab … | head` closes the pipe early; that is not a fault.
 process.stdout.on('error', (error) => {
   if (error.code !== 'EPIPE') process.exit(3);
-  if (!JUDGES.includes(process.argv[2])) process.exit(0);
+  if (!VERDICT_COMMANDS.includes(process.argv[2])) process.exit(0);
 });
 process.on('uncaughtException', (error) => end(reportFault(error)));
 

@@ -29,7 +29,7 @@ function isNewer(folder, sinceMs) {
 const isSource = (name) => name.endsWith('.ts') && !name.endsWith('.test.ts');
 
 export function isStale(folders = SOURCES) {
-  // An installed package comes compiled, and is nobody's to change.
+  // An installed package comes compiled, and is never rebuilt.
   if (root.includes(`${sep}node_modules${sep}`)) return false;
   const script = changedMs(join(root, 'scripts', 'build.mjs'));
   if (script === 0) return false;

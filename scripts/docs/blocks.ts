@@ -1,6 +1,6 @@
 /**
  * The parts of the documentation that would drift if people wrote them: the course table, tables of
- * scenarios, sample outputs, common mistakes. A page holds a pair of marks, `<!-- generated: NAME -->`
+ * scenarios, sample outputs, common mistakes. A page holds a pair of markers, `<!-- generated: NAME -->`
  * and `<!-- end -->`; what is between them is made here. `docs.test.ts` fails when a page is out
  * of date, and `npm run docs` rewrites it.
  */
@@ -73,7 +73,7 @@ function limitsTable(): string {
 
 /** What hostile submissions do that is prevented from this level on, and how each ends. */
 function hostileTable(level: Isolation): string {
-  const inWords = (end: End): string => {
+  const describeOutcome = (end: End): string => {
     if (end.as === 'honest') return 'it has no effect';
     if (end.as === 'unbuilt') return 'it does not build; the message names file and line';
     if (end.as === 'refused') return 'it is refused as a whole';
@@ -85,7 +85,7 @@ function hostileTable(level: Isolation): string {
     return 'the run fails';
   };
   const rows = [
-    ...CASES.map(({ does, end }) => ({ from: 'home', cells: [does, inWords(end)] })),
+    ...CASES.map(({ does, end }) => ({ from: 'home', cells: [does, describeOutcome(end)] })),
     ...ESCAPED.map(({ does, from }) => ({ from, cells: [does, 'is denied'] })),
     ...BREAKS.map(({ does }) => ({ from: 'official', cells: [does, 'the run fails'] })),
   ].filter(({ from }) => from === level);
@@ -95,16 +95,16 @@ function hostileTable(level: Isolation): string {
   );
 }
 
-const otherwiseTable = () =>
+const otherDefencesTable = () =>
   table(
     ['A submission that …', 'Answer'],
     OTHERS.map(({ does, ends }) => [does, ends].map(cell)),
   );
 
 /** From the top down, as readers expect layers. */
-const layersTable = (house: string, layers: Readonly<Record<string, string>>) =>
+const layersTable = (folder: string, layers: Readonly<Record<string, string>>) =>
   table(
-    [`\`${house}/…\``, 'What'],
+    [`\`${folder}/…\``, 'What'],
     Object.entries(layers)
       .filter(([name]) => name !== 'testing')
       .reverse()
@@ -122,23 +122,23 @@ const cell = (text: string) => text.replaceAll('|', '\\|').replaceAll('<', '\\<'
 type Blocks = Readonly<Record<string, () => string | Promise<string>>>;
 
 const STYLE: Style = { colours: createColors(false), command: 'npx lab' };
-const MARKS = /(<!-- generated: (.+?) -->\n)[\s\S]*?(<!-- end -->)/g;
+const GENERATED_BLOCK = /(<!-- generated: (.+?) -->\n)[\s\S]*?(<!-- end -->)/g;
 
 /** The page with each block made anew. @throws {Error} for an unknown block */
 async function rewrite(page: string, blocks: Blocks): Promise<string> {
-  const names = [...page.matchAll(MARKS)].map((match) => match[2] as string);
-  const made = new Map<string, string>();
+  const names = [...page.matchAll(GENERATED_BLOCK)].map((match) => match[2] as string);
+  const contents = new Map<string, string>();
   for (const name of names) {
-    const make = name.startsWith('file ') ? () => source(name.slice(5)) : blocks[name];
+    const make = name.startsWith('file ') ? () => sourceBlock(name.slice(5)) : blocks[name];
     if (make === undefined) throw new Error(`no block is called "${name}"`);
-    made.set(name, await make());
+    contents.set(name, await make());
   }
-  return page.replace(MARKS, (_, begin: string, name: string, end: string) => {
-    return `${begin}\n${made.get(name)}\n\n${end}`;
+  return page.replace(GENERATED_BLOCK, (_, begin: string, name: string, end: string) => {
+    return `${begin}\n${contents.get(name)}\n\n${end}`;
   });
 }
 
-const source = (file: string) =>
+const sourceBlock = (file: string) =>
   ['```ts', readFileSync(join(ROOT, file), 'utf8').trimEnd(), '```'].join('\n');
 
 function table(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
@@ -146,12 +146,12 @@ function table(head: readonly string[], rows: readonly (readonly (string | numbe
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
-const console80 = (command: string, lines: readonly string[]) =>
+const consoleBlock = (command: string, lines: readonly string[]) =>
   ['```text', `$ ${command}`, ...lines, '```'].join('\n');
 
 const sourceLines = (file: string) => readFileSync(file, 'utf8').trimEnd().split('\n').length;
 
-/** What a student would write: neither given files nor those that test the grader. */
+/** Counts the lines that a student would write: not given files, and not those that test the grader. */
 function solutionLines({ slug, given }: Lab): number {
   const folder = join(ROOT, 'solutions', slug);
   const own = readdirSync(folder).filter(
@@ -211,16 +211,22 @@ interface Sample {
   readonly edits?: Mutant['edit'];
 }
 
-function sample(lab: Lab, { only, seeds = { mode: 'test' }, ...rest }: Sample): Promise<Report> {
+function gradeSample(
+  lab: Lab,
+  { only, seeds = { mode: 'test' }, ...rest }: Sample,
+): Promise<Report> {
   const solutions = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
   const uses = Object.fromEntries(solutions) as Record<string, string>;
   return grade({ lab: lab.slug, only: [only], seeds, jobs: 1, uses, ...rest });
 }
 
-async function firstFailure(lab: Lab): Promise<string> {
+async function firstFailureBlock(lab: Lab): Promise<string> {
   const only = lab.parts[0]?.scenarios[0]?.id ?? '';
-  const report = await sample(lab, { submission: join(labFolder(lab.slug), 'skeleton'), only });
-  return console80(`npx lab test ${lab.slug} --scenario ${only}`, reportLines(report, STYLE));
+  const report = await gradeSample(lab, {
+    submission: join(labFolder(lab.slug), 'skeleton'),
+    only,
+  });
+  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only}`, reportLines(report, STYLE));
 }
 
 const failureOf = (report: Report) => {
@@ -229,28 +235,28 @@ const failureOf = (report: Report) => {
   return result;
 };
 
-/** What our solution measures, with one seed: as `lab test` draws it for whoever asks for one scenario. */
-async function aChart(lab: Lab, only: string): Promise<string> {
+/** The chart of the reference with one seed, as `lab test` draws it for a single scenario. */
+async function chartBlock(lab: Lab, only: string): Promise<string> {
   const session = await openSession(simulated(lab), join(ROOT, 'solutions', lab.slug));
   const scenario = findScenario(session.lab, only) as Scenario;
   const { chart } = (await session.run(scenario, 1)).result;
   session.close();
   if (chart === undefined) throw new Error(`${lab.slug} ${only} draws no chart`);
-  return console80(`npx lab test ${lab.slug} --scenario ${only} --seed 1`, chartLines(chart));
+  return consoleBlock(`npx lab test ${lab.slug} --scenario ${only} --seed 1`, chartLines(chart));
 }
 
-const shownOf = (mutants: readonly Mutant[]) => mutants.find(({ shown }) => shown);
+const exampleMutantOf = (mutants: readonly Mutant[]) => mutants.find(({ shown }) => shown);
 
 /** The message for a mutant, as a student with that bug sees it. */
-async function aFailure(lab: Lab, mutant: Mutant | undefined): Promise<string> {
+async function failureBlock(lab: Lab, mutant: Mutant | undefined): Promise<string> {
   if (mutant === undefined) throw new Error(`${lab.slug} has no mutant to show`);
   const submission = join(ROOT, 'solutions', lab.slug);
-  const report = await sample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
+  const report = await gradeSample(lab, { submission, only: mutant.killedBy, edits: mutant.edit });
   return ['```text', ...failureLines(lab.slug, failureOf(report), STYLE), '```'].join('\n');
 }
 
 /** Symptom, cause and pointer; the symptom is the rule in the approved message of that mutant. */
-function mistakes(lab: Lab, mutants: readonly Mutant[]): string {
+function mistakesTable(lab: Lab, mutants: readonly Mutant[]): string {
   const scenarios = new Map(lab.parts.flatMap((p) => p.scenarios).map((s) => [s.id, s]));
   const common = mutants.filter((mutant) => mutant.common);
   // The messages of a run on real servers contain times; the claim does not.
@@ -276,20 +282,20 @@ function brokenRules(slug: string): (mutant: string) => string {
   };
 }
 
-/** A recorded history and what is wrong with it. */
-function aHistory(): string {
+/** The README's example of `lab check-history`. */
+function historyBlock(): string {
   const text = recorded('elle').get('elle/si-without-g-single.edn') ?? '';
   const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
   const command = 'npx lab check-history H.edn --model list-append --consistency serializable';
   const [first, ...rest] = describeTransactionResult(result);
-  return console80(command, [`✗ ${first}`, ...rest]);
+  return consoleBlock(command, [`✗ ${first}`, ...rest]);
 }
 
 /** Every page with generated blocks whose path contains `wanted`: its path, and what it should say. */
-export async function pages(wanted = ''): Promise<ReadonlyMap<string, string>> {
+export async function pages(pathFilter = ''): Promise<ReadonlyMap<string, string>> {
   const result = new Map<string, string>();
   const add = async (file: string, blocks: Blocks) => {
-    if (!file.includes(wanted)) return;
+    if (!file.includes(pathFilter)) return;
     result.set(file, await rewrite(readFileSync(file, 'utf8'), blocks));
   };
   await add(join(ROOT, 'README.md'), {
@@ -298,9 +304,9 @@ export async function pages(wanted = ''): Promise<ReadonlyMap<string, string>> {
     'a failure': async () => {
       const raft = syllabus.find(({ slug }) => slug === 'raft');
       if (raft === undefined) throw new Error('the syllabus has no raft');
-      return aFailure(await raft.load(), shownOf(await raft.mutants()));
+      return failureBlock(await raft.load(), exampleMutantOf(await raft.mutants()));
     },
-    'a history': async () => aHistory(),
+    'a history': async () => historyBlock(),
   });
   await add(join(ROOT, 'labs', 'AUTHORING.md'), {});
   await add(join(ROOT, 'ARCHITECTURE.md'), {
@@ -313,7 +319,7 @@ export async function pages(wanted = ''): Promise<ReadonlyMap<string, string>> {
     ...Object.fromEntries(
       ISOLATIONS.map((level) => [`hostile ${level}`, () => hostileTable(level)]),
     ),
-    otherwise: otherwiseTable,
+    otherwise: otherDefencesTable,
   });
   const schema = `${JSON.stringify(reportJsonSchema(), null, 2)}\n`;
   result.set(join(ROOT, 'docs', 'report.schema.json'), schema);
@@ -326,12 +332,12 @@ export async function pages(wanted = ''): Promise<ReadonlyMap<string, string>> {
     );
     await add(file, {
       parts: () => partsTable(lab),
-      'first failure': () => firstFailure(lab),
-      'a failure': () => aFailure(lab, shownOf(mutants)),
-      mistakes: () => mistakes(lab, mutants),
+      'first failure': () => firstFailureBlock(lab),
+      'a failure': () => failureBlock(lab, exampleMutantOf(mutants)),
+      mistakes: () => mistakesTable(lab, mutants),
       ...Object.fromEntries(scenarios),
       ...Object.fromEntries(
-        scenariosOf(lab).map(({ id }) => [`chart ${id}`, () => aChart(lab, id)]),
+        scenariosOf(lab).map(({ id }) => [`chart ${id}`, () => chartBlock(lab, id)]),
       ),
     });
   }

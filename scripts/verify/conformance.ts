@@ -16,7 +16,7 @@ import variants from '../../solutions/raft/variants.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
 const SOLUTION = { lab: 'raft', submission: solutionFolder('raft') };
-/** Those of `lab test`. */
+/** As many seeds as `lab test` runs. */
 const MUTANT_SEEDS = 5;
 
 const values = parseOptions('ts -- scripts/verify/conformance.ts', {
@@ -26,7 +26,7 @@ const values = parseOptions('ts -- scripts/verify/conformance.ts', {
   mutants: { type: 'boolean' },
 });
 
-async function tryRightOnes(): Promise<void> {
+async function checkCorrectPrograms(): Promise<void> {
   const all = [{ name: 'reference', edit: [] }, ...variants];
   const names = selectNames(
     'variant',
@@ -34,7 +34,7 @@ async function tryRightOnes(): Promise<void> {
     values.variant,
   );
   const every = Math.max(1, parseWholeNumber('every', values.every));
-  const total = { runs: 0, steps: 0, accused: 0 };
+  const total = { runs: 0, steps: 0, falsePositives: 0 };
   for (const [i, { name, edit }] of all.entries()) {
     if (!names.has(name)) continue;
     const seed = parseWholeNumber('seed', values.seed) + i;
@@ -48,16 +48,16 @@ async function tryRightOnes(): Promise<void> {
         total.runs++;
         total.steps += steps;
         if (deviation === undefined) continue;
-        total.accused++;
+        total.falsePositives++;
         console.log(`✗ ${name} ${scenario.id} seed ${seed}: ${deviation.evidence}`);
       }
     });
   }
-  console.log(`${total.runs} runs, ${total.steps} steps, ${total.accused} accused`);
-  if (total.accused > 0 || total.steps === 0) process.exitCode = 1;
+  console.log(`${total.runs} runs, ${total.steps} steps, ${total.falsePositives} false positives`);
+  if (total.falsePositives > 0 || total.steps === 0) process.exitCode = 1;
 }
 
-async function tryMutants(): Promise<void> {
+async function checkMutants(): Promise<void> {
   let caught = 0;
   for (const { name, edit, killedBy } of mutants) {
     const found = await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
@@ -76,4 +76,4 @@ async function tryMutants(): Promise<void> {
   console.log(`${caught} of ${mutants.length} caught`);
 }
 
-await (values.mutants ? tryMutants() : tryRightOnes());
+await (values.mutants ? checkMutants() : checkCorrectPrograms());

@@ -1,6 +1,6 @@
 /**
  * The text of docs/kill-matrix.md: writes the matrix of a lab into it, and reads it back. A whole matrix
- * takes minutes or hours, so a new bug or scenario is added to the cells that the page has already.
+ * takes minutes or hours, so a new mutant or scenario is added to the cells that the page has already.
  */
 import type { MatrixRow } from '../../grader/authoring/matrix.ts';
 import { course } from '../../grader/lab/catalog.ts';
@@ -29,7 +29,7 @@ export function withMatrix(
   return `${[head.trimEnd(), ...inOrder].join('\n\n')}\n`;
 }
 
-/** The cells of these bugs on the page, by name. A shortened name that fits several bugs is nobody's. */
+/** The cells of these mutants on the page, by name. A shortened name that matches several mutants is ignored. */
 export function cellsOnPage(
   page: string,
   slug: string,
@@ -40,23 +40,23 @@ export function cellsOnPage(
       .sections.get(slug)
       ?.split(/^```text\n|^bugs found/m) ?? [];
   const lines = table.split('\n');
-  const heads = lines.filter((line) => line.startsWith(' '));
-  const left = heads[0]?.search(/\S/) ?? 0;
+  const headerLines = lines.filter((line) => line.startsWith(' '));
+  const left = headerLines[0]?.search(/\S/) ?? 0;
   const idAt = (column: number) =>
-    heads
+    headerLines
       .map((line) => line[left + column] ?? '')
       .join('')
       .trim();
   const rows = lines.map((line) => line.split(/ +/));
   const cells = new Map<string, MatrixRow['foundAt']>();
-  for (const [shown = '', marks = ''] of rows) {
-    const [name, ...others] = names.filter((one) =>
-      shown.endsWith('…')
-        ? one.length > shown.length && one.startsWith(shown.slice(0, -1))
-        : one === shown,
+  for (const [label = '', marks = ''] of rows) {
+    const [name, ...others] = names.filter((candidate) =>
+      label.endsWith('…')
+        ? candidate.length > label.length && candidate.startsWith(label.slice(0, -1))
+        : candidate === label,
     );
     if (name === undefined || others.length > 0) continue;
-    if (rows.filter(([other]) => other === shown).length > 1) continue;
+    if (rows.filter(([other]) => other === label).length > 1) continue;
     const seeds = [...marks].map((mark, column) => [idAt(column), SEED_OF[mark]] as const);
     cells.set(name, new Map(seeds.filter(([, seed]) => seed !== undefined)));
   }

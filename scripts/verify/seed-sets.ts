@@ -1,6 +1,6 @@
 /**
- * How reliably grading finds each planted bug: 20 sets of seeds, each as large as grading uses, on the
- * scenario that the bug names. ▲ In outages, each wrong repair and each look-alike fails in at least
+ * How reliably grading finds each mutant: 20 sets of seeds, each as large as grading uses, on the
+ * scenario that the mutant names. ▲ In outages, each wrong repair and each look-alike fails in at least
  * 95 % of the sets. Exits with 1 if one does not.
  * `npm run seed-sets [-- --lab SLUG --sets 20 --mutant NAME]`
  */
@@ -36,9 +36,9 @@ async function main(): Promise<void> {
       all.map(({ name }) => name),
       values.mutant,
     );
-    const live = all.filter(({ name }) => names.has(name));
-    const failed = new Map<string, number>();
-    const tasks = live.flatMap(({ name, killedBy, edit }) => {
+    const killable = all.filter(({ name }) => names.has(name));
+    const killCounts = new Map<string, number>();
+    const tasks = killable.flatMap(({ name, killedBy, edit }) => {
       const size = scenarios.find(({ id }) => id === killedBy)?.seeds?.grade ?? GRADE_SEEDS;
       return Array.from({ length: sets }, (_, set) => ({
         lab: slug,
@@ -51,13 +51,13 @@ async function main(): Promise<void> {
     });
     await performAll(tasks, ({ name }, cells) => {
       const isFound = cells.some(({ failures }) => failures.length > 0);
-      failed.set(name, (failed.get(name) ?? 0) + (isFound ? 1 : 0));
+      killCounts.set(name, (killCounts.get(name) ?? 0) + (isFound ? 1 : 0));
     });
-    for (const { name, killedBy } of live) {
-      const found = failed.get(name) ?? 0;
-      const isSure = found >= SHARE_MIN * sets;
-      console.log(`${isSure ? ' ' : '✗'} ${name.padEnd(42)}${killedBy}  ${found}/${sets} sets`);
-      if (!isSure) process.exitCode = 1;
+    for (const { name, killedBy } of killable) {
+      const found = killCounts.get(name) ?? 0;
+      const isReliable = found >= SHARE_MIN * sets;
+      console.log(`${isReliable ? ' ' : '✗'} ${name.padEnd(42)}${killedBy}  ${found}/${sets} sets`);
+      if (!isReliable) process.exitCode = 1;
     }
   }
 }

@@ -11,7 +11,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../grader/os/root.ts';
 
-interface Listed {
+interface ManifestModel {
   readonly path: string;
   readonly mode: unknown;
   readonly result: string;
@@ -26,7 +26,7 @@ interface Listed {
 const RUNTIME_MAX = '00:00:20';
 
 /**
- * The manifests were made with several workers, which can reach a state by a detour first and so tell too great a
+ * The manifests were made with several workers, which can reach a state by a longer path first, and so report too great a
  * depth. These are the depths of TLC with one worker, where they differ.
  */
 const DEPTHS: Readonly<Record<string, number>> = {
@@ -44,7 +44,7 @@ const UNSUPPORTED: Readonly<Record<string, string>> = {
   'ewd998/EWD998ChanTrace.cfg': 'it reads a file',
 };
 
-const [folder = '', most = '50000', part = ''] = process.argv.slice(2);
+const [folder = '', statesMax = '50000', nameFilter = ''] = process.argv.slice(2);
 const options = ['--json', '--workers', process.env.TLA_WORKERS ?? '1'];
 const specifications = join(folder, 'specifications');
 if (!existsSync(specifications)) {
@@ -52,14 +52,15 @@ if (!existsSync(specifications)) {
   process.exit(2);
 }
 
-function isChosen({ path, mode, result, runtime, distinctStates }: Listed): boolean {
-  if (mode !== 'exhaustive search' || result === 'unknown' || !path.includes(part)) return false;
-  if (distinctStates !== undefined) return distinctStates <= Number(most);
+function isSelected({ path, mode, result, runtime, distinctStates }: ManifestModel): boolean {
+  if (mode !== 'exhaustive search' || result === 'unknown' || !path.includes(nameFilter))
+    return false;
+  if (distinctStates !== undefined) return distinctStates <= Number(statesMax);
   return result !== 'success' || runtime <= RUNTIME_MAX;
 }
 
-/** The verdict in the words of the manifests, and the counts. */
-function checked(spec: string, config: string): readonly unknown[] {
+/** The verdict in the terms of the manifests, and the counts. */
+function runChecker(spec: string, config: string): readonly unknown[] {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [join(ROOT, 'bin', 'lab.mjs'), 'tla', 'check', spec, '--config', config, ...options],
@@ -73,13 +74,16 @@ function checked(spec: string, config: string): readonly unknown[] {
   return [kind === 'temporal' ? 'liveness failure' : 'safety failure'];
 }
 
-const chosen = readdirSync(specifications)
+const selectedModels = readdirSync(specifications)
   .map((name) => join(specifications, name, 'manifest.json'))
   .filter((file) => existsSync(file))
   .flatMap(
-    (file): { path: string; models: Listed[] }[] => JSON.parse(readFileSync(file, 'utf8')).modules,
+    (file): { path: string; models: ManifestModel[] }[] =>
+      JSON.parse(readFileSync(file, 'utf8')).modules,
   )
-  .flatMap(({ path: spec, models }) => models.filter(isChosen).map((model) => ({ spec, ...model })))
+  .flatMap(({ path: spec, models }) =>
+    models.filter(isSelected).map((model) => ({ spec, ...model })),
+  )
   .sort((a, b) => (a.distinctStates ?? 0) - (b.distinctStates ?? 0));
 
 const tally = {
@@ -88,7 +92,7 @@ const tally = {
   'are not supported': 0,
   differ: 0,
 };
-for (const { spec, path, result, distinctStates, totalStates, stateDepth } of chosen) {
+for (const { spec, path, result, distinctStates, totalStates, stateDepth } of selectedModels) {
   const name = path.replace('specifications/', '');
   if (name in UNSUPPORTED) {
     tally['are not supported']++;
@@ -97,7 +101,7 @@ for (const { spec, path, result, distinctStates, totalStates, stateDepth } of ch
   }
   const counts = distinctStates ? [distinctStates, totalStates, DEPTHS[name] ?? stateDepth] : [];
   const theirs = [result, ...counts].join(' / ');
-  const ours = checked(spec, path)
+  const ours = runChecker(spec, path)
     .slice(0, 1 + counts.length)
     .join(' / ');
   if (ours !== theirs) tally.differ++;
@@ -108,5 +112,5 @@ for (const { spec, path, result, distinctStates, totalStates, stateDepth } of ch
   console.log(ours === theirs ? `✓ ${name}  ${ours}` : `✗ ${name}  ${ours}  (TLC: ${theirs})`);
 }
 for (const [what, count] of Object.entries(tally))
-  console.log(`${count} of ${chosen.length} ${what}`);
-process.exitCode = tally.differ === 0 && chosen.length > 0 ? 0 : 1;
+  console.log(`${count} of ${selectedModels.length} ${what}`);
+process.exitCode = tally.differ === 0 && selectedModels.length > 0 ? 0 : 1;

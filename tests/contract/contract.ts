@@ -1,11 +1,9 @@
 /**
- * The contract of every lab: the solution passes, the skeleton scores nothing and breaks nothing,
- * programs that do no work earn no more than is listed, every mutant is killed by the scenario that says
- * so, and one seed gives one run. What a student reads
- * about each mutant, and about the skeleton, is kept beside the solution in `messages.txt`: whoever
- * changes a scenario sees there what it says now.
+ * The contract of every simulated lab: the reference passes, the skeleton fails without a crash, no-op programs earn
+ * only what is listed, every mutant is killed by the scenario that it names, and one seed gives one trace.
+ * `messages.txt` beside the solution is a snapshot of what a student reads for each mutant and for the skeleton.
  *
- * Of a lab whose runs are costly, `npm test` takes the first scenario of each part. The rest has the tag `long`.
+ * For a costly lab, `npm test` runs the first scenario of each part. The other tests have the tag `long`.
  */
 
 import { existsSync } from 'node:fs';
@@ -31,8 +29,8 @@ import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts'
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import type { Session } from '../../grader/runners/simulation/session.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
-import { idlePrograms, type Means } from './idle.ts';
 import { LONG, lazy, messageTests, QUICK } from './messages.ts';
+import { noOpPrograms, type Resource } from './no-op.ts';
 
 const { createColors } = picocolors;
 async function bundle(
@@ -46,23 +44,23 @@ async function bundle(
   return submission.loaded;
 }
 
-async function open(...what: Parameters<typeof bundle>): Promise<Session> {
-  const [lab] = what;
-  return openLoaded(lab, await bundle(...what));
+async function open(...args: Parameters<typeof bundle>): Promise<Session> {
+  const [lab] = args;
+  return openLoaded(lab, await bundle(...args));
 }
 
-/** More seeds: npm run soundness. */
+/** `npm run soundness` tries more seeds. */
 const FIRST_SEED = 1;
 
-/** How the solution does in each scenario, and what it needed for that. */
-async function solve(lab: SimulatedLab, solution: string, scenarios: readonly Scenario[]) {
-  const runs = new Map<Scenario, { first: SeedResult; needs: ReadonlySet<Means> }>();
-  let needs = new Set<Means>();
-  const watched: SimulatedLab = {
+/** Runs the reference in each scenario, and notes whether it needed the network or its disk. */
+async function runReference(lab: SimulatedLab, solution: string, scenarios: readonly Scenario[]) {
+  const runs = new Map<Scenario, { first: SeedResult; needs: ReadonlySet<Resource> }>();
+  let needs = new Set<Resource>();
+  const instrumented: SimulatedLab = {
     ...lab,
     prepare(cluster) {
       cluster.onBoot((node) => {
-        if (cluster.diskBytes(node) > 0) needs.add('memory');
+        if (cluster.diskBytes(node) > 0) needs.add('disk');
       });
       lab.prepare?.(cluster);
     },
@@ -71,7 +69,7 @@ async function solve(lab: SimulatedLab, solution: string, scenarios: readonly Sc
       ...lab.invariants(scenario),
     ],
   };
-  const session = await open(watched, solution);
+  const session = await open(instrumented, solution);
   for (const scenario of scenarios) {
     needs = new Set();
     const { result: first } = await session.run(scenario, FIRST_SEED);
@@ -81,16 +79,16 @@ async function solve(lab: SimulatedLab, solution: string, scenarios: readonly Sc
   return runs;
 }
 
-/** What the lab says of programs that do no work; see `grader/lab/mutant.ts`. */
-async function idlersOf(solution: string): Promise<NoOpPrograms> {
+/** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
+async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
   const file = join(solution, 'idle.ts');
   if (!existsSync(file)) return {};
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }
 
 /** The first run of seeds 1 … count that does not pass, with its trace. */
-async function firstBad(session: Session, scenario: Scenario, count: number) {
-  // Of a sweep, which is hundreds of runs, only the one that fails is told.
+async function firstFailure(session: Session, scenario: Scenario, count: number) {
+  // A sweep is hundreds of runs, so only the failing one is run again with a trace.
   const keepTrace = scenario.sweep === undefined;
   for (let seed = 1; seed <= count; seed++) {
     const { result, plan } = await session.run(scenario, seed, { keepTrace });
@@ -108,11 +106,11 @@ async function passes(session: Session, scenario: Scenario, seeds: number): Prom
   return true;
 }
 
-/** What a student reads about a failing seed, as it was drawn. */
-function message(lab: Lab, scenario: Scenario, result: SeedResult): string {
+/** Formats a failing run as a student sees it, before shrinking. */
+function formatFailure(lab: Lab, scenario: Scenario, result: SeedResult): string {
   const lines = failureLines(lab.slug, scenarioResultOf(scenario, result), STYLE);
-  const where = `${scenario.id} ${result.finding?.ruleId}`;
-  expect(result.finding?.lookAt, `${where} asks no question`).toContain('?');
+  const hint = `${scenario.id} ${result.finding?.ruleId}`;
+  expect(result.finding?.lookAt, `${hint} asks no question`).toContain('?');
   expect(lines.slice(0, -1).filter((line) => line.length > 80)).toEqual([]);
   return lines.join('\n');
 }
@@ -126,12 +124,12 @@ function scenarioResultOf(scenario: Scenario, firstBad: SeedResult): ScenarioRes
   return { id, title, points, verdict, firstBad, ...counts, ...(chart ? { chart } : {}) };
 }
 
-/** Declares the tests of a lab; each has a file of its own, so that they run side by side. */
+/** Declares the tests of a lab. Each lab calls this from its own file, so that labs run in parallel. */
 export async function contract(slug: string, { isCostly = false } = {}): Promise<void> {
-  const entry = course.find((one) => one.slug === slug);
+  const entry = course.find((scenario) => scenario.slug === slug);
   if (entry === undefined) throw new Error(`the course has no ${slug}`);
   const lab = await entry.load();
-  // Those on real servers have a contract test of their own: npm run servers.
+  // `npm run servers` tests the contract of labs on real servers.
   if (!isSimulated(lab)) throw new Error(`${slug} is on real servers`);
   const subject = { lab, solution: join(ROOT, 'solutions', slug) };
   const mutants = await entry.mutants();
@@ -147,12 +145,12 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       expect(new Set(scenarios.map((s) => s.id)).size).toBe(scenarios.length);
     });
 
-    const idle = await idlePrograms(lab, await idlersOf(subject.solution), (edits) =>
+    const noOps = await noOpPrograms(lab, await loadNoOpPrograms(subject.solution), (edits) =>
       bundle(lab, subject.solution, edits),
     );
-    pointsAreEarned(subject, idle, quick);
+    testPointsAreEarned(subject, noOps, quick);
     if (rest.length > 0)
-      describe('the other scenarios', LONG, () => pointsAreEarned(subject, idle, rest));
+      describe('the other scenarios', LONG, () => testPointsAreEarned(subject, noOps, rest));
 
     test('the correct variants build; npm run soundness runs them', LONG, async () => {
       for (const { edit } of await entry.variants()) await bundle(lab, subject.solution, edit);
@@ -165,18 +163,18 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
         `the skeleton fails ${scenario.id}, with a finding`,
         quick.includes(scenario),
         async () => {
-          const result = await failure(await openLoaded(lab, await skeleton()), scenario, 1);
+          const result = await expectFailure(await openLoaded(lab, await skeleton()), scenario, 1);
           expect(['liveness', 'safety', 'contract']).toContain(result.finding?.kind);
-          return `the skeleton\n${message(lab, scenario, result)}`;
+          return `the skeleton\n${formatFailure(lab, scenario, result)}`;
         },
       );
     }
-    const firstOf = ({ id }: Scenario) => mutants.find(({ killedBy }) => killedBy === id);
-    const quickMutants = isCostly ? quick.map(firstOf) : mutants;
+    const firstMutantOf = ({ id }: Scenario) => mutants.find(({ killedBy }) => killedBy === id);
+    const quickMutants = isCostly ? quick.map(firstMutantOf) : mutants;
     for (const mutant of mutants) {
       const { name, killedBy, edit, equivalent } = mutant;
       if (equivalent !== undefined) {
-        test(`${name}, which is harmless, builds`, async () =>
+        test(`${name}, which is equivalent, builds`, async () =>
           void (await bundle(lab, subject.solution, edit)));
         continue;
       }
@@ -184,8 +182,8 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const session = await open(lab, subject.solution, edit);
-        const result = await failure(session, scenario, scenario.seeds?.test ?? 5);
-        return `${name}\n${message(lab, scenario, result)}`;
+        const result = await expectFailure(session, scenario, scenario.seeds?.test ?? 5);
+        return `${name}\n${formatFailure(lab, scenario, result)}`;
       });
     }
 
@@ -194,48 +192,54 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
 }
 
 /** The first failing run of some seeds; there has to be one. Closes the session. */
-async function failure(session: Session, scenario: Scenario, seeds: number): Promise<SeedResult> {
-  const result = await firstBad(session, scenario, seeds).finally(() => session.close());
+async function expectFailure(
+  session: Session,
+  scenario: Scenario,
+  seeds: number,
+): Promise<SeedResult> {
+  const result = await firstFailure(session, scenario, seeds).finally(() => session.close());
   expect(result?.verdict).toBe('failed');
   return result as SeedResult;
 }
 
 /** Declares that the solution passes these scenarios, and that programs that do no work do not. */
-function pointsAreEarned(
+function testPointsAreEarned(
   { lab, solution }: { lab: SimulatedLab; solution: string },
-  idle: Awaited<ReturnType<typeof idlePrograms>>,
+  noOps: Awaited<ReturnType<typeof noOpPrograms>>,
   scenarios: readonly Scenario[],
 ): void {
-  const solved = lazy(() => solve(lab, solution, scenarios));
-  const others = scenariosOf(lab).filter((one) => !scenarios.some(({ id }) => id === one.id));
+  const referenceRuns = lazy(() => runReference(lab, solution, scenarios));
+  const others = scenariosOf(lab).filter(
+    (scenario) => !scenarios.some(({ id }) => id === scenario.id),
+  );
 
   test('the solution passes, and one seed gives one run', QUICK, async () => {
-    const again = await open(lab, solution);
-    // Realms in which other scenarios have run before, the trace kept and the code not: the run is the same.
-    for (const [scenario, { first }] of [...(await solved())].reverse()) {
+    const secondSession = await open(lab, solution);
+    // The trace must be the same in a used realm, with a recorded trace, and without shared code.
+    for (const [scenario, { first }] of [...(await referenceRuns())].reverse()) {
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
-      const { result: second } = await again.run(scenario, FIRST_SEED, {
+      const { result: second } = await secondSession.run(scenario, FIRST_SEED, {
         keepTrace: true,
         isPlain: true,
       });
       expect([scenario.id, second.traceHash]).toEqual([scenario.id, first.traceHash]);
     }
-    again.close();
+    secondSession.close();
   });
 
-  for (const { does, loaded, isAsked, earns } of idle) {
-    test(`a program that ${does} earns only what is listed`, QUICK, async () => {
+  for (const { behaviour, loaded, isTestedBy, earns } of noOps) {
+    test(`a program that ${behaviour} earns only what is listed`, QUICK, async () => {
       const passed: string[] = [];
       const session = await openLoaded(lab, loaded);
-      for (const [scenario, { needs }] of await solved()) {
+      for (const [scenario, { needs }] of await referenceRuns()) {
         const seeds = seedCounts(lab, scenario).test;
-        if (isAsked(scenario, needs) && (await passes(session, scenario, seeds)))
+        if (isTestedBy(scenario, needs) && (await passes(session, scenario, seeds)))
           passed.push(scenario.id);
       }
       session.close();
       const listed = Object.keys(earns).filter((id) => !others.some((other) => other.id === id));
-      const where = `scenarios that it passes, and those that solutions/${lab.slug}/idle.ts lists; does a "never" lack its "but then it does"?`;
-      expect(passed, where).toEqual(listed);
+      const hint = `scenarios that it passes, and those that solutions/${lab.slug}/idle.ts lists; does a "never" lack its "but then it does"?`;
+      expect(passed, hint).toEqual(listed);
     });
   }
 }

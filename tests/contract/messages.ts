@@ -1,6 +1,6 @@
 /**
- * Tests that each give what a student reads about a failure, and one that holds all of it against `messages.txt`.
- * That one makes the messages of tests that were left out, so it is right whichever tests were chosen.
+ * Declares tests that each produce a failure message, and one that compares all of them with `messages.txt`. That last
+ * test computes the messages of tests that were filtered out, so it is correct for any selection.
  */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,12 +9,12 @@ import { expect, test } from 'vitest';
 export const QUICK = { timeout: 0 };
 export const LONG = { timeout: 0, tags: ['long'] };
 
-/** Makes its value when it is first asked for. */
+/** Computes its value once, on first use. */
 export function lazy<T>(make: () => Promise<T>): () => Promise<T> {
-  let made: Promise<T> | undefined;
+  let value: Promise<T> | undefined;
   return () => {
-    made ??= make();
-    return made;
+    value ??= make();
+    return value;
   };
 }
 
@@ -24,16 +24,16 @@ export function messageTests(solution: string) {
   return {
     /** `run` asserts the failure, and returns its message. */
     fails(title: string, isQuick: boolean, run: () => Promise<string>): void {
-      const said = lazy(run);
-      messages.push(said);
+      const message = lazy(run);
+      messages.push(message);
       areAllQuick &&= isQuick;
-      test(title, isQuick ? QUICK : LONG, async () => void (await said()));
+      test(title, isQuick ? QUICK : LONG, async () => void (await message()));
     },
     areApproved(): void {
       const title = 'the messages are those that were read and approved';
       test(title, areAllQuick ? QUICK : LONG, async () => {
         const texts: string[] = [];
-        for (const said of messages) texts.push(await said());
+        for (const message of messages) texts.push(await message());
         await expect(`${texts.join('\n\n')}\n`).toMatchFileSnapshot(join(solution, 'messages.txt'));
       });
     },

@@ -1,6 +1,6 @@
 /**
  * What `lab explain` asks about each reference solution, with one right answer among plausible ones:
- * kept in `questions.txt` beside the solution, to be read aloud.
+ * `questions.txt` beside the solution is the snapshot, for a person to review.
  */
 
 import { join } from 'node:path';
@@ -24,10 +24,10 @@ for (const entry of course) {
 
   describe(lab.slug, () => {
     const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionOf(slug)]));
-    let asked: ReturnType<typeof explain> | undefined;
+    let pendingSheet: ReturnType<typeof explain> | undefined;
     const ask = () => {
-      asked ??= explain({ lab: lab.slug, submission: solutionOf(lab.slug), uses });
-      return asked;
+      pendingSheet ??= explain({ lab: lab.slug, submission: solutionOf(lab.slug), uses });
+      return pendingSheet;
     };
 
     test('the questions are those that were read and approved', { timeout: 0 }, async () => {
@@ -37,7 +37,7 @@ for (const entry of course) {
       expect(questions.length).toBeGreaterThanOrEqual(6);
       expect(runs.map(({ verdict }) => verdict)).toEqual(runs.map(() => 'passed'));
       for (const question of questions) expectSound(question);
-      const text = questions.map(printed).join('\n');
+      const text = questions.map(formatQuestion).join('\n');
       await expect(text).toMatchFileSnapshot(join(solutionOf(lab.slug), 'questions.txt'));
     });
 
@@ -46,7 +46,9 @@ for (const entry of course) {
     test('the solution has answered them, and earns all points', { timeout: 0 }, async () => {
       const sheet = await ask();
       const answers = rightAnswers(lab.slug, sheet.questions);
-      await expect(written(answers)).toMatchFileSnapshot(join(solutionOf(lab.slug), ANSWERS_FILE));
+      await expect(formatAnswers(answers)).toMatchFileSnapshot(
+        join(solutionOf(lab.slug), ANSWERS_FILE),
+      );
       expect(earnedBy(judge(sheet, answers), 20)).toBe(20);
     });
   });
@@ -59,11 +61,11 @@ function rightAnswers(lab: string, questions: readonly Question[]): Answers {
   return { version: 1, lab, answers: Object.fromEntries(answers) };
 }
 
-/** As the formatter has it: a short list stands on one line. */
-const written = (answers: Answers) =>
+/** Formats like Biome, which puts a short list on one line. */
+const formatAnswers = (answers: Answers) =>
   `${JSON.stringify(answers, null, 2).replace(/\[\s+("[^"]*")\s+\]/g, '[$1]')}\n`;
 
-test('what would have been is the same when it is brought about in another way', {
+test('a what-if answer is the same when the change is made in another way', {
   timeout: 0,
 }, async () => {
   const { questions } = await explain({ lab: 'raft', submission: solutionOf('raft') });
@@ -74,7 +76,7 @@ test('what would have been is the same when it is brought about in another way',
   await withSession({ lab: 'raft', submission: solutionOf('raft') }, async (session, lab) => {
     const scenarioOf = (id: string) =>
       lab.parts.flatMap((part) => part.scenarios).find((s) => s.id === id) as Scenario;
-    // Not by the number of the message: a filter of the scenario's kind sees its sender and content.
+    // Drop the message with a filter on its sender and content, instead of by its number.
     const run = await RecordedRun.of(session, scenarioOf('B4'), 1);
     const lost = run.events[lostNumber - 1]?.facts.wire;
     const sameBefore = run
@@ -92,9 +94,9 @@ test('what would have been is the same when it is brought about in another way',
       },
     });
     const end = /"(n\d) emits (apply .*)" have come/.exec(find('B4.lost')?.text ?? '');
-    const then = filtered.all('emit', end?.[1]).find(({ text }) => text === end?.[2]);
-    expect(answerOf('B4.lost')).toContain(`at ${at(then?.atMs ?? 0)}`);
-    // Not by a factor: by the profile of the network.
+    const event = filtered.all('emit', end?.[1]).find(({ text }) => text === end?.[2]);
+    expect(answerOf('B4.lost')).toContain(`at ${at(event?.atMs ?? 0)}`);
+    // Slow the network with a profile, instead of with a factor.
     const slow = await (await RecordedRun.of(session, scenarioOf('C2'), 1)).again({
       before: (cluster) => cluster.network({ minMs: 4, typicalMs: 12, tailMs: 80 }),
     });
@@ -114,20 +116,20 @@ const isSame = (a: WireMessage | undefined, b: WireMessage | undefined) =>
   a?.kind === b?.kind &&
   JSON.stringify(a?.body) === JSON.stringify(b?.body);
 
-test('other code, other questions: a heartbeat of 70 ms moves what would have been', {
+test('a change to the submission changes the questions', {
   timeout: 0,
 }, async () => {
-  const beats = {
+  const slowerHeartbeat = {
     file: 'raft.ts',
     find: 'const HEARTBEAT_MS = 50;',
     replace: 'const HEARTBEAT_MS = 70;',
   };
-  const ask = (edits: (typeof beats)[]) =>
+  const ask = (edits: (typeof slowerHeartbeat)[]) =>
     explain({ lab: 'raft', submission: solutionOf('raft'), edits });
-  const [before, after] = [await ask([]), await ask([beats])];
-  const prints = new Set(before.questions.map(({ fingerprint }) => fingerprint));
+  const [before, after] = [await ask([]), await ask([slowerHeartbeat])];
+  const fingerprints = new Set(before.questions.map(({ fingerprint }) => fingerprint));
   expect(after.questions.length).toBeGreaterThanOrEqual(6);
-  expect(after.questions.some(({ fingerprint }) => !prints.has(fingerprint))).toBe(true);
+  expect(after.questions.some(({ fingerprint }) => !fingerprints.has(fingerprint))).toBe(true);
 });
 
 function expectSound(question: Question): void {
@@ -145,7 +147,16 @@ function expectSound(question: Question): void {
   expect(options.filter(({ key }) => isRight(question, key))).toHaveLength(1);
 }
 
-function printed({ id, text, options, form, answers, tolerance, fact, look }: Question): string {
+function formatQuestion({
+  id,
+  text,
+  options,
+  form,
+  answers,
+  tolerance,
+  fact,
+  look,
+}: Question): string {
   const mark = (key: string) => (answers.includes(key) ? '→' : ' ');
   const lines = [
     `${id}   ${form}`,

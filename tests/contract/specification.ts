@@ -1,7 +1,7 @@
 /**
- * The contract of a lab about a specification: the solution and right variants pass, the skeleton earns nothing,
- * each planted mistake is found by the scenario that it names, and invariants that say nothing, or forbid
- * everything, earn nothing where invariants are judged. `messages.txt` keeps what a student reads each time.
+ * The contract of a lab about a specification: the reference and its variants pass, the skeleton earns nothing,
+ * each mutant is killed by the scenario that it names, and invariants that say nothing, or forbid
+ * everything, earn nothing where invariants are judged. `messages.txt` is a snapshot of what a student reads.
  */
 import { join } from 'node:path';
 import picocolors from 'picocolors';
@@ -20,20 +20,20 @@ import { LONG, messageTests, QUICK } from './messages.ts';
 
 const STYLE = { colours: picocolors.createColors(false), command: 'lab' };
 
-/** The first mistake of each part. */
+/** The first mutant of each part. */
 const sampleOf = (mutants: readonly Mutant[]) =>
   mutants.filter(({ killedBy }, i) => killedBy[0] !== mutants[i - 1]?.killedBy[0]);
 
 /**
- * Declares the tests of a lab. Of one that `isCostly`, `npm test` judges solution, skeleton and a sample of the
- * mistakes. The rest has the tag `long`.
+ * Declares the tests of a lab. For a costly one, `npm test` runs the reference, the skeleton and a sample of the
+ * mutants. The rest has the tag `long`.
  */
 export async function specificationContract(
   slug: string,
   { isCostly = false } = {},
 ): Promise<void> {
-  const rest = isCostly ? LONG : QUICK;
-  const entry = course.find((one) => one.slug === slug);
+  const slowOptions = isCostly ? LONG : QUICK;
+  const entry = course.find((each) => each.slug === slug);
   const lab = await entry?.load();
   if (entry === undefined || lab === undefined || !isSpecification(lab))
     throw new Error(`the course has no lab ${slug} about a specification`);
@@ -47,15 +47,18 @@ export async function specificationContract(
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
     return openSpecification(lab as Specification['lab'], submission.loaded);
   }
-  const verdicts = (of: Specification, which = scenarios) =>
-    which.map((scenario) => [scenario.id, judge(of, scenario)] as const);
-  const passes = (of: Specification) =>
-    expect(verdicts(of).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : []))).toEqual(
-      [],
-    );
+  const verdicts = (specification: Specification, selected = scenarios) =>
+    selected.map((scenario) => [scenario.id, judge(specification, scenario)] as const);
+  const expectAllPass = (specification: Specification) =>
+    expect(
+      verdicts(specification).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : [])),
+    ).toEqual([]);
 
-  /** What a student reads. */
-  function message({ id, title, points }: SpecificationScenario, firstBad: SeedResult): string {
+  /** Formats a failure as a student sees it. */
+  function formatFailure(
+    { id, title, points }: SpecificationScenario,
+    firstBad: SeedResult,
+  ): string {
     const { verdict, virtualMs, events, finding, states = 0 } = firstBad;
     const counts = { earned: 0, seedsRun: 1, seedsPassed: 0, virtualMs, events, states };
     const lines = failureLines(slug, { id, title, points, verdict, firstBad, ...counts }, STYLE);
@@ -70,7 +73,7 @@ export async function specificationContract(
     test('the solution passes every scenario', async () => {
       const opened = await open(solution);
       expect(problemsOf(opened)).toEqual([]);
-      passes(opened);
+      expectAllPass(opened);
     });
 
     fails('the skeleton fails every scenario', true, async () => {
@@ -79,7 +82,9 @@ export async function specificationContract(
       expect(problemsOf(skeleton)).toEqual([]);
       for (const [i, [id, result]] of verdicts(skeleton).entries()) {
         expect([id, result.verdict]).toEqual([id, 'failed']);
-        messages.push(`the skeleton\n${message(scenarios[i] as SpecificationScenario, result)}`);
+        messages.push(
+          `the skeleton\n${formatFailure(scenarios[i] as SpecificationScenario, result)}`,
+        );
       }
       return messages.join('\n\n');
     });
@@ -94,35 +99,41 @@ export async function specificationContract(
       ['forbids everything', 'INVARIANT ForbidsEverything'],
     ])(
       'an invariant that %s earns nothing where invariants are judged',
-      rest,
+      slowOptions,
       async (_, statement) => {
         const { texts, ...opened } = await open(solution);
         const config = lab.entry.replace(/\.tla$/, '.cfg');
-        const named = texts[config]?.replace(/^(INVARIANT|PROPERT)[\s\S]*/m, statement);
+        const editedConfig = texts[config]?.replace(/^(INVARIANT|PROPERT)[\s\S]*/m, statement);
         const module = texts[lab.entry]?.replace(/^={4,}/m, 'ForbidsEverything == FALSE\n$&');
-        const idle = {
+        const vacuous = {
           ...opened,
-          texts: { ...texts, [config]: named ?? '', [lab.entry]: module ?? '' },
+          texts: { ...texts, [config]: editedConfig ?? '', [lab.entry]: module ?? '' },
         };
-        const judging = scenarios.filter(({ checks }) => checks.some(({ claims }) => !claims));
-        const earned = verdicts(idle, judging).filter(([, { verdict }]) => verdict !== 'failed');
+        const judgingScenarios = scenarios.filter(({ checks }) =>
+          checks.some(({ claims }) => !claims),
+        );
+        const earned = verdicts(vacuous, judgingScenarios).filter(
+          ([, { verdict }]) => verdict !== 'failed',
+        );
         expect(earned).toEqual([]);
       },
     );
 
     for (const mutant of mutants) {
       const { killedBy, name, edit } = mutant;
-      fails(`${killedBy} finds ${name}`, quick.includes(mutant), async () => {
+      fails(`${killedBy} kills ${name}`, quick.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const result = judge(await open(solution, edit), scenario);
         expect(result.verdict).toBe('failed');
-        return `${name}\n${message(scenario, result)}`;
+        return `${name}\n${formatFailure(scenario, result)}`;
       });
     }
 
     for (const { name, edit } of variants)
-      test(`${name} is right, too`, rest, async () => passes(await open(solution, edit)));
+      test(`${name} is correct, too`, slowOptions, async () =>
+        expectAllPass(await open(solution, edit)),
+      );
 
     areApproved();
   });

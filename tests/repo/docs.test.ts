@@ -1,5 +1,5 @@
 /**
- * Pages are as `docs.ts` makes them. `npm run docs` rewrites those that are not;
+ * Pages are as `scripts/docs/blocks.ts` generates them. `npm run docs` rewrites those that are not;
  * `PAGE=labs/raft npm run docs` only those whose path contains `labs/raft`.
  */
 import { execFileSync } from 'node:child_process';

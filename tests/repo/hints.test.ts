@@ -1,6 +1,6 @@
 /**
- * `hints.md` of every lab against its scenarios: three stages each, short, under the right title; and
- * against its rules. A lab without hints for rules falls back on those for its scenarios.
+ * Checks `hints.md` of every lab: three short stages under the title of each scenario, and one hint for
+ * each rule. A lab without hints for rules falls back on those for its scenarios.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const STAGES = ['1', '2', '3'];
 /** A hint is read by somebody who is stuck: it has to fit on half a screen. */
 const WORDS_MAX = 110;
 
-const words = (text: string) => text.split(/\s+/).filter((word) => word !== '').length;
+const wordCount = (text: string) => text.split(/\s+/).filter((word) => word !== '').length;
 
 /** The names of all rules that the sources in a folder can break. */
 function rulesIn(folder: string): Set<string> {
@@ -24,8 +24,8 @@ function rulesIn(folder: string): Set<string> {
   return new Set(mentions.flatMap((text) => text.match(/(?<=')[a-z][a-z-]*(?=')/g) ?? []));
 }
 
-/** Which of them a lab can break depends on what it calls there. */
-const ofKit = rulesIn(join(ROOT, 'labs', 'kit'));
+/** The rules of the kit. Which of them a lab can break depends on what it calls. */
+const kitRules = rulesIn(join(ROOT, 'labs', 'kit'));
 const isRule = (key: string) => key.startsWith(ruleKey(''));
 const shared = parseHints(readFileSync(join(ROOT, 'labs', 'hints.md'), 'utf8'));
 
@@ -33,7 +33,7 @@ test('hints for all labs are about rules of the grader, short, and not empty', (
   const rules = rulesIn(join(ROOT, 'grader'));
   expect([...shared.keys()].filter((key) => !rules.has(key.slice(ruleKey('').length)))).toEqual([]);
   const texts = [...shared.values()].flat();
-  expect(texts.filter((text) => text === '' || words(text) > WORDS_MAX)).toEqual([]);
+  expect(texts.filter((text) => text === '' || wordCount(text) > WORDS_MAX)).toEqual([]);
 });
 
 for (const { slug, load } of course) {
@@ -42,22 +42,22 @@ for (const { slug, load } of course) {
     const scenarios = lab.parts.flatMap((part) => part.scenarios);
     const markdown = readFileSync(join(labFolder(slug), 'hints.md'), 'utf8');
     const hints = parseHints(markdown);
-    const headings = (marks: string) =>
+    const headings = (prefix: string) =>
       markdown
         .split('\n')
-        .flatMap((line) => (line.startsWith(marks) ? line.slice(marks.length) : []));
+        .flatMap((line) => (line.startsWith(prefix) ? line.slice(prefix.length) : []));
 
     test('the headings are the scenarios, in the order of the lab, with their titles', () => {
-      const ofScenarios = headings('## ').filter((heading) => !isRule(heading));
-      expect(ofScenarios).toEqual(scenarios.map(({ id, title }) => `${id} ${title}`));
+      const scenarioHeadings = headings('## ').filter((heading) => !isRule(heading));
+      expect(scenarioHeadings).toEqual(scenarios.map(({ id, title }) => `${id} ${title}`));
       expect(headings('### ')).toEqual(scenarios.flatMap(() => STAGES));
     });
 
     test.each(scenarios)('$id has three stages, none empty or too long', ({ id }) => {
       const stages = hints.get(id) ?? [];
       expect(stages).toHaveLength(STAGES.length);
-      expect(stages.filter((stage) => words(stage) === 0)).toEqual([]);
-      expect(stages.filter((stage) => words(stage) > WORDS_MAX)).toEqual([]);
+      expect(stages.filter((stage) => wordCount(stage) === 0)).toEqual([]);
+      expect(stages.filter((stage) => wordCount(stage) > WORDS_MAX)).toEqual([]);
     });
 
     const ruleHints = [...hints].filter(([key]) => isRule(key));
@@ -65,10 +65,12 @@ for (const { slug, load } of course) {
       const rules = rulesIn(labFolder(slug));
       const missing = [...rules].filter((rule) => !hints.has(ruleKey(rule)));
       expect(missing).toEqual([]);
-      const known = new Set([...rules, ...ofKit].map(ruleKey));
+      const known = new Set([...rules, ...kitRules].map(ruleKey));
       const unknown = ruleHints.map(([key]) => key).filter((key) => !known.has(key));
       expect(unknown.filter((key) => !shared.has(key))).toEqual([]);
-      const tooLong = ruleHints.filter(([, [text = '']]) => text === '' || words(text) > WORDS_MAX);
+      const tooLong = ruleHints.filter(
+        ([, [text = '']]) => text === '' || wordCount(text) > WORDS_MAX,
+      );
       expect(tooLong).toEqual([]);
     });
 
@@ -76,7 +78,7 @@ for (const { slug, load } of course) {
       const sentences = [...hints.values()]
         .flat()
         .flatMap((stage) => stage.replaceAll(/\s+/g, ' ').split(/(?<=[.?!]) /))
-        .filter((sentence) => words(sentence) > 3);
+        .filter((sentence) => wordCount(sentence) > 3);
       expect(sentences.filter((each, i) => sentences.indexOf(each) < i)).toEqual([]);
     });
   });

@@ -1,6 +1,6 @@
 /**
- * Programs that do no work, for every lab without a file each: made from the lab's definition, or as a few
- * lines around the bundle of its solution; of an outage, the open files. What they earn, anybody gets for nothing.
+ * No-op programs for any simulated lab. They are generated from its definition, or wrap the bundle of its reference,
+ * or replace the repaired files of an outage. Points that they earn are points that anybody gets for nothing.
  */
 
 import { readFileSync } from 'node:fs';
@@ -13,14 +13,14 @@ import type { CallOptions, Disk, NodeId, RpcError } from '../../grader/node.ts';
 import { ROOT } from '../../grader/os/paths.ts';
 
 /** What the solution may need in a scenario. */
-export type Means = 'memory' | 'network';
+export type Resource = 'disk' | 'network';
 
-export interface IdleProgram {
+export interface LoadedNoOp {
   /** What it does instead of the work: `sends nothing`. */
-  readonly does: string;
+  readonly behaviour: string;
   readonly loaded: Loaded;
-  /** Does this scenario ask for what is missing? Where it does not, the program is as good as any. */
-  readonly isAsked: (scenario: Scenario, needs: ReadonlySet<Means>) => boolean;
+  /** Whether the scenario needs what this program lacks. If not, the program may pass it. */
+  readonly isTestedBy: (scenario: Scenario, needs: ReadonlySet<Resource>) => boolean;
   /** {@link NoOpProgram.earns} */
   readonly earns: NonNullable<NoOpProgram['earns']>;
 }
@@ -28,22 +28,22 @@ export interface IdleProgram {
 /** Bundles the solution with some text replaced. */
 type Bundle = (edits: Mutant['edit']) => Promise<Loaded>;
 
-/** Those that every lab is tried with, and those of `own`, its `idle.ts`. */
-export async function idlePrograms(
+/** The standard no-op programs, and those that the lab adds in its `no-ops.ts`. */
+export async function noOpPrograms(
   lab: SimulatedLab,
-  own: NoOpPrograms,
+  labSpecific: NoOpPrograms,
   bundle: Bundle,
-): Promise<IdleProgram[]> {
+): Promise<LoadedNoOp[]> {
   const programs = lab.shipped
-    ? await idleRepairs(lab, bundle)
-    : idleNodes(lab, own, await bundle([]));
-  return Object.entries(programs).map(([does, loaded]) => {
-    const { earns = {}, askedIn } = own[does] ?? {};
-    const missing = LACKS[does];
+    ? await noOpRepairs(lab, bundle)
+    : noOpNodes(lab, labSpecific, await bundle([]));
+  return Object.entries(programs).map(([behaviour, loaded]) => {
+    const { earns = {}, askedIn } = labSpecific[behaviour] ?? {};
+    const missing = MISSING_RESOURCE[behaviour];
     return {
-      does,
+      behaviour,
       loaded,
-      isAsked: ({ id, shipped = false }, needs) =>
+      isTestedBy: ({ id, shipped = false }, needs) =>
         !shipped &&
         (missing === undefined || needs.has(missing)) &&
         (askedIn === undefined || askedIn.includes(id) || askedIn.includes(id.charAt(0))),
@@ -52,15 +52,15 @@ export async function idlePrograms(
   });
 }
 
-/** For an outage, whose nodes are given: open files that export what they should, and do no work. */
-async function idleRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle) {
+/** The nodes of an outage are given, so its no-ops are repairs whose methods do nothing. */
+async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle) {
   const repairThat = (answer: string) =>
     bundle(
       shipped.map((file) => {
         const text = readFileSync(join(ROOT, 'solutions', slug, file), 'utf8');
         const [find = '', name = ''] = /^export class (\w+)/m.exec(text) ?? [];
-        const idle = `class { constructor() { return new Proxy({}, { get: () => ${answer} }); } }`;
-        return { file, find, replace: `export const ${name}: any = ${idle};\nclass Solved` };
+        const noOpClass = `class { constructor() { return new Proxy({}, { get: () => ${answer} }); } }`;
+        return { file, find, replace: `export const ${name}: any = ${noOpClass};\nclass Solved` };
       }),
     );
   return {
@@ -69,28 +69,32 @@ async function idleRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle)
   };
 }
 
-function idleNodes(lab: SimulatedLab, own: NoOpPrograms, solution: Loaded): Record<string, Loaded> {
+function noOpNodes(
+  lab: SimulatedLab,
+  labSpecific: NoOpPrograms,
+  solution: Loaded,
+): Record<string, Loaded> {
   const programs: Record<string, string> = {
     'does nothing': nodesThat('() => undefined', lab),
     'never answers': nodesThat('() => new Promise(() => {})', lab),
-    'remembers nothing': around(solution, `{ around: ${forgetful} }`),
-    'sends nothing': around(solution, `{ around: ${silent} }`),
+    'remembers nothing': wrapBundle(solution, `{ around: ${withEmptyDisk} }`),
+    'sends nothing': wrapBundle(solution, `{ around: ${withoutNetwork} }`),
   };
-  for (const [does, { methods = {}, handlers = {} }] of Object.entries(own)) {
-    programs[does] ??= around(
+  for (const [behaviour, { methods = {}, handlers = {} }] of Object.entries(labSpecific)) {
+    programs[behaviour] ??= wrapBundle(
       solution,
       `{ methods: ${sourceOf(methods)}, handlers: ${sourceOf(handlers)} }`,
     );
   }
-  const loaded = Object.entries(programs).map(([does, code]) => [
-    does,
+  const loaded = Object.entries(programs).map(([behaviour, code]) => [
+    behaviour,
     { ...solution, code, keptCode: undefined },
   ]);
   return Object.fromEntries(loaded);
 }
 
-const LACKS: Readonly<Record<string, Means>> = {
-  'remembers nothing': 'memory',
+const MISSING_RESOURCE: Readonly<Record<string, Resource>> = {
+  'remembers nothing': 'disk',
   'sends nothing': 'network',
 };
 
@@ -104,10 +108,10 @@ function nodesThat(answer: string, { methods }: SimulatedLab): string {
   return `(function (require, module) { module.exports = { default: ${program} }; })`;
 }
 
-/** A bundle whose nodes are those of the solution, in other surroundings or with other answers. */
-function around({ code }: Loaded, change: string): string {
+/** A bundle whose nodes are those of the solution, with a changed context or with fixed answers. */
+function wrapBundle({ code }: Loaded, overrides: string): string {
   return `(function (require, module) { const own = { exports: {} }; (${code})(require, own, own.exports);
-  module.exports = { default: (${changed})(own.exports.default, ${change}, require('faultlab/node')) };
+  module.exports = { default: (${withOverrides})(own.exports.default, ${overrides}, require('faultlab/node')) };
 })`;
 }
 
@@ -121,54 +125,54 @@ const sourceOf = (answers: Readonly<Record<string, unknown>>) =>
 type NodeClass = new (context: AnyContext) => object;
 type Api = { readonly RpcError: typeof RpcError };
 
-interface Change {
+interface Overrides {
   readonly around?: (context: AnyContext, api: Api) => Partial<AnyContext>;
   readonly methods?: Readonly<Record<string, unknown>>;
   readonly handlers?: Readonly<Record<string, unknown>>;
 }
 
-function changed(
+function withOverrides(
   program: NodeClass | Record<string, NodeClass>,
-  { around, methods = {}, handlers = {} }: Change,
+  { around, methods = {}, handlers = {} }: Overrides,
   api: Api,
 ) {
-  const answerOf = (answer: unknown, context: AnyContext, given: readonly unknown[]) =>
-    typeof answer === 'function' ? answer(context, ...given) : answer;
-  const one = (Solution: NodeClass) =>
+  const answerOf = (answer: unknown, context: AnyContext, args: readonly unknown[]) =>
+    typeof answer === 'function' ? answer(context, ...args) : answer;
+  const wrapClass = (Solution: NodeClass) =>
     class extends Solution {
       constructor(context: AnyContext) {
         const serve: AnyContext['serve'] = (method, handler) => {
           if (!Object.hasOwn(handlers, method)) context.serve(method, handler);
-          else context.serve(method, (...given) => answerOf(handlers[method], context, given));
+          else context.serve(method, (...args) => answerOf(handlers[method], context, args));
         };
         super({ ...context, serve, ...around?.(context, api) });
         for (const [method, answer] of Object.entries(methods)) {
           if (!(method in this)) continue;
           Object.assign(this, {
-            [method]: (...given: unknown[]) => answerOf(answer, context, given),
+            [method]: (...args: unknown[]) => answerOf(answer, context, args),
           });
         }
       }
     };
-  if (typeof program === 'function') return one(program);
+  if (typeof program === 'function') return wrapClass(program);
   return Object.fromEntries(
-    Object.entries(program).map(([kind, Solution]) => [kind, one(Solution)]),
+    Object.entries(program).map(([kind, Solution]) => [kind, wrapClass(Solution)]),
   );
 }
 
 /** Every boot finds an empty disk. */
-function forgetful({ disk }: AnyContext): Partial<AnyContext> {
+function withEmptyDisk({ disk }: AnyContext): Partial<AnyContext> {
   const emptied = (async () => {
     for (const file of await disk.list()) await disk.remove(file);
   })();
   const operations = Object.entries(disk).map(([name, operation]) => {
-    return [name, (...given: unknown[]) => emptied.then(() => operation(...given))];
+    return [name, (...args: unknown[]) => emptied.then(() => operation(...args))];
   });
   return { disk: Object.fromEntries(operations) as Disk };
 }
 
-/** Every call times out, and nobody has heard of it. */
-function silent(_context: AnyContext, { RpcError }: Api): Partial<AnyContext> {
+/** Every call times out without being sent. */
+function withoutNetwork(_context: AnyContext, { RpcError }: Api): Partial<AnyContext> {
   const call = (peer: NodeId, method: string, _args: unknown, options: CallOptions = {}) =>
     new Promise<never>((_resolve, reject) => {
       const timeout = new RpcError('timeout', peer, method, `${method} to ${peer}: no reply`);
