@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { applyEdit, load } from './load.ts';
+import { applyEdit } from './load.ts';
+import { load } from './loader.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'bundler-'));
 afterAll(() => rmSync(base, { recursive: true }));

@@ -3,7 +3,8 @@
  * student's files. The bundling itself is done in `bundler/`.
  */
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import type { BuildProblem } from '../results/report.ts';
+
+export { load } from './loader.ts';
 
 /** The name of the bundle in stack traces. */
 export const BUNDLE_NAME = 'submission.js';
@@ -68,20 +69,6 @@ export function applyEdit(
     );
   }
   return text.replace(edit.find, () => edit.replace);
-}
-
-/** Bundles a submission. Whatever is wrong with it comes back as problems, never as an exception. */
-export async function load(
-  options: LoadOptions,
-): Promise<{ loaded: Loaded } | { problems: readonly BuildProblem[] }> {
-  // Loaded when needed: worker processes load this module too, and never bundle.
-  if (options.isApart) return (await import('./apart.ts')).bundleApart(options);
-  return (await import('./watched.ts')).bundleWatched(options);
-}
-
-/** The script of `boot.ts`: an expression whose value is `install`. */
-export async function loadBoot(bootFile: string): Promise<string> {
-  return (await import('./watched.ts')).bundleBootInTurn(bootFile);
 }
 
 /** Finds the place in the student's files that a stack trace from a realm points to: `raft.ts:41:7`. */

@@ -3,17 +3,34 @@
  * itself when, which line of code did what, and the same run again with one thing changed.
  */
 
+import type { SimulatedLab } from '../lab/lab.ts';
 import type { Change, Order, RunEvent, RunRecord } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
-import { planOf, type Run } from '../runners/simulation/run.ts';
-import type { Session } from '../runners/simulation/session.ts';
 import { isClient } from '../sim/names.ts';
 import { type Draw, Stream } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { TraceRecord } from '../trace/trace.ts';
 import { Causality } from './causality.ts';
+
+/** What questions need from a loaded submission. `SimulationSession` implements it. */
+export interface RunSource {
+  readonly lab: SimulatedLab;
+  /** Runs one seed without its variations, and keeps the trace and the stack of each send. */
+  runTraced(scenario: Scenario, seed: number, change: Change): Promise<TracedRun>;
+  /** The source locations of a stack trace, innermost first: `raft.ts:41:7`. */
+  readonly framesOf: (stack: string) => readonly string[];
+  /** The source line at a location, or '' if there is none. */
+  readonly sourceLine: (location: string) => string;
+}
+
+interface TracedRun {
+  readonly result: SeedResult;
+  /** The ids of all nodes and clients. */
+  readonly names: readonly NodeId[];
+  readonly trace: readonly TraceRecord[];
+}
 
 /** Not events: what a node says of itself after one, and what shrinking left out. */
 const UNNUMBERED = new Set(['change', 'calm']);
@@ -25,14 +42,14 @@ export class RecordedRun implements RunRecord {
   readonly events: readonly RunEvent[];
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  readonly #session: Session;
+  readonly #session: RunSource;
   readonly #trace: readonly TraceRecord[];
   /** Number of the event by its place in the trace; of a change, that of the event before. */
   readonly #numbers: readonly number[];
   readonly #again: (change: Change) => Promise<RecordedRun>;
   #causality: Causality | undefined;
 
-  private constructor(session: Session, scenario: Scenario, run: Run, change: Change) {
+  private constructor(session: RunSource, scenario: Scenario, run: TracedRun, change: Change) {
     this.#session = session;
     this.scenario = scenario;
     this.seed = run.result.seed;
@@ -54,18 +71,12 @@ export class RecordedRun implements RunRecord {
 
   /** Runs it, without the crashes of a sweep. */
   static async of(
-    session: Session,
+    session: RunSource,
     scenario: Scenario,
     seed: number,
     change: Change = {},
   ): Promise<RecordedRun> {
-    const plan = planOf(session.lab, scenario, seed);
-    const run = await session.run(scenario, seed, {
-      plan,
-      change,
-      keepTrace: true,
-      keepStacks: true,
-    });
+    const run = await session.runTraced(scenario, seed, change);
     return new RecordedRun(session, scenario, run, change);
   }
 

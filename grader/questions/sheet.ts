@@ -4,9 +4,8 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
-import type { Session } from '../runners/simulation/session.ts';
 import { finish, idOf, type Question } from './question.ts';
-import { RecordedRun } from './record.ts';
+import { RecordedRun, type RunSource } from './record.ts';
 import { checkWriteUp, runNamed } from './write-up.ts';
 
 export interface Sheet {
@@ -59,7 +58,7 @@ function runsOf(lab: SimulatedLab): { explain: Explain; part?: string }[] {
  * Runs what the lab names, and whatever else its questions and the write-up need. Deterministic.
  */
 export async function makeSheet(
-  session: Session,
+  session: RunSource,
   lab: SimulatedLab,
   writeUp?: string,
 ): Promise<Sheet> {
@@ -88,7 +87,7 @@ export async function makeSheet(
 }
 
 async function writeUpOf(
-  session: Session,
+  session: RunSource,
   lab: SimulatedLab,
   runs: readonly AskedRun[],
   text: string,

@@ -15,9 +15,14 @@ export interface Uncaught {
 /** More nodes than these always share one realm: each realm costs megabytes, and has to warm up. */
 export const REALMS_MAX = 8;
 
+export interface RealmSharing {
+  /** All nodes run in one realm. */
+  readonly sharedRealm: boolean;
+}
+
 export interface Realms {
   /** The realm of each slot below `count`, made when needed; the same one for all when `isShared`. */
-  take(count: number, isShared: boolean): readonly NodeRealm[];
+  take(count: number, sharing: RealmSharing): readonly NodeRealm[];
   /** The first rejection that the last run did not catch; asked for once after each run. */
   uncaught(): Promise<Uncaught | undefined>;
   /** Uses new realms from now on. */
@@ -36,13 +41,13 @@ export class LocalRealms implements Realms {
     process.on('unhandledRejection', this.#onRejection);
   }
 
-  take(count: number, isShared: boolean): readonly NodeRealm[] {
-    while (this.#realms.length < (isShared ? 1 : count)) {
+  take(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
+    while (this.#realms.length < (sharedRealm ? 1 : count)) {
       this.#realms.push(new Realm(this.#source, `n${this.#realms.length + 1}`));
     }
     this.#rejections = [];
-    this.#isShared = isShared;
-    return isShared ? Array<Realm>(count).fill(this.#realms[0] as Realm) : this.#realms;
+    this.#isShared = sharedRealm;
+    return sharedRealm ? Array<Realm>(count).fill(this.#realms[0] as Realm) : this.#realms;
   }
 
   async uncaught(): Promise<Uncaught | undefined> {

@@ -1,6 +1,6 @@
 /** The realms of a submission that nobody vouches for: one process per node, watched. */
 import type { NodeRealm } from './realm.ts';
-import type { Realms, Uncaught } from './realms.ts';
+import type { RealmSharing, Realms, Uncaught } from './realms.ts';
 import { type NodeCode, RemoteRealm } from './remote.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -19,12 +19,14 @@ export class RemoteRealms implements Realms {
     this.#watchdog = new Watchdog({ callMs, rssBytes: RSS_BYTES_MAX });
   }
 
-  take(count: number, isShared: boolean): readonly NodeRealm[] {
-    while (this.#realms.length < (isShared ? 1 : count)) {
+  take(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
+    while (this.#realms.length < (sharedRealm ? 1 : count)) {
       this.#realms.push(new RemoteRealm(this.#code, this.#watchdog));
     }
-    this.#isShared = isShared;
-    return isShared ? Array<RemoteRealm>(count).fill(this.#realms[0] as RemoteRealm) : this.#realms;
+    this.#isShared = sharedRealm;
+    return sharedRealm
+      ? Array<RemoteRealm>(count).fill(this.#realms[0] as RemoteRealm)
+      : this.#realms;
   }
 
   async uncaught(): Promise<Uncaught | undefined> {

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { loadBoot } from '../bundler/load.ts';
+import { loadBoot } from '../bundler/loader.ts';
 import { type SimulatedLab, simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
@@ -34,8 +34,8 @@ function open(
   loaded: ConstructorParameters<typeof Session>[0]['loaded'],
   remote: boolean,
 ) {
-  const house = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
-  const session = new Session({ lab, loaded, bootCode, ...(remote ? { house } : {}) });
+  const createRemoteRealms = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
+  const session = new Session({ lab, loaded, bootCode, ...(remote ? { createRemoteRealms } : {}) });
   sessions.push(session);
   return session;
 }
@@ -70,8 +70,9 @@ async function run(body: string, evil = '', main = readFileSync(NODE_MAIN_FILE, 
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { loaded } = result;
   const program = `${evil}\n${main}`;
-  const house = (code: string) => new RemoteRealms({ bootCode, code, program }, CALL_MS);
-  const session = new Session({ lab: emptyLab(), loaded, bootCode, house });
+  const createRemoteRealms = (code: string) =>
+    new RemoteRealms({ bootCode, code, program }, CALL_MS);
+  const session = new Session({ lab: emptyLab(), loaded, bootCode, createRemoteRealms });
   sessions.push(session);
   const emitted: unknown[] = [];
   const scenario = scenarioOf({

@@ -2,13 +2,13 @@
 import type { NodeId } from '../node.ts';
 import { copy, meter, whyNotPlain } from './copy.ts';
 import { diskOf } from './disk.ts';
-import type { Handler, Life } from './life.ts';
+import type { Handler, Incarnation } from './incarnation.ts';
 import type { HostFunctions } from './protocol.ts';
 
 const CALL_TIMEOUT_MS = 1000;
 
 /** All nodes of a realm share these; `current` is the life of the one whose code is running. */
-export function servicesOf(host: HostFunctions, current: () => Life) {
+export function servicesOf(host: HostFunctions, current: () => Incarnation) {
   const disk = diskOf((pending, kind, data, size) => {
     const id = current().nextId++;
     current().diskOperations.add(id, pending);

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { load } from '../bundler/load.ts';
+import { load } from '../bundler/loader.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { Randomization } from '../cluster/node-rules.ts';
 import type { SimulatedLab } from '../lab/lab.ts';

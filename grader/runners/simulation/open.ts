@@ -2,13 +2,14 @@
  * Opens a submission in this process: bundled, with realms to run in. Only the workers of a grading get what they
  * need from somebody else (`grading/worker.ts`).
  */
-import { type Loaded, loadBoot } from '../../bundler/load.ts';
+import type { Loaded } from '../../bundler/load.ts';
+import { loadBoot } from '../../bundler/loader.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { BOOT_FILE } from '../../os/paths.ts';
 import { type LoadChoice, loadSubmission, SubmissionProblems } from '../../submission/load.ts';
-import { Session, type SessionOptions } from './session.ts';
+import { Session, type SimulationSessionOptions } from './session.ts';
 
-type Choice = Omit<SessionOptions, 'lab' | 'loaded' | 'bootCode'>;
+type Choice = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
 
 let bootCode: Promise<string> | undefined;
 

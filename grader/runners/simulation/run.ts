@@ -72,6 +72,16 @@ export interface Run {
   readonly hasNested: boolean;
   /** An endless loop was cut off: these realms must not be used again. */
   readonly realmsSpoiled: boolean;
+  /** Set if the finding is an endless loop in this process; see {@link withLoopLocation}. */
+  readonly endlessLoop: EndlessLoop | undefined;
+}
+
+/** The facts from which the evidence of an endless loop is written. */
+interface EndlessLoop {
+  /** The code that did not return: `n1, in its handler of put,`. */
+  readonly running: string;
+  /** A summary of the messages sent so far. */
+  readonly traffic: string;
 }
 
 /** The plan that a random scenario draws for a seed; empty for a directed one. */
@@ -126,6 +136,7 @@ export function runScenario(options: RunOptions): Run {
   let finding: (Finding & Failure) | undefined;
   let undecided: string | undefined;
   let realmsSpoiled = false;
+  let endlessLoop: EndlessLoop | undefined;
   const limitMs = timeoutMs * (options.patience ?? 1);
   const cpuBefore = process.cpuUsage();
   let isStarved = false;
@@ -150,7 +161,10 @@ export function runScenario(options: RunOptions): Run {
       const isFair = isStuck || (!options.onlyStuck && cpuMs > timeoutMs * BUSY_SHARE);
       isStarved = finding === undefined && !isFair;
       if (isStarved) undecided = tooBusy(cpuMs, limitMs);
-      else finding ??= endless(cluster);
+      else if (finding === undefined) {
+        endlessLoop = endlessLoopOf(cluster);
+        finding = endless(endlessLoop, cluster.nowMs);
+      }
       realmsSpoiled = true;
     } else if (error instanceof NodeGone) {
       finding = cluster.pendingFinding ?? gone(error, cluster);
@@ -169,7 +183,7 @@ export function runScenario(options: RunOptions): Run {
   if (finding !== undefined) {
     const { about, ...found } = finding;
     const { evidence, lookAt = scenario.lookAt } = found;
-    finding = { ...found, evidence: withTime(squeezed(evidence), finding.atMs), lookAt };
+    finding = { ...found, evidence: formatEvidence(evidence, finding.atMs), lookAt };
     if (options.keepTrace) {
       const { trace, epochMs } = cluster;
       finding = explained({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
@@ -195,6 +209,7 @@ export function runScenario(options: RunOptions): Run {
     isStarved,
     hasNested: cluster.hasNested,
     realmsSpoiled,
+    endlessLoop,
   };
   return withTrace(run, cluster.trace);
 }
@@ -206,8 +221,9 @@ function withPlaces(error: unknown): string {
   return [`${error.name}: ${error.message}`, ...calls].join('\n');
 }
 
-/** Evidence says when: a measurement that gives no time of its own was taken now. */
-function withTime(evidence: string, atMs: number): string {
+/** Shortens padding, and appends the time of the finding unless the evidence states a time. */
+function formatEvidence(text: string, atMs: number): string {
+  const evidence = squeezed(text);
   return saysWhen(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
 }
 
@@ -261,7 +277,7 @@ function storm(error: EventStorm, cluster: SimCluster): Finding {
 }
 
 function gone(error: NodeGone, cluster: SimCluster): Finding {
-  if (error.because === 'hangs') return endless(cluster);
+  if (error.because === 'hangs') return endless(endlessLoopOf(cluster), cluster.nowMs);
   const { ruleId, rule, lookAt } = GONE[error.because];
   const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
   return { kind: 'runaway', ruleId, rule, evidence, lookAt, atMs: cluster.nowMs };
@@ -300,13 +316,30 @@ function cpuMsSince(before: NodeJS.CpuUsage): number {
 const tooBusy = (cpuMs: number, limitMs: number) =>
   `the machine is too busy: in ${limitMs / 1000} s this run got ${(cpuMs / 1000).toFixed(2)} s of processor time; try again when less is going on`;
 
-function endless(cluster: SimCluster): Finding {
+const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({
+  running: cluster.running ?? 'the scenario',
+  traffic: cluster.busiest(),
+});
+
+function describeEndlessLoop({ running, traffic }: EndlessLoop, location?: string): string {
+  return `${running} did not return${location ? `, and was at ${location}` : ''}; ${traffic}`;
+}
+
+/** Adds to the evidence of an endless loop the source location at which it was seen. */
+export function withLoopLocation(run: Run, location: string): Run {
+  const { endlessLoop, result } = run;
+  if (endlessLoop === undefined || result.finding === undefined) return run;
+  const evidence = formatEvidence(describeEndlessLoop(endlessLoop, location), result.finding.atMs);
+  return { ...run, result: { ...result, finding: { ...result.finding, evidence } } };
+}
+
+function endless(loop: EndlessLoop, atMs: number): Finding {
   return {
     kind: 'runaway',
     ruleId: 'endless-loop',
     rule: 'Code must return: a loop, or a chain of promises, never ended',
-    evidence: `${cluster.running ?? 'the scenario'} did not return; ${cluster.busiest()}`,
+    evidence: describeEndlessLoop(loop),
     lookAt: 'which loop waits for something that only another event could bring?',
-    atMs: cluster.nowMs,
+    atMs,
   };
 }

@@ -1,5 +1,7 @@
 /**
- * A submission that is loaded in this process, with the realms that it runs in.
+ * A submission that is loaded in this process, with the realms in which it runs. The session
+ * chooses how far the nodes of a run are separated, retries runs that a busy machine has starved,
+ * and runs the variations of a seed.
  */
 
 import { resolve } from 'node:path';
@@ -8,87 +10,96 @@ import { framesOf, type Loaded, makeLocator, sourceLines } from '../../bundler/l
 import type { SimulatedLab } from '../../lab/lab.ts';
 import type { Change } from '../../lab/question.ts';
 import type { Scenario } from '../../lab/scenario.ts';
+import type { RunSource } from '../../questions/record.ts';
 import { stacksOf } from '../../realm/loop.ts';
 import { LocalRealms, REALMS_MAX, type Realms, type Uncaught } from '../../realm/realms.ts';
 import type { Finding, Step } from '../../results/report.ts';
 import { namesOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
-import { RUN_TIMEOUT_MS, type Run, type RunOptions, runScenario } from './run.ts';
+import {
+  planOf,
+  RUN_TIMEOUT_MS,
+  type Run,
+  type RunOptions,
+  runScenario,
+  withLoopLocation,
+} from './run.ts';
+import { SharedCode, type SharedCodeOptions } from './shared-code.ts';
 import { variationsOf } from './variations.ts';
 
-export interface SessionOptions {
+export interface SimulationSessionOptions {
   readonly lab: SimulatedLab;
   readonly loaded: Loaded;
   readonly bootCode: string;
-  /** The folder of the submission, when a debugger watches: its breakpoints are in these files. */
+  /** The folder of the submission, if a debugger is attached. Breakpoints refer to its files. */
   readonly debugging?: string;
-  /** Real time that one run may take. */
+  /** The real time that one run may take. */
   readonly runTimeoutMs?: number;
-  /** Called before each run, with the real time after which it will be cut off. */
+  /** Called before each run, with the real time after which the run will be cut off. */
   readonly onRun?: (allowedMs: number) => void;
-  /** Where the nodes of a bundle live; they watch over their own time. @default in this process */
-  readonly house?: (code: string) => Realms;
+  /**
+   * Creates realms in other processes for a bundle. Such realms enforce their own time limits.
+   * @default the nodes run in this process
+   */
+  readonly createRemoteRealms?: (code: string) => Realms;
 }
 
-interface RunChoice {
-  /** Instead of the plan that the scenario draws. */
+interface SeedOptions extends SharedCodeOptions {
+  /** Replaces the plan that the scenario draws. */
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
-  readonly keepStacks?: boolean;
-  /** Says of code that does not return where it is; takes a second more. */
+  /** Finds the source location of an endless loop, which takes about a second more. */
   readonly findsLoops?: boolean;
-  /** A longer run is of no interest. */
+  /** Ends the run after this many events, if the caller has no use for a longer one. */
   readonly eventsMax?: number;
-  /** Without kept code: a run that is known to fail would only be made twice. */
-  readonly isPlain?: boolean;
-  /** One of many tries, of which the last is run again: a failure need not be confirmed. */
-  readonly isTentative?: boolean;
-  /** What is to be different. */
+  /** A what-if change to the run. */
   readonly change?: Change;
 }
 
-/** How the nodes of a run live. */
-interface Housing {
-  readonly count: number;
-  /** All in one realm. */
-  readonly isShared: boolean;
-  /** Their lives share classes and functions, too. */
-  readonly keepsCode: boolean;
+/** What the nodes of a run share. */
+interface Sharing {
+  /** All nodes run in one realm. */
+  readonly sharedRealm: boolean;
+  /** Their incarnations share classes and functions, too. */
+  readonly sharedCode: boolean;
 }
 
-/** The share of its time in which a run is tried first: enough for all but what never comes back. */
-const FIRST_TRY = 0.2;
-/** Long enough to get into an endless loop again; a busy machine needs more. */
-const LOOP_MS = [1000, 4000];
-/** When the machine was too busy for a run, it gets this many times as long. */
-const PATIENCE = 4;
+/** One bundle, and the realms that evaluate it. */
+interface Program {
+  readonly realms: Realms;
+  readonly sharedCode: SharedCode;
+  readonly locate: (stack: string) => string | undefined;
+}
 
-export class Session {
+type TimeLimit = Pick<RunOptions, 'patience' | 'onlyStuck'> & { readonly timeoutMs: number };
+
+/** The first attempt gets this share of the time limit, which is enough for any run that ends. */
+const FIRST_ATTEMPT_SHARE = 0.2;
+/** Time limits for getting into an endless loop again. A busy machine needs the longer one. */
+const LOOP_SEARCH_MS = [1000, 4000];
+/** A run that was starved twice gets this many times the usual limit. */
+const STARVED_TIMEOUT_FACTOR = 4;
+
+export class Session implements RunSource {
   readonly lab: SimulatedLab;
+  readonly framesOf: RunSource['framesOf'];
+  readonly sourceLine: RunSource['sourceLine'];
+  readonly #options: SimulationSessionOptions;
   readonly #submission: Program;
-  /** The submission in the system as it was shipped; see {@link SimulatedLab.shipped}. */
+  /** The submission with the files of {@link SimulatedLab.shipped} taken from the skeleton. */
   readonly #shipped: Program | undefined;
   readonly #timeoutMs: number;
-  readonly #isRemote: boolean;
-  /** Each node has a realm of its own: as a wall, or so that a debugger stops in one run only. */
-  readonly #isApart: boolean;
-  /** Scenarios that call a node while another one runs. */
-  readonly #nesting = new WeakSet<Scenario>();
-  /** The last failure with kept code was the same without. */
-  #isConfirmed = false;
-  readonly #options: SessionOptions;
+  /** Scenarios that call one node while another is running. They need a realm per node. */
+  readonly #nestingScenarios = new WeakSet<Scenario>();
 
-  constructor(options: SessionOptions) {
-    this.lab = options.lab;
-    const { debugging } = options;
-    // A lab of many events takes its time, above all on a busy machine.
-    const usualMs = options.lab.eventsMax === undefined ? RUN_TIMEOUT_MS : 4 * RUN_TIMEOUT_MS;
-    const { runTimeoutMs = usualMs } = options;
-    const { loaded, house } = options;
+  constructor(options: SimulationSessionOptions) {
+    const { lab, loaded } = options;
+    // A lab that raises the event limit needs more time, above all on a busy machine.
+    const defaultMs = lab.eventsMax === undefined ? RUN_TIMEOUT_MS : 4 * RUN_TIMEOUT_MS;
+    const { runTimeoutMs = defaultMs } = options;
+    this.lab = lab;
     this.#options = options;
-    this.#isRemote = house !== undefined;
-    this.#isApart = Boolean(debugging || house);
-    this.#timeoutMs = this.#isApart ? Number.POSITIVE_INFINITY : runTimeoutMs;
+    this.#timeoutMs = isolatesNodes(options) ? Number.POSITIVE_INFINITY : runTimeoutMs;
     this.#submission = programOf(loaded, options);
     this.#shipped = loaded.shipped && programOf(loaded.shipped, options);
     this.framesOf = framesOf(loaded);
@@ -100,29 +111,23 @@ export class Session {
     this.#shipped?.realms.close();
   }
 
-  /** Where in the submission a stack trace leads, innermost first: `raft.ts:41:7`. */
-  readonly framesOf: (stack: string) => readonly string[];
-
-  /** The text of the line at `raft.ts:41:7`; '' when there is none. */
-  readonly sourceLine: (place: string) => string;
-
-  /** The same submission in new realms, while these stay warm. Whoever asks for it closes it. */
+  /** Opens the same submission in new realms, while these stay warm. The caller closes it. */
   twin(): Session {
     return new Session(this.#options);
   }
 
   /**
-   * Runs one seed. When the scenario wants variations of it, these follow, and the first that does not
-   * pass is the outcome; its plan holds what was different.
+   * Runs one seed, and then the variations that the scenario asks for. The first run that does not
+   * pass is the outcome, and its plan includes the variation.
    */
-  async run(scenario: Scenario, seed: number, options: RunChoice = {}): Promise<Run> {
-    const base = await this.#once(scenario, seed, options);
+  async run(scenario: Scenario, seed: number, options: SeedOptions = {}): Promise<Run> {
+    const base = await this.#runPlan(scenario, seed, options);
     if (options.plan !== undefined || base.result.verdict !== 'passed') return base;
     const hashes = [base.result.traceHash];
     let { events, virtualMs } = base.result;
     const variations = variationsOf(scenario, base);
     for (let next = variations.next(base); !next.done; ) {
-      const run = await this.#once(scenario, seed, { ...options, plan: next.value });
+      const run = await this.#runPlan(scenario, seed, { ...options, plan: next.value });
       if (run.result.verdict !== 'passed') return run;
       events += run.result.events;
       virtualMs += run.result.virtualMs;
@@ -140,30 +145,27 @@ export class Session {
     return { ...base, result: { ...base.result, events, virtualMs, traceHash, notes } };
   }
 
+  runTraced(scenario: Scenario, seed: number, change: Change): Promise<Run> {
+    const plan = planOf(this.lab, scenario, seed);
+    return this.run(scenario, seed, { plan, change, keepTrace: true, keepStacks: true });
+  }
+
   /**
-   * In this process all nodes share one realm and its code, which compiles and warms up once. The few runs in which
-   * that could show are made again: without kept code, or with a realm for each node.
+   * Runs one plan. By default all nodes share one realm, whose code compiles and warms up only
+   * once. The few runs in which that could be observed are repeated with a realm per node.
    */
-  async #once(scenario: Scenario, seed: number, options: RunChoice): Promise<Run> {
-    const count = namesOf(options.change?.nodes ?? scenario.nodes).length;
-    const housed = (isShared: boolean, keepsCode = false) =>
-      this.#housed(scenario, seed, options, { count, isShared, keepsCode });
-    const isFleet = count > REALMS_MAX;
-    if (this.#isApart || this.#nesting.has(scenario)) return housed(isFleet);
-    const keepsCode =
-      !(options.isPlain || options.keepStacks) && this.#programOf(scenario).hasKeptCode;
-    let run = await housed(true, keepsCode);
-    // Kept classes are frozen. No program fails because it wants to change one.
-    const isFailure = run.result.verdict !== 'passed' && !run.realmsSpoiled && !run.hasNested;
-    if (keepsCode && isFailure && !(options.isTentative && this.#isConfirmed)) {
-      const { traceHash } = run.result;
-      run = await housed(true);
-      this.#isConfirmed = run.result.traceHash === traceHash;
-    }
-    if (run.hasNested) this.#nesting.add(scenario);
-    // Only its realm tells whose a rejection was.
-    const isUnknown = !isFleet && run.result.finding?.ruleId === 'unhandled-rejection';
-    return run.hasNested || isUnknown ? housed(isFleet) : run;
+  async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<Run> {
+    const runIn = (sharing: Sharing) => this.#runIn(sharing, scenario, seed, options);
+    const hasTooManyNodes = nodeCountOf(scenario, options) > REALMS_MAX;
+    const runIsolated = () => runIn({ sharedRealm: hasTooManyNodes, sharedCode: false });
+    if (isolatesNodes(this.#options) || this.#nestingScenarios.has(scenario)) return runIsolated();
+    const run = await this.#programOf(scenario).sharedCode.run(options, ({ sharedCode }) =>
+      runIn({ sharedRealm: true, sharedCode }),
+    );
+    if (run.hasNested) this.#nestingScenarios.add(scenario);
+    // An unhandled rejection can be traced to its node only by the realm that it comes from.
+    const isNodeUnknown = !hasTooManyNodes && run.result.finding?.ruleId === 'unhandled-rejection';
+    return run.hasNested || isNodeUnknown ? runIsolated() : run;
   }
 
   #programOf({ id, shipped }: Scenario): Program {
@@ -172,25 +174,23 @@ export class Session {
     return program;
   }
 
-  /** Asynchronous only to learn about rejections that nobody caught. */
-  async #housed(
+  /** The run itself is synchronous, but Node reports unhandled rejections only afterwards. */
+  async #runIn(
+    { sharedRealm, sharedCode }: Sharing,
     scenario: Scenario,
     seed: number,
-    options: RunChoice,
-    { count, isShared, keepsCode }: Housing,
+    options: SeedOptions,
   ): Promise<Run> {
     const { realms, locate } = this.#programOf(scenario);
-    const attempt = (
-      limit: Pick<RunOptions, 'patience' | 'onlyStuck'> & { readonly timeoutMs: number },
-    ) => {
+    const attempt = (limit: TimeLimit) => {
       this.#options.onRun?.(limit.timeoutMs * (limit.patience ?? 1));
-      const taken = realms.take(count, isShared);
-      taken[0]?.api.keepCode(keepsCode);
+      const nodeRealms = realms.take(nodeCountOf(scenario, options), { sharedRealm });
+      nodeRealms[0]?.api.keepCode(sharedCode);
       const run = runScenario({
         lab: this.lab,
         scenario,
         seed,
-        realms: taken,
+        realms: nodeRealms,
         locate,
         ...limit,
         ...options,
@@ -199,65 +199,61 @@ export class Session {
       return run;
     };
     const timeoutMs = this.#timeoutMs;
-    let run = attempt({ timeoutMs: timeoutMs * FIRST_TRY, onlyStuck: true });
+    let run = attempt({ timeoutMs: timeoutMs * FIRST_ATTEMPT_SHARE, onlyStuck: true });
     if (run.isStarved) run = attempt({ timeoutMs });
-    if (run.isStarved) run = attempt({ timeoutMs, patience: PATIENCE });
-    if (options.findsLoops && run.result.finding?.ruleId === 'endless-loop' && !this.#isRemote) {
-      for (const timeoutMs of LOOP_MS) {
-        const again = () => void attempt({ timeoutMs, onlyStuck: true });
-        const place = locate(await stacksOf(again, timeoutMs));
-        if (place !== undefined) return withPlace(run, place);
+    if (run.isStarved) run = attempt({ timeoutMs, patience: STARVED_TIMEOUT_FACTOR });
+    if (options.findsLoops && run.endlessLoop !== undefined) {
+      for (const timeoutMs of LOOP_SEARCH_MS) {
+        const rerun = () => void attempt({ timeoutMs, onlyStuck: true });
+        const location = locate(await stacksOf(rerun, timeoutMs));
+        if (location !== undefined) return withLoopLocation(run, location);
       }
       return run;
     }
-    const uncaught = await realms.uncaught();
-    if (uncaught === undefined || run.result.verdict === 'failed') return run;
-    const node = uncaught.slot === undefined ? undefined : run.names[uncaught.slot];
-    const finding = { ...rejection(uncaught, node, locate), atMs: run.result.virtualMs };
+    const rejection = await realms.uncaught();
+    if (rejection === undefined || run.result.verdict === 'failed') return run;
+    const node = rejection.slot === undefined ? undefined : run.names[rejection.slot];
+    const finding = { ...rejectionFinding(rejection, node, locate), atMs: run.result.virtualMs };
     return { ...run, result: { ...run.result, verdict: 'failed', finding } };
   }
 }
 
-function withPlace(run: Run, place: string): Run {
-  const finding = run.result.finding as Finding;
-  const evidence = finding.evidence.replace('did not return', `$&, and was at ${place}`);
-  return { ...run, result: { ...run.result, finding: { ...finding, evidence } } };
-}
+/** Untrusted code needs a realm per node, and so does a debugger, which must see no reruns. */
+const isolatesNodes = ({ debugging, createRemoteRealms }: SimulationSessionOptions) =>
+  Boolean(debugging || createRemoteRealms);
 
-/** A rejected promise that no code waits for: found only after the run. */
-function rejection(
+const nodeCountOf = (scenario: Scenario, { change }: SeedOptions) =>
+  namesOf(change?.nodes ?? scenario.nodes).length;
+
+function rejectionFinding(
   { text, stack }: Uncaught,
   node: string | undefined,
   locate: Program['locate'],
 ): Omit<Finding, 'atMs'> {
-  const where = locate(stack);
+  const location = locate(stack);
   return {
     kind: 'crash',
     ruleId: 'unhandled-rejection',
     rule: 'A promise that is rejected must be caught: an uncaught rejection ends the process',
-    evidence: `${node === undefined ? '' : `${node}: `}${text}${where ? ` at ${where}` : ''}`,
+    evidence: `${node === undefined ? '' : `${node}: `}${text}${location ? ` at ${location}` : ''}`,
     lookAt: 'which promise does nobody await, or await without a catch?',
   };
 }
 
-/** One bundle, and the realms that are made from it. */
-interface Program {
-  readonly realms: Realms;
-  readonly hasKeptCode: boolean;
-  readonly locate: (stack: string) => string | undefined;
+function programOf(bundle: Loaded, options: SimulationSessionOptions): Program {
+  const { bootCode, debugging, createRemoteRealms } = options;
+  const { code } = bundle;
+  const sharedCode = new SharedCode(bundle, { isEnabled: !isolatesNodes(options) });
+  const mapUrl = debugging && sourceMapUrlOf(bundle.map, debugging);
+  const realms =
+    createRemoteRealms?.(code) ??
+    new LocalRealms({ bootCode, code, keptCode: sharedCode.source, mapUrl });
+  return { realms, sharedCode, locate: makeLocator(bundle) };
 }
 
-function programOf(loaded: Loaded, { bootCode, debugging, house }: SessionOptions): Program {
-  const { code } = loaded;
-  const keptCode = debugging || house ? undefined : loaded.keptCode;
-  const mapUrl = debugging && mapWithin(debugging, loaded.map);
-  const realms = house?.(code) ?? new LocalRealms({ bootCode, code, keptCode, mapUrl });
-  return { realms, hasKeptCode: keptCode !== undefined, locate: makeLocator(loaded) };
-}
-
-/** The source map as a URL, with the full paths that debuggers need. */
-function mapWithin(folder: string, text: string): string {
-  const map = JSON.parse(text) as { sources: string[] };
+/** The source map as a data URL, with the absolute paths that debuggers need. */
+function sourceMapUrlOf(json: string, folder: string): string {
+  const map = JSON.parse(json) as { sources: string[] };
   map.sources = map.sources.map((name) => pathToFileURL(resolve(folder, name)).href);
   const data = Buffer.from(JSON.stringify(map)).toString('base64');
   return `data:application/json;base64,${data}`;

@@ -4,7 +4,7 @@
  */
 
 import type { Loaded } from '../../bundler/load.ts';
-import { findScenario, simulated } from '../../lab/lab.ts';
+import { findScenario, type SimulatedLab, simulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import { makeSheet, type Sheet } from '../../questions/sheet.ts';
 import type { Realms } from '../../realm/realms.ts';
@@ -68,14 +68,14 @@ const CALL_MS = 3000;
 
 const SAY_EVERY_MS = 500;
 
-async function remoteHouse({ bootCode, runTimeoutMs = CALL_MS }: OpenJob) {
+async function remoteRealmFactoryOf({ bootCode, runTimeoutMs = CALL_MS }: OpenJob) {
   const { RemoteRealms } = await import('../../realm/remote-realms.ts');
   return (code: string): Realms => new RemoteRealms({ bootCode, code }, runTimeoutMs);
 }
 
 async function serve(): Promise<void> {
   let session: Session | undefined;
-  let lab: import('../../lab/lab.ts').SimulatedLab | undefined;
+  let lab: SimulatedLab | undefined;
   const answer = (message: WorkerAnswer) => process.send?.(message);
   let current = 0;
   let saidAt = 0;
@@ -94,11 +94,14 @@ async function serve(): Promise<void> {
     if (job.type === 'open') {
       lab = simulated(await loadLab(job.lab, job.definition));
       const { loaded, bootCode, runTimeoutMs } = job;
-      const house = job.remote ? await remoteHouse(job) : undefined;
+      const createRemoteRealms = job.remote ? await remoteRealmFactoryOf(job) : undefined;
       session = new Session({
-        ...{ lab, loaded, bootCode, onRun },
+        lab,
+        loaded,
+        bootCode,
+        onRun,
         ...(runTimeoutMs ? { runTimeoutMs } : {}),
-        ...(house ? { house } : {}),
+        ...(createRemoteRealms ? { createRemoteRealms } : {}),
       });
       answer({ type: 'ready' });
       return;

@@ -1,0 +1,128 @@
+/**
+ * Calls into the code of a node: RPC handlers, and the methods that a scenario invokes. Results are
+ * copied, and whatever the code throws is reported to the host. This file runs inside the realm.
+ */
+import { copy, isAsSeen, meter, whyNotPlain } from './copy.ts';
+import type { Incarnations } from './incarnation.ts';
+import type { HostFunctions, RealmApi } from './protocol.ts';
+import { describe, isThenable, stackOf } from './thrown.ts';
+
+const PromiseResolve = Promise.resolve.bind(Promise);
+
+/** Tells the host that a node has thrown. `activity` is what it was running: `start()`. */
+export function reportCrash(host: HostFunctions, activity: string, error: unknown): void {
+  host.failed('crash', activity, describe(error), stackOf(error));
+}
+
+/** Runs code of the submission. If it throws or rejects, the node has crashed. */
+export function runGuarded(host: HostFunctions, activity: string, run: () => unknown): void {
+  try {
+    const result = run();
+    if (isThenable(result)) {
+      PromiseResolve(result).then(undefined, (error) => reportCrash(host, activity, error));
+    }
+  } catch (error) {
+    reportCrash(host, activity, error);
+  }
+}
+
+/** Creates the function that passes a request to its handler and sends the reply. */
+export function createDeliver(host: HostFunctions, nodes: Incarnations): RealmApi['deliver'] {
+  function sendReply(method: string, token: number, value: unknown): void {
+    const problem = host.reply(token, value);
+    if (problem === '') return;
+    const why =
+      problem === 'not plain' ? (whyNotPlain(value, 'the reply') ?? 'not plain data') : problem;
+    host.failed('contract', `its handler of ${method}`, `the reply cannot be sent: ${why}`, '');
+  }
+
+  return (from, method, args, token) => {
+    const handler = nodes.current.handlers.get(method);
+    if (handler === undefined) return false;
+    try {
+      const result = handler(args, from);
+      if (isThenable(result)) {
+        PromiseResolve(result).then(
+          (value) => sendReply(method, token, value),
+          (error: unknown) => reportCrash(host, `its handler of ${method}`, error),
+        );
+      } else sendReply(method, token, result);
+    } catch (error) {
+      reportCrash(host, `its handler of ${method}`, error);
+    }
+    return true;
+  };
+}
+
+/** Creates the functions through which a scenario calls the methods of a node. */
+export function createMethodCalls(
+  host: HostFunctions,
+  nodes: Incarnations,
+): Pick<RealmApi, 'invoke' | 'request' | 'inspect'> {
+  function callMethod(method: string, argsJson: string): unknown {
+    const { node } = nodes.current;
+    return (node[method] as (...args: unknown[]) => unknown).apply(node, JSON.parse(argsJson));
+  }
+
+  function answer(method: string, token: number, value: unknown): void {
+    const plain = copy(value);
+    if (meter.sizeBytes !== -1) host.answer(token, true, plain, '');
+    else {
+      const why = whyNotPlain(value, 'its result') ?? 'unreadable';
+      host.failed('contract', `${method}()`, why, '');
+    }
+  }
+
+  return {
+    invoke(method, argsJson) {
+      try {
+        return copyResult(host, method, callMethod(method, argsJson));
+      } catch (error) {
+        reportCrash(host, `${method}()`, error);
+        return undefined;
+      }
+    },
+
+    request(method, argsJson, token) {
+      try {
+        PromiseResolve(callMethod(method, argsJson)).then(
+          (value) => answer(method, token, value),
+          (error: unknown) => host.answer(token, false, describe(error), stackOf(error)),
+        );
+      } catch (error) {
+        reportCrash(host, `${method}()`, error);
+      }
+    },
+
+    inspect(mayReuseCopy) {
+      const { current } = nodes;
+      const { node } = current;
+      if (typeof node.inspect !== 'function') return undefined;
+      try {
+        const state = node.inspect();
+        if (!mayReuseCopy) return copyResult(host, 'inspect', state);
+        if (!isAsSeen(state, current.lastStateEntries))
+          current.lastState = copyResult(host, 'inspect', state);
+        return current.lastState;
+      } catch (error) {
+        reportCrash(host, 'inspect()', error);
+        return undefined;
+      }
+    },
+  };
+}
+
+/** Copies what a method has returned. A promise counts as `undefined`. */
+function copyResult(host: HostFunctions, method: string, result: unknown): unknown {
+  if (isThenable(result)) {
+    PromiseResolve(result).then(undefined, (error) => reportCrash(host, `${method}()`, error));
+    return undefined;
+  }
+  const plain = copy(result);
+  if (meter.sizeBytes === -1) {
+    const why =
+      whyNotPlain(result, `what ${method}() returns`) ?? 'it returns something unreadable';
+    host.failed('contract', `${method}()`, why, '');
+  }
+  return plain;
+}

@@ -1,0 +1,97 @@
+/** The state that a realm holds for each of its nodes. This file runs inside the realm. */
+import type { NodeId } from '../node.ts';
+import { bareList, Pending } from '../sim/pending.ts';
+import { mix } from '../sim/prng.ts';
+import type { PendingDisk } from './disk.ts';
+import type { TimerSet, Timers } from './globals.ts';
+import type { Modules } from './modules.ts';
+
+interface PendingCall {
+  readonly peer: NodeId;
+  readonly method: string;
+  resolve(value: unknown): void;
+  reject(error: unknown): void;
+}
+
+export type Handler = (args: unknown, from: NodeId) => unknown;
+
+/** All the state of one node from a boot to the next crash. */
+export interface Incarnation {
+  readonly calls: Pending<PendingCall>;
+  readonly handlers: Map<string, Handler>;
+  readonly diskOperations: Pending<PendingDisk>;
+  readonly work: Pending<() => void>;
+  readonly timers: TimerSet;
+  nextId: number;
+  /** The instance of the submission's class. */
+  node: Record<string, unknown>;
+  randomState: number;
+  /** Its values of the module variables that shared code uses, saved while another node runs. */
+  readonly variables: unknown[];
+  /** The last copy of the result of `inspect()`. */
+  lastState: unknown;
+  /** The names and values from which `lastState` was copied, alternating. */
+  readonly lastStateEntries: unknown[];
+  /** All nodes run the same class, so a method that this node does not serve is served by none. */
+  isOneProgram: boolean;
+}
+
+/**
+ * The incarnations of the nodes that share a realm, one per slot. Only one node runs at a time,
+ * until its microtasks are done, so `current` belongs to the node whose code is on the stack.
+ */
+export class Incarnations {
+  current: Incarnation;
+  readonly #timers: Timers;
+  readonly #bySlot: Incarnation[] = [];
+  #slot = 0;
+
+  constructor(timers: Timers) {
+    this.#timers = timers;
+    this.current = this.#create(0);
+  }
+
+  /** Replaces the incarnation in the current slot. Nothing of the previous one is left. */
+  begin(randomSeed: number): Incarnation {
+    this.current = this.#create(randomSeed);
+    return this.current;
+  }
+
+  /** Switches to another node, with its timers and its module variables. */
+  select(slot: number, modules: Modules): void {
+    if (slot === this.#slot) return;
+    modules.save?.(this.current.variables);
+    this.#slot = slot;
+    this.current = this.#bySlot[slot] ?? this.#create(0);
+    modules.restore?.(this.current.variables);
+    this.#timers.use(this.current.timers);
+  }
+
+  #create(randomSeed: number): Incarnation {
+    // Ids start at a seeded number, so that no program can know them in advance.
+    const firstId = 1 + (randomSeed >>> 12);
+    const incarnation: Incarnation = {
+      calls: new Pending(),
+      handlers: new Map(),
+      diskOperations: new Pending(),
+      work: new Pending(),
+      timers: this.#timers.none(firstId),
+      nextId: firstId,
+      node: {},
+      randomState: randomSeed,
+      variables: bareList(0),
+      lastState: undefined,
+      lastStateEntries: bareList(0),
+      isOneProgram: true,
+    };
+    this.#bySlot[this.#slot] = incarnation;
+    this.#timers.use(incarnation.timers);
+    return incarnation;
+  }
+}
+
+/** The next value of `Math.random()` in an incarnation. */
+export function nextRandom(incarnation: Incarnation): number {
+  incarnation.randomState = (incarnation.randomState + 0x9e3779b9) | 0;
+  return (mix(mix(incarnation.randomState) ^ 0x3c6ef372) >>> 0) / 0x1_0000_0000;
+}

@@ -1,0 +1,44 @@
+/**
+ * Decides when a run may use shared code: classes and functions that are compiled once for all
+ * incarnations (see `bundler/kept-code.ts`). It saves about a fifth of the time, and it must never
+ * change a verdict.
+ */
+import type { Loaded } from '../../bundler/load.ts';
+import type { Run } from './run.ts';
+
+export interface SharedCodeOptions {
+  /** Skips shared code. A run that is known to fail would otherwise be made twice. */
+  readonly isPlain?: boolean;
+  /** The caller reruns the last of many attempts itself, so a failure need not be confirmed. */
+  readonly isTentative?: boolean;
+  /** Records the call stack of each send. The rewrite moves columns, so this rules it out. */
+  readonly keepStacks?: boolean;
+}
+
+export class SharedCode {
+  /** The rewritten bundle for a realm to evaluate; undefined if there is none to use. */
+  readonly source: string | undefined;
+  /** The last failure with shared code was reproduced without it, event for event. */
+  #wasLastFailureConfirmed = false;
+
+  constructor(bundle: Loaded, { isEnabled }: { readonly isEnabled: boolean }) {
+    this.source = isEnabled ? bundle.keptCode : undefined;
+  }
+
+  /** Calls `runOnce` with shared code if that is allowed, and again without it after a failure. */
+  async run(
+    options: SharedCodeOptions,
+    runOnce: (mode: { readonly sharedCode: boolean }) => Promise<Run>,
+  ): Promise<Run> {
+    const sharedCode = this.source !== undefined && !options.isPlain && !options.keepStacks;
+    const run = await runOnce({ sharedCode });
+    // Shared classes are frozen, which can break a correct program. Rerun unshared before
+    // reporting a failure.
+    const isSuspect = run.result.verdict !== 'passed' && !run.realmsSpoiled && !run.hasNested;
+    const isTrusted = options.isTentative && this.#wasLastFailureConfirmed;
+    if (!sharedCode || !isSuspect || isTrusted) return run;
+    const unshared = await runOnce({ sharedCode: false });
+    this.#wasLastFailureConfirmed = unshared.result.traceHash === run.result.traceHash;
+    return unshared;
+  }
+}
