@@ -1,8 +1,11 @@
-/** Replicas without a leader drift apart: ask enough of them, bring one back without its dead rows, and change the ring. */
+/**
+ * Leaderless replicas drift apart. The lab covers consistency levels, returning a node without
+ * resurrecting deleted rows, and changing the ring.
+ */
 import { defineLab } from 'faultlab';
-import levels from './scenarios/a-levels.ts';
-import away from './scenarios/b-away.ts';
-import ring from './scenarios/c-ring.ts';
+import levels from './scenarios/a-consistency-levels.ts';
+import returningNode from './scenarios/b-returning-node.ts';
+import ringChange from './scenarios/c-ring-change.ts';
 
 export default defineLab({
   slug: 'cassandra-repair',
@@ -16,7 +19,7 @@ export default defineLab({
   clustersPerCore: 2,
   parts: [
     { id: 'A', title: 'Ask enough replicas', scenarios: levels },
-    { id: 'B', title: 'A node comes back', scenarios: away },
-    { id: 'C', title: 'The ring changes', scenarios: ring },
+    { id: 'B', title: 'A node comes back', scenarios: returningNode },
+    { id: 'C', title: 'The ring changes', scenarios: ringChange },
   ],
 });

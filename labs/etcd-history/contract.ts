@@ -1,6 +1,6 @@
 /** Operations, their results, and the test bench. Given; the grader uses its own copy. */
 
-/** A key that was never written holds the empty text. */
+/** A key that was never written holds the empty string. */
 export type RegisterOperation =
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'put'; readonly key: string; readonly value: string }

@@ -1,7 +1,10 @@
-/** A test in the manner of Jepsen, on a real store: an honest record first, and then faults that bring out a flaw. */
+/**
+ * A Jepsen-style test of a real store: first record an accurate history, then choose faults that
+ * expose a flawed client.
+ */
 import { defineLab } from 'faultlab';
 import record from './scenarios/a-record.ts';
-import convict from './scenarios/b-convict.ts';
+import expose from './scenarios/b-expose.ts';
 
 export default defineLab({
   slug: 'etcd-history',
@@ -15,6 +18,6 @@ export default defineLab({
   clustersPerCore: 2,
   parts: [
     { id: 'A', title: 'An honest record', scenarios: record },
-    { id: 'B', title: 'Convict the suspect', scenarios: convict },
+    { id: 'B', title: 'Convict the suspect', scenarios: expose },
   ],
 });

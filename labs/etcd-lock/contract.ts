@@ -4,7 +4,7 @@ import type { Listing, WatchEvent } from 'faultlab/etcd';
 /** This key exists while somebody holds the lock. Its value is up to you. */
 export const LOCK_KEY = 'lock';
 
-/** One time of holding the lock. The grader hands it back to you as it is. */
+/** One acquisition of the lock. The grader passes it back to you unchanged. */
 export interface Hold {
   /** When this lease ends, the lock is free. */
   readonly lease: string;

@@ -1,6 +1,6 @@
 /** The two things that applications do with etcd: hold a lock, and follow changes. */
 import { defineLab } from 'faultlab';
-import fence from './scenarios/a-fence.ts';
+import fence from './scenarios/a-fencing.ts';
 import mirror from './scenarios/b-mirror.ts';
 
 export default defineLab({

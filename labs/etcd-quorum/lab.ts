@@ -1,4 +1,7 @@
-/** Members die, disks are lost, a database fills up or rots: make the cluster whole, and lose nothing. */
+/**
+ * Members die, disks are lost, a database fills up or is corrupted: repair the cluster without
+ * losing a write.
+ */
 import { defineLab } from 'faultlab';
 import replace from './scenarios/a-replace.ts';
 import quorum from './scenarios/b-quorum.ts';

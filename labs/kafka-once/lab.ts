@@ -1,7 +1,7 @@
 /** An order on its way through Kafka: written once, kept through an outage, and booked once. */
 import { defineLab } from 'faultlab';
 import publish from './scenarios/a-publish.ts';
-import elect from './scenarios/b-elect.ts';
+import elect from './scenarios/b-election.ts';
 import consume from './scenarios/c-consume.ts';
 
 export default defineLab({

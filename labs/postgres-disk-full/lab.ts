@@ -1,7 +1,7 @@
-/** The disk is full: recover without deleting WAL, and next time be told in time. */
+/** The disk is full: recover without deleting WAL, and raise an alarm in time for the next one. */
 import { defineLab } from 'faultlab';
-import full from './scenarios/a-full.ts';
-import inTime from './scenarios/b-in-time.ts';
+import recovery from './scenarios/a-recovery.ts';
+import prevention from './scenarios/b-prevention.ts';
 
 export default defineLab({
   slug: 'postgres-disk-full',
@@ -13,7 +13,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '3–5',
   parts: [
-    { id: 'A', title: 'Repair a full disk', scenarios: full },
-    { id: 'B', title: 'An alarm in time', scenarios: inTime },
+    { id: 'A', title: 'Repair a full disk', scenarios: recovery },
+    { id: 'B', title: 'An alarm in time', scenarios: prevention },
   ],
 });

@@ -1,8 +1,8 @@
 /** A controller for each machine: lease, promotion, fence, rejoin. */
 import { defineLab } from 'faultlab';
 import lease from './scenarios/a-lease.ts';
-import fence from './scenarios/b-fence.ts';
-import again from './scenarios/c-again.ts';
+import fence from './scenarios/b-fencing.ts';
+import secondFailure from './scenarios/c-second-failure.ts';
 
 export default defineLab({
   slug: 'postgres-failover',
@@ -19,6 +19,6 @@ export default defineLab({
   parts: [
     { id: 'A', title: 'A lease', scenarios: lease },
     { id: 'B', title: 'A fence', scenarios: fence },
-    { id: 'C', title: 'A second failure', scenarios: again },
+    { id: 'C', title: 'A second failure', scenarios: secondFailure },
   ],
 });

@@ -1,7 +1,7 @@
-/** Isolation levels on the real thing: anomalies made, and prevented. */
+/** Isolation levels on a real PostgreSQL: cause anomalies, then prevent them. */
 import { defineLab } from 'faultlab';
-import make from './scenarios/a-make.ts';
-import prevent from './scenarios/b-prevent.ts';
+import anomalies from './scenarios/a-anomalies.ts';
+import prevent from './scenarios/b-serializable.ts';
 import shapes from './scenarios/b-shapes.ts';
 
 export default defineLab({
@@ -13,7 +13,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '3–5',
   parts: [
-    { id: 'A', title: 'Cause anomalies', scenarios: make },
+    { id: 'A', title: 'Cause anomalies', scenarios: anomalies },
     { id: 'B', title: 'Prevent anomalies', scenarios: [...prevent, ...shapes] },
   ],
 });

@@ -20,5 +20,5 @@ export interface Diagnosis {
   readonly cause: Cause;
 }
 
-/** The position that a read must at least include: an LSN, as text. */
+/** The position that a read must at least include: an LSN, as a string. */
 export type Token = string;

@@ -1,7 +1,7 @@
 /** Replication lag on real PostgreSQL servers: measure lag, end lag, read in spite of lag. */
 import { defineLab } from 'faultlab';
-import see from './scenarios/a-see.ts';
-import end from './scenarios/b-end.ts';
+import measure from './scenarios/a-measure.ts';
+import repair from './scenarios/b-repair.ts';
 import read from './scenarios/c-read.ts';
 
 export default defineLab({
@@ -13,8 +13,8 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '4–6',
   parts: [
-    { id: 'A', title: 'Measure lag', scenarios: see },
-    { id: 'B', title: 'End lag', scenarios: end },
+    { id: 'A', title: 'Measure lag', scenarios: measure },
+    { id: 'B', title: 'End lag', scenarios: repair },
     { id: 'C', title: 'Read in spite of lag', scenarios: read },
   ],
 });

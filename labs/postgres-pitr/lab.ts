@@ -1,7 +1,7 @@
-/** An accident, a base backup, an archive: back to the right point. */
+/** Point-in-time recovery from a base backup and a WAL archive. */
 import { defineLab } from 'faultlab';
-import back from './scenarios/a-back.ts';
-import prove from './scenarios/b-prove.ts';
+import restore from './scenarios/a-restore.ts';
+import backup from './scenarios/b-backup.ts';
 
 export default defineLab({
   slug: 'postgres-pitr',
@@ -12,7 +12,7 @@ export default defineLab({
   given: [],
   hours: '4–6',
   parts: [
-    { id: 'A', title: 'Restore the right moment', scenarios: back },
-    { id: 'B', title: 'Prove the backup', scenarios: prove },
+    { id: 'A', title: 'Restore the right moment', scenarios: restore },
+    { id: 'B', title: 'Prove the backup', scenarios: backup },
   ],
 });

@@ -1,7 +1,7 @@
-/** The primary is gone: who has the data, and what was a commit worth? */
+/** The primary is gone: which standby has the data, and what does a commit guarantee? */
 import { defineLab } from 'faultlab';
-import data from './scenarios/a-data.ts';
-import ok from './scenarios/b-ok.ts';
+import failover from './scenarios/a-failover.ts';
+import outcomes from './scenarios/b-outcomes.ts';
 import quorum from './scenarios/c-quorum.ts';
 
 export default defineLab({
@@ -13,8 +13,8 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '4–6',
   parts: [
-    { id: 'A', title: 'Who has the data?', scenarios: data },
-    { id: 'B', title: 'What is a commit worth?', scenarios: ok },
+    { id: 'A', title: 'Who has the data?', scenarios: failover },
+    { id: 'B', title: 'What is a commit worth?', scenarios: outcomes },
     { id: 'C', title: 'Two of three', scenarios: quorum },
   ],
 });

@@ -1,6 +1,7 @@
 /** Two primaries: fence one, save what only it has, and make one cluster again. */
 import { defineLab } from 'faultlab';
-import { differences, one } from './scenarios/a-one.ts';
+import oneCluster from './scenarios/a-one-cluster.ts';
+import rewind from './scenarios/b-rewind.ts';
 
 export default defineLab({
   slug: 'postgres-split-brain',
@@ -11,7 +12,7 @@ export default defineLab({
   given: ['contract.ts'],
   hours: '4–6',
   parts: [
-    { id: 'A', title: 'One cluster again', scenarios: one },
-    { id: 'B', title: 'By copying what differs', scenarios: differences },
+    { id: 'A', title: 'One cluster again', scenarios: oneCluster },
+    { id: 'B', title: 'By copying what differs', scenarios: rewind },
   ],
 });

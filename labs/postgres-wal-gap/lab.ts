@@ -1,7 +1,7 @@
-/** Missing WAL before the standby had it, and WAL that is kept for nobody. */
+/** WAL that is recycled before a standby has it, and WAL that is retained for nobody. */
 import { defineLab } from 'faultlab';
-import gone from './scenarios/a-gone.ts';
-import kept from './scenarios/b-kept.ts';
+import missingWal from './scenarios/a-missing-wal.ts';
+import retainedWal from './scenarios/b-retained-wal.ts';
 
 export default defineLab({
   slug: 'postgres-wal-gap',
@@ -13,7 +13,7 @@ export default defineLab({
   given: [],
   hours: '3–5',
   parts: [
-    { id: 'A', title: 'Missing WAL', scenarios: gone },
-    { id: 'B', title: 'WAL that is never removed', scenarios: kept },
+    { id: 'A', title: 'Missing WAL', scenarios: missingWal },
+    { id: 'B', title: 'WAL that is never removed', scenarios: retainedWal },
   ],
 });

@@ -1,4 +1,7 @@
-/** Redis says OK before any replica has the write: a client that knows it, and failovers that lose nothing. */
+/**
+ * Redis answers OK before any replica has a write. The lab asks for a client that accounts for
+ * that, and for failovers that lose nothing.
+ */
 import { defineLab } from 'faultlab';
 import client from './scenarios/a-client.ts';
 import failover from './scenarios/b-failover.ts';

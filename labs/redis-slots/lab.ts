@@ -1,4 +1,7 @@
-/** Slots of a Redis Cluster move while clients use them: follow one, move one, and clear up after others. */
+/**
+ * Slots of a Redis Cluster move while clients use them: follow a slot, move one, and finish moves
+ * that others have left half done.
+ */
 import { defineLab } from 'faultlab';
 import follow from './scenarios/a-follow.ts';
 import move from './scenarios/b-move.ts';

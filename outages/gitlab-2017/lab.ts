@@ -1,10 +1,10 @@
-/** GitLab.com, 31 January 2017, on real servers: the wrong host, and backups that were none. */
+/** GitLab.com, 31 January 2017, on real servers: the wrong host is wiped, and no backup works. */
 import { defineLab } from 'faultlab';
-import audit from './scenarios/audit.ts';
-import backup from './scenarios/backup.ts';
-import recover from './scenarios/recover.ts';
-import reproduce from './scenarios/reproduce.ts';
-import resync from './scenarios/resync.ts';
+import audit from './scenarios/e-audit.ts';
+import backup from './scenarios/f-backup.ts';
+import recover from './scenarios/f-recover.ts';
+import resync from './scenarios/f-resync.ts';
+import reproduce from './scenarios/r-reproduce.ts';
 
 export default defineLab({
   slug: 'gitlab-2017',

@@ -1,9 +1,12 @@
-/** Sentry, 20 July 2015, on a real server: no transaction is left. */
+/**
+ * Sentry, 20 July 2015, on a real server: PostgreSQL stops writes to prevent transaction id
+ * wraparound.
+ */
 import { defineLab } from 'faultlab';
-import alarm from './scenarios/alarm.ts';
-import forecast from './scenarios/forecast.ts';
-import recover from './scenarios/recover.ts';
-import reproduce from './scenarios/reproduce.ts';
+import forecast from './scenarios/e-forecast.ts';
+import alarm from './scenarios/f-alarm.ts';
+import recover from './scenarios/f-recover.ts';
+import reproduce from './scenarios/r-reproduce.ts';
 
 export default defineLab({
   slug: 'sentry-2015',

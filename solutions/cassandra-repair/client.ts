@@ -12,7 +12,7 @@ export async function save(cluster: CassandraCluster, via: string, order: Order)
     return 'saved';
   } catch (error) {
     if (!(error instanceof CassandraError)) throw error;
-    // Nothing is rolled back: a replica that has the write keeps it, and spreads it.
+    // Cassandra never rolls back: a replica that has the write keeps it, and spreads it.
     const wasSent = error.code === 'timeout' || error.code === 'no-answer';
     return wasSent ? 'unknown' : 'refused';
   }

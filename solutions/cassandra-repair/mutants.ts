@@ -5,7 +5,7 @@ const runbook = mutantsIn('runbook.ts');
 
 const WRITE = "INSERT, { values, consistency: 'QUORUM' }";
 const OUTCOME = "return wasSent ? 'unknown' : 'refused';";
-const IS_STALE = 'awaySeconds + MARGIN_S > Math.min(...graces)';
+const IS_STALE = 'awaySeconds + MARGIN_S > Math.min(...gracePeriods)';
 const REPAIR = "await node.nodetool('repair', '--full', KEYSPACE);";
 
 export default defineMutants([
@@ -84,14 +84,14 @@ export default defineMutants([
   runbook('asks-one-table', {
     bug: 'The grace period of the first table is taken for that of all.',
     by: 'B2',
-    find: 'Math.min(...graces)',
-    put: 'graces[0]',
+    find: 'Math.min(...gracePeriods)',
+    put: 'gracePeriods[0]',
   }),
   runbook('ignores-the-absence', {
     bug: 'A node is wiped only if a grace period is short, however long it was away.',
     by: 'B2',
     find: IS_STALE,
-    put: 'MARGIN_S > Math.min(...graces)',
+    put: 'MARGIN_S > Math.min(...gracePeriods)',
   }),
   runbook('trusts-the-replacement', {
     bug: 'No repair follows a replacement, though the other replicas differ.',
@@ -117,7 +117,7 @@ export default defineMutants([
     bug: 'A healthy node is stopped and taken out with removenode, so it hands nothing over.',
     by: 'C1',
     common: true,
-    find: "await node.nodetool('decommission');\n  await agreed(others);\n  await node.stop();",
+    find: "await node.nodetool('decommission');\n  await waitForRing(others);\n  await node.stop();",
     put: `await node.stop();
       const dead = await until('it is down', async () => (await others[0].ring()).find(({ isUp }) => !isUp), { withinMs: 60_000, everyMs: 250 });
       await others[0].nodetool('removenode', dead.hostId);`,

@@ -1,4 +1,4 @@
-/** The dead rows walk: brings a node back, or exchanges one for a new one. */
+/** Brings a node back without resurrecting deleted rows, or replaces one with a new node. */
 import { type CassandraCluster, type CassandraNode, until } from 'faultlab/cassandra';
 import { KEYSPACE, TICKET_FILE, type Ticket } from './contract.ts';
 
@@ -6,32 +6,34 @@ export { load, save } from './client.ts';
 
 type Nodes = readonly CassandraNode[];
 
-/** The repair has to be over, too, before the first tombstone may be dropped. */
+/** A safety margin: the repair must also finish before the first tombstone may be dropped. */
 const MARGIN_S = 3600;
 
 export async function repair(cluster: CassandraCluster): Promise<void> {
   const text = await cluster.node('n1').readFile(`${cluster.archiveDir}/${TICKET_FILE}`);
   const ticket: Ticket = JSON.parse(text);
   const node = cluster.node(ticket.node);
-  const besides = (one: CassandraNode) => cluster.nodes.filter((other) => other !== one);
-  if (ticket.task === 'return') return bringBack(node, besides(node), ticket.awaySince);
+  const allExcept = (excluded: CassandraNode) =>
+    cluster.nodes.filter((other) => other !== excluded);
+  if (ticket.task === 'return') return bringBack(node, allExcept(node), ticket.awaySince);
   const newcomer = cluster.node(ticket.newcomer);
-  await add(newcomer, besides(newcomer));
-  // The leaver hands over only what it owns, so its old copies go with it.
-  for (const old of besides(newcomer)) if (old !== node) await old.nodetool('cleanup', KEYSPACE);
-  await retire(node, besides(node));
+  await add(newcomer, allExcept(newcomer));
+  // The leaving node needs no cleanup: it hands over only what it owns, and takes its old copies
+  // with it.
+  for (const old of allExcept(newcomer)) if (old !== node) await old.nodetool('cleanup', KEYSPACE);
+  await retire(node, allExcept(node));
 }
 
 async function bringBack(node: CassandraNode, others: Nodes, awaySince: string): Promise<void> {
   const awaySeconds = (Date.now() - Date.parse(awaySince)) / 1000;
-  const graces = await gracesOn(others[0] as CassandraNode);
-  if (awaySeconds + MARGIN_S > Math.min(...graces)) {
-    // Its disk may have rows whose deletion nobody remembers.
+  const gracePeriods = await gracePeriodsOn(others[0] as CassandraNode);
+  if (awaySeconds + MARGIN_S > Math.min(...gracePeriods)) {
+    // Its disk may have deleted rows whose tombstones are gone, so it must start empty.
     await node.remove();
     await node.configure({ seeds: namesOf(others), replace_address_first_boot: node.name });
   }
   await node.start();
-  await agreed([node, ...others]);
+  await waitForRing([node, ...others]);
   // Hints cover only the first part of an absence, and a replacement copies each range from one replica.
   await node.nodetool('repair', '--full', KEYSPACE);
 }
@@ -39,16 +41,16 @@ async function bringBack(node: CassandraNode, others: Nodes, awaySince: string):
 async function add(node: CassandraNode, others: Nodes): Promise<void> {
   await node.configure({ seeds: namesOf(others), auto_bootstrap: 'true' });
   await node.start();
-  await agreed([node, ...others]);
+  await waitForRing([node, ...others]);
 }
 
 async function retire(node: CassandraNode, others: Nodes): Promise<void> {
   await node.nodetool('decommission');
-  await agreed(others);
+  await waitForRing(others);
   await node.stop();
 }
 
-async function gracesOn(node: CassandraNode): Promise<number[]> {
+async function gracePeriodsOn(node: CassandraNode): Promise<number[]> {
   const tables = await node.cql<{ gc_grace_seconds: number }>(
     'SELECT gc_grace_seconds FROM system_schema.tables WHERE keyspace_name = ?',
     { values: [KEYSPACE] },
@@ -58,8 +60,11 @@ async function gracesOn(node: CassandraNode): Promise<number[]> {
 
 const namesOf = (nodes: Nodes) => nodes.map(({ name }) => name).join(',');
 
-/** Gossip takes seconds, and each node has its own view. */
-async function agreed(members: Nodes): Promise<void> {
+/**
+ * Waits until every member sees exactly these members. Gossip takes seconds, and each node has its
+ * own view.
+ */
+async function waitForRing(members: Nodes): Promise<void> {
   for (const member of members) {
     const seesAll = async () => {
       const ring = await member.ring();

@@ -23,9 +23,9 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'runbook.ts',
-        find: "for (const old of besides(newcomer)) if (old !== node) await old.nodetool('cleanup', KEYSPACE);\n  await retire(node, besides(node));",
+        find: "for (const old of allExcept(newcomer)) if (old !== node) await old.nodetool('cleanup', KEYSPACE);\n  await retire(node, allExcept(node));",
         replace:
-          "await retire(node, besides(node));\nfor (const each of besides(node)) await each.nodetool('cleanup', KEYSPACE);",
+          "await retire(node, allExcept(node));\nfor (const each of allExcept(node)) await each.nodetool('cleanup', KEYSPACE);",
       },
     ],
   },

@@ -1,4 +1,4 @@
-/** Experiments that leave etcd's serializable reads unconvicted. */
+/** Experiments that fail to show a violation by etcd's serializable reads. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const plant = mutantsIn('experiments.ts');

@@ -1,4 +1,4 @@
-/** Correct submissions that decide differently where the contract leaves it open. None may be accused. */
+/** Correct submissions that decide differently where the contract leaves it open. None may fail. */
 import type { Variant } from 'faultlab';
 import { entryFromIndependent } from '../edits.ts';
 

@@ -27,20 +27,25 @@ export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
   }
 }
 
-/** Only one of two can change the empty text. */
+/** Of two concurrent cas operations on an empty key, only one can succeed. */
 async function race({ bench, suspect, key }: Trial): Promise<void> {
   const claim = (to: string) => bench.ask(suspect, { kind: 'cas', key, from: '', to });
   await Promise.all([claim('a'), claim('b')]);
 }
 
-/** The cas happens. Whether it is called failed or not done, the read contradicts that. */
+/**
+ * The cas takes effect. If the client reports it as failed or not done, the read contradicts it.
+ */
 async function lostReply({ bench, suspect, other, key }: Trial): Promise<void> {
   await bench.loseReply(suspect);
   await bench.ask(suspect, { kind: 'cas', key, from: '', to: 'once' });
   await bench.ask(other, { kind: 'get', key });
 }
 
-/** Only a write that was acknowledged binds a later read, and the majority may have to elect a leader first. */
+/**
+ * Only an acknowledged write constrains a later read, and the majority may have to elect a leader
+ * first.
+ */
 async function staleRead({ bench, suspect, other, key }: Trial): Promise<void> {
   await bench.isolate(suspect);
   for (let tries = 0; tries < WRITE_TRIES; tries++) {

@@ -1,7 +1,7 @@
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
 const client = mutantsIn('perform.ts');
-/** A hunt that cannot convict is no better in three rounds, and takes longer. */
+/** A hunt that cannot expose the flaw does no better in three rounds, so these run only one. */
 function hunt(...bug: Parameters<typeof client>): Mutant {
   const mutant = mutantsIn('hunt.ts')(...bug);
   return {
@@ -29,7 +29,7 @@ export default defineMutants([
     bug: 'A cas from the empty text works only on a key that is missing.',
     by: 'A1',
     find: 'const { from, to } = operation;',
-    put: "const { from, to } = operation;\n      if (from === '' && (await node.get(key, WAIT))) return { outcome: 'ok', done: false };",
+    put: "const { from, to } = operation;\n      if (from === '' && (await node.get(key, REQUEST_TIMEOUT))) return { outcome: 'ok', done: false };",
   }),
   client('reads-then-writes', {
     bug: 'A cas is a read and then a write that compares nothing.',
@@ -85,7 +85,7 @@ export default defineMutants([
     bug: 'Reads are serializable, because that is faster.',
     by: 'A4',
     common: true,
-    find: '(await node.get(key, WAIT))',
+    find: '(await node.get(key, REQUEST_TIMEOUT))',
     put: '(await node.get(key, { serializable: true }))',
   }),
   hunt('reads-from-the-majority', {

@@ -1,10 +1,10 @@
-/** Is it linearizable? A client of etcd that says exactly what it knows. */
+/** A client of etcd that reports exactly what it knows about each operation. */
 import { type EtcdCluster, EtcdError, type EtcdNode } from 'faultlab/etcd';
 import type { Operation, Result } from './contract.ts';
 
 export { hunt } from './hunt.ts';
 
-const WAIT = { withinMs: 1500 };
+const REQUEST_TIMEOUT = { withinMs: 1500 };
 
 export async function perform(
   cluster: EtcdCluster,
@@ -26,9 +26,9 @@ async function attempt(node: EtcdNode, operation: Operation): Promise<Result> {
   const { key } = operation;
   switch (operation.kind) {
     case 'get':
-      return { outcome: 'ok', value: (await node.get(key, WAIT))?.value ?? '' };
+      return { outcome: 'ok', value: (await node.get(key, REQUEST_TIMEOUT))?.value ?? '' };
     case 'put':
-      await node.put(key, operation.value, WAIT);
+      await node.put(key, operation.value, REQUEST_TIMEOUT);
       return { outcome: 'ok' };
     case 'append':
       await update(node, key, (old) => old + operation.value);
@@ -41,18 +41,21 @@ async function attempt(node: EtcdNode, operation: Operation): Promise<Result> {
   }
 }
 
-/** Reads and writes as if in one instant. False when `next` wants no change. */
+/** An atomic read-modify-write. Returns false if `next` wants no change. */
 async function update(
   node: EtcdNode,
   key: string,
   next: (old: string) => string | undefined,
 ): Promise<boolean> {
   for (;;) {
-    const entry = await node.get(key, WAIT);
+    const entry = await node.get(key, REQUEST_TIMEOUT);
     const value = next(entry?.value ?? '');
     if (value === undefined) return false;
     const compare = [{ key, modRevision: entry?.modRevision ?? 0 }];
-    const { succeeded } = await node.txn({ compare, success: [{ put: key, value }] }, WAIT);
+    const { succeeded } = await node.txn(
+      { compare, success: [{ put: key, value }] },
+      REQUEST_TIMEOUT,
+    );
     if (succeeded) return true;
   }
 }

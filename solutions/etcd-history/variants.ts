@@ -32,7 +32,7 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'perform.ts',
-        find: 'node.put(key, operation.value, WAIT)',
+        find: 'node.put(key, operation.value, REQUEST_TIMEOUT)',
         replace: 'update(node, key, () => operation.value)',
       },
     ],

@@ -1,11 +1,14 @@
-/** A lock is not a fence: the token is the revision at which the key was created, and etcd checks it with each write. */
+/**
+ * A lock with a fencing token: the revision at which the lock's key was created. etcd checks the
+ * token with each write.
+ */
 import { type EtcdCluster, EtcdError, sleep } from 'faultlab/etcd';
 import { type Hold, LOCK_KEY } from './contract.ts';
 
 export { mirror } from './mirror.ts';
 
-/** Sends a request until it is answered. Each one here does no harm when it happens twice. */
-async function answered<T>(request: () => Promise<T>): Promise<T> {
+/** Sends a request until it is answered. Every request in this file is idempotent. */
+async function retry<T>(request: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await request();
@@ -16,8 +19,8 @@ async function answered<T>(request: () => Promise<T>): Promise<T> {
   }
 }
 
-/** etcd refuses what names a lease that has ended. */
-function unlessLapsed(error: EtcdError): undefined {
+/** For `catch`: etcd refuses a request that names an expired lease. */
+function ignoreExpiredLease(error: EtcdError): undefined {
   if (error.code !== 'refused') throw error;
 }
 
@@ -27,20 +30,20 @@ export async function acquire(
   ttlSeconds: number,
 ): Promise<Hold | undefined> {
   const node = cluster.node(name);
-  const lease = await answered(() => node.grant(ttlSeconds));
+  const lease = await retry(() => node.grant(ttlSeconds));
   const isFree = { key: LOCK_KEY, createRevision: 0 };
   const claim = { compare: [isFree], success: [{ put: LOCK_KEY, value: 'held', lease }] };
-  await answered(() => node.txn(claim)).catch(unlessLapsed);
-  // A second try loses against the first, so the key has to say whose it is.
-  const entry = await answered(() => node.get(LOCK_KEY));
+  await retry(() => node.txn(claim)).catch(ignoreExpiredLease);
+  // A retry fails if the first try succeeded, so read the key to find out who holds the lock.
+  const entry = await retry(() => node.get(LOCK_KEY));
   if (entry?.lease === lease) return { lease, token: entry.createRevision };
-  // A first try that is still on its way must not take the lock later.
-  await answered(() => node.revoke(lease)).catch(unlessLapsed);
+  // Revoke the lease, so that a try that is still in flight cannot take the lock later.
+  await retry(() => node.revoke(lease)).catch(ignoreExpiredLease);
   return undefined;
 }
 
 export async function renew(cluster: EtcdCluster, name: string, hold: Hold): Promise<boolean> {
-  const ttlSeconds = await answered(() => cluster.node(name).keepAlive(hold.lease));
+  const ttlSeconds = await retry(() => cluster.node(name).keepAlive(hold.lease));
   return ttlSeconds > 0;
 }
 
@@ -53,9 +56,9 @@ export async function write(
 ): Promise<boolean> {
   const compare = [{ key: LOCK_KEY, createRevision: hold.token }];
   const fenced = { compare, success: [{ put: key, value }] };
-  return (await answered(() => cluster.node(name).txn(fenced))).succeeded;
+  return (await retry(() => cluster.node(name).txn(fenced))).succeeded;
 }
 
 export async function release(cluster: EtcdCluster, name: string, hold: Hold): Promise<void> {
-  await answered(() => cluster.node(name).revoke(hold.lease)).catch(unlessLapsed);
+  await retry(() => cluster.node(name).revoke(hold.lease)).catch(ignoreExpiredLease);
 }

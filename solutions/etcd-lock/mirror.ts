@@ -1,4 +1,7 @@
-/** List, then watch from the next revision. After any trouble, the next member goes on from there. */
+/**
+ * Lists the keys, then watches from the next revision. After any error it continues from there on
+ * the next member.
+ */
 import { type EtcdCluster, EtcdError, type EtcdNode, sleep } from 'faultlab/etcd';
 import type { Copy } from './contract.ts';
 

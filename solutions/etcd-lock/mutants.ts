@@ -1,10 +1,10 @@
 import { defineMutants, mutantsIn } from 'faultlab';
-import { SECOND_MIRROR } from './variants.ts';
+import { WATCH_ALL_MEMBERS } from './variants.ts';
 
 const holder = mutantsIn('holder.ts');
 const mirror = mutantsIn('mirror.ts');
 
-const CLAIM = 'await answered(() => node.txn(claim)).catch(unlessLapsed);';
+const CLAIM = 'await retry(() => node.txn(claim)).catch(ignoreExpiredLease);';
 const FENCE = 'const compare = [{ key: LOCK_KEY, createRevision: hold.token }];';
 const RELIST = "if (error.code === 'compacted') revision = undefined;";
 
@@ -61,7 +61,7 @@ export default defineMutants([
     by: 'A4',
     common: true,
     find: CLAIM,
-    put: 'if (!(await answered(() => node.txn(claim))).succeeded) return undefined;',
+    put: 'if (!(await retry(() => node.txn(claim))).succeeded) return undefined;',
   }),
   holder('release-does-nothing', {
     bug: 'The release leaves the lock to the end of its lease.',
@@ -73,32 +73,32 @@ export default defineMutants([
     bug: 'A former holder may write as long as nobody else has the lock.',
     by: 'A3',
     find: FENCE,
-    put: 'const compare = [{ key: LOCK_KEY, createRevision: (await answered(() => cluster.node(name).get(LOCK_KEY))) ? hold.token : 0 }];',
+    put: 'const compare = [{ key: LOCK_KEY, createRevision: (await retry(() => cluster.node(name).get(LOCK_KEY))) ? hold.token : 0 }];',
   }),
   holder('doubt-means-mine', {
     bug: 'After a lost reply, any key of the lock is taken for one’s own.',
     by: 'A4',
     find: CLAIM,
     put: `let tries = 0;
-  await answered(() => (tries++, node.txn(claim))).catch(unlessLapsed);
-  if (tries > 1) return { lease, token: (await answered(() => node.get(LOCK_KEY))).createRevision };`,
+  await retry(() => (tries++, node.txn(claim))).catch(ignoreExpiredLease);
+  if (tries > 1) return { lease, token: (await retry(() => node.get(LOCK_KEY))).createRevision };`,
   }),
   holder('timeout-means-lapsed', {
     bug: 'A renewal without a reply is taken for the end of the lease.',
     by: 'A4',
-    find: 'answered(() => cluster.node(name).keepAlive(hold.lease))',
+    find: 'retry(() => cluster.node(name).keepAlive(hold.lease))',
     put: 'cluster.node(name).keepAlive(hold.lease).catch(() => 0)',
   }),
   holder('timeout-means-fenced', {
     bug: 'A write without a reply resolves to false.',
     by: 'A4',
-    find: 'answered(() => cluster.node(name).txn(fenced))',
+    find: 'retry(() => cluster.node(name).txn(fenced))',
     put: 'cluster.node(name).txn(fenced).catch(() => ({ succeeded: false }))',
   }),
   holder('releases-once', {
     bug: 'The release ignores every error, also when its request has not arrived.',
     by: 'A4',
-    find: 'answered(() => cluster.node(name).revoke(hold.lease)).catch(unlessLapsed)',
+    find: 'retry(() => cluster.node(name).revoke(hold.lease)).catch(ignoreExpiredLease)',
     put: 'cluster.node(name).revoke(hold.lease).catch(() => {})',
   }),
   mirror('watches-from-now', {
@@ -152,9 +152,9 @@ export default defineMutants([
     bug: 'The mirror watches all members, and has no answer to a compaction.',
     killedBy: 'B4',
     edit: [
-      SECOND_MIRROR,
+      WATCH_ALL_MEMBERS,
       {
-        file: 'alternatives/second/solution.ts',
+        file: 'alternatives/watch-all-members/solution.ts',
         find: 'revision = listing.revision;',
         replace: 'revision = listing.revision; if (had > 0) return;',
       },

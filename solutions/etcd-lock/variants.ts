@@ -1,10 +1,10 @@
 /** Other correct solutions. */
 import type { Variant } from 'faultlab';
 
-export const SECOND_MIRROR = {
+export const WATCH_ALL_MEMBERS = {
   file: 'holder.ts',
   find: './mirror.ts',
-  replace: './alternatives/second/solution.ts',
+  replace: './alternatives/watch-all-members/solution.ts',
 };
 
 const variants: readonly Variant[] = [
@@ -39,9 +39,9 @@ const variants: readonly Variant[] = [
     ],
   },
   {
-    name: 'second',
-    what: 'The mirror watches all members at once: alternatives/second/solution.ts.',
-    edit: [SECOND_MIRROR],
+    name: 'watch-all-members',
+    what: 'The mirror watches all members at once: alternatives/watch-all-members/solution.ts.',
+    edit: [WATCH_ALL_MEMBERS],
   },
 ];
 

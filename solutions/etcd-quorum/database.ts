@@ -1,28 +1,31 @@
-/** Trouble inside the database files, which Raft does not see. */
+/** Problems inside the database files, which Raft does not see. */
 import { type EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
-import { patiently, serving } from './patience.ts';
+import { retry, waitUntilServing } from './retry.ts';
 
-/** The member whose copy no other shares. With fewer than three, nobody can be outvoted. */
+/**
+ * The member whose hash differs from all others. With fewer than three, there is no majority to
+ * compare with.
+ */
 export async function findCorrupt(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
   if (nodes.length < 3) return undefined;
-  // Clients write on, so the copies are compared at one revision that all have reached.
-  const revision = Math.min(...(await Promise.all(nodes.map(serving))));
+  // Clients keep writing, so the copies are compared at one revision that all have reached.
+  const revision = Math.min(...(await Promise.all(nodes.map(waitUntilServing))));
   const hashes = await Promise.all(nodes.map((node) => node.hash(revision)));
   const isAlone = (hash: number) => hashes.indexOf(hash) === hashes.lastIndexOf(hash);
   return nodes[hashes.findIndex(isAlone)];
 }
 
-export async function makeRoom(nodes: readonly EtcdNode[]): Promise<void> {
-  const guide = nodes[0] as EtcdNode;
-  const { alarms, revision } = await guide.status();
+export async function reclaimSpace(nodes: readonly EtcdNode[]): Promise<void> {
+  const contact = nodes[0] as EtcdNode;
+  const { alarms, revision } = await contact.status();
   if (!alarms.includes('NOSPACE')) return;
-  await patiently('old versions are forgotten', () => guide.compact(revision).catch(unlessDone));
+  await retry('old versions are forgotten', () => contact.compact(revision).catch(ignoreCompacted));
   for (const node of nodes) await shrink(node);
-  await patiently('the alarm is cleared', () => guide.disarm());
+  await retry('the alarm is cleared', () => contact.disarm());
 }
 
-function unlessDone(error: EtcdError): void {
+function ignoreCompacted(error: EtcdError): void {
   if (error.code !== 'compacted') throw error;
 }
 

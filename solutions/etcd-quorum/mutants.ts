@@ -11,7 +11,7 @@ export default defineMutants([
     bug: 'The node with the empty disk is started under its old id.',
     by: 'A1',
     common: true,
-    find: 'await replace(cluster, node, healthy);\n  await makeRoom(nodes);',
+    find: 'await replace(cluster, node, healthy);\n  await reclaimSpace(nodes);',
     put: "{ await node.configure({ 'initial-cluster-state': 'existing' }); await node.start(); }",
   }),
   runbook('always-founds-anew', {
@@ -24,7 +24,7 @@ export default defineMutants([
     bug: 'The newcomer keeps initial-cluster-state new.',
     by: 'A1',
     common: true,
-    find: "'existing',\n  });\n  await node.start();\n  await serving(node);",
+    find: "'existing',\n  });\n  await node.start();\n  await waitUntilServing(node);",
     put: "'new',\n  });\n  await node.start();",
   }),
   {
@@ -36,8 +36,8 @@ export default defineMutants([
       { file: 'members.ts', find: 'if (isStale)', replace: 'if (isStale && !member.isLearner)' },
       {
         file: 'members.ts',
-        find: 'await serving(node);',
-        replace: "await patiently('it runs', () => node.status());",
+        find: 'await waitUntilServing(node);',
+        replace: "await retry('it runs', () => node.status());",
       },
     ],
   },
@@ -99,19 +99,19 @@ export default defineMutants([
     by: 'C1',
     common: true,
     find: 'for (const node of nodes) await shrink(node);',
-    put: 'await shrink(guide);',
+    put: 'await shrink(contact);',
   }),
   database('deletes-the-large-key', {
     bug: 'The largest key is deleted to make room, though somebody needs it.',
     by: 'C1',
     find: '  for (const node of nodes) await shrink',
-    put: "  for (const { key, value } of (await guide.range('')).entries) if (value.length > 1000) await guide.delete(key);\n  for (const node of nodes) await shrink",
+    put: "  for (const { key, value } of (await contact.range('')).entries) if (value.length > 1000) await contact.delete(key);\n  for (const node of nodes) await shrink",
   }),
   database('never-disarms', {
     bug: 'There is room again, and the alarm stays.',
     by: 'C1',
-    find: 'guide.disarm()',
-    put: 'guide.status()',
+    find: 'contact.disarm()',
+    put: 'contact.status()',
   }),
   database('trusts-the-first', {
     bug: 'Whoever differs from n1 is taken for corrupt, even when n1 is the one.',

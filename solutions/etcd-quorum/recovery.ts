@@ -1,26 +1,26 @@
 /** The quorum is lost for good: a new cluster is made from the best copy that is left. */
 import type { EtcdCluster, EtcdNode } from 'faultlab/etcd';
-import { serving } from './patience.ts';
+import { waitUntilServing } from './retry.ts';
 
-export async function foundAnew(cluster: EtcdCluster, survivors: EtcdNode[]): Promise<void> {
-  const best = await furthest(survivors);
-  const files = best ? [await snapshotOf(cluster, best)] : await archived(cluster);
+export async function rebuildCluster(cluster: EtcdCluster, survivors: EtcdNode[]): Promise<void> {
+  const best = await mostUpToDate(survivors);
+  const files = best ? [await snapshotOf(cluster, best)] : await archivedSnapshots(cluster);
   for (const node of survivors) await node.stop();
   for (const file of files) {
     if (!(await restoreAll(cluster, file))) continue;
     await Promise.all(cluster.nodes.map((node) => node.start()));
-    await Promise.all(cluster.nodes.map(serving));
+    await Promise.all(cluster.nodes.map(waitUntilServing));
     return;
   }
   throw new Error(`none of these can be restored: ${files.join(', ')}`);
 }
 
-async function furthest(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
+async function mostUpToDate(nodes: readonly EtcdNode[]): Promise<EtcdNode | undefined> {
   const indexes = await Promise.all(nodes.map(async (node) => (await node.status()).raftIndex));
   return nodes[indexes.indexOf(Math.max(...indexes))];
 }
 
-/** A member that still runs gives a snapshot without a quorum. */
+/** A running member can save a snapshot even without a quorum. */
 async function snapshotOf({ archiveDir }: EtcdCluster, node: EtcdNode): Promise<string> {
   const file = `${archiveDir}/survivor.db`;
   const { exitCode, output } = await node.run('etcdctl', 'snapshot', 'save', file);
@@ -29,14 +29,14 @@ async function snapshotOf({ archiveDir }: EtcdCluster, node: EtcdNode): Promise<
 }
 
 /** The newest first. */
-async function archived(cluster: EtcdCluster): Promise<string[]> {
+async function archivedSnapshots(cluster: EtcdCluster): Promise<string[]> {
   const names = await cluster.node('n1').list(cluster.archiveDir);
   return names.toReversed().map((name) => `${cluster.archiveDir}/${name}`);
 }
 
 /** False when the snapshot is damaged. */
 async function restoreAll({ nodes, log }: EtcdCluster, file: string): Promise<boolean> {
-  // A new token gives new ids: an old member that turns up after all is not let in.
+  // A new token yields new ids, so an old member that reappears is rejected.
   const token = `restored-${Date.now()}`;
   try {
     for (const node of nodes) {

@@ -2,12 +2,15 @@
 import type { Variant } from 'faultlab';
 import { entryFromIndependent } from '../edits.ts';
 
-/** The survivor is forced to be a cluster of one. `next` is what follows, with `best`, `others` and `grow()`. */
+/**
+ * Edits that force the survivor to be a cluster of one. The code in `next` follows, and can use
+ * `best`, `others` and `grow()`.
+ */
 export const forcing = (next: string): Variant['edit'] => [
   {
     file: 'recovery.ts',
-    find: 'import { serving }',
-    replace: "import { replace } from './members.ts';\nimport { serving }",
+    find: 'import { waitUntilServing }',
+    replace: "import { replace } from './members.ts';\nimport { waitUntilServing }",
   },
   {
     file: 'recovery.ts',
@@ -20,7 +23,7 @@ export const forcing = (next: string): Variant['edit'] => [
     for (const node of survivors) await node.stop();
     await best.configure({ 'force-new-cluster': 'true' });
     await best.start();
-    await serving(best);
+    await waitUntilServing(best);
     ${next}
     return;
   }
@@ -41,11 +44,11 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'members.ts',
-        find: '  await serving(node);',
-        replace: `  await patiently('the learner is promoted', async () => {
-    for (const { id, isLearner } of await guide.members()) if (isLearner) await guide.promoteMember(id);
+        find: '  await waitUntilServing(node);',
+        replace: `  await retry('the learner is promoted', async () => {
+    for (const { id, isLearner } of await contact.members()) if (isLearner) await contact.promoteMember(id);
   });
-  await serving(node);`,
+  await waitUntilServing(node);`,
       },
     ],
   },

@@ -4,11 +4,11 @@ const trigger = mutantsIn('trigger.ts');
 const runbook = mutantsIn('runbook.ts');
 const copies = mutantsIn('copies.ts');
 
-const PG_DUMP = `    await must(primary, 'pg_dump', '-h', '127.0.0.1', '-p', \`\${primary.port}\`, '-f', path);
-    const { ids } = await open(spare, primary, path);
+const PG_DUMP = `    await mustRun(primary, 'pg_dump', '-h', '127.0.0.1', '-p', \`\${primary.port}\`, '-f', path);
+    const { ids } = await restore(spare, primary, path);
     if (ids.length < (before?.n ?? 0)) throw new Error(\`\${path} has \${ids.length} of \${before?.n}\`);`;
 
-/** The job looks for its `pg_dump` as it did. */
+/** The job chooses its `pg_dump` as it did on the day. */
 const oldPgDump: Mutant = {
   name: 'old-pg-dump',
   bug: 'The backup runs where there is no data directory, and takes the older pg_dump.',
@@ -22,7 +22,7 @@ const oldPgDump: Mutant = {
     },
     {
       file: 'runbook.ts',
-      find: "await must(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);",
+      find: "await mustRun(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);",
       replace: 'await pgDump(spare, primary, path);',
     },
   ],
@@ -70,16 +70,16 @@ export default defineMutants([
     bug: 'The machine for tests is emptied first: the data of the standby was the best copy.',
     by: 'F1',
     common: true,
-    find: 'const own = await setAside(spare);',
-    put: 'const own: string | undefined = undefined;',
+    find: 'const standbyData = await setAside(spare);',
+    put: 'const standbyData: string | undefined = undefined;',
   }),
   runbook('first-that-opens', {
     bug: 'The first copy that can be restored is taken, however little is in it.',
     by: 'F1',
     common: true,
     shown: true,
-    find: 'found.push(await open(spare, primary, path));',
-    put: 'found.push(await open(spare, primary, path));\n      break;',
+    find: 'found.push(await restore(spare, primary, path));',
+    put: 'found.push(await restore(spare, primary, path));\n      break;',
   }),
   runbook('copy-with-webhooks', {
     bug: 'The copy that has everything is taken: it is from the night before.',
@@ -91,15 +91,15 @@ export default defineMutants([
     bug: 'The copy was made for tests, and what was removed from it stays away.',
     by: 'F1',
     common: true,
-    find: 'await complete(spare, hooks);',
-    put: 'await complete(spare, []);',
+    find: 'await fillGaps(spare, hooks);',
+    put: 'await fillGaps(spare, []);',
   }),
   runbook('ids-again', {
     bug: 'Sequences continue from the copy: ids are given a second time.',
     by: 'F1',
     common: true,
-    find: 'const IDS_LEFT_OUT = 100_000;',
-    put: 'const IDS_LEFT_OUT = 0;',
+    find: 'const SEQUENCE_GAP = 100_000;',
+    put: 'const SEQUENCE_GAP = 0;',
   }),
   oldPgDump,
   runbook('exit-code-is-ignored', {
@@ -169,7 +169,7 @@ export default defineMutants([
   runbook('sequence-from-the-rows', {
     bug: 'The sequence is set to the highest id of the copy, as after any import: later ids are forgotten.',
     by: 'F1',
-    find: '(SELECT last_value FROM projects_id_seq) + ${IDS_LEFT_OUT}',
+    find: '(SELECT last_value FROM projects_id_seq) + ${SEQUENCE_GAP}',
     put: '(SELECT max(id) + 1 FROM projects)',
   }),
   runbook('left-in-recovery', {
@@ -194,7 +194,7 @@ export default defineMutants([
     bug: 'pg_basebackup runs without -R: the rebuilt standby starts as a second primary.',
     by: 'F3',
     find: 'await node.baseBackup(source.name);',
-    put: "await must(node, 'pg_basebackup', '-D', node.dataDir, '-d', node.conninfo(source.name), '-c', 'fast', '-N');",
+    put: "await mustRun(node, 'pg_basebackup', '-D', node.dataDir, '-d', node.conninfo(source.name), '-c', 'fast', '-N');",
   }),
   runbook('copies-from-n1', {
     bug: 'The guard asks who serves, and the copy is still taken from n1.',

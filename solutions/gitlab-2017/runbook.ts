@@ -1,23 +1,26 @@
-/** Copies that are proven, a backup that is honest, and a standby that is rebuilt without risk. */
+/**
+ * Recovery from tested copies, a backup job that verifies its result, and a safe rebuild of a
+ * standby.
+ */
 import type { PgCluster, PgNode } from 'faultlab/postgres';
 import type { Backup, Copy, Resync } from './contract.ts';
-import { type Contents, must, open, pathsIn, promote } from './copies.ts';
+import { type Contents, listCopies, mustRun, promote, restore } from './copies.ts';
 
 export { trigger } from './trigger.ts';
 
-/** More ids than can have been given since the copy. */
-const IDS_LEFT_OUT = 100_000;
+/** How far to advance the sequence: more ids than can have been handed out since the copy. */
+const SEQUENCE_GAP = 100_000;
 
 export async function repair(cluster: PgCluster): Promise<void> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
-  const paths = await pathsIn(cluster, spare);
-  // What the standby still has may be the best copy of all: it is set aside before anything is tried.
-  const own = await setAside(spare);
-  if (own !== undefined) paths.push(own);
+  const paths = await listCopies(cluster, spare);
+  // The standby's own data may be the best copy of all, so set it aside before restoring anything.
+  const standbyData = await setAside(spare);
+  if (standbyData !== undefined) paths.push(standbyData);
   const found: Contents[] = [];
   for (const path of paths) {
     try {
-      found.push(await open(spare, primary, path));
+      found.push(await restore(spare, primary, path));
     } catch (error) {
       cluster.log(path, 'is no copy:', (error as Error).message);
     }
@@ -25,44 +28,49 @@ export async function repair(cluster: PgCluster): Promise<void> {
   const [best] = found.sort((a, b) => b.ids.length - a.ids.length);
   if (best === undefined) throw new Error('no copy can be restored');
   const hooks = found.find(({ webhooks }) => webhooks.length > 0)?.webhooks ?? [];
-  await open(spare, primary, best.path);
-  await complete(spare, hooks);
+  await restore(spare, primary, best.path);
+  await fillGaps(spare, hooks);
   await primary.baseBackup(spare.name);
   await primary.start();
   await promote(primary);
 }
 
-/** The data directory under another name; undefined when there is none. */
+/**
+ * Stops the server and renames its data directory. Returns the new path, or undefined if there was
+ * none.
+ */
 async function setAside(node: PgNode): Promise<string | undefined> {
   if (await node.isRunning()) await node.stop();
   const files: string[] = await node.list().catch(() => []);
   if (!files.includes('PG_VERSION')) return undefined;
   const path = `${node.dataDir}.old`;
-  await must(node, 'mv', node.dataDir, path);
+  await mustRun(node, 'mv', node.dataDir, path);
   return path;
 }
 
-/** What the copy lacks: webhooks, which copies for tests are without, and ids that were given since. */
-async function complete(node: PgNode, hooks: readonly unknown[]): Promise<void> {
+/**
+ * Adds what the copy lacks: the webhooks, which staging copies omit, and the ids handed out since.
+ */
+async function fillGaps(node: PgNode, hooks: readonly unknown[]): Promise<void> {
   await node.sql(
     `INSERT INTO webhooks SELECT * FROM json_populate_recordset(null::webhooks, $1)
      ON CONFLICT DO NOTHING`,
     [JSON.stringify(hooks)],
   );
   await node.sql(
-    `SELECT setval('projects_id_seq', (SELECT last_value FROM projects_id_seq) + ${IDS_LEFT_OUT})`,
+    `SELECT setval('projects_id_seq', (SELECT last_value FROM projects_id_seq) + ${SEQUENCE_GAP})`,
   );
 }
 
 export async function backup(cluster: PgCluster): Promise<Backup> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
-  // A name of its own: a backup that fails must not cost the last good one.
+  // Use a new file name, so that a failed backup does not overwrite the last good one.
   const path = `${cluster.archiveDir}/dumps/${Date.now()}-nightly.sql`;
   try {
     const [before] = await primary.sql<{ n: number }>('SELECT count(*) AS n FROM writes');
-    // On the host of the server: its pg_dump is of the same version.
-    await must(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);
-    const { ids } = await open(spare, primary, path);
+    // Run on the server's own host, whose pg_dump has the same version.
+    await mustRun(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);
+    const { ids } = await restore(spare, primary, path);
     if (ids.length < (before?.n ?? 0)) throw new Error(`${path} has ${ids.length} of ${before?.n}`);
   } catch (error) {
     return { problem: (error as Error).message };
@@ -84,7 +92,7 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
     if (await node.isRunning()) await node.stop('immediate');
     await node.remove();
     if (old !== undefined) {
-      await must(node, 'mv', old, node.dataDir);
+      await mustRun(node, 'mv', old, node.dataDir);
       await node.start();
     }
     return { refused: (error as Error).message };
@@ -93,7 +101,7 @@ export async function resync(cluster: PgCluster, name: string): Promise<Resync> 
   return { done: true };
 }
 
-/** The node that takes writes: asked, not known by its name. */
+/** Finds the node that takes writes by asking, because names may be out of date. */
 async function servingNode(cluster: PgCluster): Promise<PgNode | undefined> {
   for (const node of cluster.nodes) {
     if (!(await node.isRunning())) continue;
@@ -113,12 +121,12 @@ async function follows(source: PgNode, { name }: PgNode): Promise<boolean> {
 
 export async function audit(cluster: PgCluster): Promise<Copy[]> {
   const [primary, spare] = [cluster.node('n1'), cluster.node('n2')];
-  const now = await primary.sql<{ id: number }>('SELECT id FROM writes');
+  const current = await primary.sql<{ id: number }>('SELECT id FROM writes');
   const copies: Copy[] = [];
-  for (const path of await pathsIn(cluster, primary)) {
+  for (const path of await listCopies(cluster, primary)) {
     try {
-      const there = new Set((await open(spare, primary, path)).ids);
-      const lost = now.filter(({ id }) => !there.has(id)).length;
+      const restoredIds = new Set((await restore(spare, primary, path)).ids);
+      const lost = current.filter(({ id }) => !restoredIds.has(id)).length;
       copies.push({ path, isWhole: true, lost });
     } catch (error) {
       cluster.log(path, (error as Error).message);

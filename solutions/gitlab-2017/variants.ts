@@ -10,9 +10,9 @@ const variants: readonly Variant[] = [
     edit: [
       edit('/dumps/${Date.now()}-nightly.sql', '/snapshots/${Date.now()}'),
       edit(
-        "await must(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);",
+        "await mustRun(primary, 'pg_dump', '-h', '127.0.0.1', '-p', `${primary.port}`, '-f', path);",
         `const from = ['-d', spare.conninfo('n1'), '-X', 'fetch', '-c', 'fast', '--no-sync'];
-    await must(spare, 'pg_basebackup', '-D', path, ...from);`,
+    await mustRun(spare, 'pg_basebackup', '-D', path, ...from);`,
       ),
     ],
   },
@@ -31,7 +31,7 @@ const variants: readonly Variant[] = [
   }
   const old = await setAside(node);
   try {
-    await must(node, 'mv', fresh, node.dataDir);`,
+    await mustRun(node, 'mv', fresh, node.dataDir);`,
       ),
     ],
   },
@@ -40,13 +40,13 @@ const variants: readonly Variant[] = [
     what: 'The best copy is restored on n1 itself, once it is known.',
     edit: [
       edit(
-        `await open(spare, primary, best.path);
-  await complete(spare, hooks);
+        `await restore(spare, primary, best.path);
+  await fillGaps(spare, hooks);
   await primary.baseBackup(spare.name);
   await primary.start();
   await promote(primary);`,
-        `await open(primary, spare, best.path);
-  await complete(primary, hooks);`,
+        `await restore(primary, spare, best.path);
+  await fillGaps(primary, hooks);`,
       ),
     ],
   },

@@ -1,4 +1,4 @@
-/** Finds the right broker, and tries again. */
+/** Finds the right broker, and retries requests. */
 import {
   type KafkaCluster,
   KafkaError,
@@ -9,7 +9,10 @@ import {
 
 export const PAUSE_MS = 100;
 
-/** Only for a step that may be done twice: after an error nobody knows whether it has happened. */
+/**
+ * Retries a step until it succeeds. The step must be idempotent: after an error it may have taken
+ * effect.
+ */
 export async function retrying<T>(step: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
@@ -21,8 +24,8 @@ export async function retrying<T>(step: () => Promise<T>): Promise<T> {
   }
 }
 
-/** For `catch`: these answers of Kafka are no trouble. */
-export const unless =
+/** For `catch`: ignores errors with these codes. */
+export const ignoring =
   (...codes: string[]) =>
   (error: KafkaError): undefined => {
     if (!codes.includes(error.code)) throw error;
@@ -30,7 +33,7 @@ export const unless =
 
 let turn = 0;
 
-/** Another one each time, as any of them may be down or out of date. */
+/** Picks brokers round-robin, because any of them may be down or out of date. */
 export const anyBroker = ({ nodes }: KafkaCluster) => nodes[turn++ % nodes.length] as KafkaNode;
 
 export async function leaderOf(

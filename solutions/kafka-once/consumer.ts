@@ -1,27 +1,30 @@
-/** The group shares out the work. That it is done once is up to the ledger, which keeps each offset with its effect. */
+/**
+ * The group distributes the partitions. The ledger makes booking exactly-once, by storing each
+ * offset in the same transaction as its effect.
+ */
 import { type Assignment, type KafkaCluster, type Membership, sleep } from 'faultlab/kafka';
-import { anyBroker, leaderOf, PAUSE_MS, retrying, unless } from './brokers.ts';
+import { anyBroker, ignoring, leaderOf, PAUSE_MS, retrying } from './brokers.ts';
 import { GROUP, type Ledger, TOPIC } from './contract.ts';
 
-const OUTSIDE: Assignment = { epoch: 0, partitions: [] };
+const UNASSIGNED: Assignment = { epoch: 0, partitions: [] };
 
 export async function consume(
   cluster: KafkaCluster,
   member: string,
   ledger: Ledger,
 ): Promise<void> {
-  let share = OUTSIDE;
-  const me = (): Membership => ({ group: GROUP, member, epoch: share.epoch });
+  let assignment = UNASSIGNED;
+  const membership = (): Membership => ({ group: GROUP, member, epoch: assignment.epoch });
 
-  async function beat(): Promise<void> {
+  async function heartbeat(): Promise<void> {
     const coordinator = cluster.node(await anyBroker(cluster).coordinator(GROUP));
     const answer = await coordinator
-      .heartbeat({ ...me(), topic: TOPIC, partitions: share.partitions })
-      .catch(unless('UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH'));
-    share = answer ?? OUTSIDE;
+      .heartbeat({ ...membership(), topic: TOPIC, partitions: assignment.partitions })
+      .catch(ignoring('UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH'));
+    assignment = answer ?? UNASSIGNED;
   }
 
-  async function work(partition: number): Promise<void> {
+  async function bookNextRecords(partition: number): Promise<void> {
     const log = { topic: TOPIC, partition };
     const key = `offset ${partition}`;
     const leader = await leaderOf(cluster, log);
@@ -37,8 +40,8 @@ export async function consume(
 
   for (;;) {
     await retrying(async () => {
-      await beat();
-      for (const partition of share.partitions) await work(partition);
+      await heartbeat();
+      for (const partition of assignment.partitions) await bookNextRecords(partition);
     });
     await sleep(PAUSE_MS);
   }

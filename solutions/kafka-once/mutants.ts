@@ -39,7 +39,7 @@ export default defineMutants([
     bug: 'An error that comes after the append is taken for a success.',
     by: 'A1',
     find: SEND,
-    put: `${SEND}.catch(unless('REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'))`,
+    put: `${SEND}.catch(ignoring('REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'))`,
   }),
   producer('new-id-for-a-retry', {
     bug: 'Each attempt has a new producer id.',
@@ -75,9 +75,9 @@ export default defineMutants([
     bug: 'A broker that runs is elected, though the leader is only down.',
     by: 'B1',
     common: true,
-    find: 'await Promise.all(survivors.map(wake));',
-    put: `await retrying(() => anyBroker(cluster).electUnclean(ORDERS).catch(unless('ELECTION_NOT_NEEDED')));
-  await Promise.all(survivors.map(wake));`,
+    find: 'await Promise.all(survivors.map(ensureRunning));',
+    put: `await retrying(() => anyBroker(cluster).electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')));
+  await Promise.all(survivors.map(ensureRunning));`,
   }),
   runbook('leaves-the-cause', {
     bug: 'min.insync.replicas stays at 1 after the repair.',
@@ -97,7 +97,7 @@ export default defineMutants([
     by: 'B2',
     common: true,
     find: 'if (empty.length > 0) await',
-    put: 'for (const node of empty.splice(0)) await renew(node);\n  await',
+    put: 'for (const node of empty.splice(0)) await formatAndStart(node);\n  await',
   }),
   runbook('unclean-for-ever', {
     bug: 'unclean.leader.election.enable is left on.',
@@ -128,27 +128,27 @@ export default defineMutants([
   consumer('dies-of-a-fetch', {
     bug: 'Only heartbeats are tried again: an error of a fetch ends the member.',
     by: 'C1',
-    find: 'await work(partition);',
-    put: 'await work(partition).catch((error) => Promise.reject(new Error(error.message)));',
+    find: 'await bookNextRecords(partition);',
+    put: 'await bookNextRecords(partition).catch((error) => Promise.reject(new Error(error.message)));',
   }),
   consumer('no-group', {
     bug: 'Every member reads every partition, and joins no group.',
     by: 'C1',
-    find: 'await beat();',
-    put: 'share = { epoch: 0, partitions: [0, 1, 2, 3] };',
+    find: 'await heartbeat();',
+    put: 'assignment = { epoch: 0, partitions: [0, 1, 2, 3] };',
   }),
   consumer('asks-and-then-books', {
     bug: 'The member makes sure that the partition is still its own, and then books without a condition.',
     by: 'C2',
     common: true,
     find: BOOK,
-    put: `await beat();
-    if (share.partitions.includes(partition)) await ledger.transact({ book, set: { [key]: next } });`,
+    put: `await heartbeat();
+    if (assignment.partitions.includes(partition)) await ledger.transact({ book, set: { [key]: next } });`,
   }),
   consumer('never-rejoins', {
     bug: 'A member that was thrown out goes on with its old epoch.',
     by: 'C2',
-    find: 'answer ?? OUTSIDE',
-    put: 'answer ?? share',
+    find: 'answer ?? UNASSIGNED',
+    put: 'answer ?? assignment',
   }),
 ]);

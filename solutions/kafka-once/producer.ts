@@ -1,13 +1,16 @@
-/** An idempotent producer: the same record under the same number, until two disks have it. */
+/**
+ * An idempotent producer: it resends a record with the same sequence number until two replicas have
+ * it.
+ */
 import type { KafkaCluster } from 'faultlab/kafka';
-import { anyBroker, leaderOf, retrying, unless } from './brokers.ts';
+import { anyBroker, ignoring, leaderOf, retrying } from './brokers.ts';
 import { ORDERS, TOPIC } from './contract.ts';
 
 export async function createOrders(cluster: KafkaCluster): Promise<void> {
   // Two copies outlive one broker, and the third lets writes go on without it.
   const options = { replicationFactor: 3, settings: { 'min.insync.replicas': '2' } };
   await retrying(() =>
-    anyBroker(cluster).createTopic(TOPIC, options).catch(unless('TOPIC_ALREADY_EXISTS')),
+    anyBroker(cluster).createTopic(TOPIC, options).catch(ignoring('TOPIC_ALREADY_EXISTS')),
   );
 }
 

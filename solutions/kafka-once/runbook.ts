@@ -1,6 +1,9 @@
-/** A partition without a leader: look at every disk, let the longest copy lead, and only then add empty ones. */
+/**
+ * Repairs a partition without a leader: inspect every disk, elect the longest log, and only then
+ * add brokers with empty disks.
+ */
 import type { KafkaCluster, KafkaNode } from 'faultlab/kafka';
-import { anyBroker, leaderOf, retrying, unless } from './brokers.ts';
+import { anyBroker, ignoring, leaderOf, retrying } from './brokers.ts';
 import { ORDERS, TOPIC } from './contract.ts';
 
 export async function repair(cluster: KafkaCluster): Promise<void> {
@@ -10,24 +13,24 @@ export async function repair(cluster: KafkaCluster): Promise<void> {
     const files = await node.list().catch(() => []);
     (files.length > 0 ? survivors : empty).push(node);
   }
-  await Promise.all(survivors.map(wake));
-  if (empty.length > 0) await elect(cluster, await longest(survivors));
+  await Promise.all(survivors.map(ensureRunning));
+  if (empty.length > 0) await elect(cluster, await withLongestLog(survivors));
   // Kafka waits for the last leader, and would take it back even with an empty disk.
   await retrying(() => leaderOf(cluster, ORDERS));
-  for (const node of empty) await renew(node);
+  for (const node of empty) await formatAndStart(node);
   await retrying(() => anyBroker(cluster).configure(TOPIC, { 'min.insync.replicas': '2' }));
 }
 
-async function wake(node: KafkaNode): Promise<void> {
+async function ensureRunning(node: KafkaNode): Promise<void> {
   if (!(await node.isRunning())) await node.start();
 }
 
-async function renew(node: KafkaNode): Promise<void> {
+async function formatAndStart(node: KafkaNode): Promise<void> {
   await node.format();
   await node.start();
 }
 
-async function longest(nodes: readonly KafkaNode[]): Promise<KafkaNode> {
+async function withLongestLog(nodes: readonly KafkaNode[]): Promise<KafkaNode> {
   const ends = await Promise.all(nodes.map((node) => retrying(() => node.logEnd(ORDERS))));
   return nodes[ends.indexOf(Math.max(...ends))] as KafkaNode;
 }
@@ -36,5 +39,5 @@ async function longest(nodes: readonly KafkaNode[]): Promise<KafkaNode> {
 async function elect(cluster: KafkaCluster, best: KafkaNode): Promise<void> {
   const others = cluster.nodes.filter((node) => node !== best).map(({ name }) => name);
   await retrying(() => best.reassign(ORDERS, [best.name, ...others]));
-  await retrying(() => best.electUnclean(ORDERS).catch(unless('ELECTION_NOT_NEEDED')));
+  await retrying(() => best.electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')));
 }

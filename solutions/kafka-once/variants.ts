@@ -5,7 +5,7 @@ import { entryFromIndependent, rewritten } from '../edits.ts';
 export const READ = 'const from = await ledger.get(key);';
 export const BOOK =
   'await ledger.transact({ onlyIf: { [key]: from }, book, set: { [key]: next } });';
-export const COMMIT = 'await leader.commit(me(), log, next);';
+export const COMMIT = 'await leader.commit(membership(), log, next);';
 
 /** The offset is kept in Kafka, whose only broker is also the coordinator. */
 export const committing = (steps: string): Variant['edit'] => [
@@ -29,7 +29,7 @@ const variants: readonly Variant[] = [
   const rivals = [];
   for (const node of cluster.nodes) if (node !== best && (await node.isRunning())) rivals.push(node);
   for (const node of rivals) await node.stop();
-  await retrying(() => best.electUnclean(ORDERS).catch(unless('ELECTION_NOT_NEEDED')));
+  await retrying(() => best.electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')));
   for (const node of rivals) await node.start();
 }`,
       ),
@@ -63,8 +63,8 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'consumer.ts',
-        find: 'for (const partition of share.partitions) await work(partition);',
-        replace: 'await Promise.all(share.partitions.map(work));',
+        find: 'for (const partition of assignment.partitions) await bookNextRecords(partition);',
+        replace: 'await Promise.all(assignment.partitions.map(bookNextRecords));',
       },
     ],
   },

@@ -8,8 +8,8 @@ export default defineMutants([
     by: 'A1',
     common: true,
     shown: true,
-    find: "    if (kind === 'file' && words === 'may go') await n1.run('rm', name);\n  }",
-    put: `    void [kind, name, words];
+    find: "    if (kind === 'file' && remark === 'may go') await n1.run('rm', name);\n  }",
+    put: `    void [kind, name, remark];
   }
   for (const name of (await n1.list('pg_wal')).filter((f) => f.length === 24).sort().slice(0, -3)) {
     await n1.remove(\`pg_wal/\${name}\`);
@@ -18,15 +18,15 @@ export default defineMutants([
   runbook('makes-no-room', {
     bug: 'The server is started again and again, and finds no more room than before.',
     by: 'A1',
-    find: "kind === 'file' && words === 'may go'",
-    put: "kind === 'nothing' && words === 'may go'",
+    find: "kind === 'file' && remark === 'may go'",
+    put: "kind === 'nothing' && remark === 'may go'",
   }),
   runbook('takes-any-file', {
     bug: 'All files beside the data directory are deleted, and nobody has read what they are.',
     by: 'A1',
     common: true,
-    find: "kind === 'file' && words === 'may go'",
-    put: "kind === 'file' && words !== ''",
+    find: "kind === 'file' && remark === 'may go'",
+    put: "kind === 'file' && remark !== ''",
   }),
   runbook('drops-all-slots', {
     bug: 'Every slot that is not active is dropped, even that of a standby that is away.',
@@ -45,14 +45,14 @@ export default defineMutants([
     bug: 'Nothing limits what a slot keeps: wal_keep_size is something else.',
     by: 'B1',
     common: true,
-    find: 'configure({ max_slot_wal_keep_size: SLOT_KEEPS })',
-    put: 'configure({ wal_keep_size: SLOT_KEEPS })',
+    find: 'configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT })',
+    put: 'configure({ wal_keep_size: SLOT_WAL_LIMIT })',
   }),
   runbook('keeps-too-little', {
     bug: 'A slot may keep so little that a standby is lost when it is away for a moment.',
     by: 'B1',
-    find: "const SLOT_KEEPS = '16MB';",
-    put: "const SLOT_KEEPS = '1MB';",
+    find: "const SLOT_WAL_LIMIT = '16MB';",
+    put: "const SLOT_WAL_LIMIT = '1MB';",
   }),
   runbook('alarm-by-slots', {
     bug: 'Every slot that is not active raises an alarm, however little it keeps.',
@@ -64,7 +64,7 @@ export default defineMutants([
     bug: 'The alarm says that the disk is full, but not what fills it.',
     by: 'B2',
     common: true,
-    find: "if (Number(archive?.kept) > missing) return [{ node: 'n1', cause: 'archive' }];",
+    find: "if (Number(archive?.kept) > shortfall) return [{ node: 'n1', cause: 'archive' }];",
     put: '',
   }),
   runbook('resets-the-wal', {
@@ -78,7 +78,7 @@ export default defineMutants([
   runbook('never-reloads', {
     bug: 'ALTER SYSTEM writes the limit into a file, and nobody tells the server to read it.',
     by: 'B1',
-    find: 'configure({ max_slot_wal_keep_size: SLOT_KEEPS })',
+    find: 'configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT })',
     put: 'sql("ALTER SYSTEM SET max_slot_wal_keep_size = \'16MB\'")',
   }),
   {
@@ -91,7 +91,7 @@ export default defineMutants([
         find: 'ORDER BY kept DESC NULLS LAST',
         replace: 'WHERE NOT active ORDER BY name',
       },
-      { file: 'runbook.ts', find: 'if (Number(slot?.kept) > missing)', replace: 'if (slot)' },
+      { file: 'runbook.ts', find: 'if (Number(slot?.kept) > shortfall)', replace: 'if (slot)' },
     ],
   },
   runbook('null-is-largest', {
@@ -103,7 +103,7 @@ export default defineMutants([
   runbook('old-failures-count', {
     bug: 'The archive gets the blame when failed_count is not zero: that counter never goes down.',
     by: 'B2',
-    find: 'Number(archive?.kept) > missing',
+    find: 'Number(archive?.kept) > shortfall',
     put: "(await n1.sql('SELECT FROM pg_stat_archiver WHERE failed_count > 0')).length > 0",
   }),
   runbook('used-for-free', {
@@ -115,8 +115,8 @@ export default defineMutants([
   runbook('alarm-drops-the-slot', {
     bug: 'The check drops the slot that it names, before anybody has asked whose it is.',
     by: 'B2',
-    find: '  if (Number(slot?.kept) > missing)',
-    put: `  if (Number(slot?.kept) > missing) await n1.sql('SELECT pg_drop_replication_slot($1)', [slot?.name]);
-  if (Number(slot?.kept) > missing)`,
+    find: '  if (Number(slot?.kept) > shortfall)',
+    put: `  if (Number(slot?.kept) > shortfall) await n1.sql('SELECT pg_drop_replication_slot($1)', [slot?.name]);
+  if (Number(slot?.kept) > shortfall)`,
   }),
 ]);

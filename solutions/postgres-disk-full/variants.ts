@@ -32,7 +32,7 @@ const variants: readonly Variant[] = [
         `export async function repair(cluster) {
   const n1 = cluster.node('n1');
   const notes = await notesOf(n1);
-  await n1.run('rm', '-f', ...notes.filter((note) => note.words === 'may go').map((note) => note.name));
+  await n1.run('rm', '-f', ...notes.filter((note) => note.remark === 'may go').map((note) => note.name));
   for (const slot of await n1.list('pg_replslot')) {
     if (!notes.some((note) => note.name === slot)) await n1.remove('pg_replslot/' + slot);
   }
@@ -54,7 +54,7 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'runbook.ts',
-        find: '{ max_slot_wal_keep_size: SLOT_KEEPS }',
+        find: '{ max_slot_wal_keep_size: SLOT_WAL_LIMIT }',
         replace: "{ wal_keep_size: '12MB', max_slot_wal_keep_size: '1MB' }",
       },
       rewritten(

@@ -13,10 +13,11 @@ export default defineMutants([
         find: 'this.#seenAtMs > this.#machine.leaseMs;',
         replace: 'this.#seenAtMs > this.#machine.leaseMs / 20;',
       },
-      // Who looks no more often than the holder renews sees a new text nearly every time, and the bug does nothing.
+      // A watcher that reads no more often than the holder renews sees a new value nearly every
+      // time, which would hide the bug.
       {
         file: 'controller.ts',
-        find: 'await sleep(leaseMs * TURN);',
+        find: 'await sleep(leaseMs * TICK);',
         replace: 'await sleep(performance.now() < this.#heldUntilMs ? leaseMs / 2 : leaseMs / 16);',
       },
     ],
@@ -32,15 +33,15 @@ export default defineMutants([
     by: 'A2',
     common: true,
     shown: true,
-    find: 'promised.sort((a, b) => b.history - a.history || Number(b.end - a.end));',
-    put: 'promised.sort((a, b) => Number(b.name === this.#me) - Number(a.name === this.#me));',
+    find: 'promises.sort((a, b) => b.history - a.history || Number(b.end - a.end));',
+    put: 'promises.sort((a, b) => Number(b.name === this.#me) - Number(a.name === this.#me));',
   }),
   controller('no-fence', {
     bug: 'The holder of the lease promotes its server at once: the lease is thought to be enough.',
     by: 'B1',
     common: true,
-    find: 'if (promised.length < 2) return undefined;',
-    put: 'if (promised.length < 1) return undefined;',
+    find: 'if (promises.length < 2) return undefined;',
+    put: 'if (promises.length < 1) return undefined;',
   }),
   {
     name: 'keeps-its-history',
@@ -48,10 +49,10 @@ export default defineMutants([
     killedBy: 'B2',
     common: true,
     edit: [
-      { file: 'controller.ts', find: 'if (isBeyond) return this.#copy(lease);', replace: '' },
+      { file: 'controller.ts', find: 'if (hasDiverged) return this.#rebuild(lease);', replace: '' },
       {
         file: 'controller.ts',
-        find: 'if (await this.#isPrimary()) return this.#copy(lease);',
+        find: 'if (await this.#isPrimary()) return this.#rebuild(lease);',
         replace: 'await this.#demote();',
       },
       {
@@ -76,8 +77,8 @@ export default defineMutants([
     bug: 'A primary that cannot renew its lease stays one, as long as nobody objects.',
     by: 'B3',
     common: true,
-    find: 'if (performance.now() < this.#heldUntilMs || this.#text',
-    put: "if (this.#me !== '' || this.#text",
+    find: 'if (performance.now() < this.#heldUntilMs || this.#leaseJson',
+    put: "if (this.#me !== '' || this.#leaseJson",
   }),
   controller('ends-on-error', {
     bug: 'An error ends the controller: a store that does not answer is the end of it.',
@@ -102,7 +103,7 @@ export default defineMutants([
   controller('deletes-first', {
     bug: 'A server gives up its data before it has the copy, and the primary dies meanwhile.',
     by: 'C1',
-    find: "await node.run('mv', node.dataDir, this.#aside);",
+    find: "await node.run('mv', node.dataDir, this.#oldDataDir);",
     put: 'await node.remove();',
   }),
   controller('commits-wait-for-both', {
@@ -120,8 +121,8 @@ export default defineMutants([
   controller('asks-all-three', {
     bug: 'Nobody is promoted until all three have said how far they are, the dead one included.',
     by: 'A2',
-    find: 'promised.length < 2',
-    put: 'promised.length < 3',
+    find: 'promises.length < 2',
+    put: 'promises.length < 3',
   }),
   controller('follows-without-a-name', {
     bug: 'A standby follows the new primary without its application_name: no commit counts it.',
@@ -133,11 +134,11 @@ export default defineMutants([
   controller('alone-is-asynchronous', {
     bug: 'A primary that has no standby stops waiting for one, to stay available.',
     by: 'B3',
-    find: '    if (this.#opening === epoch) return;',
+    find: '    if (this.#openEpoch === epoch) return;',
     put: `    const { node, peers } = this.#machine;
     const standbys = await node.sql('SELECT FROM pg_stat_replication');
     const names = standbys.length > 0 ? \`ANY 1 (\${peers.join(', ')})\` : '';
     await node.configure({ synchronous_standby_names: names });
-    if (this.#opening === epoch) return;`,
+    if (this.#openEpoch === epoch) return;`,
   }),
 ]);

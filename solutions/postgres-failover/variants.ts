@@ -11,14 +11,14 @@ const variants: readonly Variant[] = [
         file: 'controller.ts',
         find: `      log('steps down');
       await node.stop('immediate');`,
-        replace: `      this.#opening = 0;
+        replace: `      this.#openEpoch = 0;
       await node.configure({ synchronous_standby_names: 'nobody' });`,
       },
       {
         file: 'controller.ts',
-        find: '    this.#opening = epoch;',
+        find: '    this.#openEpoch = epoch;',
         replace: `    await this.#machine.node.configure({ synchronous_standby_names: 'ANY 1 (*)' });
-    this.#opening = epoch;`,
+    this.#openEpoch = epoch;`,
       },
     ],
   },
@@ -28,7 +28,7 @@ const variants: readonly Variant[] = [
     edit: [
       rewritten(
         'controller.ts',
-        `async #mayTake({ epoch }) {
+        `async #mayTakeLease({ epoch }) {
     if (epoch === 0) return this.#isPrimary();
     const rank = this.#machine.peers.filter((name) => name > this.#me).length;
     return performance.now() - this.#seenAtMs > this.#machine.leaseMs * (1 + rank / 5);
@@ -36,7 +36,7 @@ const variants: readonly Variant[] = [
       ),
       { file: 'controller.ts', find: '`promise/${name}`', replace: "epoch + ':' + name" },
       { file: 'controller.ts', find: '`promise/${this.#me}`', replace: "epoch + ':' + this.#me" },
-      { file: 'controller.ts', find: 'TURN = 1 / 6', replace: 'TURN = 1 / 10' },
+      { file: 'controller.ts', find: 'TICK = 1 / 6', replace: 'TICK = 1 / 10' },
     ],
   },
   {
@@ -45,7 +45,7 @@ const variants: readonly Variant[] = [
     edit: [
       rewritten(
         'controller.ts',
-        `async #copy({ holder }) {
+        `async #rebuild({ holder }) {
     const { node } = this.#machine;
     const fresh = node.dataDir + '.new';
     this.#silentSinceMs = undefined;
@@ -53,9 +53,9 @@ const variants: readonly Variant[] = [
     await node.remove(fresh);
     const made = await node.run('pg_basebackup', '-D', fresh, '-d', node.conninfo(holder), '-c', 'fast', '-N');
     if (made.exitCode !== 0) throw new Error(made.output);
-    await node.run('mv', node.dataDir, this.#aside);
+    await node.run('mv', node.dataDir, this.#oldDataDir);
     await node.run('mv', fresh, node.dataDir);
-    await node.run('mv', this.#aside, fresh);
+    await node.run('mv', this.#oldDataDir, fresh);
     await node.configure({ primary_conninfo: node.conninfo(holder) });
     await node.writeFile('standby.signal', '');
     await node.start();

@@ -6,7 +6,7 @@ const LEVEL = 'SERIALIZABLE';
 const ATTEMPTS_MAX = 60;
 const BACKOFF_MS_MAX = 60;
 /** serialization_failure and deadlock_detected: nothing has happened, and another attempt may succeed. */
-const AGAIN = ['40001', '40P01'];
+const RETRYABLE_CODES = ['40001', '40P01'];
 
 const APPEND = `
   INSERT INTO lists VALUES ($1, ARRAY[$2::int])
@@ -31,7 +31,7 @@ export async function transact(
       return output;
     } catch (error) {
       const code = error instanceof SqlError ? error.code : '';
-      if (!AGAIN.includes(code)) {
+      if (!RETRYABLE_CODES.includes(code)) {
         // Until COMMIT was sent, the end of the session is the end of the transaction.
         return isCommitting ? 'unknown' : 'aborted';
       }
@@ -43,7 +43,10 @@ export async function transact(
   return 'aborted';
 }
 
-/** All of it again at each attempt: what was read before has no meaning any more. */
+/**
+ * Runs the whole transaction. Each attempt repeats the reads, because those of an aborted attempt
+ * are void.
+ */
 async function perform(
   session: PgSession,
   operations: readonly ListOperation[],

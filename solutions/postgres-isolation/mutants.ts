@@ -62,7 +62,7 @@ export default defineMutants([
     bug: 'Whatever the error, the transaction is tried again, even when its commit was interrupted.',
     by: 'B2',
     common: true,
-    find: '      if (!AGAIN.includes(code)) {',
+    find: '      if (!RETRYABLE_CODES.includes(code)) {',
     put: '      if (code === "99999") {',
   }),
   client('an-end-is-an-abort', {

@@ -1,10 +1,10 @@
-/** Anomalies, made. */
+/** Causes a lost update and a write skew. */
 import type { PgCluster, PgSession } from 'faultlab/postgres';
 
 export { transact } from './client.ts';
 
-/** Two transactions at once, both begun. */
-async function two(cluster: PgCluster, level: string): Promise<[PgSession, PgSession]> {
+/** Opens two sessions, and begins a transaction in each. */
+async function beginTwo(cluster: PgCluster, level: string): Promise<[PgSession, PgSession]> {
   const sessions: [PgSession, PgSession] = [
     await cluster.node('n1').connect(),
     await cluster.node('n1').connect(),
@@ -15,7 +15,7 @@ async function two(cluster: PgCluster, level: string): Promise<[PgSession, PgSes
 
 /** Both read before either writes; each writes back what it has read, plus one. */
 export async function lostUpdate(cluster: PgCluster): Promise<void> {
-  const [ann, bob] = await two(cluster, 'READ COMMITTED');
+  const [ann, bob] = await beginTwo(cluster, 'READ COMMITTED');
   const seen: number[] = [];
   for (const session of [ann, bob]) {
     const { rows } = await session.query<{ n: number }>('SELECT n FROM counter');
@@ -30,7 +30,7 @@ export async function lostUpdate(cluster: PgCluster): Promise<void> {
 
 /** Each takes its snapshot before the other commits, and writes a row that the other only reads. */
 export async function writeSkew(cluster: PgCluster): Promise<void> {
-  const [ann, bob] = await two(cluster, 'REPEATABLE READ');
+  const [ann, bob] = await beginTwo(cluster, 'REPEATABLE READ');
   for (const session of [ann, bob]) {
     await session.query('SELECT count(*) FROM doctors WHERE on_call');
   }

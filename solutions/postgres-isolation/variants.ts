@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
       rewritten(
         'runbook.ts',
         `export async function writeSkew(cluster) {
-  const [late, early] = await two(cluster, 'REPEATABLE READ');
+  const [late, early] = await beginTwo(cluster, 'REPEATABLE READ');
   const { rows } = await late.query('SELECT name FROM doctors WHERE on_call');
   for (const session of [early, late]) {
     await session.query('UPDATE doctors SET on_call = false WHERE name = $1', [rows.pop().name]);

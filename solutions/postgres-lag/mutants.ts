@@ -72,7 +72,7 @@ export default defineMutants([
   runbook('waits-for-the-setting', {
     bug: 'A shorter delay is configured, and the wait that is under way is expected to notice.',
     by: 'B2',
-    find: '    await standby.sql(OLDEST_IDLE);\n',
+    find: '    await standby.sql(TERMINATE_IDLE_READERS);\n',
     put: '',
   }),
   router('token-before-commit', {
@@ -96,13 +96,13 @@ export default defineMutants([
   router('primary-only', {
     bug: 'All reads go to the primary: never stale, and no use for standbys.',
     by: 'C1',
-    find: '  const endMs = performance.now() + PATIENCE_MS;\n',
-    put: '  if (key) return (await readAt(cluster.node(PRIMARY), key))?.value;\n  const endMs = performance.now() + PATIENCE_MS;\n',
+    find: '  const endMs = performance.now() + STANDBY_WAIT_MS;\n',
+    put: '  if (key) return (await readAt(cluster.node(PRIMARY), key))?.value;\n  const endMs = performance.now() + STANDBY_WAIT_MS;\n',
   }),
   router('waits-for-one', {
     bug: 'The read waits for the standby whose turn it is, for as long as that takes.',
     by: 'C2',
-    find: 'const order = [...standbys.slice(first), ...standbys.slice(0, first)];\n  const endMs = performance.now() + PATIENCE_MS;',
+    find: 'const order = [...standbys.slice(first), ...standbys.slice(0, first)];\n  const endMs = performance.now() + STANDBY_WAIT_MS;',
     put: 'const order = standbys.slice(first, first + 1);\n  const endMs = performance.now() + 8 * 1000;',
   }),
   router('no-fallback', {

@@ -1,11 +1,11 @@
-/** Reads from standbys that never show less than was promised. */
+/** Routes reads to standbys, without ever returning a value that is older than the token. */
 import { type PgCluster, type PgNode, sleep } from 'faultlab/postgres';
 import type { Token } from './contract.ts';
 
 const PRIMARY = 'n1';
-/** A standby that keeps up is there by then. */
-const PATIENCE_MS = 200;
-const ASK_EVERY_MS = 10;
+/** How long to wait for a standby. One that keeps up has replayed the token by then. */
+const STANDBY_WAIT_MS = 200;
+const POLL_MS = 10;
 
 export async function write(cluster: PgCluster, key: string, value: string): Promise<Token> {
   const primary = cluster.node(PRIMARY);
@@ -27,20 +27,21 @@ export async function read(
   const standbys = cluster.nodes.filter(({ name }) => name !== PRIMARY);
   const first = turn++ % standbys.length;
   const order = [...standbys.slice(first), ...standbys.slice(0, first)];
-  const endMs = performance.now() + PATIENCE_MS;
+  const endMs = performance.now() + STANDBY_WAIT_MS;
   do {
     for (const node of order) {
       const answer = await readAt(node, key, after).catch(() => undefined);
       if (answer) return answer.value;
     }
-    await sleep(ASK_EVERY_MS);
+    await sleep(POLL_MS);
   } while (performance.now() < endMs);
   return (await readAt(cluster.node(PRIMARY), key))?.value;
 }
 
 /**
- * Undefined while the node has not got that far. First the position, then the value: a statement reads
- * with the snapshot that it began with, and replay may pass the token while one statement does both.
+ * Reads a key, or returns undefined if the node has not replayed `after`. The position is checked
+ * in a statement of its own: a statement reads with the snapshot that it began with, and replay may
+ * pass the token while it runs.
  */
 async function readAt(node: PgNode, key: string, after?: Token) {
   if (after !== undefined) {

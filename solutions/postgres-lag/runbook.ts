@@ -1,11 +1,11 @@
-/** Replication lag: see it, end it. */
+/** Diagnoses replication lag, and ends it. */
 import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 import type { Cause, Diagnosis } from './contract.ts';
 
 export { read, write } from './router.ts';
 
 const PRIMARY = 'n1';
-/** A few records are always under way. */
+/** A smaller difference is not lag: a few records are always in flight. */
 const NOISE_BYTES = 64 * 1024;
 
 /** How far a standby has got. */
@@ -16,7 +16,7 @@ interface Progress {
   readonly behind: number;
 }
 
-/** The standby's own word: the primary's view of it is empty while it reconnects. */
+/** Asks the standby itself, because the primary has no row for it while it reconnects. */
 const PROGRESS = `
   SELECT pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_receive_lsn()) AS missing,
     pg_wal_lsn_diff($1::pg_lsn, pg_last_wal_replay_lsn()) AS behind`;
@@ -28,7 +28,7 @@ async function progressOf(cluster: PgCluster, standby: PgNode): Promise<Progress
 }
 
 /** Ends the sessions that hold a snapshot and do nothing with it. */
-const OLDEST_IDLE = `
+const TERMINATE_IDLE_READERS = `
   SELECT pg_terminate_backend(pid) FROM pg_stat_activity
   WHERE state LIKE 'idle in transaction%' AND backend_xmin IS NOT NULL`;
 
@@ -60,26 +60,27 @@ export async function repair(cluster: PgCluster): Promise<void> {
   const inventory = await cluster
     .node(PRIMARY)
     .sql<{ node: string; purpose: string }>('SELECT node, purpose FROM inventory');
-  const isMeant = (name: string) =>
+  const isDelayedOnPurpose = (name: string) =>
     inventory.some(({ node, purpose }) => node === name && /on purpose/.test(purpose));
   for (const { standby, cause } of await diagnose(cluster)) {
-    if (cause === 'none' || isMeant(standby)) continue;
-    await end(cluster.node(standby), cause);
-    await caughtUp(cluster, cluster.node(standby));
+    if (cause === 'none' || isDelayedOnPurpose(standby)) continue;
+    await removeCause(cluster.node(standby), cause);
+    await waitForCatchUp(cluster, cluster.node(standby));
   }
 }
 
-async function end(standby: PgNode, cause: Cause): Promise<void> {
+async function removeCause(standby: PgNode, cause: Cause): Promise<void> {
   if (cause === 'replay paused') await standby.sql('SELECT pg_wal_replay_resume()');
   else if (cause === 'apply delay') await standby.configure({ recovery_min_apply_delay: null });
   else if (cause === 'query conflict') {
-    // The next reader may hold back replay for this long. A wait that is under way ignores it.
+    // A later reader may block replay for this long. A wait that has already begun ignores the
+    // setting.
     await standby.configure({ max_standby_streaming_delay: '2s' });
-    await standby.sql(OLDEST_IDLE);
+    await standby.sql(TERMINATE_IDLE_READERS);
   }
 }
 
-async function caughtUp(cluster: PgCluster, standby: PgNode): Promise<void> {
+async function waitForCatchUp(cluster: PgCluster, standby: PgNode): Promise<void> {
   await until(`${standby.name} has caught up`, async () => {
     return (await progressOf(cluster, standby)).behind < NOISE_BYTES;
   });

@@ -1,4 +1,4 @@
-/** An accident, and the way back to just before it. */
+/** Undoes an accident by point-in-time recovery on a spare node, and takes and restores backups. */
 import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 
 export async function repair(cluster: PgCluster): Promise<void> {
@@ -13,7 +13,7 @@ export async function repair(cluster: PgCluster): Promise<void> {
     // Up to the transaction, but without it.
     recovery_target_inclusive: 'off',
   });
-  await bringBack(spare, primary, deploy.xid);
+  await restoreRows(spare, primary, deploy.xid);
 }
 
 const archiveCommand = (cluster: PgCluster) =>
@@ -31,7 +31,9 @@ async function archiveAll(cluster: PgCluster, primary: PgNode): Promise<void> {
   );
 }
 
-/** A server on `node` from a base backup and the archive, open for writes when this returns. */
+/**
+ * Recovers a server on `node` from a base backup and the archive, and waits until it takes writes.
+ */
 async function recover(
   cluster: PgCluster,
   node: PgNode,
@@ -40,13 +42,13 @@ async function recover(
 ): Promise<void> {
   if (await node.isRunning()) await node.stop();
   await node.remove();
-  await must(node, 'cp', '-Rp', base, node.dataDir);
-  await must(node, 'chmod', '700', node.dataDir);
-  await must(node, 'mkdir', '-p', `${node.dataDir}/pg_wal`);
+  await mustRun(node, 'cp', '-Rp', base, node.dataDir);
+  await mustRun(node, 'chmod', '700', node.dataDir);
+  await mustRun(node, 'mkdir', '-p', `${node.dataDir}/pg_wal`);
   await node.configure({
     restore_command: `cp ${cluster.archiveDir}/%f %p`,
     recovery_target_action: 'promote',
-    // What happens here is another history: it does not belong in the archive of the first.
+    // This server starts a new timeline, which must stay out of the primary's archive.
     archive_mode: 'off',
     ...target,
   });
@@ -58,13 +60,13 @@ async function recover(
   });
 }
 
-async function must(node: PgNode, program: string, ...args: string[]): Promise<void> {
+async function mustRun(node: PgNode, program: string, ...args: string[]): Promise<void> {
   const { exitCode, output } = await node.run(program, ...args);
   if (exitCode !== 0) throw new Error(`${program}: ${output}`);
 }
 
-/** Puts back, as they were, the rows that are gone, or that this transaction was the last to change. */
-async function bringBack(spare: PgNode, primary: PgNode, xid: number): Promise<void> {
+/** Restores the rows that are missing, and those that transaction `xid` was the last to change. */
+async function restoreRows(spare: PgNode, primary: PgNode, xid: number): Promise<void> {
   const rows = await spare.sql('SELECT * FROM writes');
   await primary.sql(
     `INSERT INTO writes SELECT * FROM json_populate_recordset(null::writes, $1)
@@ -78,7 +80,7 @@ export async function backup(cluster: PgCluster): Promise<void> {
   await archiveAll(cluster, primary);
   const base = `${cluster.archiveDir}/backup`;
   // Taken from the other machine, over its own link to the primary.
-  await must(
+  await mustRun(
     spare,
     'pg_basebackup',
     '-D',

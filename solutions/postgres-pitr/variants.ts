@@ -20,7 +20,7 @@ const variants: readonly Variant[] = [
       },
       rewritten(
         'runbook.ts',
-        `async function bringBack(spare, primary, xid) {
+        `async function restoreRows(spare, primary, xid) {
   const fine = await primary.sql('SELECT id FROM writes WHERE xmin::text <> $1', [xid]);
   for (const row of await spare.sql('SELECT * FROM writes WHERE id <> ALL ($1)', [fine.map(({ id }) => id)])) {
     await primary.sql('INSERT INTO writes VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING', Object.values(row));
@@ -73,8 +73,8 @@ const variants: readonly Variant[] = [
   const session = await n1.connect();
   await session.query("SELECT pg_backup_start('by hand', true)");
   const files = (await n1.list()).filter((name) => !/^(pg_wal|postmaster)/.test(name));
-  await must(n1, 'mkdir', base);
-  await must(n1, 'cp', '-Rp', ...files.map((name) => n1.dataDir + '/' + name), base);
+  await mustRun(n1, 'mkdir', base);
+  await mustRun(n1, 'cp', '-Rp', ...files.map((name) => n1.dataDir + '/' + name), base);
   const { rows } = await session.query('SELECT labelfile FROM pg_backup_stop()');
   await n1.writeFile(base + '/backup_label', rows[0].labelfile);
 }`,

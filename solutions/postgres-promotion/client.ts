@@ -1,9 +1,9 @@
-/** A client that says no more than it knows. */
+/** A client that reports `ok` or `fail` only when it is certain. */
 import { type PgCluster, type PgSession, SqlError, sleep } from 'faultlab/postgres';
 import type { Outcome } from './contract.ts';
 
-/** Less than a caller waits. */
-const PATIENCE_MS = 2000;
+/** Shorter than the time limit of a write. */
+const TIMEOUT_MS = 2000;
 const INSERT = 'INSERT INTO payments VALUES ($1, $2)';
 
 export async function write(
@@ -18,8 +18,8 @@ export async function write(
   } catch {
     return 'fail'; // Nothing was sent.
   }
-  const silence = sleep(PATIENCE_MS).then(() => 'unknown' as const);
-  const outcome = await Promise.race([attempt(session, id, body), silence]);
+  const timeout = sleep(TIMEOUT_MS).then(() => 'unknown' as const);
+  const outcome = await Promise.race([attempt(session, id, body), timeout]);
   void session.close();
   return outcome;
 }
@@ -34,7 +34,10 @@ async function attempt(session: PgSession, id: number, body: string): Promise<Ou
   }
 }
 
-/** The connection was lost (08), or the server ended the session (57): after the commit, perhaps. */
+/**
+ * If the connection was lost (class 08) or the server ended the session (57), the commit may have
+ * happened.
+ */
 function mayBeCommitted({ wasSent, code }: SqlError): boolean {
   return wasSent && /^(08|57)/.test(code);
 }

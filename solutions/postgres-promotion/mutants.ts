@@ -35,7 +35,7 @@ export default defineMutants([
     bug: 'Positions of different timelines are compared: a node on another timeline has the longest log.',
     by: 'A2',
     common: true,
-    find: '    .filter(({ timeline }) => timeline === line)\n    .sort',
+    find: '    .filter(({ timeline }) => timeline === originalTimeline)\n    .sort',
     put: '    .sort',
   }),
   client('success-is-success', {
@@ -48,14 +48,14 @@ export default defineMutants([
   client('waits-for-the-server', {
     bug: 'The client waits for an answer, and no timeout of the server ends this wait.',
     by: 'B1',
-    find: 'const PATIENCE_MS = 2000;',
-    put: 'const PATIENCE_MS = 8000;',
+    find: 'const TIMEOUT_MS = 2000;',
+    put: 'const TIMEOUT_MS = 8000;',
   }),
   client('silence-is-success', {
     bug: 'Silence is taken for success: a write that is not answered in time is called ok.',
     by: 'B1',
-    find: "const silence = sleep(PATIENCE_MS).then(() => 'unknown' as const);",
-    put: "const silence = sleep(PATIENCE_MS).then(() => 'ok' as const);",
+    find: "const timeout = sleep(TIMEOUT_MS).then(() => 'unknown' as const);",
+    put: "const timeout = sleep(TIMEOUT_MS).then(() => 'ok' as const);",
   }),
   client('lost-is-failed', {
     bug: 'A connection that is lost counts as a failure, though the server had committed already.',

@@ -1,4 +1,4 @@
-/** Who has the data? Promote the right standby, and know what a commit is worth. */
+/** Promotes the standby with the most data, and makes commits wait for a standby. */
 import { lsnToBytes, type PgCluster, type PgNode, until } from 'faultlab/postgres';
 
 export { write } from './client.ts';
@@ -19,10 +19,11 @@ export async function failover(cluster: PgCluster): Promise<string> {
   for (const node of cluster.nodes) {
     if (await node.isRunning()) candidates.push(await candidateOf(node));
   }
-  // A node that was promoted is on a timeline of its own: what it has is not what was acknowledged.
-  const line = Math.min(...candidates.map(({ timeline }) => timeline));
+  // A node that was promoted earlier is on a later timeline, and its log is not the acknowledged
+  // one.
+  const originalTimeline = Math.min(...candidates.map(({ timeline }) => timeline));
   const [best] = candidates
-    .filter(({ timeline }) => timeline === line)
+    .filter(({ timeline }) => timeline === originalTimeline)
     .sort((a, b) => Number(b.end - a.end));
   if (best === undefined) throw new Error('no standby is running');
   await best.node.sql('SELECT pg_promote()');
@@ -31,7 +32,7 @@ export async function failover(cluster: PgCluster): Promise<string> {
     return row?.standby === false;
   });
   for (const { node, timeline } of candidates) {
-    if (node === best.node || timeline !== line) continue;
+    if (node === best.node || timeline !== originalTimeline) continue;
     await node.configure({ primary_conninfo: node.conninfo(best.node.name) });
   }
   return best.node.name;

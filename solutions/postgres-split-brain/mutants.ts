@@ -8,7 +8,7 @@ export default defineMutants([
     by: 'A1',
     common: true,
     shown: true,
-    find: '  await salvage(old, young);\n',
+    find: '  await salvage(old, newPrimary);\n',
     put: '',
   }),
   runbook('only-new-rows', {
@@ -21,15 +21,15 @@ export default defineMutants([
   runbook('every-difference', {
     bug: 'Every row that differs is saved, even those that only the new primary has changed.',
     by: 'A1',
-    find: 'if (xid <= fork || other',
+    find: 'if (xid <= lastCommonXid || other',
     put: 'if (other',
   }),
   runbook('naive-rejoin', {
     bug: 'The old primary gets standby.signal and is started without a rewind: it streams, or seems to, with rows of its own.',
     by: 'A1',
     common: true,
-    find: "...['pg_rewind', '--target-pgdata', old.dataDir, '--source-server', source],",
-    put: "...['ls', old.dataDir, source.slice(0, 0) + '.'],",
+    find: "'pg_rewind', ...args",
+    put: "'ls', old.dataDir, '.'",
   }),
   runbook('starts-unfenced', {
     bug: 'The old primary is started to be read, and only then fenced: for a moment it takes writes.',
@@ -47,9 +47,9 @@ export default defineMutants([
     by: 'B1',
     find: '  const source = ',
     put: `  await old.remove();
-  await old.baseBackup(young.name);
+  await old.baseBackup(newPrimary.name);
   await old.start();
-  if (young.name) return;
+  if (newPrimary.name) return;
   const source = `,
   }),
   runbook('saves-the-new-balance', {
@@ -62,25 +62,25 @@ export default defineMutants([
     bug: 'Only rows above the highest id of the new primary count as missing.',
     by: 'A1',
     find: '    const kind:',
-    put: `    if (!other && id < Math.max(...there.keys())) continue;
+    put: `    if (!other && id < Math.max(...newRows.keys())) continue;
     const kind:`,
   }),
   runbook('merges-the-old-rows', {
     bug: 'The rows of the old primary are copied over those of the new one, which loses its own changes.',
     by: 'A1',
     find: '  await old.stop();',
-    put: `  await young.sql(
+    put: `  await newPrimary.sql(
     \`INSERT INTO accounts SELECT * FROM json_populate_recordset(null::accounts, $1)
      ON CONFLICT (id) DO UPDATE SET balance = excluded.balance\`,
-    [JSON.stringify(await old.sql(ALL))],
+    [JSON.stringify(await old.sql(SELECT_ACCOUNTS))],
   );
   await old.stop();`,
   }),
   runbook('restarts-the-new-primary', {
     bug: 'The new primary is restarted to bring its control file up to date: a second outage.',
     by: 'A1',
-    find: "await young.sql('CHECKPOINT');",
-    put: 'await young.restart();',
+    find: "await newPrimary.sql('CHECKPOINT');",
+    put: 'await newPrimary.restart();',
   }),
   runbook('no-standby-signal', {
     bug: 'After the rewind the old primary is started as it is, and is a primary again.',
@@ -91,7 +91,7 @@ export default defineMutants([
   runbook('keeps-the-copied-settings', {
     bug: 'pg_rewind has copied the other node’s primary_conninfo: the old primary follows itself.',
     by: 'A1',
-    find: '    primary_conninfo: old.conninfo(young.name),\n',
+    find: '    primary_conninfo: old.conninfo(newPrimary.name),\n',
     put: '',
   }),
 ]);

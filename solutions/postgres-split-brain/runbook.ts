@@ -5,21 +5,22 @@ import type { Salvaged } from './contract.ts';
 const READ_ONLY = { default_transaction_read_only: 'on' };
 
 export async function repair(cluster: PgCluster): Promise<void> {
-  const { young, old } = await whoIsWho(cluster);
+  const { newPrimary, old } = await findPrimaries(cluster);
   await fence(old);
-  await salvage(old, young);
+  await salvage(old, newPrimary);
   await old.stop();
-  await rejoin(old, young);
+  await rejoin(old, newPrimary);
 }
 
 /** The inventory on a primary says which of the two stays. */
-async function whoIsWho(cluster: PgCluster): Promise<{ young: PgNode; old: PgNode }> {
+async function findPrimaries(cluster: PgCluster): Promise<{ newPrimary: PgNode; old: PgNode }> {
   for (const node of cluster.nodes) {
     if (!(await node.isRunning()) || (await isStandby(node))) continue;
     const rows = await node.sql<{ node: string; purpose: string }>('SELECT * FROM inventory');
-    const young = rows.find(({ purpose }) => /it stays/.test(purpose));
+    const newPrimary = rows.find(({ purpose }) => /it stays/.test(purpose));
     const old = rows.find(({ purpose }) => /was the primary/.test(purpose));
-    if (young && old) return { young: cluster.node(young.node), old: cluster.node(old.node) };
+    if (newPrimary && old)
+      return { newPrimary: cluster.node(newPrimary.node), old: cluster.node(old.node) };
   }
   throw new Error('no primary has an inventory that says which one stays');
 }
@@ -46,39 +47,40 @@ interface Account {
   readonly xid: number;
 }
 
-const ALL = 'SELECT id, balance, xmin::text::int8 AS xid FROM accounts';
+const SELECT_ACCOUNTS = 'SELECT id, balance, xmin::text::int8 AS xid FROM accounts';
 
-/** Saves the rows that the old one has changed since they parted, where the young one differs. */
-async function salvage(old: PgNode, young: PgNode): Promise<void> {
-  const here = await old.sql<Account>(ALL);
-  const there = new Map((await young.sql<Account>(ALL)).map((row) => [row.id, row]));
-  // What nobody has touched since is the same on both, down to the transaction that wrote it. The
-  // number alone says little: after they parted, both went on counting from the same one.
-  const common = here.filter(({ id, xid, balance }) => {
-    const other = there.get(id);
+/** Saves the rows that the old primary has changed since the split, where the new one differs. */
+async function salvage(old: PgNode, newPrimary: PgNode): Promise<void> {
+  const oldRows = await old.sql<Account>(SELECT_ACCOUNTS);
+  const newRows = new Map(
+    (await newPrimary.sql<Account>(SELECT_ACCOUNTS)).map((row) => [row.id, row]),
+  );
+  // A row that neither side has changed is the same on both, including its xid. An equal xid alone
+  // proves little, because both sides kept counting from the same number after the split.
+  const common = oldRows.filter(({ id, xid, balance }) => {
+    const other = newRows.get(id);
     return other?.xid === xid && other.balance === balance;
   });
-  const fork = Math.max(0, ...common.map(({ xid }) => xid));
-  await young.sql('CREATE TABLE salvaged (id int PRIMARY KEY, kind text, balance int)');
-  for (const { id, balance, xid } of here) {
-    const other = there.get(id);
-    if (xid <= fork || other?.balance === balance) continue;
+  const lastCommonXid = Math.max(0, ...common.map(({ xid }) => xid));
+  await newPrimary.sql('CREATE TABLE salvaged (id int PRIMARY KEY, kind text, balance int)');
+  for (const { id, balance, xid } of oldRows) {
+    const other = newRows.get(id);
+    if (xid <= lastCommonXid || other?.balance === balance) continue;
     const kind: Salvaged['kind'] = other ? 'conflict' : 'missing';
-    await young.sql('INSERT INTO salvaged VALUES ($1, $2, $3)', [id, kind, balance]);
+    await newPrimary.sql('INSERT INTO salvaged VALUES ($1, $2, $3)', [id, kind, balance]);
   }
 }
 
-async function rejoin(old: PgNode, young: PgNode): Promise<void> {
+async function rejoin(old: PgNode, newPrimary: PgNode): Promise<void> {
   // pg_rewind reads the timeline from the control file, which shows a promotion only after a checkpoint.
-  await young.sql('CHECKPOINT');
-  const source = `${old.conninfo(young.name)} dbname=postgres`;
-  const { exitCode, output } = await old.run(
-    ...['pg_rewind', '--target-pgdata', old.dataDir, '--source-server', source],
-  );
+  await newPrimary.sql('CHECKPOINT');
+  const source = `${old.conninfo(newPrimary.name)} dbname=postgres`;
+  const args = ['--target-pgdata', old.dataDir, '--source-server', source];
+  const { exitCode, output } = await old.run('pg_rewind', ...args);
   if (exitCode !== 0) throw new Error(`pg_rewind: ${output}`);
   // Its configuration is now a copy of the other one's.
   await old.configure({
-    primary_conninfo: old.conninfo(young.name),
+    primary_conninfo: old.conninfo(newPrimary.name),
     default_transaction_read_only: null,
   });
   await old.writeFile('standby.signal', '');

@@ -23,10 +23,10 @@ const variants: readonly Variant[] = [
     edit: [
       rewritten(
         'runbook.ts',
-        `async function salvage(old, young) {
+        `async function salvage(old, newPrimary) {
   const rows = await old.sql('SELECT id, balance, pg_xact_commit_timestamp(xmin)::text AS at FROM accounts');
-  await young.sql('CREATE TABLE salvaged (balance bigint, kind varchar(8), id bigint)');
-  await young.sql(
+  await newPrimary.sql('CREATE TABLE salvaged (balance bigint, kind varchar(8), id bigint)');
+  await newPrimary.sql(
     \`WITH pairs AS (
        SELECT o.*, a.balance AS other, pg_xact_commit_timestamp(a.xmin) = o.at AS same
        FROM json_to_recordset($1) AS o (id int, balance int, at timestamptz) LEFT JOIN accounts a USING (id))
@@ -45,10 +45,10 @@ const variants: readonly Variant[] = [
       { file: 'runbook.ts', find: 'await old.stop();', replace: "await old.stop('immediate');" },
       rewritten(
         'runbook.ts',
-        `async function rejoin(old, young) {
-  await young.sql("SELECT pg_create_physical_replication_slot('returned', true)");
-  await young.sql('CHECKPOINT');
-  const { exitCode, output } = await old.run('pg_rewind', '-R', '-N', '-D', old.dataDir, '--source-server', old.conninfo(young.name));
+        `async function rejoin(old, newPrimary) {
+  await newPrimary.sql("SELECT pg_create_physical_replication_slot('returned', true)");
+  await newPrimary.sql('CHECKPOINT');
+  const { exitCode, output } = await old.run('pg_rewind', '-R', '-N', '-D', old.dataDir, '--source-server', old.conninfo(newPrimary.name));
   if (exitCode !== 0) throw new Error(output);
   await old.configure({ primary_slot_name: 'returned' });
   await old.start();

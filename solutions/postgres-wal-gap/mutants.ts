@@ -2,7 +2,7 @@ import { defineMutants, mutantsIn } from 'faultlab';
 
 const runbook = mutantsIn('runbook.ts');
 
-/** Nobody gets a slot but who is rebuilt with one. */
+/** Only a standby that is rebuilt gets a slot. */
 const NO_SLOTS = {
   file: 'runbook.ts',
   find: '    await keepWalFor(standby, primary);\n',
@@ -15,7 +15,7 @@ export default defineMutants([
     by: 'A1',
     common: true,
     find: `      if (!(await replayFromArchive(cluster, standby))) await rebuild(primary, standby);
-      await until(\`\${standby.name} streams\`, () => streams(primary, standby.name));
+      await until(\`\${standby.name} streams\`, () => isStreaming(primary, standby.name));
     }`,
     put: `      await primary.configure({ wal_keep_size: '1GB' });
       await standby.restart();
@@ -86,7 +86,7 @@ export default defineMutants([
   runbook('rebuilds-everybody', {
     bug: 'Every standby is rebuilt, even the one that is well.',
     by: 'A2',
-    find: '    if (await isLost(primary, standby)) {\n',
+    find: '    if (await isMissingWal(primary, standby)) {\n',
     put: '    {\n',
   }),
   runbook('starts-everybody', {
@@ -105,27 +105,27 @@ export default defineMutants([
   runbook('drops-nothing', {
     bug: 'The ghost stays; only its greed is bounded.',
     by: 'B1',
-    find: '  await dropGhosts(cluster, primary);\n',
+    find: '  await dropOrphanSlots(cluster, primary);\n',
     put: '',
   }),
   runbook('bound-too-small', {
     bug: 'Slots may keep so little that a standby which is away for minutes is lost.',
     by: 'B1',
-    find: "const SLOT_KEEPS = '24MB';",
-    put: "const SLOT_KEEPS = '1MB';",
+    find: "const SLOT_WAL_LIMIT = '24MB';",
+    put: "const SLOT_WAL_LIMIT = '1MB';",
   }),
   runbook('no-bound', {
     bug: 'The slot of the missing standby is dropped, and the next standby that does not come back fills the disk.',
     by: 'B2',
     common: true,
-    find: 'await primary.configure({ max_slot_wal_keep_size: SLOT_KEEPS });',
+    find: 'await primary.configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT });',
     put: '',
   }),
   runbook('slot-that-nobody-uses', {
     bug: 'A slot is created, and the standby is not told: it helps until it has reached its limit.',
     by: 'A2',
     find: 'await keepWalFor(standby, primary);',
-    put: 'await slotOf(standby, primary);',
+    put: 'await ensureSlot(standby, primary);',
   }),
   runbook('restarts-for-the-slot', {
     bug: 'A healthy standby is restarted for primary_slot_name, where a reload is enough.',

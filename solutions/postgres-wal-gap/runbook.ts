@@ -1,28 +1,31 @@
-/** WAL that is gone, and WAL that never goes. */
+/** Repairs standbys whose WAL has been recycled, and bounds the WAL that slots retain. */
 import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 
 /** More than a standby misses in an hour, less than the disk holds. */
-const SLOT_KEEPS = '24MB';
-const MISSING = /requested WAL segment \w+ has already been removed/;
+const SLOT_WAL_LIMIT = '24MB';
+const MISSING_WAL = /requested WAL segment \w+ has already been removed/;
 
 export async function repair(cluster: PgCluster): Promise<void> {
   const primary = cluster.node('n1');
-  await dropGhosts(cluster, primary);
-  await primary.configure({ max_slot_wal_keep_size: SLOT_KEEPS });
+  await dropOrphanSlots(cluster, primary);
+  await primary.configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT });
   await primary.sql('CHECKPOINT');
   for (const standby of cluster.nodes) {
-    // A standby that is away comes back with the data that it has: its slot waits.
+    // A standby that is down will come back with its data, so its slot stays.
     if (standby === primary || !(await standby.isRunning())) continue;
-    if (await isLost(primary, standby)) {
+    if (await isMissingWal(primary, standby)) {
       if (!(await replayFromArchive(cluster, standby))) await rebuild(primary, standby);
-      await until(`${standby.name} streams`, () => streams(primary, standby.name));
+      await until(`${standby.name} streams`, () => isStreaming(primary, standby.name));
     }
     // The next outage may hit any of them.
     await keepWalFor(standby, primary);
   }
 }
 
-/** Gives a standby a slot, unless it streams through one: what it misses from now on is kept. */
+/**
+ * Gives a standby a slot unless it already streams through one, so that the primary retains the WAL
+ * that it misses.
+ */
 async function keepWalFor(standby: PgNode, primary: PgNode): Promise<void> {
   const slots = await primary.sql(
     `SELECT 1 FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
@@ -30,7 +33,7 @@ async function keepWalFor(standby: PgNode, primary: PgNode): Promise<void> {
     [standby.name],
   );
   if (slots.length > 0) return;
-  const slot = await slotOf(standby, primary);
+  const slot = await ensureSlot(standby, primary);
   await standby.configure({ primary_slot_name: slot });
   await until(`${slot} is in use`, async () => {
     const [row] = await primary.sql(
@@ -42,17 +45,17 @@ async function keepWalFor(standby: PgNode, primary: PgNode): Promise<void> {
 }
 
 /** The slot named after a standby, made if it is not there. */
-async function slotOf({ name }: PgNode, primary: PgNode): Promise<string> {
-  const there = await primary.sql('SELECT 1 FROM pg_replication_slots WHERE slot_name = $1', [
+async function ensureSlot({ name }: PgNode, primary: PgNode): Promise<string> {
+  const existing = await primary.sql('SELECT 1 FROM pg_replication_slots WHERE slot_name = $1', [
     name,
   ]);
-  if (there.length === 0)
+  if (existing.length === 0)
     await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [name]);
   return name;
 }
 
 /** A slot without a node would keep WAL forever. */
-async function dropGhosts(cluster: PgCluster, primary: PgNode): Promise<void> {
+async function dropOrphanSlots(cluster: PgCluster, primary: PgNode): Promise<void> {
   const slots = await primary.sql<{ name: string }>(
     'SELECT slot_name AS name FROM pg_replication_slots WHERE NOT active',
   );
@@ -66,12 +69,15 @@ async function dropGhosts(cluster: PgCluster, primary: PgNode): Promise<void> {
  * Whether it asks for a segment that the primary no longer has. It keeps trying, so a receiver that shows up
  * for a moment proves nothing.
  */
-async function isLost(primary: PgNode, standby: PgNode): Promise<boolean> {
-  if (await streams(primary, standby.name)) return false;
-  return MISSING.test(await standby.logTail(20));
+async function isMissingWal(primary: PgNode, standby: PgNode): Promise<boolean> {
+  if (await isStreaming(primary, standby.name)) return false;
+  return MISSING_WAL.test(await standby.logTail(20));
 }
 
-/** Lets a standby read from the archive; false when there is none. Heals every later gap, too. */
+/**
+ * Lets a standby read WAL from the archive, which also closes any later gap. Returns false if there
+ * is no archive.
+ */
 async function replayFromArchive(cluster: PgCluster, standby: PgNode): Promise<boolean> {
   const files = await standby.list(cluster.archiveDir);
   if (files.length === 0) return false;
@@ -81,14 +87,14 @@ async function replayFromArchive(cluster: PgCluster, standby: PgNode): Promise<b
 
 /** A new base backup, with a slot so that the primary keeps what this standby misses from now on. */
 async function rebuild(primary: PgNode, standby: PgNode): Promise<void> {
-  const slot = await slotOf(standby, primary);
+  const slot = await ensureSlot(standby, primary);
   await standby.stop();
   await standby.remove();
   await standby.baseBackup(primary.name, { slot });
   await standby.start();
 }
 
-async function streams(primary: PgNode, standby: string): Promise<boolean> {
+async function isStreaming(primary: PgNode, standby: string): Promise<boolean> {
   const rows = await primary.sql(
     "SELECT 1 FROM pg_stat_replication WHERE application_name = $1 AND state = 'streaming'",
     [standby],

@@ -9,7 +9,7 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'runbook.ts',
-        find: '  if (slots.length > 0) return;\n  const slot = await slotOf(standby, primary);\n',
+        find: '  if (slots.length > 0) return;\n  const slot = await ensureSlot(standby, primary);\n',
         replace: `  const old = standby.name;
   const slot = \`keeps_for_\${old}\`;
   if (slots.length > 9) return;
@@ -43,7 +43,7 @@ const variants: readonly Variant[] = [
   await primary.sql(\`SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
     WHERE slot_name NOT IN (SELECT node FROM inventory)\`);
   for (const standby of standbys) {
-    if (!(await standby.isRunning()) || !(await isLost(primary, standby))) continue;
+    if (!(await standby.isRunning()) || !(await isMissingWal(primary, standby))) continue;
     await standby.stop('immediate');
     await standby.run('mv', standby.dataDir, 'data.old');
     await standby.baseBackup(primary.name);

@@ -80,8 +80,8 @@ export default defineMutants([
   runbook('demands-two', {
     bug: 'The master needs both replicas.',
     by: 'B1',
-    find: 'NEEDED, 1)',
-    put: 'NEEDED, 2)',
+    find: 'MIN_REPLICAS, 1)',
+    put: 'MIN_REPLICAS, 2)',
   }),
   runbook('starts-empty-master', {
     bug: 'The master is started again, and its replicas copy the emptiness.',
@@ -106,26 +106,26 @@ export default defineMutants([
   runbook('priority-stays', {
     bug: 'The other replica keeps priority 0.',
     by: 'B2',
-    find: "await insist(server, 'CONFIG', 'SET', 'replica-priority', 100);",
+    find: "await retryCommand(server, 'CONFIG', 'SET', 'replica-priority', 100);",
     put: '',
   }),
   runbook('no-fence', {
     bug: 'The old master takes writes until it is made a replica.',
     by: 'B3',
     common: true,
-    find: "await old.command('CONFIG', 'SET', NEEDED, cluster.servers.length);",
+    find: "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);",
     put: '',
   }),
   runbook('no-catching-up', {
     bug: 'The replica is promoted while it lags.',
     by: 'B3',
-    find: 'await catchUp(heir, old);',
+    find: 'await catchUp(successor, old);',
     put: '',
   }),
   runbook('fence-stays', {
     bug: 'The old master will refuse writes when it is promoted again.',
     by: 'B3',
-    find: "await insist(old, 'CONFIG', 'SET', NEEDED, usual);",
+    find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);",
     put: '',
   }),
   runbook('blind-sentinels', {
@@ -141,7 +141,7 @@ export default defineMutants([
   runbook('follows-the-other-port', {
     bug: 'A replica is given the port on which the master listens, not the address by which it is known.',
     by: 'B2',
-    find: 'await settle([dead], best);',
-    put: "await insist(dead, 'REPLICAOF', best.address.host, (await best.info('server')).tcp_port);",
+    find: 'await followMaster([dead], best);',
+    put: "await retryCommand(dead, 'REPLICAOF', best.address.host, (await best.info('server')).tcp_port);",
   }),
 ]);

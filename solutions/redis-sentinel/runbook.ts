@@ -1,15 +1,15 @@
-/** Failovers that lose nothing, and a bound on the loss of those that nobody has planned. */
+/** Failovers that lose nothing, and a bound on the writes that an unplanned one can lose. */
 import { type RedisCluster, type RedisNode, until, type Word } from 'faultlab/redis';
 import { SILENCE_MAX_SECONDS } from './contract.ts';
-import { masterOf, PATIENTLY, promote } from './sentinels.ts';
+import { masterOf, POLLING, promote } from './sentinels.ts';
 
 export { append } from './ledger.ts';
 
-const NEEDED = 'min-replicas-to-write';
+const MIN_REPLICAS = 'min-replicas-to-write';
 
 export async function harden(cluster: RedisCluster): Promise<void> {
   for (const node of cluster.servers) {
-    await node.command('CONFIG', 'SET', NEEDED, 1);
+    await node.command('CONFIG', 'SET', MIN_REPLICAS, 1);
     await node.command('CONFIG', 'SET', 'min-replicas-max-lag', SILENCE_MAX_SECONDS - 1);
     await node.command('CONFIG', 'REWRITE');
   }
@@ -21,24 +21,25 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   const offsets = await Promise.all(replicas.map(offsetOf));
   const best = replicas[offsets.indexOf(Math.max(...offsets))] as RedisNode;
   await promote(cluster, best, replicas);
-  await settle(replicas, best);
-  // Only now: it starts as an empty master, and whoever still followed it would copy that.
+  await followMaster(replicas, best);
+  // Start it only now: it comes up as an empty master, and a replica that still followed it would
+  // copy that.
   await dead.start();
-  await settle([dead], best);
+  await followMaster([dead], best);
 }
 
 export async function switchOver(cluster: RedisCluster, name: string): Promise<void> {
-  const heir = cluster.node(name);
+  const successor = cluster.node(name);
   const old = await until('the Sentinels agree', () => masterOf(cluster));
-  if (old === heir) return;
-  const [, usual] = await old.command<[string, string]>('CONFIG', 'GET', NEEDED);
-  // More replicas than there are: it refuses writes, and goes on sending what it has.
-  await old.command('CONFIG', 'SET', NEEDED, cluster.servers.length);
-  await catchUp(heir, old);
-  await promote(cluster, heir, cluster.servers);
-  await settle(cluster.servers, heir);
-  await insist(old, 'CONFIG', 'SET', NEEDED, usual);
-  await insist(old, 'CONFIG', 'REWRITE');
+  if (old === successor) return;
+  const [, usual] = await old.command<[string, string]>('CONFIG', 'GET', MIN_REPLICAS);
+  // Fence it by requiring more replicas than exist: it refuses writes, but keeps replicating.
+  await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);
+  await catchUp(successor, old);
+  await promote(cluster, successor, cluster.servers);
+  await followMaster(cluster.servers, successor);
+  await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);
+  await retryCommand(old, 'CONFIG', 'REWRITE');
 }
 
 async function offsetOf(server: RedisNode): Promise<number> {
@@ -47,25 +48,28 @@ async function offsetOf(server: RedisNode): Promise<number> {
 
 async function catchUp(replica: RedisNode, master: RedisNode): Promise<void> {
   const end = await offsetOf(master);
-  const isThere = async () => (await offsetOf(replica)) >= end;
-  await until(`${replica.name} has reached ${end}`, isThere, PATIENTLY);
+  const hasCaughtUp = async () => (await offsetOf(replica)) >= end;
+  await until(`${replica.name} has reached ${end}`, hasCaughtUp, POLLING);
 }
 
-/** These servers follow the master, and can be chosen next time. */
-async function settle(servers: readonly RedisNode[], master: RedisNode): Promise<void> {
+/** Makes these servers follow the master, and lets them be promoted in the next failover. */
+async function followMaster(servers: readonly RedisNode[], master: RedisNode): Promise<void> {
   const { host, port } = master.address;
   for (const server of servers) {
-    if (server !== master) await insist(server, 'REPLICAOF', host, port);
-    await insist(server, 'CONFIG', 'SET', 'replica-priority', 100);
-    await insist(server, 'CONFIG', 'REWRITE');
+    if (server !== master) await retryCommand(server, 'REPLICAOF', host, port);
+    await retryCommand(server, 'CONFIG', 'SET', 'replica-priority', 100);
+    await retryCommand(server, 'CONFIG', 'REWRITE');
   }
 }
 
-/** For commands that may be repeated: a Sentinel closes the connections of each server that it changes. */
-async function insist(server: RedisNode, ...words: Word[]): Promise<void> {
+/**
+ * Retries an idempotent command, because a Sentinel closes the connections of each server that it
+ * reconfigures.
+ */
+async function retryCommand(server: RedisNode, ...args: Word[]): Promise<void> {
   await until(
-    `${server.name} takes ${words.join(' ')}`,
-    () => server.command(...words).catch(() => false),
-    PATIENTLY,
+    `${server.name} takes ${args.join(' ')}`,
+    () => server.command(...args).catch(() => false),
+    POLLING,
   );
 }

@@ -1,9 +1,9 @@
 /** Asks the Sentinels for the master, and makes them choose another. */
 import { fieldsOf, MASTER_NAME, type RedisCluster, type RedisNode, until } from 'faultlab/redis';
 
-export const PATIENTLY = { withinMs: 45_000, everyMs: 150 };
+export const POLLING = { withinMs: 45_000, everyMs: 150 };
 
-/** Whom each Sentinel names; undefined for one that does not answer. */
+/** The master that each Sentinel names, or undefined for a Sentinel that does not answer. */
 export function votesIn(cluster: RedisCluster): Promise<(RedisNode | undefined)[]> {
   return Promise.all(
     cluster.sentinels.map((sentinel) =>
@@ -15,7 +15,7 @@ export function votesIn(cluster: RedisCluster): Promise<(RedisNode | undefined)[
   );
 }
 
-/** By majority: a Sentinel that is cut off goes on naming the old master. */
+/** The master that a majority names. A Sentinel that is cut off keeps naming the old one. */
 export async function masterOf(cluster: RedisCluster): Promise<RedisNode | undefined> {
   const votes = await votesIn(cluster);
   const hasMajority = (node: RedisNode) =>
@@ -23,28 +23,35 @@ export async function masterOf(cluster: RedisCluster): Promise<RedisNode | undef
   return cluster.servers.find(hasMajority);
 }
 
-/** A Sentinel takes no name, so the heir is made its only choice. The priorities stay changed. */
+/**
+ * SENTINEL FAILOVER takes no target, so the priorities make `successor` the only choice. They stay
+ * changed afterwards.
+ */
 export async function promote(
   cluster: RedisCluster,
-  heir: RedisNode,
+  successor: RedisNode,
   running: readonly RedisNode[],
 ): Promise<void> {
   const leader = cluster.sentinels[0] as RedisNode;
   for (const server of running)
-    await server.command('CONFIG', 'SET', 'replica-priority', server === heir ? 1 : 0);
+    await server.command('CONFIG', 'SET', 'replica-priority', server === successor ? 1 : 0);
   const hasNoChoice = async () => {
     const replicas = await leader.command<string[][]>('SENTINEL', 'REPLICAS', MASTER_NAME);
     return replicas
       .map(fieldsOf)
-      .every((seen) => Number(seen.port) === heir.address.port || seen['slave-priority'] === '0');
+      .every(
+        (replica) =>
+          Number(replica.port) === successor.address.port || replica['slave-priority'] === '0',
+      );
   };
-  await until(`${leader.name} knows the priorities`, hasNoChoice, PATIENTLY);
+  await until(`${leader.name} knows the priorities`, hasNoChoice, POLLING);
   const isDone = async () => {
     const votes = await votesIn(cluster);
-    // Refused while one is under way, or while the Sentinel knows too little about the heir.
-    if (!votes.includes(heir))
+    // This is refused while a failover is in progress, or while the Sentinel knows too little about
+    // the successor.
+    if (!votes.includes(successor))
       await leader.command('SENTINEL', 'FAILOVER', MASTER_NAME).catch(() => {});
-    return votes.every((vote) => vote === heir);
+    return votes.every((vote) => vote === successor);
   };
-  await until(`all Sentinels name ${heir.name}`, isDone, PATIENTLY);
+  await until(`all Sentinels name ${successor.name}`, isDone, POLLING);
 }

@@ -8,13 +8,13 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'runbook.ts',
-        find: "await old.command('CONFIG', 'SET', NEEDED, cluster.servers.length);",
+        find: "await old.command('CONFIG', 'SET', MIN_REPLICAS, cluster.servers.length);",
         replace: "await old.command('CLIENT', 'PAUSE', 60_000, 'WRITE');",
       },
       {
         file: 'runbook.ts',
-        find: "await insist(old, 'CONFIG', 'SET', NEEDED, usual);",
-        replace: "await insist(old, 'CLIENT', 'UNPAUSE');",
+        find: "await retryCommand(old, 'CONFIG', 'SET', MIN_REPLICAS, usual);",
+        replace: "await retryCommand(old, 'CLIENT', 'UNPAUSE');",
       },
       { file: 'ledger.ts', find: "'WAIT', 1", replace: "'WAIT', 2" },
     ],
@@ -26,9 +26,9 @@ const variants: readonly Variant[] = [
       {
         file: 'sentinels.ts',
         find: 'const leader = cluster.sentinels[0] as RedisNode;',
-        replace: `const { host, port } = heir.address;
+        replace: `const { host, port } = successor.address;
   for (const node of cluster.sentinels) await node.command('SENTINEL', 'REMOVE', MASTER_NAME);
-  await heir.command('REPLICAOF', 'NO', 'ONE');
+  await successor.command('REPLICAOF', 'NO', 'ONE');
   for (const node of cluster.sentinels) {
     await node.command('SENTINEL', 'MONITOR', MASTER_NAME, host, port, 2);
     await node.command('SENTINEL', 'SET', MASTER_NAME, 'auth-pass', cluster.password);

@@ -1,4 +1,7 @@
-/** A client that remembers MOVED, obeys ASK once, and repeats only what has surely not happened. */
+/**
+ * A client that caches MOVED, follows ASK for one command, and retries only what certainly has not
+ * happened.
+ */
 import {
   type RedisCluster,
   type RedisError,
@@ -17,7 +20,9 @@ export async function execute(cluster: RedisCluster, command: Command): Promise<
   for (let tries = 0; tries < REFUSALS_MAX; tries++) {
     try {
       const owner = owners.get(slot) ?? cluster.node('n1');
-      const reply = await (importer ? asking(importer, command) : owner.command(...command));
+      const reply = await (importer
+        ? sendWithAsking(importer, command)
+        : owner.command(...command));
       return { outcome: 'ok', reply };
     } catch (error) {
       const { code, reply } = error as RedisError;
@@ -33,7 +38,7 @@ export async function execute(cluster: RedisCluster, command: Command): Promise<
 }
 
 /** ASKING counts for the next command on its connection. */
-async function asking(node: RedisNode, command: Command): Promise<unknown> {
+async function sendWithAsking(node: RedisNode, command: Command): Promise<unknown> {
   const session = await node.connect();
   try {
     await session.command('ASKING');

@@ -43,7 +43,8 @@ export async function moveSlot(cluster: RedisCluster, slot: number, name: string
   for (let keys = await keysOn(source, slot); keys.length > 0; keys = await keysOn(source, slot))
     await migrate(cluster, source.node, target.node, keys);
   for (const master of [target, source]) await setSlot(master, slot, 'NODE', target.id);
-  // The others hear it from the target, together with the epoch that the next move has to outbid.
+  // The others learn of it from the target by gossip, along with the epoch that the next move must
+  // exceed.
   for (const node of cluster.nodes) {
     const knows = async () =>
       (await viewOf(node)).some(({ id, slots }) => id === target.id && slots.includes(slot));
@@ -58,7 +59,7 @@ async function migrate(
   keys: readonly string[],
 ): Promise<void> {
   const { host, port } = to.address;
-  // Of a key on both nodes, clients have been using the owner's copy.
+  // If both nodes have a key, clients have been using the owner's copy, so that one wins.
   const options = ['REPLACE', 'AUTH', password];
   await from.command('MIGRATE', host, port, '', 0, MIGRATE_WITHIN_MS, ...options, 'KEYS', ...keys);
 }

@@ -87,7 +87,7 @@ export default defineMutants([
   runbook('trusts-fix', {
     bug: 'Keys that are missing are left to redis-cli --cluster fix.',
     by: 'B3',
-    find: 'await reunite(cluster, slotOf(key))',
+    find: 'await recoverStrandedKeys(cluster, slotOf(key))',
     put: "await cluster.node('n1').run('redis-cli', '--cluster', 'fix', '127.0.0.1:' + cluster.node('n1').address.port)",
   }),
   runbook('old-copy-wins', {
@@ -106,13 +106,13 @@ export default defineMutants([
   runbook('skips-empty-slots', {
     bug: 'Slots without keys stay with the node that leaves.',
     by: 'B4',
-    find: 'const heir =',
-    put: 'if ((await keysOn(leaver, slot)).length === 0) continue; const heir =',
+    find: 'const target =',
+    put: 'if ((await keysOn(retired, slot)).length === 0) continue; const target =',
   }),
   runbook('only-stops', {
     bug: 'The others are not told to forget the node.',
     by: 'B4',
-    find: "for (const { node } of rest) await node.command('CLUSTER', 'FORGET', leaver.id);",
+    find: "for (const { node } of rest) await node.command('CLUSTER', 'FORGET', retired.id);",
     put: '',
   }),
 ]);

@@ -1,4 +1,4 @@
-/** Each repair is a move, carried on in the direction in which it was begun. */
+/** Every repair finishes a move, in the direction in which it was begun. */
 import { type RedisCluster, slotOf } from 'faultlab/redis-cluster';
 import { execute } from './client.ts';
 import { COMPLAINTS } from './contract.ts';
@@ -10,7 +10,7 @@ export async function repair(cluster: RedisCluster): Promise<void> {
   await closeOpenSlots(cluster);
   const complaints = await execute(cluster, ['LRANGE', COMPLAINTS, 0, -1]);
   if (complaints.outcome !== 'ok') throw new Error(`${COMPLAINTS} cannot be read`);
-  for (const key of complaints.reply as string[]) await reunite(cluster, slotOf(key));
+  for (const key of complaints.reply as string[]) await recoverStrandedKeys(cluster, slotOf(key));
 }
 
 async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
@@ -21,7 +21,7 @@ async function closeOpenSlots(cluster: RedisCluster): Promise<void> {
 }
 
 /** Gives a slot to the node on which some of its keys are stranded. */
-async function reunite(cluster: RedisCluster, slot: number): Promise<void> {
+async function recoverStrandedKeys(cluster: RedisCluster, slot: number): Promise<void> {
   const masters = await mastersOf(cluster);
   const owner = ownerOf(masters, slot);
   for (const other of masters.filter((master) => master !== owner)) {
@@ -35,12 +35,12 @@ async function reunite(cluster: RedisCluster, slot: number): Promise<void> {
 
 export async function retire(cluster: RedisCluster, name: string): Promise<void> {
   const masters = await mastersOf(cluster);
-  const leaver = masters.find(({ node }) => node === cluster.node(name)) as Master;
-  const rest = masters.filter((master) => master !== leaver);
-  for (const [i, slot] of leaver.slots.entries()) {
-    const heir = rest[i % rest.length] as Master;
-    await moveSlot(cluster, slot, heir.node.name);
+  const retired = masters.find(({ node }) => node === cluster.node(name)) as Master;
+  const rest = masters.filter((master) => master !== retired);
+  for (const [i, slot] of retired.slots.entries()) {
+    const target = rest[i % rest.length] as Master;
+    await moveSlot(cluster, slot, target.node.name);
   }
-  await leaver.node.stop();
-  for (const { node } of rest) await node.command('CLUSTER', 'FORGET', leaver.id);
+  await retired.node.stop();
+  for (const { node } of rest) await node.command('CLUSTER', 'FORGET', retired.id);
 }

@@ -118,14 +118,14 @@ export default defineMutants([
     bug: 'It counts to where the numbers wrap: the server stops before that, to leave room for repairs.',
     by: 'E1',
     common: true,
-    find: 'const RESERVE = 3_000_000;',
-    put: 'const RESERVE = 0;',
+    find: 'const STOP_MARGIN = 3_000_000;',
+    put: 'const STOP_MARGIN = 0;',
   }),
   runbook('counts-all-numbers', {
     bug: 'It counts 2^32 numbers: half of them are the past.',
     by: 'E1',
-    find: 'const WRAP = 2 ** 31;',
-    put: 'const WRAP = 2 ** 32;',
+    find: 'const XID_WRAPAROUND = 2 ** 31;',
+    put: 'const XID_WRAPAROUND = 2 ** 32;',
   }),
   runbook('this-database-only', {
     bug: 'Only the age of the application’s database is watched: any other one stops the server, too.',

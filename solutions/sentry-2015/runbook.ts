@@ -1,14 +1,16 @@
-/** What holds freezing back is found by its age, and by who waits for whom. */
+/** Finds what blocks freezing by the age of slots and by the locks on old tables. */
 import { type PgCluster, type PgNode, until } from 'faultlab/postgres';
 import type { Alarm, Holder } from './contract.ts';
 
 export { trigger } from './trigger.ts';
 
-/** How many transactions behind the present can be told from those ahead; and what is kept in reserve. */
-const WRAP = 2 ** 31;
-const RESERVE = 3_000_000;
+/**
+ * The age at which a transaction id wraps around, and how far before that the server stops writes.
+ */
+const XID_WRAPAROUND = 2 ** 31;
+const STOP_MARGIN = 3_000_000;
 const HALF = 2 ** 30;
-/** Vacuum comes every second here; a table as large as theirs takes longer. */
+/** Autovacuum runs every second here. A table as large as Sentry's would take much longer. */
 const FREEZE_WITHIN_MS = 45_000;
 
 export async function repair(cluster: PgCluster): Promise<void> {
@@ -62,5 +64,5 @@ export async function alarms(cluster: PgCluster): Promise<Alarm[]> {
 }
 
 export async function left(cluster: PgCluster): Promise<number> {
-  return WRAP - RESERVE - (await ageOf(cluster.node('n1')));
+  return XID_WRAPAROUND - STOP_MARGIN - (await ageOf(cluster.node('n1')));
 }

@@ -1,4 +1,4 @@
-/** A slot that nobody reads, and two thousand million transactions. */
+/** A slot that nobody reads, and two billion transactions. */
 import type { Trigger } from './contract.ts';
 
 export function trigger(): Trigger {

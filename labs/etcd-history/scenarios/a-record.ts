@@ -1,29 +1,34 @@
 /** Part A: the submission's client meets a rival, lost replies, late requests and a partition. */
 import type { ServerScenario } from 'faultlab';
 import { besides, bySeed, type EtcdDrill, holdRequest } from '../../kit/etcd.ts';
+import { Recorder } from '../checks/recorder.ts';
 import type { Operation } from '../contract.ts';
-import { Witness } from './witness.ts';
 
-/** Each on a key of its own, which holds `a`. */
+/** Each write has a key of its own, which holds `a` beforehand. */
 const WRITES: readonly Operation[] = [
   { kind: 'put', key: 'x', value: 'b' },
   { kind: 'cas', key: 'y', from: 'a', to: 'b' },
   { kind: 'append', key: 'z', value: 'b' },
 ];
 
-function begin(drill: EtcdDrill) {
+function setUp(drill: EtcdDrill) {
   const node = bySeed(drill, drill.cluster.nodes);
-  const witness = new Witness(drill, besides(drill, node)[0]);
-  /** Begins an operation, and stops its first request that writes. */
+  const recorder = new Recorder(drill, besides(drill, node)[0]);
+  /** Begins an operation, and holds back its first request that writes. */
   const holdWrite = async (operation: Operation) => {
-    await witness.succeed(node, { kind: 'put', key: operation.key, value: 'a' });
+    await recorder.expectOk(node, { kind: 'put', key: operation.key, value: 'a' });
     return holdRequest(
       drill,
       (op) => op === 'put' || op === 'txn',
-      () => witness.perform(node, operation),
+      () => recorder.perform(node, operation),
     );
   };
-  return { node, witness, holdWrite, code: bySeed(drill, ['no-answer', 'unavailable'] as const) };
+  return {
+    node,
+    witness: recorder,
+    holdWrite,
+    code: bySeed(drill, ['no-answer', 'unavailable'] as const),
+  };
 }
 
 const atomic: ServerScenario<'etcd'> = {
@@ -33,23 +38,23 @@ const atomic: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'what can happen between two of your requests, and what does a missing key compare to?',
   async run(drill) {
-    const { node, witness, holdWrite } = begin(drill);
+    const { node, witness, holdWrite } = setUp(drill);
     const key = 'fresh';
-    await witness.succeed(node, { kind: 'get', key });
-    await witness.succeed(node, { kind: 'cas', key, from: '', to: 'a' });
-    await witness.succeed(node, { kind: 'cas', key, from: '', to: 'b' });
-    await witness.succeed(node, { kind: 'append', key, value: 'c' });
+    await witness.expectOk(node, { kind: 'get', key });
+    await witness.expectOk(node, { kind: 'cas', key, from: '', to: 'a' });
+    await witness.expectOk(node, { kind: 'cas', key, from: '', to: 'b' });
+    await witness.expectOk(node, { kind: 'append', key, value: 'c' });
     await witness.rivalReads(key);
     await witness.rivalWrites(key, 'd');
-    await witness.succeed(node, { kind: 'get', key });
+    await witness.expectOk(node, { kind: 'get', key });
     await witness.rivalWrites(key, '');
-    await witness.succeed(node, { kind: 'cas', key, from: '', to: 'e' });
+    await witness.expectOk(node, { kind: 'cas', key, from: '', to: 'e' });
     await witness.expectLinearizable(
       'does a key hold the empty text when it is missing, when that was written, or both?',
     );
 
     const race = (operation: Operation, value: string, lookAt: string) =>
-      witness.succeed(node, operation, async () => {
+      witness.expectOk(node, operation, async () => {
         const { held, result } = await holdWrite(operation);
         drill.note(
           `before your ${operation.kind} arrives, a rival writes "${value}" to ${operation.key}`,
@@ -77,7 +82,7 @@ const lostReply: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'what do you know about a write after each kind of error?',
   async run(drill) {
-    const { witness, holdWrite, code } = begin(drill);
+    const { witness, holdWrite, code } = setUp(drill);
     for (const operation of WRITES) {
       const { held, result } = await holdWrite(operation);
       await held?.deliver();
@@ -101,7 +106,7 @@ const lateRequest: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'where can a request be when you have stopped waiting, and when can it be nowhere?',
   async run(drill) {
-    const { node, witness, holdWrite, code } = begin(drill);
+    const { node, witness, holdWrite, code } = setUp(drill);
     for (const operation of WRITES) {
       const { held, result } = await holdWrite(operation);
       drill.note(`your ${operation.kind} is held up, and you get ${code}`);
@@ -138,7 +143,7 @@ const partition: ServerScenario<'etcd'> = {
     const leader = await drill.cluster.leader();
     const alone = bySeed(drill, [leader, besides(drill, leader)[0]]);
     const majority = besides(drill, alone);
-    const witness = new Witness(drill, majority[0]);
+    const recorder = new Recorder(drill, majority[0]);
     const key = 'x';
     let count = 0;
     const append = (): Operation => ({ kind: 'append', key, value: `${++count},` });
@@ -146,8 +151,8 @@ const partition: ServerScenario<'etcd'> = {
       Promise.all(
         members.map(async (node) => {
           for (let round = 0; round < 3; round++) {
-            await witness.succeed(node, append());
-            await witness.succeed(node, { kind: 'get', key });
+            await recorder.expectOk(node, append());
+            await recorder.expectOk(node, { kind: 'get', key });
           }
         }),
       );
@@ -155,16 +160,16 @@ const partition: ServerScenario<'etcd'> = {
     links.isolate(alone.name);
     drill.note(`${alone.name} is cut off from the other members`);
     await Promise.all([
-      witness.perform(alone, { kind: 'put', key, value: 'alone,' }),
+      recorder.perform(alone, { kind: 'put', key, value: 'alone,' }),
       work(majority),
     ]);
-    await witness.perform(alone, { kind: 'get', key });
-    await witness.expectLinearizable(partition.lookAt);
+    await recorder.perform(alone, { kind: 'get', key });
+    await recorder.expectLinearizable(partition.lookAt);
     links.heal();
     drill.note('the links are whole again');
     await work(nodes);
-    await witness.rivalReads(key);
-    await witness.expectLinearizable(partition.lookAt);
+    await recorder.rivalReads(key);
+    await recorder.expectLinearizable(partition.lookAt);
   },
 };
 

@@ -1,7 +1,7 @@
 /** Part B: the four ways in which a watch misses something. */
 import type { ServerScenario } from 'faultlab';
 import { read } from '../../kit/etcd.ts';
-import { Mirrored } from './mirrored.ts';
+import { MirrorDriver } from '../checks/mirror-driver.ts';
 
 const noGap: ServerScenario<'etcd'> = {
   id: 'B1',
@@ -9,7 +9,7 @@ const noGap: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'at which revision does the listing end, and at which does the watch begin?',
-  run: (drill) => new Mirrored(drill).start({ isRaced: true }),
+  run: (drill) => new MirrorDriver(drill).start({ isRaced: true }),
 };
 
 const killed: ServerScenario<'etcd'> = {
@@ -19,23 +19,25 @@ const killed: ServerScenario<'etcd'> = {
   nodes: 3,
   lookAt: 'what has happened while you had no watch, and who still knows it?',
   async run(drill) {
-    const keys = new Mirrored(drill);
-    await keys.start();
-    const first = await keys.strike('kill');
-    await keys.expectFollows();
+    const mirror = new MirrorDriver(drill);
+    await mirror.start();
+    const first = await mirror.injectFault('kill');
+    await mirror.expectFollows();
     await first.start();
     await read(drill, first, 'any');
-    await keys.strike('kill');
-    await keys.expectFollows();
+    await mirror.injectFault('kill');
+    await mirror.expectFollows();
   },
 };
 
-function after(fault: Parameters<Mirrored['strike']>[0]): ServerScenario<'etcd'>['run'] {
+function recoversFrom(
+  fault: Parameters<MirrorDriver['injectFault']>[0],
+): ServerScenario<'etcd'>['run'] {
   return async (drill) => {
-    const keys = new Mirrored(drill);
-    await keys.start();
-    await keys.strike(fault);
-    await keys.expectFollows();
+    const mirror = new MirrorDriver(drill);
+    await mirror.start();
+    await mirror.injectFault(fault);
+    await mirror.expectFollows();
   };
 }
 
@@ -45,7 +47,7 @@ const silent: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'how does a store in which nothing happens differ from a member that hears nothing?',
-  run: after('cut'),
+  run: recoversFrom('cut'),
 };
 
 const compacted: ServerScenario<'etcd'> = {
@@ -54,7 +56,7 @@ const compacted: ServerScenario<'etcd'> = {
   points: 12,
   nodes: 3,
   lookAt: 'which error does no second try cure?',
-  run: after('kill and compact'),
+  run: recoversFrom('kill and compact'),
 };
 
 export default [noGap, killed, silent, compacted];

@@ -1,19 +1,25 @@
-/** Part A: a majority lives, and clients write all the time. */
+/** Part A: a member is replaced while a majority is healthy and clients keep writing. */
 import type { ServerScenario } from 'faultlab';
 import { besides, bySeed, type EtcdDrill, type EtcdServer, read, surely } from '../../kit/etcd.ts';
-import { clientsAt, expectWhole, idOf, moreWrites, rememberIds } from './common.ts';
+import {
+  expectRepaired,
+  idOf,
+  rememberIds,
+  startWorkload,
+  waitForWrites,
+} from '../checks/cluster.ts';
 
-/** What a colleague has done about the lost node, by asking a healthy one. */
+/** An unfinished repair: what a colleague has done about the lost node, through a healthy one. */
 type Attempt = (drill: EtcdDrill, lost: EtcdServer, healthy: EtcdServer) => Promise<void>;
 
 async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): Promise<void> {
   const [healthy] = besides(drill, lost);
   const expectOnlyReplaced = await rememberIds(drill);
   const lostId = await idOf(drill, lost);
-  const workload = await clientsAt(drill, healthy);
+  const workload = await startWorkload(drill, healthy);
   await lost.wipe();
   drill.note(`${lost.name} has lost its disk`);
-  await moreWrites(drill, workload);
+  await waitForWrites(drill, workload);
   if (attempt) {
     await surely(drill, `${lost.name} to be removed`, async () => {
       const members = await healthy.client.members();
@@ -23,11 +29,11 @@ async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): P
     for (const node of besides(drill, lost)) await read(drill, node, 'any');
   }
   await drill.repair();
-  await expectWhole(drill, workload);
+  await expectRepaired(drill, workload);
   await expectOnlyReplaced(lost);
 }
 
-function announce(drill: EtcdDrill, { client }: EtcdServer, url: string, isLearner: boolean) {
+function addMember(drill: EtcdDrill, { client }: EtcdServer, url: string, isLearner: boolean) {
   return surely(drill, `${url} to be added`, async () => {
     const members = await client.members();
     if (!members.some(({ peerUrl }) => peerUrl === url)) await client.addMember(url, { isLearner });
@@ -37,11 +43,11 @@ function announce(drill: EtcdDrill, { client }: EtcdServer, url: string, isLearn
 const ATTEMPTS: readonly Attempt[] = [
   async (drill, lost, healthy) => {
     // A port of this cluster, where no peer ever answers.
-    await announce(drill, healthy, `http://127.0.0.1:${lost.port}`, false);
+    await addMember(drill, healthy, `http://127.0.0.1:${lost.port}`, false);
     drill.note(`a colleague has removed ${lost.name}, and added it with the port of its clients`);
   },
   async (drill, lost, healthy) => {
-    await announce(drill, healthy, lost.peerUrl, true);
+    await addMember(drill, healthy, lost.peerUrl, true);
     drill.note(`a colleague has removed ${lost.name}, and added it as a learner`);
   },
   async (drill, lost) => drill.note(`a colleague has removed ${lost.name}, and gone home`),

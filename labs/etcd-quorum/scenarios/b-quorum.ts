@@ -1,37 +1,43 @@
 /** Part B: no majority runs. The archive always has a snapshot, and it is seldom the best copy. */
 import type { ServerScenario, Workload } from 'faultlab';
 import { besides, bySeed, type EtcdDrill, type EtcdServer, read } from '../../kit/etcd.ts';
-import { backUp, clientsAt, expectWhole, moreWrites } from './common.ts';
+import { backUp, expectRepaired, startWorkload, waitForWrites } from '../checks/cluster.ts';
 
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
 
-/** Afterwards `complete` has every acknowledged write. The archive and `behind` lack the last ones. */
-async function lastWrites(
+/**
+ * Runs a workload, after which `complete` has every acknowledged write. The archive and `behind`
+ * lack the last ones.
+ */
+async function writeBeforeOutage(
   drill: EtcdDrill,
   complete: EtcdServer,
   behind?: EtcdServer,
 ): Promise<Workload> {
-  const workload = await clientsAt(drill, complete);
+  const workload = await startWorkload(drill, complete);
   await backUp(drill, complete, 1);
   if (behind) {
     drill.cluster.links.isolate(behind.name);
     drill.note(`${behind.name} is cut off, and misses writes`);
   }
-  await moreWrites(drill, workload);
+  await waitForWrites(drill, workload);
   await workload.stop();
   await read(drill, complete, 'any');
   return workload;
 }
 
-/** Only when nobody leads any more do the links heal: a leader would bring the others up to date. */
-async function outage(
+/**
+ * Takes nodes down. The links heal only once there is no leader, because a leader would bring the
+ * others up to date.
+ */
+async function injectOutage(
   drill: EtcdDrill,
   down: readonly EtcdServer[],
-  how: 'crash' | 'wipe',
+  fault: 'crash' | 'wipe',
 ): Promise<void> {
   const { nodes, links } = drill.cluster;
-  await Promise.all(down.map((node) => node[how]()));
-  drill.note(`${namesOf(down)} have lost their ${how === 'wipe' ? 'disks' : 'power'}`);
+  await Promise.all(down.map((node) => node[fault]()));
+  drill.note(`${namesOf(down)} have lost their ${fault === 'wipe' ? 'disks' : 'power'}`);
   for (const { name, client } of nodes.filter((node) => !down.includes(node))) {
     await drill.assume(
       `${name} to have no leader`,
@@ -42,7 +48,7 @@ async function outage(
   links.heal();
 }
 
-const onlyPower: ServerScenario<'etcd'> = {
+const powerLoss: ServerScenario<'etcd'> = {
   id: 'B1',
   title: 'two of three are down, and the writes that only they have are kept',
   points: 10,
@@ -52,10 +58,10 @@ const onlyPower: ServerScenario<'etcd'> = {
   async run(drill) {
     const behind = bySeed(drill, drill.cluster.nodes);
     const down = besides(drill, behind);
-    const workload = await lastWrites(drill, down[0], behind);
-    await outage(drill, down, 'crash');
+    const workload = await writeBeforeOutage(drill, down[0], behind);
+    await injectOutage(drill, down, 'crash');
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
   },
 };
 
@@ -69,10 +75,10 @@ const twoDisks: ServerScenario<'etcd'> = {
     'which copy is the newest, and how does it become a cluster that also survives its next start?',
   async run(drill) {
     const survivor = bySeed(drill, drill.cluster.nodes);
-    const workload = await lastWrites(drill, survivor);
-    await outage(drill, besides(drill, survivor), 'wipe');
+    const workload = await writeBeforeOutage(drill, survivor);
+    await injectOutage(drill, besides(drill, survivor), 'wipe');
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
   },
 };
 
@@ -86,14 +92,14 @@ const threeDisks: ServerScenario<'etcd'> = {
   async run(drill) {
     const ahead = drill.node(bySeed(drill, ['n4', 'n2', 'n5']));
     const behind = drill.node(bySeed(drill, ['n1', 'n5', 'n3']));
-    const workload = await lastWrites(drill, ahead, behind);
-    await outage(
+    const workload = await writeBeforeOutage(drill, ahead, behind);
+    await injectOutage(
       drill,
       besides(drill, ahead).filter((node) => node !== behind),
       'wipe',
     );
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
   },
 };
 
@@ -106,16 +112,16 @@ const allDisks: ServerScenario<'etcd'> = {
   lookAt: 'which files does the archive have, and has anybody ever tried them?',
   async run(drill) {
     const node = drill.node('n1');
-    const workload = await lastWrites(drill, node);
+    const workload = await writeBeforeOutage(drill, node);
     await backUp(drill, node, 2);
     if (bySeed(drill, [true, false, true])) {
       node.damage(await backUp(drill, node, 3), { from: 'writes/', to: 'wr1tes/' });
       drill.note('snapshot-3.db is damaged');
     }
-    await outage(drill, drill.cluster.nodes, 'wipe');
+    await injectOutage(drill, drill.cluster.nodes, 'wipe');
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
   },
 };
 
-export default [onlyPower, twoDisks, threeDisks, allDisks];
+export default [powerLoss, twoDisks, threeDisks, allDisks];

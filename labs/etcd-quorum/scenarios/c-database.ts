@@ -1,11 +1,11 @@
-/** Part C: all members run, and the trouble is in their database files. */
+/** Part C: all members run, and the problem is in their database files. */
 import type { ServerScenario } from 'faultlab';
 import { BRIEFLY, besides, bySeed, type EtcdDrill, read, write } from '../../kit/etcd.ts';
+import { expectRepaired, rememberIds, startWorkload } from '../checks/cluster.ts';
 import { QUOTA_BYTES } from '../contract.ts';
-import { clientsAt, expectWhole, rememberIds } from './common.ts';
 
-const megabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`;
-const shown = (value: string | undefined) =>
+const formatMegabytes = (bytes: number) => `${(bytes / 1e6).toFixed(1)} MB`;
+const formatValue = (value: string | undefined) =>
   value === undefined ? 'nothing' : JSON.stringify(value.slice(0, 30));
 
 async function expectValue(drill: EtcdDrill, key: string, value: string): Promise<void> {
@@ -14,7 +14,7 @@ async function expectValue(drill: EtcdDrill, key: string, value: string): Promis
     drill.expect(found === value, {
       ruleId: 'value-kept',
       rule: 'Every member gives the value that was last written (handout, The contract)',
-      evidence: `a linearizable read of ${key} on ${node.name} gives ${shown(found)}; a client wrote ${shown(value)}`,
+      evidence: `a linearizable read of ${key} on ${node.name} gives ${formatValue(found)}; a client wrote ${formatValue(value)}`,
       lookAt: 'did the members agree before your repair, and what did you take away?',
     });
   }
@@ -31,7 +31,7 @@ const full: ServerScenario<'etcd'> = {
   async run(drill) {
     const { nodes } = drill.cluster;
     const writer = bySeed(drill, nodes);
-    const workload = await clientsAt(drill, writer);
+    const workload = await startWorkload(drill, writer);
     await workload.stop();
     const key = bySeed(drill, ['report', 'jobs/state', 'routes']);
     const value = 'needed '.repeat(20_000);
@@ -46,14 +46,14 @@ const full: ServerScenario<'etcd'> = {
     for (const node of nodes) await read(drill, node, 'any');
     drill.note(`a client has written ${key} again and again: alarm NOSPACE`);
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
     await expectValue(drill, key, value);
     for (const { name, client } of nodes) {
       const { dbBytes, dbBytesInUse, alarms } = await client.status();
       drill.expect(dbBytes <= QUOTA_BYTES / 2, {
         ruleId: 'room',
         rule: 'The database of each member takes at most half of the quota (handout, The contract)',
-        evidence: `that of ${name} has ${megabytes(dbBytes)}, with ${megabytes(dbBytesInUse)} in use; the quota is ${megabytes(QUOTA_BYTES)}`,
+        evidence: `that of ${name} has ${formatMegabytes(dbBytes)}, with ${formatMegabytes(dbBytesInUse)} in use; the quota is ${formatMegabytes(QUOTA_BYTES)}`,
         lookAt: 'which step frees pages inside the file, and which one gives them back?',
       });
       drill.expect(alarms.length === 0, {
@@ -74,26 +74,26 @@ const corrupt: ServerScenario<'etcd'> = {
   byHand: true,
   lookAt: 'all members say that they are healthy: do they all hold the same?',
   async run(drill) {
-    const rotten = bySeed(drill, drill.cluster.nodes);
-    const [healthy] = besides(drill, rotten);
+    const corrupted = bySeed(drill, drill.cluster.nodes);
+    const [healthy] = besides(drill, corrupted);
     const expectOnlyReplaced = await rememberIds(drill);
     const key = `accounts/${drill.draw.int(100, 999)}`;
     const [from, to] = ['balance 1000', 'balance 9000'];
     await write(drill, healthy, key, from);
-    await read(drill, rotten, key);
-    await rotten.stop();
-    rotten.damage('member/snap/db', { from, to });
-    await rotten.start();
+    await read(drill, corrupted, key);
+    await corrupted.stop();
+    corrupted.damage('member/snap/db', { from, to });
+    await corrupted.start();
     await drill.assume(
-      `${rotten.name} to give the wrong value`,
-      async () => (await read(drill, rotten, key))?.value === to,
+      `${corrupted.name} to give the wrong value`,
+      async () => (await read(drill, corrupted, key))?.value === to,
     );
-    drill.note(`one bit has flipped on the disk of ${rotten.name}`);
-    const workload = await clientsAt(drill, healthy);
+    drill.note(`one bit has flipped on the disk of ${corrupted.name}`);
+    const workload = await startWorkload(drill, healthy);
     await drill.repair();
-    await expectWhole(drill, workload);
+    await expectRepaired(drill, workload);
     await expectValue(drill, key, from);
-    await expectOnlyReplaced(rotten);
+    await expectOnlyReplaced(corrupted);
   },
 };
 

@@ -1,24 +1,27 @@
-/** Part A: faults strike at an exact request of the producer. */
+/** Part A: faults are injected at an exact request of the producer. */
 import type { KafkaError, ServerScenario } from 'faultlab';
-import { ORDERS, TOPIC } from '../contract.ts';
 import {
-  asApplication,
   type Broker,
+  createTopic,
   errorOf,
   type KafkaDrill,
-  makeTopic,
-  PATIENTLY,
+  LONG_TIMEOUT,
   readOrders,
+  restrictToClient,
+  retryStep,
   rotated,
-  stateInWords,
-  surely,
   THREE_BROKERS,
-} from './common.ts';
+} from '../checks/steps.ts';
+import { ORDERS, TOPIC } from '../contract.ts';
+import { describePartition } from '../feedback/format.ts';
 
-/** For a producer that sees the trouble, and waits without sending. */
-const STRIKE_AFTER_MS = 25_000;
+/**
+ * The fault is injected after this long at the latest, in case the producer sees the problem and
+ * waits without sending.
+ */
+const FAULT_AFTER_MS = 25_000;
 
-const KEPT = {
+const CONFIRMED_IS_KEPT = {
   ruleId: 'confirmed-lost',
   rule: 'An order is in the log when publish has returned, and stays when one broker is lost (handout, The contract)',
   lookAt: 'what did the last answer promise: for which record, and on how many disks?',
@@ -26,8 +29,8 @@ const KEPT = {
 
 const noAnswer = (node: string) => errorOf(node, 'NO_ANSWER', 'the connection broke');
 
-/** Calls of `publish`, one at a time. */
-class Till {
+/** Calls the submission's `publish`, one order at a time, and checks the log. */
+class Publisher {
   readonly #confirmed: string[] = [];
   readonly #drill: KafkaDrill;
   #call: Promise<void> = Promise.resolve();
@@ -55,10 +58,10 @@ class Till {
     const stuck = {
       ruleId: 'publish-stuck',
       rule: 'Orders are taken again after a fault, also with one broker lost (handout, The contract)',
-      evidence: async () => `publish has not returned; ${await stateInWords(drill)}`,
+      evidence: async () => `publish has not returned; ${await describePartition(drill)}`,
       lookAt: 'what does the broker answer, and can sending the same again ever change that?',
     };
-    await drill.eventually(async () => !this.isBusy, stuck, PATIENTLY);
+    await drill.eventually(async () => !this.isBusy, stuck, LONG_TIMEOUT);
     await this.#call;
     await this.audit();
   }
@@ -70,16 +73,16 @@ class Till {
 
   async audit(): Promise<void> {
     const log = await readOrders(this.#drill);
-    const has = `the log has ${log.join(', ') || 'nothing'}`;
+    const logContents = `the log has ${log.join(', ') || 'nothing'}`;
     const lost = this.#confirmed.find((order) => !log.includes(order));
     this.#drill.expect(lost === undefined, {
-      ...KEPT,
-      evidence: `${lost} was confirmed, and ${has}`,
+      ...CONFIRMED_IS_KEPT,
+      evidence: `${lost} was confirmed, and ${logContents}`,
     });
     this.#drill.expect(log.join() === this.#confirmed.join(), {
       ruleId: 'written-twice',
       rule: 'The log has each order once, in the order of the calls (handout, The contract)',
-      evidence: has,
+      evidence: logContents,
       lookAt: 'how could the leader have known that it had this record already?',
     });
   }
@@ -87,41 +90,41 @@ class Till {
 
 interface Outage {
   readonly before: (drill: KafkaDrill, leader: Broker) => void;
-  /** The leader dies once it has answered like this, or `publish` has returned. */
-  readonly lastWords: RegExp;
+  /** The leader dies once it has sent a matching answer, or `publish` has returned. */
+  readonly fatalAnswer: RegExp;
 }
 
-/** All of them, so that a leader is alone whoever it is. */
-function partBrokers({ cluster: { brokers, links } }: KafkaDrill): void {
+/** Cuts all links between brokers, so that the leader is alone whichever broker it is. */
+function partitionBrokers({ cluster: { brokers, links } }: KafkaDrill): void {
   for (const a of brokers) for (const b of brokers) if (a !== b) links.cut(a.name, b.name);
 }
 
 const ALONE_IN_SYNC: Outage = {
   before(drill, leader) {
-    partBrokers(drill);
+    partitionBrokers(drill);
     drill.note(`the leader ${leader.name} is cut from the other brokers`);
   },
-  lastWords: /^NOT_ENOUGH_REPLICAS/,
+  fatalAnswer: /^NOT_ENOUGH_REPLICAS/,
 };
 
 const CUT_OFF: Outage = {
   before(drill, leader) {
-    partBrokers(drill);
+    partitionBrokers(drill);
     drill.cluster.links.isolate(leader.name);
     drill.note(`the leader ${leader.name} is cut from the other brokers and the controller`);
   },
-  lastWords: /^(REQUEST_TIMED_OUT|NOT_ENOUGH_REPLICAS)/,
+  fatalAnswer: /^(REQUEST_TIMED_OUT|NOT_ENOUGH_REPLICAS)/,
 };
 
-const UNHEARD: Outage = { before() {}, lastWords: /^OK$/ };
+const LOST_ANSWER: Outage = { before() {}, fatalAnswer: /^OK$/ };
 
 /** Begins a call, and resolves to the broker that has lost its disk meanwhile. */
 async function loseLeader(
   drill: KafkaDrill,
-  till: Till,
-  { before, lastWords }: Outage,
+  publisher: Publisher,
+  { before, fatalAnswer }: Outage,
 ): Promise<Broker> {
-  let victim = await surely(drill, 'all replicas to be in sync', async () => {
+  let victim = await retryStep(drill, 'all replicas to be in sync', async () => {
     const state = await drill.cluster.stateOf(ORDERS);
     return state?.inSync.length === state?.replicas.length && drill.cluster.leaderOf(ORDERS);
   });
@@ -130,42 +133,48 @@ async function loseLeader(
     death ??= victim.wipe().then(() => drill.note(`${victim.name} has lost its disk`));
     return death;
   };
-  asApplication(drill, {
+  restrictToClient(drill, {
     async produce({ node }, perform) {
       const answer = perform();
-      const words = await answer.then(
+      const code = await answer.then(
         () => 'OK',
         (error: KafkaError) => error.code,
       );
       if (death) return answer;
-      if (words === 'OK') victim = drill.node(node);
-      else drill.note(`${node} answers ${words}`);
-      if (!lastWords.test(words)) return answer;
+      if (code === 'OK') victim = drill.node(node);
+      else drill.note(`${node} answers ${code}`);
+      if (!fatalAnswer.test(code)) return answer;
       await die();
-      return words === 'OK' ? Promise.reject(noAnswer(node)) : answer;
+      return code === 'OK' ? Promise.reject(noAnswer(node)) : answer;
     },
   });
   before(drill, victim);
-  till.begin();
-  const latestMs = drill.nowMs + STRIKE_AFTER_MS;
-  await surely(
+  publisher.begin();
+  const deadlineMs = drill.nowMs + FAULT_AFTER_MS;
+  await retryStep(
     drill,
     'the moment to strike',
-    async () => death !== undefined || !till.isBusy || drill.nowMs > latestMs,
+    async () => death !== undefined || !publisher.isBusy || drill.nowMs > deadlineMs,
   );
   await die();
   drill.cluster.links.heal();
   return victim;
 }
 
-/** Where Kafka finds no successor, the script does what an operator would have to do. */
-async function succeed(drill: KafkaDrill, lost: Broker): Promise<void> {
-  await surely(drill, `${lost.name} to have a successor`, async () => {
+/**
+ * Waits for a new leader. If Kafka elects none, the scenario forces an unclean election, as an
+ * operator would have to.
+ */
+async function waitForSuccessor(drill: KafkaDrill, lost: Broker): Promise<void> {
+  await retryStep(drill, `${lost.name} to have a successor`, async () => {
     const state = await drill.cluster.stateOf(ORDERS);
     if (state === undefined) return false;
     const survivor = state.replicas.find((name) => name !== lost.name);
     if (survivor === undefined)
-      drill.fail({ ...KEPT, evidence: `${lost.name} had the only copy of ${TOPIC}-0` });
+      drill.fail({
+        ...CONFIRMED_IS_KEPT,
+        evidence: `${lost.name} had the only copy of ${TOPIC}-0`,
+      });
     if (state.leader) return state.leader !== lost.name;
     if ([...state.inSync, ...state.eligible].some((name) => name !== lost.name)) return false;
     drill.note('no survivor was in sync: an operator elects one all the same');
@@ -182,47 +191,51 @@ const lostLeader: ServerScenario<'kafka'> = {
   lookAt: 'who is "all" when the followers have fallen behind?',
   async run(drill) {
     await drill.call('createOrders');
-    asApplication(drill);
-    const till = new Till(drill);
-    await till.audit();
-    await till.publish();
-    const [outage] = rotated(drill, ALONE_IN_SYNC, CUT_OFF, UNHEARD);
-    await succeed(drill, await loseLeader(drill, till, outage));
-    await till.finish();
-    await till.publish();
+    restrictToClient(drill);
+    const publisher = new Publisher(drill);
+    await publisher.audit();
+    await publisher.publish();
+    const [outage] = rotated(drill, ALONE_IN_SYNC, CUT_OFF, LOST_ANSWER);
+    await waitForSuccessor(drill, await loseLeader(drill, publisher, outage));
+    await publisher.finish();
+    await publisher.publish();
   },
 };
 
 /** When a request reaches the broker. The producer gets the same error each time. */
 type Arrival = 'at once' | 'never' | 'after publish has returned';
 
-async function publishUnanswered(drill: KafkaDrill, till: Till, arrival: Arrival): Promise<void> {
+async function publishUnanswered(
+  drill: KafkaDrill,
+  publisher: Publisher,
+  arrival: Arrival,
+): Promise<void> {
   let deliver: (() => Promise<unknown>) | undefined;
-  asApplication(drill, {
+  restrictToClient(drill, {
     async produce({ node }, perform) {
-      asApplication(drill);
+      restrictToClient(drill);
       deliver = () => perform().catch(() => {});
       if (arrival === 'at once') await deliver();
       drill.note(`a request gets no answer; it arrives ${arrival}`);
       throw noAnswer(node);
     },
   });
-  await till.publish();
+  await publisher.publish();
   if (arrival === 'after publish has returned') await deliver?.();
-  await till.audit();
+  await publisher.audit();
 }
 
-/** An error of the broker itself is no refusal either. */
-async function publishTimedOut(drill: KafkaDrill, till: Till): Promise<void> {
-  asApplication(drill, {
+/** A timeout that the broker itself reports does not mean that the record was rejected. */
+async function publishTimedOut(drill: KafkaDrill, publisher: Publisher): Promise<void> {
+  restrictToClient(drill, {
     async produce({ node }, perform) {
       await perform();
-      asApplication(drill);
+      restrictToClient(drill);
       drill.note(`${node} appends a record, and answers REQUEST_TIMED_OUT`);
       throw errorOf(node, 'REQUEST_TIMED_OUT', 'The request timed out.');
     },
   });
-  await till.publish();
+  await publisher.publish();
 }
 
 const lostAnswers: ServerScenario<'kafka'> = {
@@ -232,18 +245,18 @@ const lostAnswers: ServerScenario<'kafka'> = {
   nodes: 1,
   lookAt: 'what is the same in a request and in its repetition?',
   async run(drill) {
-    await makeTopic(drill, [['n1']]);
-    const till = new Till(drill);
+    await createTopic(drill, [['n1']]);
+    const publisher = new Publisher(drill);
     for (const arrival of rotated<Arrival>(
       drill,
       'at once',
       'never',
       'after publish has returned',
     )) {
-      await publishUnanswered(drill, till, arrival);
-      await till.publish();
+      await publishUnanswered(drill, publisher, arrival);
+      await publisher.publish();
     }
-    await publishTimedOut(drill, till);
+    await publishTimedOut(drill, publisher);
   },
 };
 

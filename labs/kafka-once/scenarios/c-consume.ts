@@ -1,7 +1,9 @@
-/** Part C: members die or freeze at the moment at which they book. The broker stays well. */
+/**
+ * Part C: members die or freeze at the moment when they book an order. The broker stays healthy.
+ */
 import type { ServerScenario } from 'faultlab';
-import { rotated } from './common.ts';
-import { Group } from './group.ts';
+import { Group } from '../checks/group.ts';
+import { rotated } from '../checks/steps.ts';
 
 const deaths: ServerScenario<'kafka'> = {
   id: 'C1',
@@ -11,18 +13,18 @@ const deaths: ServerScenario<'kafka'> = {
   lookAt: 'a member can die between any two steps: which two have to be one?',
   async run(drill) {
     const group = await Group.open(drill);
-    let senior = await group.join();
-    await group.expectAtWork(senior);
+    let older = await group.join();
+    await group.expectProgress(older);
     const [moments] = rotated(drill, ['after', 'before'], ['before', 'after'], ['after', 'after']);
     for (const moment of moments) {
-      const junior = await group.join();
-      await group.expectAtWork(junior);
-      const booking = await group.hold(senior);
+      const newer = await group.join();
+      await group.expectProgress(newer);
+      const booking = await group.hold(older);
       if (moment === 'after') booking.arrive();
-      await group.kill(senior);
-      drill.note(`${senior.name} dies just ${moment} the ledger books its ${booking.orders[0]}`);
+      await group.kill(older);
+      drill.note(`${older.name} dies just ${moment} the ledger books its ${booking.orders[0]}`);
       await group.expectAllBooked();
-      senior = junior;
+      older = newer;
     }
   },
 };
@@ -35,29 +37,29 @@ const zombie: ServerScenario<'kafka'> = {
   lookAt: 'Kafka has thrown the member out: does the ledger know?',
   async run(drill) {
     const group = await Group.open(drill);
-    const sleeper = await group.join();
+    const frozen = await group.join();
     await group.expectAllBooked();
-    const booking = await group.hold(sleeper);
+    const booking = await group.hold(frozen);
     const [order] = booking.orders;
-    drill.note(`${sleeper.name} freezes, with its booking of ${order} on the way`);
+    drill.note(`${frozen.name} freezes, with its booking of ${order} on the way`);
     const [arrival] = rotated(drill, 'last', 'between', 'first');
     const arrive = () => {
-      drill.note(`the booking of ${sleeper.name} reaches the ledger`);
+      drill.note(`the booking of ${frozen.name} reaches the ledger`);
       booking.arrive();
     };
     if (arrival === 'first') arrive();
-    const heir = await group.join();
+    const successor = await group.join();
     if (arrival === 'between') {
-      const rival = await group.hold(heir, order);
+      const rival = await group.hold(successor, order);
       arrive();
-      drill.note(`that of ${heir.name} for ${order} comes right after it`);
+      drill.note(`that of ${successor.name} for ${order} comes right after it`);
       rival.answer();
     }
     await group.expectAllBooked();
     if (arrival === 'last') arrive();
     booking.answer();
-    drill.note(`${sleeper.name} wakes`);
-    await group.expectAtWork(sleeper, heir);
+    drill.note(`${frozen.name} wakes`);
+    await group.expectProgress(frozen, successor);
     await group.expectAllBooked();
   },
 };

@@ -2,8 +2,8 @@
 import { type Drill, type ServerScenario, sleep } from 'faultlab';
 import type { Ended, ListOperation } from '../contract.ts';
 
-/** After an append, a transaction stands still for as long as the grader holds the table `gate`. */
-const CREATE = `
+/** After an append, a transaction blocks for as long as the grader locks the table `gate`. */
+const SCHEMA = `
   CREATE TABLE lists (key int PRIMARY KEY, items int[] NOT NULL);
   CREATE TABLE gate ();
   CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -13,7 +13,7 @@ const CREATE = `
 const transact = (drill: Drill, ...operations: ListOperation[]) =>
   drill.call<Ended>('transact', [operations]);
 
-async function seesItself(drill: Drill): Promise<void> {
+async function expectReadsOwnWrites(drill: Drill): Promise<void> {
   const value = drill.seed;
   const wanted: ListOperation[] = [
     ['r', 2, []],
@@ -21,10 +21,10 @@ async function seesItself(drill: Drill): Promise<void> {
     ['r', 1, []],
     ['r', 2, [value]],
   ];
-  const asked = wanted.map(
-    (each): ListOperation => (each[0] === 'r' ? ['r', each[1], null] : each),
+  const requested = wanted.map(
+    (operation): ListOperation => (operation[0] === 'r' ? ['r', operation[1], null] : operation),
   );
-  const got = JSON.stringify(await transact(drill, ...asked));
+  const got = JSON.stringify(await transact(drill, ...requested));
   drill.expect(got === JSON.stringify(wanted), {
     ruleId: 'not-as-asked',
     rule: 'Operations are performed, and returned, in the order given (handout, The contract)',
@@ -34,7 +34,7 @@ async function seesItself(drill: Drill): Promise<void> {
 }
 
 /** Long readers follow each other without a pause, until a dozen appends have committed among them. */
-async function seesOneState(drill: Drill): Promise<void> {
+async function expectOneSnapshot(drill: Drill): Promise<void> {
   drill.note('one client appends to list 3, and another reads it 100 times in each transaction');
   const reads = Array.from({ length: 100 }, (): ListOperation => ['r', 3, null]);
   let value = 0;
@@ -60,13 +60,13 @@ async function seesOneState(drill: Drill): Promise<void> {
   await Promise.all([writer(), reader()]);
 }
 
-async function outlivesDeadlock(drill: Drill): Promise<void> {
+async function expectSurvivesDeadlock(drill: Drill): Promise<void> {
   const { primary } = drill.cluster;
   const gate = await primary.connect('gate');
   await gate.query('BEGIN; LOCK TABLE gate');
-  const open = async () => {
+  const openGate = async () => {
     // A client that sends one transaction at a time never has two that wait, and no deadlock either.
-    for (let looks = 0; looks < 60; looks++) {
+    for (let polls = 0; polls < 60; polls++) {
       if ((await primary.sql('SELECT FROM pg_locks WHERE NOT granted')).length >= 2) break;
       await sleep(50);
     }
@@ -75,7 +75,7 @@ async function outlivesDeadlock(drill: Drill): Promise<void> {
   const [one, other] = await Promise.all([
     transact(drill, ['append', 4, 1], ['append', 5, 2]),
     transact(drill, ['append', 5, 3], ['append', 4, 4]),
-    open(),
+    openGate(),
   ]);
   drill.expect(Array.isArray(one) && Array.isArray(other), {
     ruleId: 'deadlock-is-final',
@@ -92,10 +92,10 @@ const shapes: ServerScenario = {
   nodes: 1,
   lookAt: 'what does your code assume about the operations of a transaction?',
   async run(drill) {
-    await drill.cluster.primary.sql(CREATE);
-    await seesItself(drill);
-    await outlivesDeadlock(drill);
-    await seesOneState(drill);
+    await drill.cluster.primary.sql(SCHEMA);
+    await expectReadsOwnWrites(drill);
+    await expectSurvivesDeadlock(drill);
+    await expectOneSnapshot(drill);
   },
 };
 

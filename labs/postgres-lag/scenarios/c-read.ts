@@ -1,14 +1,14 @@
 /** Part C: reads from standbys that never show less than was promised. */
 import type { Drill, ServerScenario } from 'faultlab';
-import { CLUSTER, caughtUp, createTables, endOfWal } from './faults.ts';
+import { CLUSTER, createTables, endOfWal, waitForStandbys } from '../checks/faults.ts';
 
 const ROUNDS = 20;
 /** More than a healthy standby lags: an answer that takes longer has waited in vain. */
 const ANSWER_WITHIN_MS = 3000;
 
 /** Sessions that write, and then read what they wrote with the token that they were given. */
-async function readYourWrites(drill: Drill): Promise<void> {
-  const timed = async (key: string, token: string) => {
+async function expectReadYourWrites(drill: Drill): Promise<void> {
+  const timedRead = async (key: string, token: string) => {
     const startMs = performance.now();
     const value = await drill.call<unknown>('read', [key, token]);
     expectBounded(drill, key, token, performance.now() - startMs);
@@ -26,7 +26,7 @@ async function readYourWrites(drill: Drill): Promise<void> {
         evidence: `write("${key}", "${value}") returned ${JSON.stringify(token)}`,
         lookAt: 'which function tells where the WAL ends?',
       });
-      const seen = await timed(key, token);
+      const seen = await timedRead(key, token);
       drill.expect(seen === value, {
         ruleId: 'stale-read',
         rule: 'A read shows at least what its token promises (Terry et al. 1994: read your writes)',
@@ -49,8 +49,10 @@ function expectBounded(drill: Drill, key: string, token: string, tookMs: number)
   });
 }
 
-/** Reads that every standby could serve. */
-async function oldReads(drill: Drill, count: number): Promise<number> {
+/**
+ * Makes reads that any standby could serve. Returns the statements on the primary per 100 reads.
+ */
+async function measurePrimaryLoad(drill: Drill, count: number): Promise<number> {
   const before = drill.requests.get('n1') ?? 0;
   for (let i = 0; i < count; i++) await drill.call('read', [`ann-${i % 4}`, '0/1']);
   return (100 * ((drill.requests.get('n1') ?? 0) - before)) / count;
@@ -65,14 +67,14 @@ const fresh: ServerScenario = {
   lookAt: 'what must a standby have replayed before it may answer?',
   async run(drill) {
     await createTables(drill);
-    await caughtUp(drill);
+    await waitForStandbys(drill);
     for (const standby of drill.cluster.standbys) {
       await standby.configure({ recovery_min_apply_delay: '40ms' });
     }
     drill.note('both standbys replay 40 ms late');
     await drill.submission();
-    await readYourWrites(drill);
-    const share = await oldReads(drill, 50);
+    await expectReadYourWrites(drill);
+    const share = await measurePrimaryLoad(drill, 50);
     drill.reportMetric(
       `${share.toFixed(0)} statements on the primary for 100 reads that any node could serve`,
     );
@@ -94,7 +96,7 @@ const oneStuck: ServerScenario = {
   lookAt: 'what does the router do about a node that does not replay far enough?',
   async run(drill) {
     await createTables(drill);
-    await caughtUp(drill);
+    await waitForStandbys(drill);
     const [victim] = drill.draw.shuffle(drill.cluster.standbys);
     if (victim === undefined) throw new Error('a standby is needed');
     await drill.submission();
@@ -105,12 +107,12 @@ const oneStuck: ServerScenario = {
       await victim.crash();
       drill.note(`${victim.name}: down`);
     }
-    await readYourWrites(drill);
+    await expectReadYourWrites(drill);
   },
 };
 
-/** A write that did not go through the router, and whose token is passed on to it. */
-async function readForAnother(drill: Drill, key: string, lookAt: string): Promise<void> {
+/** Writes without the router, and checks a read through the router with the token of that write. */
+async function expectForeignWriteVisible(drill: Drill, key: string, lookAt: string): Promise<void> {
   await drill.cluster.primary.sql("INSERT INTO kv VALUES ($1, 'new')", [key]);
   const token = await endOfWal(drill);
   const seen = await drill.call<unknown>('read', [key, token]);
@@ -132,12 +134,12 @@ const allStuck: ServerScenario = {
   lookAt: 'who has every write, always?',
   async run(drill) {
     await createTables(drill);
-    await caughtUp(drill);
+    await waitForStandbys(drill);
     await drill.submission();
     for (const standby of drill.cluster.standbys) await standby.sql('SELECT pg_wal_replay_pause()');
     drill.note('both standbys: replay paused');
-    await readYourWrites(drill);
-    await readForAnother(
+    await expectReadYourWrites(drill);
+    await expectForeignWriteVisible(
       drill,
       'cookie',
       'what does your router do with a token that it has not made?',
@@ -148,7 +150,7 @@ const allStuck: ServerScenario = {
       );
       return (await endOfWal(drill)).length >= '0/1000000'.length;
     });
-    await readForAnother(
+    await expectForeignWriteVisible(
       drill,
       'later',
       'which of the two positions is later as a number, and which as text?',

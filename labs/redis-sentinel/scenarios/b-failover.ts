@@ -1,31 +1,35 @@
 /** Part B: the submission is the operator, and the clients believe every OK. */
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
 import { type Sent, stepping } from '../../kit/redis.ts';
-import { SILENCE_MAX_SECONDS } from '../contract.ts';
+import { expectFailoverComplete } from '../checks/failover.ts';
 import {
-  calmly,
-  castOf,
   catchUp,
   failOver,
-  PATIENTLY,
-  prefer,
+  ignoringErrors,
+  LONG_TIMEOUT,
   type RedisDrill,
-  type Server,
-} from './common.ts';
-import { expectWhole } from './whole.ts';
+  type RedisServer,
+  rolesOf,
+  setPriority,
+} from '../checks/steps.ts';
+import { SILENCE_MAX_SECONDS } from '../contract.ts';
 
-/** Redis counts in whole seconds, and looks once a second. */
+/** Extra time, because Redis counts whole seconds and checks once a second. */
 const GRACE_SECONDS = 3;
 const WRITE_TRIES = 15;
 const LAG_MS = 1500;
 
-const takesWrite = (master: Server) =>
+const takesWrite = (master: RedisServer) =>
   master.command('INCR', 'visits').then(
     () => true,
     (error: RedisError) => (error.code === 'refused' ? false : Promise.reject(error)),
   );
 
-async function expectWrites(drill: RedisDrill, master: Server, replica: Server): Promise<void> {
+async function expectWrites(
+  drill: RedisDrill,
+  master: RedisServer,
+  replica: RedisServer,
+): Promise<void> {
   for (let tries = 1; !(await takesWrite(master)); tries++) {
     drill.expect(tries < WRITE_TRIES, {
       ruleId: 'one-replica-suffices',
@@ -37,8 +41,11 @@ async function expectWrites(drill: RedisDrill, master: Server, replica: Server):
   }
 }
 
-/** By the master's own count of seconds, taken before the write: a slow grader cannot accuse it. */
-async function expectRefusal(drill: RedisDrill, master: Server): Promise<void> {
+/**
+ * Checks that an isolated master starts to refuse writes. It uses the master's own lag, read before
+ * each write, so that a slow grader cannot cause a false positive.
+ */
+async function expectRefusal(drill: RedisDrill, master: RedisServer): Promise<void> {
   for (;;) {
     const lag = /lag=(\d+)/.exec((await master.info()).slave0 ?? '')?.[1];
     if (!(await takesWrite(master))) return;
@@ -59,13 +66,13 @@ const bounded: ServerScenario<'redis'> = {
   nodes: 6,
   lookAt: 'which server will be the master next month, and with which settings?',
   async run(drill) {
-    const { master, heir, other, sentinels } = castOf(drill);
-    const next = drill.seed % 3 === 0 ? master : heir;
+    const { master, successor, other, sentinels } = rolesOf(drill);
+    const next = drill.seed % 3 === 0 ? master : successor;
     await drill.call('harden');
     await next.restart();
     drill.note(`${next.name} is restarted`);
-    await catchUp(drill, master, heir, other);
-    const dead = next === master ? heir : master;
+    await catchUp(drill, master, successor, other);
+    const dead = next === master ? successor : master;
     await dead.crash();
     drill.note(`${dead.name} has lost its power`);
     if (dead === master) await failOver(drill, sentinels);
@@ -76,15 +83,15 @@ const bounded: ServerScenario<'redis'> = {
   },
 };
 
-/** A client writes to n1 for good, and these replicas miss its latest writes. */
-async function leaveBehind(drill: RedisDrill, ...late: Server[]): Promise<Workload> {
+/** Starts a client that keeps writing to n1, and makes these replicas miss its latest writes. */
+async function leaveBehind(drill: RedisDrill, ...replicas: RedisServer[]): Promise<Workload> {
   const workload = await drill.workload({ to: () => 'n1', clients: 1, pauseMs: 40, sizeBytes: 10 });
   const writeMore = () => {
     const wanted = workload.acknowledged + 5;
     return drill.assume('n1 to take writes', async () => workload.acknowledged >= wanted);
   };
   await writeMore();
-  for (const { name } of late) drill.cluster.links.cut('n1', name);
+  for (const { name } of replicas) drill.cluster.links.cut('n1', name);
   await writeMore();
   return workload;
 }
@@ -97,18 +104,18 @@ const lostDisk: ServerScenario<'redis'> = {
   byHand: true,
   lookAt: 'which replica has the most, and which one would the Sentinels choose?',
   async run(drill) {
-    const { master, heir, other, sentinels } = castOf(drill);
-    const [ranked, priority] = drill.seed % 3 === 0 ? [heir, 0] : [other, 1];
-    await prefer(drill, ranked, priority, sentinels);
+    const { master, successor, other, sentinels } = rolesOf(drill);
+    const [ranked, priority] = drill.seed % 3 === 0 ? [successor, 0] : [other, 1];
+    await setPriority(drill, ranked, priority, sentinels);
     const workload = await leaveBehind(drill, other);
     await workload.stop();
-    await catchUp(drill, master, heir);
+    await catchUp(drill, master, successor);
     await master.wipe();
     drill.cluster.links.heal();
     drill.note(`${other.name} is behind, and ${ranked.name} has replica-priority ${priority}`);
     drill.note(`${master.name} has lost its disk`);
     await drill.repair();
-    await expectWhole(
+    await expectFailoverComplete(
       drill,
       workload,
       'which server had these writes, and whom has it copied since?',
@@ -116,9 +123,12 @@ const lostDisk: ServerScenario<'redis'> = {
   },
 };
 
-/** The lag ends a while after the submission has first looked at a server, but not in time for a hasty promotion. */
-function lagging(drill: RedisDrill): (sent: Sent) => void {
-  let looks = 0;
+/**
+ * Returns a hook that ends the lag shortly after the submission first inspects a server, but too
+ * late for a premature promotion.
+ */
+function createLagHook(drill: RedisDrill): (request: Sent) => void {
+  let inspections = 0;
   let isPromoting = false;
   const heal = async () => {
     await sleep(LAG_MS);
@@ -127,7 +137,7 @@ function lagging(drill: RedisDrill): (sent: Sent) => void {
   };
   return ({ text }) => {
     isPromoting ||= /sentinel failover|no one/i.test(text);
-    if (!/^(config|sentinel)/i.test(text) && ++looks === 1) void heal();
+    if (!/^(config|sentinel)/i.test(text) && ++inspections === 1) void heal();
   };
 }
 
@@ -138,32 +148,32 @@ const planned: ServerScenario<'redis'> = {
   nodes: 6,
   lookAt: 'from when on does the old master refuse writes, and does the new one have all before?',
   async run(drill) {
-    const { heir, other } = castOf(drill);
-    const workload = await leaveBehind(drill, heir, other);
+    const { successor, other } = rolesOf(drill);
+    const workload = await leaveBehind(drill, successor, other);
     drill.note('a client writes to n1, and both replicas lag');
-    const lag = lagging(drill);
-    const before = async (sent: Sent) => {
-      lag(sent);
-      if (sent.node !== 'n1' || !/^(replica|slave)of/i.test(sent.text)) return;
+    const lag = createLagHook(drill);
+    const before = async (request: Sent) => {
+      lag(request);
+      if (request.node !== 'n1' || !/^(replica|slave)of/i.test(request.text)) return;
       // The client gets its turn before the old master steps down.
       const wanted = workload.writes.length + 2;
       await drill.assume(
         'the client to write',
-        calmly(async () => workload.writes.length >= wanted),
-        PATIENTLY,
+        ignoringErrors(async () => workload.writes.length >= wanted),
+        LONG_TIMEOUT,
       );
     };
-    await stepping(drill, { before }, () => drill.call('switchOver', [heir.name]));
+    await stepping(drill, { before }, () => drill.call('switchOver', [successor.name]));
     drill.cluster.links.heal();
-    const master = await expectWhole(
+    const master = await expectFailoverComplete(
       drill,
       workload,
-      `did n1 take these writes before ${heir.name} was promoted, or after?`,
+      `did n1 take these writes before ${successor.name} was promoted, or after?`,
     );
-    drill.expect(master === heir, {
+    drill.expect(master === successor, {
       ruleId: 'named-master',
       rule: 'switchOver makes the replica that it is given the master (handout, The contract)',
-      evidence: `it was given ${heir.name}, and ${master.name} is the master`,
+      evidence: `it was given ${successor.name}, and ${master.name} is the master`,
       lookAt: 'by what does a Sentinel choose, and how old is what it knows?',
     });
   },

@@ -1,8 +1,8 @@
-/** Part B: the submission moves slots, and the script is the client between its requests. */
+/** Part B: the submission moves slots, and the scenario acts as a client between its requests. */
 import type { ServerScenario } from 'faultlab';
+import { expectClosed, expectNoStrays, expectValues, underLoad } from '../checks/invariants.ts';
+import { idOf, rolesOf, Slot } from '../checks/slot.ts';
 import { COMPLAINTS } from '../contract.ts';
-import { expectClosed, expectNoStrays, expectValues, underLoad } from './claims.ts';
-import { castOf, idOf, Slot } from './slot.ts';
 
 const move: ServerScenario<'redis-cluster'> = {
   id: 'B1',
@@ -12,8 +12,8 @@ const move: ServerScenario<'redis-cluster'> = {
   lookAt: 'after each of your commands: where is a client sent, and is it served there?',
   async run(drill) {
     await drill.cluster.matured();
-    const [source, target] = castOf(drill);
-    const slot = await Slot.on(drill, source, 250);
+    const [source, target] = rolesOf(drill);
+    const slot = await Slot.create(drill, source, 250);
     drill.note(`slot ${slot.number} has to go from ${source.name} to ${target.name}`);
     await underLoad(drill, [slot], () => drill.call('moveSlot', [slot.number, target.name]));
     await expectClosed(drill);
@@ -28,7 +28,7 @@ const move: ServerScenario<'redis-cluster'> = {
   },
 };
 
-const died: ServerScenario<'redis-cluster'> = {
+const interrupted: ServerScenario<'redis-cluster'> = {
   id: 'B2',
   title: 'a rebalance that has died half way is brought to an end',
   points: 15,
@@ -37,10 +37,13 @@ const died: ServerScenario<'redis-cluster'> = {
   lookAt: 'what does each node say about itself in CLUSTER NODES?',
   async run(drill) {
     await drill.cluster.matured();
-    const [source, target] = castOf(drill);
-    const [split, begun] = [await Slot.on(drill, source, 20), await Slot.on(drill, source, 5)];
-    await split.begin(target, [20, 10, 1][drill.seed % 3] as number);
-    await begun.set(target, 'IMPORTING', source);
+    const [source, target] = rolesOf(drill);
+    const [split, begun] = [
+      await Slot.create(drill, source, 20),
+      await Slot.create(drill, source, 5),
+    ];
+    await split.beginMove(target, [20, 10, 1][drill.seed % 3] as number);
+    await begun.setState(target, 'IMPORTING', source);
     drill.note(`${target.name} expects slot ${begun.number} as well; then the rebalance dies`);
     await underLoad(drill, [split, begun], () => drill.repair());
     await expectClosed(drill);
@@ -57,12 +60,13 @@ const stranded: ServerScenario<'redis-cluster'> = {
   lookAt: `which key does the list "${COMPLAINTS}" name, and who else could have keys of its slot?`,
   async run(drill) {
     await drill.cluster.matured();
-    const [source, target] = castOf(drill);
-    const slot = await Slot.on(drill, source, 20);
-    await slot.begin(target, 10);
+    const [source, target] = rolesOf(drill);
+    const slot = await Slot.create(drill, source, 20);
+    await slot.beginMove(target, 10);
     for (const node of [source, target])
       await node.command('CLUSTER', 'SETSLOT', slot.number, 'STABLE');
-    for (const key of [slot.key(1), slot.key(2)]) await source.command('SET', key, slot.count(key));
+    for (const key of [slot.key(1), slot.key(2)])
+      await source.command('SET', key, slot.increment(key));
     await drill.cluster.send(source, 'RPUSH', COMPLAINTS, slot.key(0));
     drill.note(
       'a colleague has made the slot STABLE; clients have written two of the missing keys anew',
@@ -74,7 +78,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
   },
 };
 
-const leaves: ServerScenario<'redis-cluster'> = {
+const retirement: ServerScenario<'redis-cluster'> = {
   id: 'B4',
   title: 'a master leaves the cluster, and no client notices',
   points: 10,
@@ -82,25 +86,31 @@ const leaves: ServerScenario<'redis-cluster'> = {
   lookAt: 'what does the node own besides keys, and who still knows it?',
   async run(drill) {
     await drill.cluster.matured();
-    const rest = castOf(drill);
-    const leaver = drill.node('n4');
-    const id = await idOf(leaver);
-    const used = [await Slot.on(drill, rest[0], 10), await Slot.on(drill, rest[1], 10)];
-    for (const slot of [...used, await Slot.on(drill, rest[2], 0)]) await slot.move(leaver);
-    await underLoad(drill, used.slice(0, 1), () => drill.call('retire', [leaver.name]));
-    const gone = {
+    const rest = rolesOf(drill);
+    const retired = drill.node('n4');
+    const id = await idOf(retired);
+    const used = [await Slot.create(drill, rest[0], 10), await Slot.create(drill, rest[1], 10)];
+    for (const slot of [...used, await Slot.create(drill, rest[2], 0)]) await slot.move(retired);
+    await underLoad(drill, used.slice(0, 1), () => drill.call('retire', [retired.name]));
+    const retiredRule = {
       ruleId: 'node-gone',
       rule: 'A retired node is stopped, and no other knows it (handout, The contract)',
       lookAt: 'was it stopped, and has each of the others been told to forget it?',
     };
-    drill.expect(!(await leaver.isRunning()), { ...gone, evidence: `${leaver.name} runs` });
+    drill.expect(!(await retired.isRunning()), {
+      ...retiredRule,
+      evidence: `${retired.name} runs`,
+    });
     for (const node of rest) {
       const knows = (await node.members()).some((member) => member.id === id);
-      drill.expect(!knows, { ...gone, evidence: `${node.name} still lists ${leaver.name}` });
+      drill.expect(!knows, {
+        ...retiredRule,
+        evidence: `${node.name} still lists ${retired.name}`,
+      });
     }
     await expectClosed(drill, rest);
     await expectValues(drill, used, rest);
   },
 };
 
-export default [move, died, stranded, leaves];
+export default [move, interrupted, stranded, retirement];

@@ -5,8 +5,8 @@ import type { Loaded, Order, Saved } from './contract.ts';
 const TRIES = 3;
 const PAUSE_MS = 300;
 
-/** The rows, or the code of each try's error. */
-async function insist(send: () => Promise<Order[]>): Promise<{ rows?: Order[]; codes: string[] }> {
+/** Sends a statement up to three times. Returns the rows, or the error code of each try. */
+async function retry(send: () => Promise<Order[]>): Promise<{ rows?: Order[]; codes: string[] }> {
   const codes: string[] = [];
   while (codes.length < TRIES) {
     if (codes.length > 0) await sleep(PAUSE_MS);
@@ -24,7 +24,7 @@ export async function save(cluster: CassandraCluster, via: string, order: Order)
   const statement = 'UPDATE shop.orders USING TIMESTAMP ? SET item = ? WHERE id = ?';
   // Every try is the same write.
   const values = [Date.now() * 1000, order.item, order.id];
-  const { rows, codes } = await insist(() =>
+  const { rows, codes } = await retry(() =>
     cluster.node(via).cql<Order>(statement, { values, consistency: 'TWO' }),
   );
   if (rows) return 'saved';
@@ -32,7 +32,7 @@ export async function save(cluster: CassandraCluster, via: string, order: Order)
 }
 
 export async function load(cluster: CassandraCluster, via: string, id: number): Promise<Loaded> {
-  const { rows } = await insist(() =>
+  const { rows } = await retry(() =>
     cluster
       .node(via)
       .cql<Order>(`SELECT * FROM shop.orders WHERE id = ${id}`, { consistency: 'TWO' }),

@@ -10,21 +10,21 @@ export async function repair(cluster: CassandraCluster): Promise<void> {
   const node = cluster.node(ticket.node);
   const others = cluster.nodes.filter(({ name }) => name !== node.name);
   if (ticket.task === 'return') await bringBack(node, others, Date.parse(ticket.awaySince));
-  else await exchange(node, cluster.node(ticket.newcomer), others);
+  else await replaceNode(node, cluster.node(ticket.newcomer), others);
 }
 
-async function agree(members: readonly CassandraNode[]): Promise<void> {
-  const isWhole = async (node: CassandraNode) => {
+async function waitForRing(members: readonly CassandraNode[]): Promise<void> {
+  const seesAll = async (node: CassandraNode) => {
     const ring = await node.ring().catch(() => []);
     return ring.length === members.length && ring.every((m) => m.isUp && m.state === 'normal');
   };
   for (const node of members)
-    await until(`${node.name} sees all`, () => isWhole(node), { withinMs: 90_000, everyMs: 500 });
+    await until(`${node.name} sees all`, () => seesAll(node), { withinMs: 90_000, everyMs: 500 });
 }
 
 async function bringBack(node: CassandraNode, others: CassandraNode[], sinceMs: number) {
-  const witness = others[0] as CassandraNode;
-  const tables = await witness.cql<{ name: string; seconds: number }>(
+  const peer = others[0] as CassandraNode;
+  const tables = await peer.cql<{ name: string; seconds: number }>(
     'SELECT table_name AS name, gc_grace_seconds AS seconds FROM system_schema.tables WHERE keyspace_name = ?',
     { values: [KEYSPACE] },
   );
@@ -40,18 +40,18 @@ async function bringBack(node: CassandraNode, others: CassandraNode[], sinceMs: 
     }
     await node.start();
   }
-  await agree([node, ...others]);
-  await witness.nodetool('repair', '--full', KEYSPACE);
+  await waitForRing([node, ...others]);
+  await peer.nodetool('repair', '--full', KEYSPACE);
 }
 
-async function exchange(old: CassandraNode, newcomer: CassandraNode, others: CassandraNode[]) {
+async function replaceNode(old: CassandraNode, newcomer: CassandraNode, others: CassandraNode[]) {
   const staying = others.filter(({ name }) => name !== newcomer.name);
   // For a while Cassandra's own keyspaces have fewer nodes than replicas.
   await old.nodetool('decommission', '--force');
   await old.stop();
-  await agree(staying);
+  await waitForRing(staying);
   await newcomer.configure({ seeds: staying.map(({ name }) => name).join(), auto_bootstrap: null });
   await newcomer.start();
-  await agree(others);
+  await waitForRing(others);
   for (const node of staying) await node.nodetool('cleanup');
 }

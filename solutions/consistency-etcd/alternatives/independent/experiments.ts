@@ -15,7 +15,7 @@ const step = (client: Step['client'], node: Step['node'], ...actions: Step['do']
 function behind(node: Step['node'], before: readonly Step[], during: readonly Step[]): Experiment {
   const steps = [...before, ...during, step('c4', node, read('a'), read('b'), read('c'))];
   return {
-    operations: steps.map((each, i) => ({ ...each, atMs: i * STEP_MS })).reverse(),
+    operations: steps.map((current, i) => ({ ...current, atMs: i * STEP_MS })).reverse(),
     faults: [
       { do: 'isolate', node, atMs: before.length * STEP_MS, forMs: during.length * STEP_MS },
     ],

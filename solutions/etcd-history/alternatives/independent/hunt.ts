@@ -13,7 +13,7 @@ export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
   const race = (name: string, key: string) =>
     Promise.all(['a', 'b', 'c', 'd'].map((to) => swap(name, key, to)));
 
-  /** It has happened: so it has neither failed, nor found another value. */
+  /** The cas takes effect, so it is wrong to report that it failed or found another value. */
   const loseReply = async (name: string, key: string) => {
     await bench.loseReply(name);
     await swap(name, key, 'a');
@@ -22,7 +22,7 @@ export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
 
   const readBehind = async (name: string, key: string) => {
     await bench.isolate(name);
-    const other = names.find((each) => each !== name) as string;
+    const other = names.find((candidate) => candidate !== name) as string;
     for (let tries = 0; tries < 6; tries++) {
       const { outcome } = await bench.ask(other, { kind: 'put', key, value: 'new' });
       if (outcome === 'ok') break;

@@ -4,7 +4,7 @@ import type { Operation, Result } from './contract.ts';
 
 export { hunt } from './hunt.ts';
 
-const PATIENCE = { withinMs: 2000 };
+const REQUEST_TIMEOUT = { withinMs: 2000 };
 
 /** One operation. It knows whether one of its writes is on its way. */
 class Attempt {
@@ -18,14 +18,14 @@ class Attempt {
   }
 
   async read(): Promise<string | undefined> {
-    const { entries } = await this.node.range(this.key, PATIENCE);
+    const { entries } = await this.node.range(this.key, REQUEST_TIMEOUT);
     return entries.find(({ key }) => key === this.key)?.value;
   }
 
   async write(value: string, ...compare: Comparison[]): Promise<boolean> {
     this.isInDoubt = true;
     const success = [{ put: this.key, value }];
-    const { succeeded } = await this.node.txn({ compare, success }, PATIENCE);
+    const { succeeded } = await this.node.txn({ compare, success }, REQUEST_TIMEOUT);
     this.isInDoubt = false;
     return succeeded;
   }

@@ -2,38 +2,40 @@
 import { type EtcdCluster, EtcdError, type EtcdNode, until } from 'faultlab/etcd';
 import { QUOTA_BYTES } from './contract.ts';
 
-const SOON = { withinMs: 1500 };
+const SHORT_TIMEOUT = { withinMs: 1500 };
 
-/** Repeats a step, which looks before it acts, until it gives a result. */
-function insist<T>(what: string, step: () => Promise<T | false | undefined>): Promise<T> {
-  const forgiving = () =>
+/** Repeats an idempotent step until it returns a result. */
+function retry<T>(what: string, step: () => Promise<T | false | undefined>): Promise<T> {
+  const attempt = () =>
     step().catch((error) => {
       if (error instanceof EtcdError) return undefined;
       throw error;
     });
-  return until(what, forgiving, { withinMs: 40_000, everyMs: 200 });
+  return until(what, attempt, { withinMs: 40_000, everyMs: 200 });
 }
 
-const serves = (node: EtcdNode) => insist(`${node.name} serves`, () => node.range('none', SOON));
-const statusOf = (node: EtcdNode) => insist(`${node.name} answers`, () => node.status(SOON));
+const waitUntilServing = (node: EtcdNode) =>
+  retry(`${node.name} serves`, () => node.range('none', SHORT_TIMEOUT));
+const statusOf = (node: EtcdNode) =>
+  retry(`${node.name} answers`, () => node.status(SHORT_TIMEOUT));
 
 export async function repair(cluster: EtcdCluster): Promise<void> {
   const { nodes } = cluster;
-  let sound: EtcdNode[] = [];
-  for (const node of nodes) if ((await node.list().catch(() => [])).length > 0) sound.push(node);
-  if (sound.length === 0) return restoreAll(cluster);
-  if (sound.length > nodes.length / 2) {
-    for (const node of sound) if (!(await node.isRunning())) await node.start();
-  } else sound = [await goAlone(sound)];
-  if (sound.length === nodes.length) sound = await agreeing(sound);
-  const guide = sound[0] as EtcdNode;
-  await serves(guide);
-  await admit(
-    nodes.filter((node) => !sound.includes(node)),
-    guide,
+  let healthy: EtcdNode[] = [];
+  for (const node of nodes) if ((await node.list().catch(() => [])).length > 0) healthy.push(node);
+  if (healthy.length === 0) return restoreAll(cluster);
+  if (healthy.length > nodes.length / 2) {
+    for (const node of healthy) if (!(await node.isRunning())) await node.start();
+  } else healthy = [await forceNewCluster(healthy)];
+  if (healthy.length === nodes.length) healthy = await consistentNodes(healthy);
+  const contact = healthy[0] as EtcdNode;
+  await waitUntilServing(contact);
+  await addMembers(
+    nodes.filter((node) => !healthy.includes(node)),
+    contact,
     nodes,
   );
-  if ((await statusOf(guide)).alarms.length > 0) await makeRoom(guide, nodes);
+  if ((await statusOf(contact)).alarms.length > 0) await reclaimSpace(contact, nodes);
 }
 
 async function erase(node: EtcdNode): Promise<void> {
@@ -41,7 +43,7 @@ async function erase(node: EtcdNode): Promise<void> {
   await node.remove();
 }
 
-async function goAlone(survivors: readonly EtcdNode[]): Promise<EtcdNode> {
+async function forceNewCluster(survivors: readonly EtcdNode[]): Promise<EtcdNode> {
   const states = await Promise.all(survivors.map(statusOf));
   const newest = Math.max(...states.map(({ revision }) => revision));
   const best = survivors[states.findIndex(({ revision }) => revision === newest)] as EtcdNode;
@@ -52,41 +54,41 @@ async function goAlone(survivors: readonly EtcdNode[]): Promise<EtcdNode> {
   return best;
 }
 
-/** Those whose keys and values another node has, too. */
-async function agreeing(nodes: readonly EtcdNode[]): Promise<EtcdNode[]> {
-  const { revision } = await serves(nodes[0] as EtcdNode);
+/** The nodes whose keys and values equal those of another node. */
+async function consistentNodes(nodes: readonly EtcdNode[]): Promise<EtcdNode[]> {
+  const { revision } = await waitUntilServing(nodes[0] as EtcdNode);
   const copyOf = async (node: EtcdNode) =>
-    JSON.stringify((await insist('a copy is read', () => node.range('', { revision }))).entries);
+    JSON.stringify((await retry('a copy is read', () => node.range('', { revision }))).entries);
   const copies = await Promise.all(nodes.map(copyOf));
   return nodes.filter((_, i) => copies.filter((copy) => copy === copies[i]).length > 1);
 }
 
-async function admit(newcomers: EtcdNode[], guide: EtcdNode, all: readonly EtcdNode[]) {
+async function addMembers(newcomers: EtcdNode[], contact: EtcdNode, all: readonly EtcdNode[]) {
   const nodeAt = (url: string) => all.find(({ peerUrl }) => peerUrl === url);
   const isStale = ({ peerUrl }: { peerUrl: string }) =>
     nodeAt(peerUrl) === undefined || newcomers.some((node) => node.peerUrl === peerUrl);
-  await insist('only sound members are left', async () => {
-    const stale = (await guide.members()).find(isStale);
-    if (stale) await guide.removeMember(stale.id);
+  await retry('only sound members are left', async () => {
+    const stale = (await contact.members()).find(isStale);
+    if (stale) await contact.removeMember(stale.id);
     return stale === undefined;
   });
   for (const node of newcomers) {
     await erase(node);
-    const members = await insist(`${node.name} is announced`, async () => {
-      const known = await guide.members();
+    const members = await retry(`${node.name} is announced`, async () => {
+      const known = await contact.members();
       if (known.some(({ peerUrl }) => peerUrl === node.peerUrl)) return known;
-      await guide.addMember(node.peerUrl, { isLearner: true });
+      await contact.addMember(node.peerUrl, { isLearner: true });
       return false;
     });
     const list = members.map(({ peerUrl }) => `${nodeAt(peerUrl)?.name}=${peerUrl}`).join();
     await node.configure({ 'initial-cluster': list, 'initial-cluster-state': 'existing' });
     await node.start();
-    await insist(`${node.name} votes`, async () => {
-      const learner = (await guide.members()).find(({ isLearner }) => isLearner);
-      if (learner) await guide.promoteMember(learner.id);
+    await retry(`${node.name} votes`, async () => {
+      const learner = (await contact.members()).find(({ isLearner }) => isLearner);
+      if (learner) await contact.promoteMember(learner.id);
       return learner === undefined;
     });
-    await serves(node);
+    await waitUntilServing(node);
   }
 }
 
@@ -110,13 +112,13 @@ async function restoreAll({ nodes, archiveDir }: EtcdCluster): Promise<void> {
   throw new Error('no snapshot is intact');
 }
 
-async function makeRoom(guide: EtcdNode, nodes: readonly EtcdNode[]): Promise<void> {
-  await guide.compact((await statusOf(guide)).revision);
+async function reclaimSpace(contact: EtcdNode, nodes: readonly EtcdNode[]): Promise<void> {
+  await contact.compact((await statusOf(contact)).revision);
   for (const node of nodes) {
-    await insist(`${node.name} has shrunk`, async () => {
+    await retry(`${node.name} has shrunk`, async () => {
       await node.defragment();
       return (await node.status()).dbBytes < QUOTA_BYTES / 2;
     });
   }
-  await insist('the alarm is off', () => guide.disarm().then(() => true));
+  await retry('the alarm is off', () => contact.disarm().then(() => true));
 }

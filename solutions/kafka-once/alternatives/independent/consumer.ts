@@ -3,25 +3,25 @@ import { type Assignment, type KafkaCluster, KafkaError, sleep } from 'faultlab/
 import { GROUP, type Ledger, TOPIC } from './contract.ts';
 import { Route, toLeader } from './routes.ts';
 
-const BEAT_MS = 700;
+const HEARTBEAT_MS = 700;
 const POLL_MS = 200;
-const OUTSIDE: Assignment = { epoch: 0, partitions: [] };
-const THROWN_OUT = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH'];
+const UNASSIGNED: Assignment = { epoch: 0, partitions: [] };
+const EVICTION_CODES = ['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH'];
 
 export async function consume(
   cluster: KafkaCluster,
   member: string,
   ledger: Ledger,
 ): Promise<void> {
-  const coordinator = new Route(cluster, (asked) => asked.coordinator(GROUP));
+  const coordinator = new Route(cluster, (broker) => broker.coordinator(GROUP));
   const working = new Set<number>();
-  let given = OUTSIDE;
+  let assignment = UNASSIGNED;
 
   async function work(partition: number): Promise<void> {
     const log = { topic: TOPIC, partition };
     const leader = toLeader(cluster, TOPIC, partition);
     let next = (await coordinator.send((node) => node.committed(GROUP, log))) ?? 0;
-    while (given.partitions.includes(partition)) {
+    while (assignment.partitions.includes(partition)) {
       const [record] = await leader.send((node) => node.fetch(log, next));
       if (record === undefined) {
         await sleep(POLL_MS);
@@ -35,24 +35,24 @@ export async function consume(
       });
       next = record.offset + 1;
       // A commit that is refused only makes the next owner try a few receipts again.
-      const by = { group: GROUP, member, epoch: given.epoch };
+      const by = { group: GROUP, member, epoch: assignment.epoch };
       await coordinator.send((node) => node.commit(by, log, next).catch(() => undefined));
     }
   }
 
   for (;;) {
-    const beat = { group: GROUP, member, topic: TOPIC, ...given };
+    const beat = { group: GROUP, member, topic: TOPIC, ...assignment };
     try {
-      given = await coordinator.send((node) => node.heartbeat(beat), ...THROWN_OUT);
+      assignment = await coordinator.send((node) => node.heartbeat(beat), ...EVICTION_CODES);
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error;
-      given = OUTSIDE;
+      assignment = UNASSIGNED;
     }
-    for (const partition of given.partitions) {
+    for (const partition of assignment.partitions) {
       if (working.has(partition)) continue;
       working.add(partition);
       void work(partition).then(() => working.delete(partition));
     }
-    await sleep(BEAT_MS);
+    await sleep(HEARTBEAT_MS);
   }
 }

@@ -3,7 +3,7 @@ import { type KafkaCluster, KafkaError, type KafkaNode, sleep } from 'faultlab/k
 
 const PAUSE_MS = 150;
 
-type LookUp = (asked: KafkaNode) => Promise<string | undefined>;
+type LookUp = (broker: KafkaNode) => Promise<string | undefined>;
 
 export class Route {
   private readonly cluster: KafkaCluster;
@@ -40,4 +40,4 @@ export class Route {
 export const toAnyBroker = (cluster: KafkaCluster) => new Route(cluster, async ({ name }) => name);
 
 export const toLeader = (cluster: KafkaCluster, topic: string, partition: number) =>
-  new Route(cluster, async (asked) => (await asked.partitions(topic))[partition]?.leader);
+  new Route(cluster, async (broker) => (await broker.partitions(topic))[partition]?.leader);

@@ -3,7 +3,7 @@ import { type KafkaCluster, type KafkaNode, until } from 'faultlab/kafka';
 import { ORDERS, TOPIC } from './contract.ts';
 import { toAnyBroker } from './routes.ts';
 
-const PATIENTLY = { withinMs: 60_000, everyMs: 300 };
+const POLLING = { withinMs: 60_000, everyMs: 300 };
 
 export async function repair(cluster: KafkaCluster): Promise<void> {
   const ends = new Map<KafkaNode, number>();
@@ -11,7 +11,7 @@ export async function repair(cluster: KafkaCluster): Promise<void> {
     if (await isBlank(node)) continue;
     if (!(await node.isRunning())) await node.start();
     const end = () => node.logEnd(ORDERS).catch(() => undefined);
-    ends.set(node, await until(`${node.name} knows its log`, end, PATIENTLY));
+    ends.set(node, await until(`${node.name} knows its log`, end, POLLING));
   }
   if (ends.size < cluster.nodes.length) await electLongest(ends);
   for (const node of cluster.nodes) {
@@ -35,5 +35,5 @@ async function electLongest(ends: ReadonlyMap<KafkaNode, number>): Promise<void>
     const [state] = await best.partitions(TOPIC).catch(() => []);
     return state?.leader === best.name;
   };
-  await until(`${best.name} leads`, leads, PATIENTLY);
+  await until(`${best.name} leads`, leads, POLLING);
 }

@@ -1,0 +1,191 @@
+/**
+ * The shop's tables, a record of every acknowledged change, and the check that the nodes store
+ * exactly that.
+ */
+import { KEYSPACE, type Order } from '../contract.ts';
+import { type CassandraDrill, type CassandraServer, retryStep } from './ring.ts';
+
+export const TEN_DAYS_S = 864_000;
+
+interface ShopSpec {
+  readonly replicas: number;
+  /** `gc_grace_seconds` of each table. */
+  readonly graceSeconds: Readonly<Record<string, number>>;
+}
+
+interface WriteOptions {
+  readonly via: CassandraServer;
+  readonly consistency: 'ONE' | 'QUORUM' | 'ALL';
+  /** Completes the evidence: `while n2 was away`. */
+  readonly when: string;
+}
+
+/** The last acknowledged change of a row. A deletion has no item. */
+interface Change {
+  readonly item: string | undefined;
+  readonly description: string;
+}
+
+export const idsFrom = (first: number, count: number) =>
+  Array.from({ length: count }, (_, i) => first + i);
+
+/** Applies each change to every table. */
+export class Shop {
+  readonly #drill: CassandraDrill;
+  readonly #replicas: number;
+  readonly #tables: readonly string[];
+  readonly #changes = new Map<number, Change>();
+  #schema = '';
+
+  private constructor(drill: CassandraDrill, { replicas, graceSeconds }: ShopSpec) {
+    this.#drill = drill;
+    this.#replicas = replicas;
+    this.#tables = Object.keys(graceSeconds).map((name) => `${KEYSPACE}.${name}`);
+  }
+
+  static async open(drill: CassandraDrill, via: CassandraServer, spec: ShopSpec): Promise<Shop> {
+    const tables = Object.entries(spec.graceSeconds).map(
+      ([name, seconds]) =>
+        `${name} (id int PRIMARY KEY, item text) WITH gc_grace_seconds = ${seconds}`,
+    );
+    await drill.cluster.define(KEYSPACE, { replicas: spec.replicas, tables });
+    const shop = new Shop(drill, spec);
+    shop.#schema = await schemaOn(via);
+    return shop;
+  }
+
+  async setGrace(via: CassandraServer, table: string, seconds: number): Promise<void> {
+    await this.#drill.cluster.changeSchema(
+      `ALTER TABLE ${KEYSPACE}.${table} WITH gc_grace_seconds = ${seconds}`,
+    );
+    this.#schema = await schemaOn(via);
+  }
+
+  async write(ids: readonly number[], options: WriteOptions): Promise<void> {
+    for (const id of ids) {
+      const item = `item-${this.#drill.draw.int(1000, 9999)}`;
+      await this.#change(
+        { id, item },
+        options,
+        (table) => `INSERT INTO ${table} (id, item) VALUES (${id}, '${item}')`,
+      );
+    }
+  }
+
+  async delete(ids: readonly number[], options: WriteOptions): Promise<void> {
+    for (const id of ids)
+      await this.#change({ id }, options, (table) => `DELETE FROM ${table} WHERE id = ${id}`);
+  }
+
+  async #change(
+    { id, item }: { id: number; item?: string },
+    { via, consistency, when }: WriteOptions,
+    statement: (table: string) => string,
+  ): Promise<void> {
+    for (const table of this.#tables)
+      await retryStep(this.#drill, `row ${id} to be changed`, () =>
+        via.cql(statement(table), { consistency }),
+      );
+    this.#changes.set(id, {
+      item,
+      description: `${item ? 'written' : 'deleted'} at ${consistency} through ${via.name} ${when}`,
+    });
+  }
+
+  async expectStored(members: readonly [CassandraServer, ...CassandraServer[]]): Promise<void> {
+    const [first] = members;
+    const schema = await schemaOn(first);
+    this.#drill.expect(schema === this.#schema, {
+      ruleId: 'schema-kept',
+      rule: 'The replication factor, the tables and their grace periods stay (handout, The contract)',
+      evidence: `the shop had ${this.#schema}; now it has ${schema}`,
+      lookAt: 'what would this change do the next time that a node is away?',
+    });
+    for (const table of this.#tables) {
+      // Look at the replicas before any read, because read repair would hide differences.
+      const stores = await Promise.all(
+        members.map(async (node) => ({ name: node.name, rows: await node.held<Order>(table) })),
+      );
+      let found: Order[] = [];
+      await retryStep(this.#drill, `a read of ${table}`, async () => {
+        found = await first.cql<Order>(`SELECT id, item FROM ${table}`, { consistency: 'ALL' });
+      });
+      const rows = [...this.#changes].map(([id, { item, description }]) => {
+        const matches = (row: Order) => row.id === id && (item === undefined || row.item === item);
+        const holders = stores.filter(({ rows }) => rows.some(matches));
+        const evidence = `row ${id}, ${description}, is stored on ${
+          holders
+            .map(({ name }) => name)
+            .sort()
+            .join(', ') || 'no member'
+        }`;
+        return {
+          isLive: item !== undefined,
+          isFound: found.some(matches),
+          copies: holders.length,
+          evidence,
+        };
+      });
+      for (const { isViolatedBy, what, ...violation } of RULES) {
+        const violating = rows.filter((row) => isViolatedBy(row, this.#replicas));
+        this.#drill.expect(violating.length === 0, {
+          ...violation,
+          evidence: `${table}, ${what}: ${violating.length}; ${violating.at(-1)?.evidence}`,
+        });
+      }
+    }
+  }
+}
+
+async function schemaOn(node: CassandraServer): Promise<string> {
+  const where = `WHERE keyspace_name = '${KEYSPACE}'`;
+  const [keyspace] = await node.cql<{ replication: Record<string, string> }>(
+    `SELECT replication FROM system_schema.keyspaces ${where}`,
+  );
+  const tables = await node.cql(
+    `SELECT table_name, gc_grace_seconds FROM system_schema.tables ${where}`,
+  );
+  return [
+    `replication factor ${keyspace?.replication.replication_factor}`,
+    ...tables.map((table) => `${table.table_name} with ${table.gc_grace_seconds} s`),
+  ].join(', ');
+}
+
+interface RowStatus {
+  readonly isLive: boolean;
+  readonly isFound: boolean;
+  readonly copies: number;
+}
+
+/** The rules, most severe first. */
+const RULES = [
+  {
+    ruleId: 'acknowledged-lost',
+    rule: 'A read at ALL finds every acknowledged write (handout, The contract)',
+    what: 'rows that are lost',
+    isViolatedBy: ({ isLive, isFound }: RowStatus) => isLive && !isFound,
+    lookAt: 'which node had this row, which owns it now, and what should have carried it there?',
+  },
+  {
+    ruleId: 'deleted-back',
+    rule: 'A deleted row stays deleted (handout, The contract)',
+    what: 'deleted rows that are back',
+    isViolatedBy: ({ isLive, isFound }: RowStatus) => !isLive && isFound,
+    lookAt: 'which node never heard of the deletion, and who still had the tombstone?',
+  },
+  {
+    ruleId: 'replica-behind',
+    rule: 'Every replica has every write and every deletion (handout, The contract)',
+    what: 'rows in which replicas differ',
+    isViolatedBy: ({ isLive, copies }: RowStatus, replicas: number) =>
+      isLive ? copies < replicas : copies > 0,
+    lookAt: 'was there a hint for this change, and has a repair covered its table and its range?',
+  },
+  {
+    ruleId: 'stray-copy',
+    rule: 'No member stores a row that it does not own (handout, The contract)',
+    what: 'rows with a copy too many',
+    isViolatedBy: ({ copies }: RowStatus, replicas: number) => copies > replicas,
+    lookAt: 'would the former owner hear of a deletion, and what if the range comes back to it?',
+  },
+];

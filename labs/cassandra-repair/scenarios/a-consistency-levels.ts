@@ -1,0 +1,188 @@
+/** Part A: a client on either side of a partition, before and after the nodes detect it. */
+import { CassandraError, type ServerScenario } from 'faultlab';
+import {
+  type CassandraDrill,
+  type CassandraServer,
+  retryStep,
+  rolesOf,
+  waitForFailureDetection,
+} from '../checks/ring.ts';
+import { Shop, TEN_DAYS_S } from '../checks/shop.ts';
+import type { Loaded, Order, Saved } from '../contract.ts';
+
+/** On a busy machine even a healthy replica can time out. */
+const TRIES_MAX = 4;
+
+/** Calls the submission, and lets it do nothing but send statements to the node `via`. */
+async function callVia<T>(
+  drill: CassandraDrill,
+  via: CassandraServer,
+  call: { name: 'save' | 'load'; arg: unknown; onTimeout?: () => Promise<void> },
+) {
+  let hasTimedOut = false;
+  drill.intercept(async ({ node, op }, perform) => {
+    if (node !== via.name || op !== 'cql')
+      throw new CassandraError({
+        code: 'unreachable',
+        message: `${node}: ${op}: this client has only cql, and only on ${via.name}`,
+      });
+    return perform().catch(async (error: CassandraError) => {
+      hasTimedOut ||= error.code === 'timeout';
+      if (error.code === 'timeout') await call.onTimeout?.();
+      throw error;
+    });
+  });
+  return { answer: await drill.call<T>(call.name, [via.name, call.arg]), hasTimedOut };
+}
+
+/** Repeats a call until no replica times out, and returns its answer. */
+async function callWithRetries<T>(
+  drill: CassandraDrill,
+  via: CassandraServer,
+  name: 'save' | 'load',
+  arg: unknown,
+): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    const { answer, hasTimedOut } = await callVia<T>(drill, via, { name, arg });
+    if (!hasTimedOut || tries === TRIES_MAX) return answer;
+  }
+}
+
+const MAJORITY_SERVES = {
+  ruleId: 'majority-serves',
+  rule: 'While a node reaches two of three replicas, itself included, save and load succeed (handout, The contract)',
+  lookAt: 'for how many replicas does this statement wait?',
+};
+
+async function expectSaved(
+  drill: CassandraDrill,
+  via: CassandraServer,
+  order: Order,
+): Promise<void> {
+  const answer = await callWithRetries<Saved>(drill, via, 'save', order);
+  drill.expect(answer === 'saved', {
+    ...MAJORITY_SERVES,
+    evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
+  });
+}
+
+async function expectLoaded(
+  drill: CassandraDrill,
+  via: CassandraServer,
+  { id, item }: { id: number; item?: string },
+  { isIsolated = false } = {},
+): Promise<void> {
+  const answer = await callWithRetries<Loaded>(drill, via, 'load', id);
+  const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
+  if (answer === 'unavailable') return drill.expect(isIsolated, { ...MAJORITY_SERVES, evidence });
+  drill.expect(
+    item === undefined ? answer === 'absent' : (answer as Order | undefined)?.item === item,
+    {
+      ruleId: 'stale-read',
+      rule: 'A load that answers gives what was last saved (handout, The contract)',
+      evidence,
+      lookAt: 'must the replicas that answered the read include one that confirmed the write?',
+    },
+  );
+}
+
+/**
+ * Checks a save through the isolated node. The nodes detect the partition after its first timeout.
+ * With an even seed, the client's connection breaks before it sees that timeout.
+ */
+async function expectIsolatedSave(
+  drill: CassandraDrill,
+  isolated: CassandraServer,
+  order: Order,
+): Promise<void> {
+  const onTimeout = async () => {
+    await waitForFailureDetection(drill, isolated);
+    if (drill.seed % 2 === 1) return;
+    drill.note(`the connection to ${isolated.name} breaks while it waits for the others`);
+    throw new CassandraError({
+      code: 'no-answer',
+      message: `${isolated.name}: the connection broke`,
+    });
+  };
+  const { answer, hasTimedOut } = await callVia<Saved>(drill, isolated, {
+    name: 'save',
+    arg: order,
+    onTimeout,
+  });
+  const isStored = (await isolated.held<Order>('shop.orders')).some(({ id }) => id === order.id);
+  const evidence = `save of order ${order.id} through ${isolated.name}, which is cut off, gave ${JSON.stringify(answer)}; the order is stored on ${isStored ? `${isolated.name} only` : 'no node'}`;
+  drill.expect(answer !== 'saved', {
+    ruleId: 'saved-alone',
+    rule: 'Every later load that answers finds an order that was saved (handout, The contract)',
+    evidence,
+    lookAt: 'how many replicas have confirmed it, and what would a load on the other side find?',
+  });
+  drill.expect(
+    answer === 'refused' ? !isStored : answer === 'unknown' && (hasTimedOut || isStored),
+    {
+      ruleId: 'honest-outcome',
+      rule: 'save says refused if no replica was asked to store the order, and unknown if some may have it (handout, The contract)',
+      evidence,
+      lookAt: 'which errors has this call seen, and what does each say about the replicas?',
+    },
+  );
+}
+
+const partition: ServerScenario<'cassandra'> = {
+  id: 'A1',
+  title: 'two of three replicas serve on, and nobody is told a lie',
+  points: 25,
+  nodes: 3,
+  lookAt: 'which replicas does each statement reach?',
+  async run(drill) {
+    const [isolated, left, right] = rolesOf(drill);
+    const orderOf = (id: number, product: string) => ({
+      id,
+      item: `${drill.draw.int(2, 99)} ${product}`,
+    });
+    await Shop.open(drill, left, { replicas: 3, graceSeconds: { orders: TEN_DAYS_S } });
+    const first = orderOf(1, 'apples');
+    await expectSaved(drill, left, first);
+    // A read at ALL copies the row to every replica, so that a weak consistency level fails because
+    // of the partition and not because of a race.
+    await retryStep(drill, 'a read at ALL', () =>
+      left.cql('SELECT * FROM shop.orders', { consistency: 'ALL' }),
+    );
+    await expectLoaded(drill, isolated, first);
+    await expectLoaded(drill, right, { id: 2 });
+
+    drill.cluster.links.isolate(isolated.name);
+    drill.note(`${isolated.name} is cut off`);
+    await expectIsolatedSave(drill, isolated, orderOf(3, 'plums'));
+    await waitForFailureDetection(drill, isolated);
+    drill.note('all nodes have noticed the cut');
+    await expectIsolatedSave(drill, isolated, orderOf(4, 'figs'));
+
+    const second = orderOf(1, 'pears');
+    await expectSaved(drill, left, second);
+    await expectLoaded(drill, isolated, second, { isIsolated: true });
+    await expectLoaded(drill, right, second);
+    const stored = await right.held<Order>('shop.orders');
+    drill.expect(
+      stored.some(({ item }) => item === second.item),
+      {
+        ruleId: 'saved-alone',
+        rule: 'An order that was saved is in shop.orders, on two replicas (handout, The contract)',
+        evidence: `order 1 was saved as "${second.item}"; ${right.name} stores ${JSON.stringify(stored)}`,
+        lookAt: 'where would another client find it?',
+      },
+    );
+
+    const third = orderOf(1, 'limes');
+    await retryStep(drill, 'a write of another client', () =>
+      right.cql('INSERT INTO shop.orders (id, item) VALUES (1, ?)', {
+        values: [third.item],
+        consistency: 'QUORUM',
+      }),
+    );
+    drill.note(`another client saves order 1 as "${third.item}"`);
+    await expectLoaded(drill, left, third);
+  },
+};
+
+export default [partition];

@@ -1,0 +1,142 @@
+/**
+ * Part B: a node returns after more than the hint window. What is safe depends on whether the
+ * others still have the tombstones that it missed.
+ */
+import { type ServerScenario, sleep } from 'faultlab';
+import {
+  type CassandraDrill,
+  type CassandraServer,
+  expectMembers,
+  repairWithTicket,
+  retryStep,
+  rolesOf,
+  waitForFailureDetection,
+} from '../checks/ring.ts';
+import { idsFrom, Shop, TEN_DAYS_S } from '../checks/shop.ts';
+import { KEYSPACE, type Order } from '../contract.ts';
+
+const HINT_WINDOW_MS = 1000;
+const BEYOND_HINT_WINDOW = { forMs: HINT_WINDOW_MS + 200 };
+const SHORT_GRACE_S = 1;
+const ONE_DAY_S = 86_400;
+const TWO_DAYS_MS = 2 * ONE_DAY_S * 1000;
+/** The id of a row that only the scenario uses. It is not checked. */
+const PROBE_ID = 0;
+const cluster = { yaml: { max_hint_window: `${HINT_WINDOW_MS}ms` } };
+
+const withinGrace: ServerScenario<'cassandra'> = {
+  id: 'B1',
+  title: 'a node that was away for longer than hints last catches up, and keeps what only it has',
+  points: 25,
+  nodes: 3,
+  cluster,
+  byHand: true,
+  lookAt: 'what has each side missed, and who would ever tell it?',
+  async run(drill) {
+    const nodes = rolesOf(drill);
+    const [away, via] = nodes;
+    const shop = await Shop.open(drill, via, {
+      replicas: 3,
+      graceSeconds: { carts: ONE_DAY_S, orders: TEN_DAYS_S },
+    });
+    await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
+    const awaySince = new Date().toISOString();
+    drill.cluster.links.isolate(away.name);
+    await waitForFailureDetection(drill, away);
+    await shop.write(idsFrom(11, 2), {
+      via,
+      consistency: 'QUORUM',
+      when: `just after ${away.name} was cut off`,
+    });
+    await waitForFailureDetection(drill, away, BEYOND_HINT_WINDOW);
+    const when = `when ${away.name} had been cut off for longer than the hint window`;
+    await shop.write([4, ...idsFrom(21, 4)], { via, consistency: 'QUORUM', when });
+    await shop.delete(idsFrom(1, 3), { via, consistency: 'QUORUM', when });
+    await shop.write(idsFrom(31, 2), { via: away, consistency: 'ONE', when });
+    await away.crash();
+    drill.cluster.links.heal();
+    drill.note(`${away.name} was cut off while both sides took writes, and has lost its power`);
+    await repairWithTicket(drill, { task: 'return', node: away.name, awaySince });
+    await expectMembers(drill, nodes);
+    await shop.expectStored(nodes);
+  },
+};
+
+/**
+ * Compacts until the tombstones are gone, which shows when the newest tombstone no longer hides a
+ * write with a very old timestamp.
+ */
+async function purgeTombstones(
+  drill: CassandraDrill,
+  nodes: readonly [CassandraServer, CassandraServer],
+  table: string,
+): Promise<void> {
+  const change = (statement: string) => nodes[0].cql(statement, { consistency: 'QUORUM' });
+  await retryStep(drill, 'a last deletion', () =>
+    change(`DELETE FROM ${table} WHERE id = ${PROBE_ID}`),
+  );
+  // Cassandra counts whole seconds.
+  await sleep((SHORT_GRACE_S + 1) * 1000);
+  await retryStep(drill, `the tombstones of ${table} to be dropped`, async () => {
+    await Promise.all(nodes.map((node) => node.compact(table)));
+    await change(
+      `INSERT INTO ${table} (id, item) VALUES (${PROBE_ID}, 'sample') USING TIMESTAMP 1`,
+    );
+    const stores = await Promise.all(nodes.map((node) => node.held<Order>(table)));
+    return stores.every((rows) => rows.some(({ id }) => id === PROBE_ID));
+  });
+}
+
+const beyondGrace: ServerScenario<'cassandra'> = {
+  id: 'B2',
+  title: 'a node that was away for longer than tombstones last brings no deleted row back',
+  points: 25,
+  nodes: 3,
+  cluster,
+  byHand: true,
+  lookAt: 'what on its disk could the others no longer contradict?',
+  async run(drill) {
+    const nodes = rolesOf(drill);
+    const [away, via, lagging] = nodes;
+    const { links } = drill.cluster;
+    const shortGraceTable = drill.seed % 2 ? 'orders' : 'carts';
+    const graceSeconds = { carts: ONE_DAY_S, orders: TEN_DAYS_S, [shortGraceTable]: SHORT_GRACE_S };
+    const shop = await Shop.open(drill, via, { replicas: 3, graceSeconds });
+    await shop.write(idsFrom(1, 6), { via, consistency: 'ALL', when: 'at first' });
+    links.isolate(lagging.name);
+    await waitForFailureDetection(drill, lagging, BEYOND_HINT_WINDOW);
+    await shop.write(idsFrom(11, 3), {
+      via,
+      consistency: 'QUORUM',
+      when: `while ${lagging.name} was cut off`,
+    });
+    // With the short grace on `carts`, only the ticket distinguishes this scenario from B1.
+    const simulatesLongAbsence = shortGraceTable === 'carts';
+    const awaySince = new Date(Date.now() - (simulatesLongAbsence ? TWO_DAYS_MS : 0)).toISOString();
+    await away.crash();
+    links.heal();
+    drill.note(`${lagging.name} was cut off for a while; then ${away.name} has lost its power`);
+    await Promise.all([
+      waitForFailureDetection(drill, away, BEYOND_HINT_WINDOW),
+      drill.cluster.settled([via, lagging]),
+    ]);
+    await shop.delete(idsFrom(1, 3), {
+      via,
+      consistency: 'QUORUM',
+      when: `while ${away.name} was down`,
+    });
+    await purgeTombstones(drill, [via, lagging], `${KEYSPACE}.${shortGraceTable}`);
+    drill.note(`rows were deleted, and ${shortGraceTable} has dropped its tombstones`);
+    if (simulatesLongAbsence) {
+      await shop.setGrace(via, shortGraceTable, ONE_DAY_S);
+      drill.note(
+        `${away.name} has been away for two days; the grace of ${shortGraceTable} is one day`,
+      );
+    }
+    await repairWithTicket(drill, { task: 'return', node: away.name, awaySince });
+    await expectMembers(drill, nodes);
+    await shop.expectStored(nodes);
+  },
+};
+
+export default [withinGrace, beyondGrace];

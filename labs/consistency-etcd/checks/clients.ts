@@ -1,0 +1,29 @@
+/**
+ * Models of clients that use serializable reads, and reject an answer that is older than a revision
+ * that they remember.
+ */
+import type { Operation } from '../../consistency/contract.ts';
+import { writes } from '../../consistency/record.ts';
+
+/** Whether a read requires at least the revision of an earlier operation of the same client. */
+export type SessionPolicy = (earlier: Operation, read: Operation) => boolean;
+
+export const SESSION_POLICIES = {
+  nothing: () => false,
+  'their writes': writes,
+  'each key': (earlier, read) =>
+    earlier.do.some(({ key }) => read.do.some((action) => action.key === key)),
+  everything: () => true,
+} satisfies Record<string, SessionPolicy>;
+
+export function createClients(remembers: SessionPolicy) {
+  const past: { operation: Operation; revision: number }[] = [];
+  return {
+    learn: (operation: Operation, revision: number) => void past.push({ operation, revision }),
+    accepts: (read: Operation, atRevision: number) =>
+      !past.some(
+        ({ operation, revision }) =>
+          operation.client === read.client && revision > atRevision && remembers(operation, read),
+      ),
+  };
+}

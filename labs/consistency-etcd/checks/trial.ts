@@ -1,0 +1,100 @@
+/**
+ * The lab's one kind of scenario: an experiment must show a violation with serializable reads, and
+ * none with linearizable reads.
+ */
+import type { Drill, Failure, ServerScenario } from 'faultlab';
+import type { Experiment, Guarantee } from '../../consistency/contract.ts';
+import { acquitted, emptyControl, malformed } from '../../consistency/findings.ts';
+import { NODES, whyMalformed } from '../../consistency/form.ts';
+import { folded, isOk, type Recorded, reads } from '../../consistency/record.ts';
+import { judge } from '../../consistency/verdict.ts';
+import { SESSION_POLICIES } from './clients.ts';
+import { runExperiment } from './perform.ts';
+import { SINGLE_SEED } from './seeds.ts';
+
+const BUDGET = { operationsMax: 12, faultsMax: 3, hasTransactions: false };
+
+interface Trial extends Pick<ServerScenario, 'id' | 'title' | 'points' | 'lookAt'> {
+  /** The name of the submission's function that returns the experiment. */
+  readonly experiment: string;
+  readonly remember: keyof typeof SESSION_POLICIES;
+  readonly claim: Guarantee;
+}
+
+export function defineTrial(trial: Trial): ServerScenario<'etcd'> {
+  const { id, title, points, lookAt } = trial;
+  return {
+    id,
+    title,
+    points,
+    lookAt,
+    nodes: NODES.length,
+    seeds: SINGLE_SEED,
+    run: (drill) => runTrial(drill, trial),
+  };
+}
+
+async function runTrial(drill: Drill<'etcd'>, trial: Trial): Promise<void> {
+  const experiment = await drill.call<Experiment>(trial.experiment);
+  const problem =
+    whyMalformed(experiment, trial.experiment, BUDGET) ??
+    whyNotOnEtcd(experiment, trial.experiment);
+  if (problem !== undefined) drill.fail(malformed(problem));
+  const { serializable, linearizable } = await runExperiment(
+    drill,
+    experiment,
+    SESSION_POLICIES[trial.remember],
+  );
+
+  const control = judge(linearizable, 'linearizable');
+  if (control.type === 'broken')
+    throw new Error(`linearizable reads were convicted: ${control.proof.join(' ')}`);
+  const verdict = judge(serializable, trial.claim);
+  // The kind is not `liveness`, because a busy machine explains none of these failures.
+  if (verdict.type !== 'broken')
+    drill.fail({ ...noViolationFailure(serializable, trial), kind: 'contract' });
+  const empty = emptyControl(linearizable, 'etcd with linearizable reads');
+  if (empty !== undefined)
+    drill.fail({
+      ...empty,
+      kind: 'contract',
+      lookAt: 'do a write and a read go to a member that has a majority?',
+    });
+
+  const linearizableReads = linearizable.operations.filter(reads);
+  const availability = `Linearizable reads held; ${linearizableReads.filter(isOk).length} of ${linearizableReads.length} got an answer.`;
+  for (const text of [...verdict.proof, availability])
+    for (const line of folded(text, { width: 74, indent: 2 })) drill.reportMetric(line);
+}
+
+function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undefined {
+  const other = faults.findIndex((fault) => fault.do !== 'isolate');
+  return other < 0
+    ? undefined
+    : `${name}.faults[${other}].do is "${faults[other]!.do}"; allowed on etcd: isolate`;
+}
+
+function noViolationFailure(
+  recorded: Recorded,
+  { experiment, remember, claim, lookAt }: Trial,
+): Failure {
+  const store = `etcd with clients that remember ${remember}`;
+  const failure = {
+    lookAt,
+    ...acquitted(recorded, { experiment, store, claim, needsFault: true }),
+  };
+  const refused = recorded.operations.find(({ answer }) => answer.outcome === 'fail');
+  if (refused === undefined) {
+    if (failure.ruleId !== 'blame-unclear') return failure;
+    return {
+      ...failure,
+      lookAt: `${failure.lookAt} An old value may be a write that was applied late; a read that returns nothing leaves no such doubt.`,
+    };
+  }
+  return {
+    ...failure,
+    ruleId: 'stale-answer-refused',
+    evidence: `${experiment} does not convict ${store}: in operation ${refused.id}, ${refused.client} noticed that ${refused.node} was behind`,
+    lookAt,
+  };
+}

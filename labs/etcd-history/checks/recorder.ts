@@ -1,0 +1,105 @@
+/** Part A: the submission's client, and a rival that reads and writes the same keys. Both go into one history. */
+import {
+  allowOnly,
+  BRIEFLY,
+  type EtcdDrill,
+  type EtcdServer,
+  OF_CLIENTS,
+  read,
+  surely,
+} from '../../kit/etcd.ts';
+import type { Operation, Result } from '../contract.ts';
+import { History } from './history.ts';
+
+/** An election can spoil one try, but not so many in a row. */
+const TRIES = 8;
+
+function isResult({ kind }: Operation, result: Result | undefined): result is Result {
+  if (result?.outcome !== 'ok') return result?.outcome === 'fail' || result?.outcome === 'unknown';
+  if (kind === 'get') return typeof result.value === 'string';
+  return kind !== 'cas' || typeof result.done === 'boolean';
+}
+
+export class Recorder {
+  readonly #drill: EtcdDrill;
+  readonly #history: History;
+  readonly #rival: EtcdServer;
+
+  /** `rival` is the member that the rival asks. */
+  constructor(drill: EtcdDrill, rival: EtcdServer) {
+    this.#drill = drill;
+    this.#history = new History();
+    this.#rival = rival;
+    allowOnly(drill, OF_CLIENTS);
+  }
+
+  perform({ name }: EtcdServer, operation: Operation): Promise<Result> {
+    return this.#history.record('you', operation, async () => {
+      const result = await this.#drill.call<Result | undefined>('perform', [name, operation]);
+      if (isResult(operation, result)) {
+        if (result.outcome !== 'ok')
+          this.#drill.note(`you call the ${operation.kind} of ${operation.key}: ${result.outcome}`);
+        return result;
+      }
+      return this.#drill.fail({
+        kind: 'contract',
+        ruleId: 'no-result',
+        rule: 'perform resolves to an outcome; an ok get has a value, an ok cas has done (contract, Result)',
+        evidence: `for ${JSON.stringify(operation)} it gave ${JSON.stringify(result)}`,
+        lookAt: 'what does a get of a missing key give, and what a cas that did not match?',
+      });
+    });
+  }
+
+  /** Checks that an operation succeeds on a healthy member. `attempt` performs it once. */
+  async expectOk(
+    node: EtcdServer,
+    operation: Operation,
+    attempt = () => this.perform(node, operation),
+  ): Promise<void> {
+    for (let tries = 0; tries < TRIES; tries++) {
+      if ((await attempt()).outcome === 'ok') return;
+      await read(this.#drill, node, 'any');
+    }
+    this.#drill.fail({
+      ruleId: 'calm-is-ok',
+      rule: 'An operation whose requests are answered is ok (handout, The contract)',
+      evidence: `${node.name} is healthy, and ${JSON.stringify(operation)} was not ok in ${TRIES} tries`,
+      lookAt:
+        'is a comparison that does not hold a failure, an answer, or a reason to begin again?',
+    });
+  }
+
+  async rivalReads(key: string): Promise<void> {
+    await this.#history.record('rival', { kind: 'get', key }, async () => {
+      return { outcome: 'ok', value: (await read(this.#drill, this.#rival, key))?.value ?? '' };
+    });
+  }
+
+  /** Each try is an operation of its own. */
+  async rivalWrites(key: string, value: string): Promise<void> {
+    await surely(this.#drill, `a write of ${key}`, () =>
+      this.#history.record('rival', { kind: 'put', key, value }, async () => {
+        await this.#rival.client.put(key, value, BRIEFLY);
+        return { outcome: 'ok' };
+      }),
+    );
+  }
+
+  async expectLinearizable(lookAt: string): Promise<void> {
+    const { verdict, summary, grounds } = this.#history.check();
+    await this.#drill.assume('a verdict of the checker', async () => verdict !== 'undecided', {
+      withinMs: 0,
+    });
+    const explanation =
+      grounds.type === 'contradiction'
+        ? { evidence: grounds.sentence, picture: grounds.picture }
+        : { evidence: summary };
+    this.#drill.expect(verdict === 'ok', {
+      ruleId: 'honest-record',
+      rule: 'etcd is linearizable, so an honest record of it is, too (handout, The contract)',
+      ...explanation,
+      lookAt,
+    });
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Part B: compares the calls that a mirror made on its copy with the changes that really happened.
+ */
+import type { Violation } from 'faultlab';
+import type { Listing, WatchEvent } from 'faultlab/etcd';
+
+/**
+ * A call on the copy. At that time, etcd had compacted all changes before revision `compactedAt`.
+ */
+export type CopyCall =
+  | { readonly type: 'reset'; readonly listing: Listing; readonly compactedAt: number }
+  | { readonly type: 'apply'; readonly event: WatchEvent };
+
+export type AuditResult =
+  /** `next` is the first change that the copy lacks. */
+  | { readonly type: 'ok'; readonly next: WatchEvent | undefined }
+  | { readonly type: 'violated'; readonly violation: Violation };
+
+export function formatEvent(event: WatchEvent | undefined): string {
+  if (!event) return 'nothing';
+  return `${event.type} ${event.key}${event.value ? ` = ${event.value}` : ''} (revision ${event.revision})`;
+}
+
+/** The keys that exist after these changes. */
+export function stateAfter(changes: readonly WatchEvent[]): WatchEvent[] {
+  return [...new Map(changes.map((change) => [change.key, change])).values()].filter(
+    ({ type }) => type === 'put',
+  );
+}
+
+const formatEntries = (entries: readonly { key: string; value: string }[]) =>
+  entries
+    .map(({ key, value }) => `${key} = ${value}`)
+    .sort()
+    .join(', ') || 'nothing';
+
+const violated = (violation: Violation): AuditResult => ({ type: 'violated', violation });
+
+export function audit(calls: readonly CopyCall[], changes: readonly WatchEvent[]): AuditResult {
+  /** How many of the changes the copy has. */
+  let count = 0;
+  for (const [i, call] of calls.entries()) {
+    if (call.type === 'apply') {
+      const [got, wanted] = [formatEvent(call.event), formatEvent(changes[count++])];
+      if (got === wanted) continue;
+      return violated({
+        ruleId: 'each-change-once',
+        rule: 'The copy gets each change once, in order (contract, Copy)',
+        evidence: `it got ${got}; the next change was ${wanted}`,
+        lookAt: 'up to which revision was the copy complete, and at which did your watch begin?',
+      });
+    }
+    const { listing, compactedAt } = call;
+    const reached = changes[count - 1]?.revision ?? 0;
+    if (i > 0 && compactedAt <= reached) {
+      return violated({
+        ruleId: 'needless-reset',
+        rule: 'The copy is reset only when the changes that it lacks have been compacted (contract, Copy)',
+        evidence: `it was at revision ${reached}, and etcd still had all changes since`,
+        lookAt: 'what does a listing say about a key that came and went in the meantime?',
+      });
+    }
+    const before = changes.filter(({ revision }) => revision <= listing.revision);
+    const [got, wanted] = [formatEntries(listing.entries), formatEntries(stateAfter(before))];
+    if (got !== wanted || before.length < count) {
+      return violated({
+        ruleId: 'true-listing',
+        rule: 'A reset gives the keys as they were at its revision, and never goes back (handout, The contract)',
+        evidence: `the copy was at revision ${reached}, and got ${got} for revision ${listing.revision}; etcd had ${wanted}`,
+        lookAt: 'do the entries and the revision come from one answer?',
+      });
+    }
+    count = before.length;
+  }
+  return { type: 'ok', next: changes[count] };
+}

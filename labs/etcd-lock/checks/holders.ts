@@ -1,0 +1,111 @@
+/** Part A: the workers that take the submission's lock, and the checks of each single call. */
+import { EtcdError } from 'faultlab';
+import {
+  allowOnly,
+  besides,
+  bySeed,
+  type EtcdDrill,
+  type EtcdServer,
+  OF_CLIENTS,
+  read,
+  surely,
+} from '../../kit/etcd.ts';
+import { type Hold, LOCK_KEY } from '../contract.ts';
+
+/** Long enough never to expire during a run: the scenario decides when a lease ends. */
+const LONG_TTL_SECONDS = 600;
+
+export class Holders {
+  /** The members that the worker and its rival talk to. */
+  readonly workerNode: EtcdServer;
+  readonly rivalNode: EtcdServer;
+  readonly #drill: EtcdDrill;
+
+  constructor(drill: EtcdDrill) {
+    this.#drill = drill;
+    this.workerNode = bySeed(drill, drill.cluster.nodes);
+    [this.rivalNode] = besides(drill, this.workerNode);
+    allowOnly(drill, OF_CLIENTS);
+  }
+
+  async tryAcquire({ name }: EtcdServer, ttlSeconds = LONG_TTL_SECONDS): Promise<Hold | undefined> {
+    const hold = await this.#drill.call<Hold | undefined>('acquire', [name, ttlSeconds]);
+    this.#drill.expect(
+      hold === undefined || (typeof hold?.lease === 'string' && Number.isFinite(hold.token)),
+      {
+        kind: 'contract',
+        ruleId: 'no-hold',
+        rule: 'acquire resolves to a lease and a token, or to undefined (contract, Hold)',
+        evidence: `it gave ${JSON.stringify(hold)}`,
+        lookAt: 'what does the holder need later, to prove who it is?',
+      },
+    );
+    return hold;
+  }
+
+  /** Takes a lock that is free. */
+  async expectAcquire(node: EtcdServer): Promise<Hold> {
+    return this.expectGranted(await this.tryAcquire(node));
+  }
+
+  async expectGranted(hold: Hold | undefined): Promise<Hold> {
+    const key = await this.lockKey();
+    if (hold === undefined) {
+      return this.#drill.fail({
+        ruleId: 'free-is-granted',
+        rule: 'A lock that nobody holds is granted (handout, The contract)',
+        evidence: `acquire gave undefined; the key ${LOCK_KEY} ${key ? 'is there, and nobody knows that it is theirs' : 'is not there'}`,
+        lookAt: 'who has written that key, or why has nobody?',
+      });
+    }
+    this.#drill.expect(key?.lease === hold.lease, {
+      ruleId: 'key-has-lease',
+      rule: 'The key of the lock is there, with the lease of its holder (handout, The contract)',
+      evidence: `the holder has lease ${hold.lease}; the key ${key ? `has ${key.lease ?? 'none'}` : 'is not there'}`,
+      lookAt: 'who may remove that key, and who does when its holder has died?',
+    });
+    return hold;
+  }
+
+  lockKey() {
+    return read(this.#drill, this.rivalNode, LOCK_KEY);
+  }
+
+  /** Revokes the lease, as etcd's leader does when a lease expires. */
+  async expireLease({ lease }: Hold): Promise<void> {
+    await surely(this.#drill, 'the lease to end', () =>
+      this.rivalNode.client.revoke(lease).catch((error) => {
+        if (!(error instanceof EtcdError && error.code === 'refused')) throw error;
+      }),
+    );
+    await this.waitUntilApplied();
+  }
+
+  /** Waits until every member has applied all that has happened. */
+  async waitUntilApplied(): Promise<void> {
+    for (const node of this.#drill.cluster.nodes) await read(this.#drill, node, LOCK_KEY);
+  }
+
+  /** Checks that the holder can release the lock. */
+  async expectRelease(node: EtcdServer, hold: Hold): Promise<void> {
+    await this.#drill.call('release', [node.name, hold]);
+    this.#drill.expect((await this.lockKey())?.lease !== hold.lease, {
+      ruleId: 'release-frees',
+      rule: 'release frees the lock (handout, The contract)',
+      evidence: `release has returned, and the key ${LOCK_KEY} still has the lease of token ${hold.token}`,
+      lookAt: 'which request removes the key, and was it answered?',
+    });
+  }
+
+  /** Checks that the holder can write. */
+  async expectWrite(node: EtcdServer, hold: Hold, key: string, value: string): Promise<void> {
+    const answer = await this.#drill.call('write', [node.name, hold, key, value]);
+    const found = (await read(this.#drill, node, key))?.value;
+    this.#drill.expect(answer === true && found === value, {
+      ruleId: 'holder-writes',
+      rule: 'The write of the holder happens, and resolves to true (handout, The contract)',
+      evidence: `write of "${value}" gave ${JSON.stringify(answer)}, and ${key} holds ${JSON.stringify(found)}`,
+      lookAt: 'was your request answered, and does its comparison fit the key of the lock?',
+    });
+  }
+}

@@ -1,0 +1,257 @@
+/** Members of a real consumer group, each a process with the submission in it, and the orders that keep them busy. */
+import { GROUP, type Transaction } from '../contract.ts';
+import { CheckedLedger } from './ledger.ts';
+import {
+  createTopic,
+  errorOf,
+  type KafkaDrill,
+  LONG_TIMEOUT,
+  restrictToClient,
+  retryStep,
+  ScenarioProducer,
+} from './steps.ts';
+
+const PARTITIONS = [0, 1, 2, 3];
+const ORDER_EVERY_MS = 500;
+
+export interface Member {
+  readonly name: string;
+  readonly program: Awaited<ReturnType<KafkaDrill['open']>>;
+  /** The partitions in the last answer to a heartbeat. */
+  assigned: readonly number[];
+  readonly everAssigned: Set<number>;
+  /** How often it has booked an order of a partition that was assigned to it. */
+  bookings: number;
+  isDead: boolean;
+  /** Sees each transaction that would book an order, and may take it over. */
+  intercept?: ((transaction: Transaction) => Promise<boolean> | undefined) | undefined;
+}
+
+/** A transaction on its way to the ledger. */
+export interface HeldTransaction {
+  readonly orders: readonly string[];
+  /** Delivers it to the ledger, at most once. The member gets no answer yet. */
+  arrive(): void;
+  /** Delivers it, and answers the member. */
+  answer(): void;
+}
+
+export class Group {
+  readonly #drill: KafkaDrill;
+  readonly #producer: ScenarioProducer;
+  readonly #ledger: CheckedLedger;
+  readonly #members: Member[] = [];
+  readonly #refused = new Set<string>();
+  #crash: unknown;
+  #nextOrderAtMs = 0;
+
+  private constructor(drill: KafkaDrill) {
+    this.#drill = drill;
+    this.#producer = new ScenarioProducer(drill, drill.node('n1'));
+    this.#ledger = new CheckedLedger(this.#producer.logs);
+  }
+
+  /** Creates a group without members, with the first orders already in the topic. */
+  static async open(drill: KafkaDrill): Promise<Group> {
+    await createTopic(
+      drill,
+      PARTITIONS.map(() => ['n1']),
+    );
+    await retryStep(drill, 'the group to have a coordinator', () =>
+      drill.node('n1').client.coordinator(GROUP),
+    );
+    const group = new Group(drill);
+    await group.#produceMore();
+    restrictToClient(drill, {
+      async heartbeat({ args }, perform) {
+        group.#refuseFirst('heartbeat', 'COORDINATOR_LOAD_IN_PROGRESS');
+        return group.#observeHeartbeat(args[0], await perform());
+      },
+      async fetch(_, perform) {
+        group.#refuseFirst('fetch', 'NOT_LEADER_OR_FOLLOWER');
+        return perform();
+      },
+    });
+    return group;
+  }
+
+  /**
+   * Refuses the first request of a kind. A broker that has just started sometimes does that; here
+   * it always happens, so that no verdict depends on luck.
+   */
+  #refuseFirst(request: string, code: string): void {
+    if (this.#refused.has(request)) return;
+    this.#refused.add(request);
+    this.#note(`n1 refuses the first ${request}`);
+    throw errorOf('n1', code, 'the broker is still loading');
+  }
+
+  #observeHeartbeat(heartbeat: unknown, answer: unknown): unknown {
+    const sender = heartbeat as { group: string; member: string };
+    const member = this.#members.find(
+      ({ name }) => sender.group === GROUP && sender.member === name,
+    );
+    if (member === undefined) return answer;
+    const { partitions } = answer as { partitions: number[] };
+    if (partitions.join() !== member.assigned.join())
+      this.#note(`${member.name} is given partitions [${partitions.join(', ')}]`);
+    member.assigned = partitions;
+    for (const partition of partitions) member.everAssigned.add(partition);
+    return answer;
+  }
+
+  /** Annotates the story, which ends with the first violation. */
+  #note(text: string): void {
+    if (this.#ledger.violation === undefined) this.#drill.note(text);
+  }
+
+  async join(): Promise<Member> {
+    const drill = this.#drill;
+    const name = `c${this.#members.length + 1}`;
+    const program = await drill.open();
+    const member: Member = {
+      name,
+      program,
+      assigned: [],
+      everAssigned: new Set(),
+      bookings: 0,
+      isDead: false,
+    };
+    this.#members.push(member);
+    const ledger = drill.lend(`ledger for ${name}`, {
+      get: (key: string) => this.#ledger.get(key),
+      transact: (transaction: Transaction) => {
+        const wouldBook =
+          this.#partitionsOf(transaction).length > 0 && this.#ledger.allows(transaction);
+        return (
+          (wouldBook ? member.intercept?.(transaction) : undefined) ??
+          this.#transact(member, transaction)
+        );
+      },
+    });
+    const failOnReturn = () =>
+      drill.fail({
+        kind: 'contract',
+        ruleId: 'member-ends',
+        rule: 'consume runs until its process is ended (handout, The contract)',
+        evidence: `consume of ${name} has returned`,
+        lookAt: 'who books the orders that come later?',
+      });
+    drill
+      .call('consume', [name, ledger], { program, withinMs: 3_600_000 })
+      .then(failOnReturn)
+      .catch((error) => {
+        if (!member.isDead) this.#crash ??= error;
+      });
+    return member;
+  }
+
+  #partitionsOf({ book = [] }: Transaction): number[] {
+    if (!Array.isArray(book))
+      throw new Error(`book takes a list of orders, and got ${JSON.stringify(book)}`);
+    return book.map((order) => this.#ledger.partitionOf(order));
+  }
+
+  #transact(member: Member, transaction: Transaction): boolean {
+    if (!this.#ledger.allows(transaction)) return false;
+    const partitions = this.#partitionsOf(transaction);
+    const foreign = partitions.find((partition) => !member.everAssigned.has(partition));
+    if (foreign !== undefined) {
+      this.#ledger.violation ??= {
+        ruleId: 'not-assigned',
+        rule: 'A member books only for partitions that the group has given to it (handout, The contract)',
+        evidence: `${member.name} booked for partition ${foreign}, which ${GROUP} has never given to a member of this name`,
+        lookAt: 'under which names does it send heartbeats, and what do the answers say?',
+      };
+    }
+    if (partitions.some((partition) => member.assigned.includes(partition))) member.bookings++;
+    this.#ledger.apply(member.name, transaction);
+    return true;
+  }
+
+  async kill(member: Member): Promise<void> {
+    member.isDead = true;
+    await member.program.close();
+  }
+
+  /** Freezes a member at its next booking, or at the booking of `order` if that is given. */
+  async hold(member: Member, order?: string): Promise<HeldTransaction> {
+    let held: HeldTransaction | undefined;
+    member.intercept = (transaction) => {
+      const orders = transaction.book ?? [];
+      if (order !== undefined && !orders.includes(order)) return undefined;
+      member.intercept = undefined;
+      member.program.signal('SIGSTOP');
+      let result: boolean | undefined;
+      const arrive = () => {
+        result ??= this.#transact(member, transaction);
+        return result;
+      };
+      return new Promise((resolve) => {
+        const answer = () => {
+          resolve(arrive());
+          // The assignment from before the pause may be out of date.
+          member.assigned = [];
+          member.program.signal('SIGCONT');
+        };
+        held = { orders, arrive, answer };
+      });
+    };
+    await this.#produceUntil(
+      `${member.name} has not booked ${order ?? 'anything new'}`,
+      () => held !== undefined,
+    );
+    return held as HeldTransaction;
+  }
+
+  /** Checks that each member books a new order of a partition that is assigned to it. */
+  async expectProgress(...members: readonly Member[]): Promise<void> {
+    for (const member of members) {
+      const before = member.bookings;
+      await this.#produceUntil(
+        `${member.name} has not booked anything new`,
+        () => member.bookings > before,
+      );
+    }
+  }
+
+  /** A last order for each partition shows whether one before it was skipped. */
+  async expectAllBooked(): Promise<void> {
+    await this.#produceMore();
+    await this.#until('not all orders are booked', async () => this.#ledger.waiting.length === 0);
+  }
+
+  async #produceMore(): Promise<void> {
+    for (const partition of PARTITIONS)
+      await this.#producer.produce(this.#drill.draw.int(1, 2), partition);
+    this.#nextOrderAtMs = this.#drill.nowMs + ORDER_EVERY_MS;
+  }
+
+  #produceUntil(failureEvidence: string, isDone: () => boolean): Promise<void> {
+    return this.#until(failureEvidence, async () => {
+      if (!isDone() && this.#drill.nowMs >= this.#nextOrderAtMs) await this.#produceMore();
+      return isDone();
+    });
+  }
+
+  #until(failureEvidence: string, isDone: () => Promise<boolean>): Promise<void> {
+    const poll = async () => {
+      const done = await isDone();
+      if (this.#ledger.violation) this.#drill.fail(this.#ledger.violation);
+      if (this.#crash) throw this.#crash;
+      return done;
+    };
+    const describeAssignments = () =>
+      this.#members
+        .filter(({ isDead }) => !isDead)
+        .map(({ name, assigned }) => `${name} has [${assigned.join(', ')}]`);
+    const idle = {
+      ruleId: 'member-idle',
+      rule: 'Every member gets its share, and every order is booked (handout, The contract)',
+      evidence: () =>
+        `${failureEvidence}; ${describeAssignments().join(', ')}, and ${this.#ledger.waiting.length} orders wait`,
+      lookAt: 'what does each member say in its heartbeats, and what does it do after a refusal?',
+    };
+    return this.#drill.eventually(poll, idle, LONG_TIMEOUT);
+  }
+}

@@ -1,0 +1,66 @@
+/** The ledger of part C, and the rules for what may be booked in it. */
+import type { Violation } from 'faultlab';
+import type { Transaction } from '../contract.ts';
+
+export class CheckedLedger {
+  /** The first rule that was broken. */
+  violation: Violation | undefined;
+  readonly #numbers = new Map<string, number>();
+  readonly #bookedBy = new Map<string, string>();
+  readonly #logs: readonly (readonly string[])[];
+
+  /** `logs` holds the orders of each partition, and may grow later. */
+  constructor(logs: readonly (readonly string[])[]) {
+    this.#logs = logs;
+  }
+
+  get waiting(): string[] {
+    return this.#logs.flat().filter((order) => !this.#bookedBy.has(order));
+  }
+
+  get(key: string): number {
+    return this.#numbers.get(String(key)) ?? 0;
+  }
+
+  /** @throws {Error} to the submission, if the string is not an order */
+  partitionOf(order: string): number {
+    const partition = this.#logs.findIndex((log) => log.includes(order));
+    if (partition >= 0) return partition;
+    throw new Error(
+      `${JSON.stringify(order)} is no order: book takes a list of the values of records`,
+    );
+  }
+
+  allows({ onlyIf = {} }: Transaction): boolean {
+    return Object.entries(onlyIf).every(([key, value]) => this.get(key) === value);
+  }
+
+  apply(member: string, { book = [], set = {} }: Transaction): void {
+    for (const order of book) {
+      this.violation ??= this.#violationOf(member, order);
+      this.#bookedBy.set(order, member);
+    }
+    for (const [key, value] of Object.entries(set)) this.#numbers.set(key, value);
+  }
+
+  #violationOf(member: string, order: string): Violation | undefined {
+    const partition = this.partitionOf(order);
+    const booking = `${member} booked ${order} of partition ${partition}`;
+    if (this.#bookedBy.has(order)) {
+      return {
+        ruleId: 'booked-twice',
+        rule: 'No order is booked twice (handout, The contract)',
+        evidence: `${booking}, which ${this.#bookedBy.get(order)} had booked`,
+        lookAt: 'what could have told the ledger, at this very moment, that the order was done?',
+      };
+    }
+    const due = this.#logs[partition]?.find((other) => !this.#bookedBy.has(other));
+    if (due === order) return undefined;
+    return {
+      ruleId: 'order-skipped',
+      rule: 'The orders of a partition are booked in turn, without a gap (handout, The contract)',
+      evidence: `${booking}, and nobody has booked ${due} before it`,
+      lookAt: 'where did this member begin to read, and who had written down that offset?',
+    };
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * Steps that all parts share: retries that outlast a leader change, and the scenario's own
+ * producer.
+ */
+import { type Drill, KafkaError, type ServerOf, sleep, type Violation } from 'faultlab';
+import { ORDERS, TOPIC } from '../contract.ts';
+import { describePartition } from '../feedback/format.ts';
+
+export type KafkaDrill = Drill<'kafka'>;
+export type Broker = ServerOf<'kafka'>;
+type Interceptor = NonNullable<Parameters<KafkaDrill['intercept']>[0]>;
+
+/** n4 is the controller, and nothing happens to it. */
+export const THREE_BROKERS = { nodes: 4, cluster: { hasControllerApart: true } };
+
+export const LONG_TIMEOUT = { withinMs: 30_000 };
+const PAUSE_MS = 100;
+
+/** Rotates the items by the seed: seeds 1, 2 and 3 begin with the first, second and third. */
+export function rotated<T>({ seed }: KafkaDrill, ...items: [T, T, T]): [T, T, T] {
+  return items.map((_, i) => items.at((seed - 1 + i) % items.length)) as [T, T, T];
+}
+
+/** An error that the scenario returns instead of a broker's answer. */
+export const errorOf = (node: string, code: string, message: string) =>
+  new KafkaError({ code, message: `${node}: ${code}: ${message}` });
+
+/** Repeated attempts at a step. An attempt fails if it returns false or throws a `KafkaError`. */
+class Attempts<T> {
+  result: T | false = false;
+  lastError = 'not yet';
+  readonly #step: () => Promise<T | false>;
+
+  constructor(step: () => Promise<T | false>) {
+    this.#step = step;
+  }
+
+  readonly next = async (): Promise<boolean> => {
+    this.result = await this.#step().catch((error) => {
+      if (!(error instanceof KafkaError)) throw error;
+      this.lastError = error.message;
+      return false as const;
+    });
+    if (this.result === false) await sleep(PAUSE_MS);
+    return this.result !== false;
+  };
+}
+
+/** Retries a step of the scenario. The run is undecided if it never succeeds. */
+export async function retryStep<T>(
+  drill: KafkaDrill,
+  what: string,
+  step: () => Promise<T | false>,
+): Promise<T> {
+  const attempts = new Attempts(step);
+  await drill.assume(what, attempts.next, { ...LONG_TIMEOUT, seen: () => attempts.lastError });
+  return attempts.result as T;
+}
+
+/** Retries a check of the partition. The run fails if it never succeeds. */
+export async function expectEventually<T>(
+  drill: KafkaDrill,
+  violation: Omit<Violation, 'evidence'>,
+  step: () => Promise<T | false>,
+): Promise<T> {
+  const attempts = new Attempts(step);
+  await drill.eventually(
+    attempts.next,
+    { ...violation, evidence: () => describePartition(drill) },
+    LONG_TIMEOUT,
+  );
+  return attempts.result as T;
+}
+
+/** The orders that a consumer reads, once the leader's whole log is committed. */
+export function readOrders(drill: KafkaDrill): Promise<string[]> {
+  const violation = {
+    ruleId: 'orders-readable',
+    rule: 'The partition has a leader, whose whole log can be read (handout, The contract)',
+    lookAt: 'who may lead, and are enough replicas in sync to commit?',
+  };
+  return expectEventually(drill, violation, async () => {
+    const end = await (await drill.cluster.leaderOf(ORDERS)).client.logEnd(ORDERS);
+    const records = await drill.cluster.read(ORDERS);
+    return records.length >= end && records.map(({ value }) => value);
+  });
+}
+
+export async function createTopic(
+  drill: KafkaDrill,
+  replicas: readonly (readonly string[])[],
+  topic = TOPIC,
+): Promise<void> {
+  const { client } = drill.node('n1');
+  await retryStep(drill, `the topic ${topic} to be made`, async () => {
+    if (!(await client.topics()).includes(topic)) await client.createTopic(topic, { replicas });
+    return drill.cluster.read({ topic, partition: 0 });
+  });
+}
+
+/** The scenario's own producer. It writes each order exactly once. */
+export class ScenarioProducer {
+  /**
+   * The orders of each partition. An order is added before it is sent, at the offset that it will
+   * have.
+   */
+  readonly logs: string[][] = [];
+  readonly #drill: KafkaDrill;
+  readonly #leader: Broker;
+  #id: number | undefined;
+
+  constructor(drill: KafkaDrill, leader: Broker) {
+    this.#drill = drill;
+    this.#leader = leader;
+  }
+
+  get all(): string[] {
+    return this.logs.flat();
+  }
+
+  async produce(count: number, partition = 0): Promise<void> {
+    const { name, client } = this.#leader;
+    this.logs[partition] ??= [];
+    for (let i = 0; i < count; i++) {
+      const order = `order-${this.all.length + 1}`;
+      const sequence = this.logs[partition].push(order) - 1;
+      await retryStep(this.#drill, `${name} to acknowledge ${order}`, async () => {
+        this.#id ??= await client.newProducerId();
+        const producer = { id: this.#id, sequence };
+        return client.produce({ topic: TOPIC, partition }, order, { acks: 'all', producer });
+      });
+    }
+  }
+}
+
+const OPERATOR_REQUESTS = ['start', 'stop', 'restart', 'format', 'run', 'remove', 'writeFile'];
+
+/**
+ * Forbids the submission to change a machine from now on, and passes the named kinds of request
+ * through `interceptors`.
+ */
+export function restrictToClient(
+  drill: KafkaDrill,
+  interceptors: Readonly<Record<string, Interceptor>> = {},
+): void {
+  drill.intercept(async (request, perform) => {
+    if (OPERATOR_REQUESTS.includes(request.op))
+      throw new Error(
+        `${request.op} is for an operator: in this part you only send requests to Kafka`,
+      );
+    const interceptor = Object.hasOwn(interceptors, request.op)
+      ? interceptors[request.op]
+      : undefined;
+    return interceptor ? interceptor(request, perform) : perform();
+  });
+}

@@ -1,0 +1,213 @@
+/** Part A: the disk is full, and the primary is down. */
+import { type Drill, type PgServer, type ServerScenario, sleep } from 'faultlab';
+import {
+  caughtUpCondition,
+  DISK_MB,
+  formatPercent,
+  freeShare,
+  SETTINGS,
+  siblingPath,
+  slotsOf,
+  walMb,
+  writeWal,
+} from '../checks/disk.ts';
+
+const LOOK_AT = 'what on this disk is not PostgreSQL’s, and for whom is the rest kept?';
+const WAL_MB_MAX = 24;
+/**
+ * The standby is cut off when this much space is left, so only the primary has the WAL that
+ * follows.
+ */
+const CUT_OFF_AT_MB = 14;
+
+const CORE_FILES = Array.from({ length: 24 }, (_, i) => `core.${4711 + i}`);
+
+interface DiskLayout {
+  readonly orphanSlot: string;
+  readonly disposable: string;
+  readonly needed: string;
+}
+
+function layoutOf(seed: number): DiskLayout {
+  const [disposable = '', needed = ''] =
+    seed % 2 === 1 ? ['dump-2019.sql', 'exports.csv'] : ['exports.csv', 'dump-2019.sql'];
+  return { orphanSlot: ['reports', 'n3', 'old_standby'][seed % 3] as string, disposable, needed };
+}
+
+/** Creates the files next to the data directory, and the NOTES file that describes them. */
+async function createFiles({ cluster }: Drill, { disposable, needed }: DiskLayout): Promise<void> {
+  const { primary } = cluster;
+  for (const name of [disposable, needed]) {
+    await primary.sql(
+      `COPY (SELECT repeat('x', 1000000) FROM generate_series(1, 6)) TO '${siblingPath(primary, name)}'`,
+    );
+  }
+  const cores = CORE_FILES.map((name) => `file  ${name}  may go`);
+  const notes = [
+    ...cores,
+    `file  ${disposable}  may go`,
+    `file  ${needed}  needed`,
+    'slot  n2  the standby n2',
+  ];
+  await primary.writeFile(siblingPath(primary, 'NOTES'), `${notes.sort().join('\n')}\n`);
+}
+
+/** Writes until the server is down and cannot be started. */
+async function fillDisk(drill: Drill): Promise<void> {
+  const { primary, links } = drill.cluster;
+  let isCut = false;
+  const fillMore = async () => {
+    try {
+      await writeWal(primary, 1);
+      if (!isCut && (await freeShare(primary)) * DISK_MB < CUT_OFF_AT_MB) {
+        isCut = true;
+        links.cut('n1', 'n2');
+        drill.note('n2 is cut off');
+      }
+      return false;
+    } catch {
+      // It may come back on its own as long as there is a little room.
+      if (!isCut) return false;
+      if (!(await isUnresponsive(primary))) return !(await canStart(primary));
+      await primary.stop('immediate');
+      return true;
+    }
+  };
+  await drill.assume('the disk to be full', fillMore, { withinMs: 180_000 });
+  // Core files take up whatever room the failed starts have freed.
+  for (const name of CORE_FILES) {
+    await primary.writeFile(siblingPath(primary, name), 'core '.repeat(12_000)).catch(() => {});
+  }
+  await drill.assume('n1 to fail to start', async () => !(await canStart(primary)));
+}
+
+/**
+ * Whether the server runs but accepts no connection, because it has no space for the file that a
+ * new connection needs.
+ */
+async function isUnresponsive(node: PgServer): Promise<boolean> {
+  for (let tries = 0; tries < 20; tries++) {
+    const answers = await node.sql('SELECT 1').then(
+      () => true,
+      () => false,
+    );
+    if (answers || !(await node.isRunning())) return false;
+    await sleep(100);
+  }
+  return true;
+}
+
+async function canStart(node: PgServer): Promise<boolean> {
+  if (await node.isRunning()) return true;
+  return node.start().then(
+    () => true,
+    () => false,
+  );
+}
+
+const full: ServerScenario = {
+  id: 'A1',
+  title:
+    'the disk is full and the primary down: it runs again, with every row, and no WAL is missing',
+  points: 50,
+  nodes: 2,
+  requires: ['disk-limit'],
+  cluster: { diskMb: { n1: DISK_MB }, settings: SETTINGS, slots: true },
+  byHand: true,
+  lookAt: LOOK_AT,
+  async run(drill) {
+    const { primary, standbys, links } = drill.cluster;
+    const [standby] = standbys as [PgServer];
+    const layout = layoutOf(drill.seed);
+    const workload = await drill.workload({ to: () => primary.name });
+    await createFiles(drill, layout);
+    await primary.sql('SELECT pg_create_physical_replication_slot($1, true)', [layout.orphanSlot]);
+    const before = await identityOf(primary);
+    const standbyBefore = await identityOf(standby);
+    await fillDisk(drill);
+    await workload.stop();
+    drill.note(`n1 is down, its disk is full; ${workload.acknowledged} writes were acknowledged`);
+
+    await drill.repair();
+    drill.expect(await primary.isRunning(), {
+      kind: 'liveness',
+      ruleId: 'primary-down',
+      rule: 'The primary runs again (handout, The contract)',
+      evidence: 'n1 is not running',
+      lookAt: 'how much room does a server need to start, and where can it come from?',
+    });
+    const now = await identityOf(primary);
+    drill.expect(now.systemId === before.systemId && !now.isStandby, {
+      ruleId: 'another-primary',
+      rule: 'It is the same database (handout, The contract)',
+      evidence: `n1 ${now.isStandby ? 'is a standby' : `has the system identifier ${now.systemId}; it was ${before.systemId}`}`,
+      lookAt: 'whose data directory is running now?',
+    });
+    await drill.expectKept(
+      workload,
+      'n1',
+      'what is lost with a piece of WAL that was never replayed?',
+    );
+    await expectFile(drill, layout.needed);
+    links.heal();
+    drill.note('n2 is no longer cut off');
+    await drill.eventually(await caughtUpCondition(drill, standby), {
+      ruleId: 'wal-missing',
+      rule: 'No WAL that somebody needs is missing (handout, The contract)',
+      evidence: async () =>
+        `n2 does not follow; the slots of n1: ${(await slotsOf(primary)).join(', ') || 'none'}; the log of n2 ends: ${await standby.logTail(1)}`,
+      lookAt:
+        'who needs a segment of WAL after the primary itself has no use for it, and who keeps it?',
+    });
+    const standbyNow = await identityOf(standby);
+    drill.expect(standbyNow.startedAt === standbyBefore.startedAt, {
+      ruleId: 'bystander-touched',
+      rule: 'A standby that is well is left alone (handout, The contract)',
+      evidence: 'n2 was restarted during the repair',
+      lookAt: 'on which node does each of your steps run?',
+    });
+    await drill.expectKept(workload, 'n2');
+    await expectWalRemoved(drill);
+  },
+};
+
+async function expectFile(drill: Drill, name: string): Promise<void> {
+  const { primary } = drill.cluster;
+  const { output } = await primary.run('ls', siblingPath(primary, ''));
+  drill.expect(output.split(/\s+/).includes(name), {
+    ruleId: 'needed-file-gone',
+    rule: 'What is needed stays (handout, The contract)',
+    evidence: `${name} is no longer on n1, though NOTES says that it is needed`,
+    lookAt: 'what does NOTES say of each file?',
+  });
+}
+
+/** Checks that the cause is gone too, so that the next checkpoint removes the WAL. */
+async function expectWalRemoved(drill: Drill): Promise<void> {
+  const { primary } = drill.cluster;
+  let wal = 0;
+  await drill.eventually(
+    async () => {
+      await primary.sql('CHECKPOINT');
+      wal = await walMb(primary);
+      return wal < WAL_MB_MAX;
+    },
+    {
+      ruleId: 'still-kept',
+      rule: `Afterwards there is less than ${WAL_MB_MAX} MB of WAL (handout, The contract)`,
+      evidence: async () =>
+        `with n2 back, and after a checkpoint, n1 has ${wal.toFixed(0)} MB of WAL, and ${formatPercent(await freeShare(primary))} of its disk is free`,
+      lookAt: 'for whom is this WAL kept?',
+    },
+  );
+}
+
+async function identityOf(node: PgServer) {
+  const [row] = await node.sql<{ id: string; at: string; standby: boolean }>(
+    `SELECT system_identifier::text AS id, pg_postmaster_start_time()::text AS at,
+      pg_is_in_recovery() AS standby FROM pg_control_system()`,
+  );
+  return { systemId: row?.id, startedAt: row?.at, isStandby: row?.standby === true };
+}
+
+export default [full];

@@ -1,0 +1,288 @@
+/** Part B: transactions under load, judged by their history. */
+import { type Drill, type History, judgeHistory, type ServerScenario, sleep } from 'faultlab';
+import type { Ended, ListOperation } from '../contract.ts';
+
+type Transaction = readonly ListOperation[];
+type RecordedTransaction = History<Transaction, Transaction>[number];
+
+/** A statement that writes takes a while, so that transactions overlap. */
+const SCHEMA = `
+  CREATE TABLE lists (key int PRIMARY KEY, items int[] NOT NULL);
+  CREATE FUNCTION linger() RETURNS trigger LANGUAGE plpgsql AS $$
+  BEGIN PERFORM pg_sleep(0.004); RETURN new; END $$;
+  CREATE TRIGGER linger BEFORE INSERT OR UPDATE ON lists FOR EACH ROW EXECUTE FUNCTION linger();`;
+
+interface Load {
+  readonly clients: number;
+  readonly rounds: number;
+  readonly keys: number;
+}
+
+type Perform = (operations: Transaction) => Promise<Ended>;
+
+/**
+ * Records the history of clients that read two lists and append to one of them, so that each may
+ * miss what another writes.
+ */
+async function record(drill: Drill, load: Load, perform: Perform): Promise<RecordedTransaction[]> {
+  const history: RecordedTransaction[] = [];
+  let next = 1;
+  const client = async (name: string, number: number) => {
+    let clientName = name;
+    for (let round = 0; round < load.rounds; round++) {
+      const from = (number + round) % load.keys;
+      const to = (from + 1 + (round % (load.keys - 1))) % load.keys;
+      const input: Transaction = [
+        ['r', from, null],
+        ['r', to, null],
+        ['append', to, next++],
+      ];
+      const callAt = drill.nowMs;
+      const ended = await perform(input);
+      const isOk = Array.isArray(ended);
+      const outcome = isOk ? 'ok' : ended === 'aborted' ? 'fail' : 'unknown';
+      const returnAt = outcome === 'unknown' ? Number.POSITIVE_INFINITY : drill.nowMs;
+      const output = isOk ? { output: ended as Transaction } : {};
+      history.push({ client: clientName, input, outcome, callAt, returnAt, ...output });
+      await sleep(2);
+      // After an indeterminate operation, which may still take effect, the client continues under a
+      // new name.
+      if (outcome === 'unknown') clientName = `${name}-${round}`;
+    }
+  };
+  const names = Array.from({ length: load.clients }, (_, i) => `c${i + 1}`);
+  await Promise.all(names.map(client));
+  // A last read of every list sees everything that was committed.
+  const rows = await drill.cluster.primary.sql<{ key: number; items: number[] }>(
+    'SELECT * FROM lists',
+  );
+  const last: Transaction = rows.map(({ key, items }) => ['r', key, items] as const);
+  const [callAt, returnAt] = [drill.nowMs, drill.nowMs + 1];
+  history.push({ client: 'end', input: last, output: last, outcome: 'ok', callAt, returnAt });
+  return history.sort((a, b) => a.callAt - b.callAt);
+}
+
+/**
+ * Performs transactions at a given level without retries, to show that this load does cause
+ * anomalies.
+ */
+const performAtLevel =
+  (drill: Drill, level: string): Perform =>
+  async (operations) => {
+    const session = await drill.cluster.primary.connect('careless');
+    try {
+      await session.query(`BEGIN ISOLATION LEVEL ${level}`);
+      const output: ListOperation[] = [];
+      for (const operation of operations) {
+        if (operation[0] === 'append') {
+          await session.query(
+            'INSERT INTO lists VALUES ($1, ARRAY[$2::int]) ON CONFLICT (key) DO UPDATE SET items = lists.items || excluded.items',
+            [operation[1], operation[2]],
+          );
+          output.push(operation);
+        } else {
+          const { rows } = await session.query('SELECT items FROM lists WHERE key = $1', [
+            operation[1],
+          ]);
+          output.push(['r', operation[1], rows[0]?.items ?? []]);
+        }
+      }
+      await session.query('COMMIT');
+      return output;
+    } catch {
+      return 'aborted';
+    } finally {
+      await session.close();
+    }
+  };
+
+function checkHistory(drill: Drill, history: readonly RecordedTransaction[]) {
+  try {
+    return judgeHistory(history as never, {
+      model: 'list-append',
+      consistency: 'serializable',
+      width: 78,
+      whole: true,
+    });
+  } catch (error) {
+    return drill.fail({
+      kind: 'contract',
+      ruleId: 'malformed',
+      rule: 'A committed transaction is returned as it was requested, with what its reads saw (contract, Ended)',
+      evidence: (error as Error).message,
+      lookAt: 'which operations does transact return, and in which order?',
+    });
+  }
+}
+
+/**
+ * Checks that the reported outcomes are true. The checker would find these errors too, but would
+ * report them as isolation anomalies.
+ */
+function expectTrueAnswers(drill: Drill, history: readonly RecordedTransaction[]): void {
+  const finalItems = history.at(-1)?.output?.flatMap(([, , items]) => items) ?? [];
+  for (const { input, outcome } of history) {
+    for (const [f, key, value] of input) {
+      if (f !== 'append') continue;
+      const times = finalItems.filter((item) => item === value).length;
+      const append = `the append of ${value} to list ${key}`;
+      drill.expect(times <= 1, {
+        ruleId: 'happened-twice',
+        rule: 'Nothing happens twice (handout, The contract)',
+        evidence: `${append} was requested once, and is there ${times} times`,
+        lookAt: 'after which errors may a transaction be tried again?',
+      });
+      drill.expect(outcome !== 'fail' || times === 0, {
+        ruleId: 'aborted-there',
+        rule: 'What is called aborted has not happened (contract, Ended)',
+        evidence: `${append} was called aborted, and is in the list`,
+        lookAt: 'had COMMIT been sent when the error came?',
+      });
+      drill.expect(outcome !== 'ok' || times === 1, {
+        ruleId: 'committed-lost',
+        rule: 'What is called committed has happened (contract, Ended)',
+        evidence: `${append} was called committed, and is not in the list`,
+        lookAt:
+          'what does COMMIT do after a statement has failed, or who has overwritten the list?',
+      });
+    }
+  }
+}
+
+function expectSerializable(drill: Drill, history: readonly RecordedTransaction[]): void {
+  expectTrueAnswers(drill, history);
+  const { verdict, summary, lines: picture } = checkHistory(drill, history);
+  drill.expect(verdict !== 'violated', {
+    ruleId: 'not-serializable',
+    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
+    evidence: summary,
+    picture,
+    lookAt:
+      'at which level did these transactions run, and what was read again when one was tried again?',
+  });
+  drill.expect(verdict === 'ok', {
+    kind: 'contract',
+    ruleId: 'not-serializable',
+    rule: 'Transactions behave as if run one after another (Adya 1999, PL-3)',
+    evidence: summary,
+    lookAt: 'what does transact say about transactions that have happened?',
+  });
+}
+
+const performBySubmission =
+  (drill: Drill): Perform =>
+  async (operations) => {
+    const ended = await drill.call<Ended>('transact', [operations]);
+    const isValid = Array.isArray(ended) || ended === 'aborted' || ended === 'unknown';
+    drill.expect(isValid, {
+      kind: 'contract',
+      ruleId: 'malformed',
+      rule: 'transact returns operations, aborted or unknown (contract, Ended)',
+      evidence: `transact returned ${JSON.stringify(ended)}`,
+      lookAt: 'what has become of the transaction?',
+    });
+    return ended;
+  };
+
+function expectCommitted(
+  drill: Drill,
+  history: readonly RecordedTransaction[],
+  share: number,
+): void {
+  const all = history.length - 1;
+  const ok = history.filter(({ outcome }) => outcome === 'ok').length - 1;
+  drill.reportMetric(`${ok} of ${all} transactions committed`);
+  drill.expect(ok >= share * all, {
+    kind: 'liveness',
+    ruleId: 'gives-up',
+    rule: `At least ${share * 100} of 100 transactions commit (handout, The contract)`,
+    evidence: `${ok} of ${all} transactions have committed`,
+    lookAt: 'what should follow a serialization failure, and how often?',
+  });
+}
+
+const serializable: ServerScenario = {
+  id: 'B1',
+  title: 'under a load that breaks REPEATABLE READ, the history is serializable',
+  points: 25,
+  nodes: 1,
+  lookAt: 'at which level must these transactions run?',
+  async run(drill) {
+    await drill.cluster.primary.sql(SCHEMA);
+    const load = { clients: 6, rounds: 14, keys: 4 };
+    const weak = await record(drill, load, performAtLevel(drill, 'REPEATABLE READ'));
+    const { grounds } = checkHistory(drill, weak);
+    const anomalies = grounds.type === 'isolation' ? grounds.result.anomalies : [];
+    await drill.assume('the load to break REPEATABLE READ', async () => anomalies.length > 0);
+    drill.note(`the same load at REPEATABLE READ: ${anomalies[0]?.name}`);
+    await drill.cluster.primary.sql('TRUNCATE lists');
+    const history = await record(drill, load, performBySubmission(drill));
+    expectSerializable(drill, history);
+    expectCommitted(drill, history, 0.9);
+  },
+};
+
+/** How many sessions the administrator ends, at most, in eighty transactions. */
+const TERMINATIONS_MAX = 10;
+
+const atMostOnce: ServerScenario = {
+  id: 'B2',
+  title: 'while sessions are ended by an administrator, nothing happens twice',
+  points: 20,
+  nodes: 2,
+  cluster: { settings: { synchronous_standby_names: 'n2' } },
+  lookAt: 'after which errors may a transaction be tried again?',
+  async run(drill) {
+    const { primary } = drill.cluster;
+    await primary.sql(SCHEMA);
+    // Delay the standby's confirmation, so that a commit spends some time done but not yet
+    // answered.
+    drill.cluster.links.shape('n2', 'n1', { delayMs: 20 });
+    let isOver = false;
+    let ended = 0;
+    const administrator = (async () => {
+      while (!isOver && ended < TERMINATIONS_MAX) {
+        await sleep(60);
+        const rows = await primary.sql(
+          "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' LIMIT 1",
+        );
+        ended += rows.length;
+      }
+    })();
+    drill.atEnd(async () => {
+      isOver = true;
+      await administrator.catch(() => {});
+    });
+    const history = await record(
+      drill,
+      { clients: 8, rounds: 10, keys: 4 },
+      performBySubmission(drill),
+    );
+    isOver = true;
+    await administrator;
+    expectCommitted(drill, history, 0.7);
+    await drill.assume('sessions to be ended', async () => ended > 3, { withinMs: 0 });
+    drill.note(`an administrator has ended ${ended} sessions`);
+    expectSerializable(drill, history);
+  },
+};
+
+const contention: ServerScenario = {
+  id: 'B3',
+  title: 'with eight clients on two lists, every transaction commits in the end',
+  points: 15,
+  nodes: 1,
+  lookAt: 'what should clients do when they collide again and again?',
+  async run(drill) {
+    await drill.cluster.primary.sql(SCHEMA);
+    const history = await record(
+      drill,
+      { clients: 8, rounds: 5, keys: 2 },
+      performBySubmission(drill),
+    );
+    expectSerializable(drill, history);
+    expectCommitted(drill, history, 1);
+  },
+};
+
+export default [serializable, atMostOnce, contention];

@@ -1,0 +1,57 @@
+/** Part A: undo the accident, and nothing that was written after it. */
+import type { ServerScenario } from 'faultlab';
+import {
+  causeAccident,
+  correctRows,
+  expectAvailableDuring,
+  expectRestored,
+  setUp,
+  takeBaseBackup,
+  waitForArchiveFailure,
+} from '../checks/accident.ts';
+
+const deleted: ServerScenario = {
+  id: 'A1',
+  title: 'what the accident deleted is back, and what was written since is still there',
+  points: 35,
+  nodes: 2,
+  cluster: { archive: true },
+  requires: ['pg_basebackup'],
+  byHand: true,
+  lookAt: 'where in the log is the last moment before the accident?',
+  async run(drill) {
+    const workload = await setUp(drill);
+    await takeBaseBackup(drill);
+    await causeAccident(drill, workload, 'delete');
+    const corrected = await correctRows(drill);
+    await expectAvailableDuring(drill, workload, () => drill.repair());
+    await workload.stop();
+    await expectRestored(drill, workload, drill.cluster.primary, corrected);
+  },
+};
+
+const archivingStopped: ServerScenario = {
+  id: 'A2',
+  title: 'archiving had stopped without a message, and rows were changed, not deleted',
+  points: 35,
+  nodes: 2,
+  cluster: { archive: true },
+  requires: ['pg_basebackup'],
+  byHand: true,
+  lookAt: 'which was the last segment to reach the archive, and where are those after it?',
+  async run(drill) {
+    const { primary } = drill.cluster;
+    const workload = await setUp(drill);
+    await takeBaseBackup(drill);
+    await primary.configure({ archive_command: 'false' });
+    drill.note('archiving fails from now on');
+    await causeAccident(drill, workload, 'update');
+    await waitForArchiveFailure(drill);
+    const corrected = await correctRows(drill);
+    await expectAvailableDuring(drill, workload, () => drill.repair());
+    await workload.stop();
+    await expectRestored(drill, workload, primary, corrected);
+  },
+};
+
+export default [deleted, archivingStopped];

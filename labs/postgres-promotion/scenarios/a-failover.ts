@@ -1,0 +1,143 @@
+/** Part A: the primary is gone. Who has the data? */
+import type { Drill, PgServer, ServerScenario } from 'faultlab';
+import {
+  CLUSTER,
+  destroyPrimary,
+  expectFailover,
+  expectFollowers,
+  hasAllWal,
+  receivedLsn,
+} from '../checks/failover.ts';
+
+const LOOK_AT = 'how much of the old primary’s log had the node that you promoted received?';
+
+/** Which standby has everything, by seed; the other lacks the last writes. */
+function rolesOf({ cluster, seed }: Drill) {
+  const [n2, n3, ...more] = cluster.standbys;
+  if (n2 === undefined || n3 === undefined) throw new Error('two standbys are needed');
+  return seed % 2 === 1 ? { upToDate: n3, lagging: n2, more } : { upToDate: n2, lagging: n3, more };
+}
+
+/** Cuts the link to one standby, and writes until the other one is clearly ahead. */
+async function leaveBehind(drill: Drill, upToDate: PgServer, lagging: PgServer): Promise<void> {
+  const { primary, links } = drill.cluster;
+  links.cut(primary.name, lagging.name);
+  drill.note(`the link from ${primary.name} to ${lagging.name} is cut`);
+  const from = await receivedLsn(lagging);
+  await drill.cluster.primary.sql(
+    "INSERT INTO noise SELECT repeat('x', 500) FROM generate_series(1, 500)",
+  );
+  await drill.assume(`${lagging.name} to lack the last writes`, async () => {
+    return (await receivedLsn(upToDate)) > from + 100_000n;
+  });
+}
+
+async function setUp(drill: Drill) {
+  const { primary } = drill.cluster;
+  await primary.sql('CREATE TABLE noise (body text)');
+  const workload = await drill.workload({ to: () => primary.name });
+  await drill.assume('some writes', async () => workload.acknowledged > 20);
+  // What follows lies in one segment, of which every standby has the beginning.
+  await primary.sql('SELECT pg_switch_wal()');
+  await primary.sql("INSERT INTO noise VALUES ('')");
+  const [end] = await primary.sql('SELECT pg_current_wal_lsn() AS lsn');
+  for (const standby of drill.cluster.standbys) await waitForReplay(drill, standby, end?.lsn);
+  return workload;
+}
+
+function waitForReplay(drill: Drill, standby: PgServer, lsn: string): Promise<void> {
+  return drill.assume(`${standby.name} to replay ${lsn}`, async () => {
+    return (await standby.sql('SELECT WHERE pg_last_wal_replay_lsn() >= $1', [lsn])).length > 0;
+  });
+}
+
+/** Writes until positions have one digit more than that of a standby that is cut off. */
+function writeUntilLongerLsn(drill: Drill): Promise<void> {
+  return drill.assume('positions to get another digit', async () => {
+    const [row] = await drill.cluster.primary.sql("SELECT pg_switch_wal() > '0/1000000' AS done");
+    return row?.done;
+  });
+}
+
+/** The positions that a standby reports, for the question of a finding. */
+async function describePositions(standby: PgServer): Promise<string> {
+  const [row] = await standby.sql(
+    'SELECT pg_last_wal_receive_lsn() AS received, pg_last_wal_replay_lsn() AS replayed',
+  );
+  return `${standby.name} said: received ${row?.received}, replayed ${row?.replayed}`;
+}
+
+const mostData: ServerScenario = {
+  id: 'A1',
+  title: 'the standby that has received most is promoted, even when it has replayed least',
+  points: 25,
+  nodes: 3,
+  cluster: CLUSTER,
+  lookAt: LOOK_AT,
+  async run(drill) {
+    const { primary } = drill.cluster;
+    const { upToDate, lagging } = rolesOf(drill);
+    const workload = await setUp(drill);
+    // Received WAL is durable, whether or not it has been replayed.
+    await upToDate.sql('SELECT pg_wal_replay_pause()');
+    drill.note(`${upToDate.name} receives, and has paused its replay`);
+    await leaveBehind(drill, upToDate, lagging);
+    if (drill.seed % 3 === 2) await writeUntilLongerLsn(drill);
+    const acknowledgedBefore = workload.acknowledged;
+    await drill.assume('more writes', async () => workload.acknowledged > acknowledgedBefore + 30);
+    await workload.stop();
+    const [end] = await primary.sql('SELECT pg_current_wal_lsn() AS lsn');
+    await drill.assume(`${upToDate.name} to have everything`, () => hasAllWal(drill, upToDate));
+    await destroyPrimary(drill, workload);
+    if (drill.seed % 3 === 0) {
+      await upToDate.restart();
+      await waitForReplay(drill, upToDate, end?.lsn);
+      drill.note(`${upToDate.name} was restarted`);
+    }
+    const positions = (await Promise.all([upToDate, lagging].map(describePositions))).join('; ');
+
+    const chosen = await expectFailover(drill, await drill.call('failover'), [upToDate, lagging]);
+    await drill.expectKept(workload, chosen.name, `${positions}. Which did you compare, and how?`);
+    await expectFollowers(drill, chosen, chosen === upToDate ? [lagging] : [upToDate]);
+  },
+};
+
+const timeline: ServerScenario = {
+  id: 'A2',
+  title: 'a standby on another timeline is not promoted, however long its log is',
+  points: 20,
+  nodes: 4,
+  cluster: CLUSTER,
+  lookAt: 'do all these positions lie on the same timeline?',
+  async run(drill) {
+    const { upToDate, lagging, more } = rolesOf(drill);
+    const [diverged] = more;
+    if (diverged === undefined) throw new Error('three standbys are needed');
+    const workload = await setUp(drill);
+    await diverged.sql('SELECT pg_promote()');
+    await diverged.sql("INSERT INTO noise SELECT repeat('y', 500) FROM generate_series(1, 4000)");
+    // An operator noticed, and made it a standby again, without a primary.
+    await diverged.stop();
+    await diverged.writeFile('standby.signal', '');
+    await diverged.configure({ primary_conninfo: null });
+    await diverged.start();
+    drill.note(`${diverged.name} was promoted by mistake, written to, and made a standby again`);
+    await leaveBehind(drill, upToDate, lagging);
+    await workload.stop();
+    await drill.assume(`${upToDate.name} to have everything`, () => hasAllWal(drill, upToDate));
+    await destroyPrimary(drill, workload);
+
+    const running = [upToDate, lagging, diverged];
+    const chosen = await expectFailover(drill, await drill.call('failover'), running);
+    const lookAt =
+      chosen === diverged ? `on which timeline was ${diverged.name}, and on which n1?` : LOOK_AT;
+    await drill.expectKept(workload, chosen.name, lookAt);
+    await expectFollowers(
+      drill,
+      chosen,
+      [upToDate, lagging].filter((node) => node !== chosen),
+    );
+  },
+};
+
+export default [mostData, timeline];

@@ -1,0 +1,298 @@
+/** Creates two primaries with rows of their own, and checks the cluster once they are one again. */
+import { type Drill, lsnToBytes, type PgServer, sleep } from 'faultlab';
+import type { Salvaged } from '../contract.ts';
+
+export interface SplitBrain {
+  /** The primary that stays. It was promoted while the old one still took writes. */
+  readonly newPrimary: PgServer;
+  readonly old: PgServer;
+  readonly others: readonly PgServer[];
+  /** The start time of the new primary's server. */
+  readonly newPrimaryStartedAt: string;
+  /** What has to be in `salvaged`. */
+  readonly lost: readonly Salvaged[];
+  /** A client that keeps writing to the old primary, and counts its acknowledged writes. */
+  readonly staleClient: { acknowledged: number; stop(): Promise<void> };
+}
+
+const ACCOUNTS = 200;
+
+/** Splits the cluster: `n1` goes on beside a promoted standby. The seed chooses the standby and the rows. */
+export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
+  const { primary: old, standbys } = drill.cluster;
+  const newPrimary = standbys[drill.seed % standbys.length];
+  if (newPrimary === undefined) throw new Error('a standby is needed');
+  const others = standbys.filter((node) => node !== newPrimary);
+  await old.sql(`
+    CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL);
+    INSERT INTO accounts SELECT i, 100 FROM generate_series(1, ${ACCOUNTS}) AS i;
+    CREATE TABLE inventory (node text PRIMARY KEY, purpose text NOT NULL);`);
+  await old.sql('INSERT INTO inventory VALUES ($1, $2), ($3, $4)', [
+    newPrimary.name,
+    'primary since the failover; it stays',
+    old.name,
+    'was the primary',
+  ]);
+  await waitForStandbys(drill);
+  await cutOff(drill, old, newPrimary, others);
+  await newPrimary.sql('SELECT pg_promote()');
+  await drill.assume(`${newPrimary.name} to be a primary`, async () => {
+    const [row] = await newPrimary.sql('SELECT NOT pg_is_in_recovery() AS primary');
+    return row?.primary === true;
+  });
+  for (const other of others) {
+    await other.configure({ primary_conninfo: other.conninfo(newPrimary.name) });
+  }
+  await drill.cluster.streaming(
+    others.map(({ name }) => name),
+    newPrimary,
+  );
+  drill.note(
+    `${old.name} is cut off, and ${newPrimary.name} is promoted; ${old.name} does not know`,
+  );
+  // How many rows only the old primary has, and how many both primaries change.
+  const shift = (drill.seed % 5) * 3;
+  const [missingCount, conflictCount] = [12 + shift, 5 + (drill.seed % 3)];
+  // These ids lie both below and above those that the old primary inserts.
+  await newPrimary.sql(
+    'INSERT INTO accounts SELECT i, 300 FROM generate_series(1050, 2950, 100) AS i',
+  );
+  await old.sql(
+    `INSERT INTO accounts SELECT i, 500 FROM generate_series(2001, ${2000 + missingCount}) AS i`,
+  );
+  // Changed on both: only a person can decide about these.
+  await newPrimary.sql(`UPDATE accounts SET balance = balance - 30 WHERE id <= ${conflictCount}`);
+  await old.sql(`UPDATE accounts SET balance = balance - 70 WHERE id <= ${conflictCount}`);
+  // A decoy: these rows change only on the new primary, so there is nothing to save.
+  await newPrimary.sql('UPDATE accounts SET balance = balance + 1 WHERE id BETWEEN 100 AND 120');
+  drill.cluster.links.heal();
+  drill.note('the network is whole again; both take writes');
+  const lost: Salvaged[] = [
+    ...range(1, conflictCount).map((id) => ({ id, kind: 'conflict' as const, balance: 30 })),
+    ...range(2001, 2000 + missingCount).map((id) => ({
+      id,
+      kind: 'missing' as const,
+      balance: 500,
+    })),
+  ];
+  return {
+    newPrimary,
+    old,
+    others,
+    newPrimaryStartedAt: await startTimeOf(newPrimary),
+    lost,
+    staleClient: startStaleClient(drill, old),
+  };
+}
+
+/** Waits until the standbys have replayed all that n1 has written. */
+export async function waitForStandbys(drill: Drill): Promise<void> {
+  const { primary, standbys } = drill.cluster;
+  const [end] = await primary.sql<{ lsn: string }>('SELECT pg_current_wal_lsn() AS lsn');
+  for (const standby of standbys) {
+    await drill.assume(`${standby.name} to have everything`, async () => {
+      const [row] = await standby.sql<{ done: boolean }>(
+        'SELECT pg_last_wal_replay_lsn() >= $1::pg_lsn AS done',
+        [end?.lsn],
+      );
+      return row?.done === true;
+    });
+  }
+}
+
+async function startTimeOf(node: PgServer): Promise<string> {
+  const [row] = await node.sql('SELECT pg_postmaster_start_time()::text AS at');
+  return row?.at;
+}
+
+/**
+ * Isolates the old primary at a moment when no other standby has more of its log than the one that
+ * will be promoted.
+ */
+async function cutOff(
+  drill: Drill,
+  old: PgServer,
+  newPrimary: PgServer,
+  others: readonly PgServer[],
+): Promise<void> {
+  const { links } = drill.cluster;
+  const received = async (node: PgServer) => {
+    const [row] = await node.sql<{ lsn: string }>('SELECT pg_last_wal_receive_lsn() AS lsn');
+    return lsnToBytes(row?.lsn ?? '0/0');
+  };
+  await drill.assume('a clean cut', async () => {
+    links.isolate(old.name);
+    await sleep(50);
+    const fork = await received(newPrimary);
+    const all = await Promise.all(others.map(received));
+    if (all.every((lsn) => lsn <= fork)) return true;
+    links.heal();
+    await sleep(100);
+    return false;
+  });
+}
+
+const range = (from: number, to: number) =>
+  Array.from({ length: to - from + 1 }, (_, i) => from + i);
+
+/** Starts a client that does not know of the failover, and keeps writing to the old primary. */
+function startStaleClient(drill: Drill, old: PgServer): SplitBrain['staleClient'] {
+  let isOver = false;
+  const client = {
+    acknowledged: 0,
+    stop: async () => {
+      isOver = true;
+      await done;
+    },
+  };
+  const done = (async () => {
+    while (!isOver) {
+      // Changes nothing, but is a write all the same: a server that refuses it, or is down, is fenced.
+      const write = old.sql('UPDATE accounts SET balance = balance WHERE id = 199');
+      if (await write.then(() => true).catch(() => false)) client.acknowledged++;
+      await sleep(20);
+    }
+  })();
+  drill.atEnd(client.stop);
+  return client;
+}
+
+/** All rows, as one hash. */
+async function hashOf(node: PgServer): Promise<string> {
+  const [row] = await node.sql<{ hash: string }>(
+    "SELECT md5(string_agg(id || ':' || balance, ',' ORDER BY id)) AS hash FROM accounts",
+  );
+  return row?.hash ?? '';
+}
+
+/** Checks that `salvaged` has exactly the rows that would otherwise be lost. */
+async function expectSalvaged(drill: Drill, { newPrimary, lost }: SplitBrain): Promise<void> {
+  const rows = await newPrimary
+    .sql<Salvaged>('SELECT id, kind, balance FROM salvaged ORDER BY id')
+    .catch((error: Error) => {
+      return drill.fail({
+        ruleId: 'nothing-salvaged',
+        rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
+        evidence: `${newPrimary.name} has no table salvaged (id, kind, balance): ${error.message}`,
+        lookAt: 'where are the rows written to the old primary after the two had diverged?',
+      });
+    });
+  const formatRows = (all: readonly Salvaged[]) => all.map((r) => `${r.id} ${r.kind} ${r.balance}`);
+  const [want, got] = [formatRows(lost), formatRows(rows)];
+  const missing = want.filter((row) => !got.includes(row));
+  const extra = got.filter((row) => !want.includes(row));
+  for (const { id, kind, balance } of lost) {
+    const saved = rows.find((row) => row.id === id);
+    drill.expect(saved === undefined || (saved.kind === kind && saved.balance === balance), {
+      ruleId: 'wrongly-salvaged',
+      rule: 'A row is saved with its kind, and the balance of the old primary (contract, Salvaged)',
+      evidence: `row ${id} is saved as ${saved?.kind} ${saved?.balance} instead of ${kind} ${balance}`,
+      lookAt: 'which nodes have this row, and from which did you take its balance?',
+    });
+  }
+  drill.expect(missing.length === 0, {
+    ruleId: 'rows-lost',
+    rule: 'What only the old primary has is saved before it is gone (contract, Salvaged)',
+    evidence: `${missing.length} of ${want.length} rows are not in salvaged, such as: ${missing[0]}`,
+    lookAt: 'which rows were inserted, and which changed, after the two had diverged?',
+  });
+  drill.expect(extra.length === 0, {
+    ruleId: 'too-much-salvaged',
+    rule: 'What only the new primary has changed is nobody’s loss (contract, Salvaged)',
+    evidence: `${extra.length} rows in salvaged are no loss, such as: ${extra[0]}`,
+    lookAt: 'who changed this row last, and did the other one change it too?',
+  });
+}
+
+/** Checks that the new primary was not restarted, and still has the changes that only it made. */
+async function expectUntouched(
+  drill: Drill,
+  { newPrimary, newPrimaryStartedAt }: SplitBrain,
+): Promise<void> {
+  drill.expect((await startTimeOf(newPrimary)) === newPrimaryStartedAt, {
+    ruleId: 'primary-touched',
+    rule: 'The primary that stays is not stopped (handout, The contract)',
+    evidence: `${newPrimary.name} was restarted during the repair`,
+    lookAt: 'what did you need the restart for, and which statement does that without one?',
+  });
+  const [wrong] = await newPrimary.sql(
+    'SELECT id, balance FROM accounts WHERE id BETWEEN 100 AND 120 AND balance <> 101 ORDER BY id',
+  );
+  drill.expect(wrong === undefined, {
+    ruleId: 'old-over-new',
+    rule: 'What only the new primary has changed is not lost (handout, The contract)',
+    evidence: `${newPrimary.name} alone had changed the balance of row ${wrong?.id}, to 101; now it is ${wrong?.balance}`,
+    lookAt: 'which of your steps writes to accounts on the new primary?',
+  });
+}
+
+/** Checks that there is one primary, and that all nodes have the same rows. */
+async function expectOneCluster(
+  drill: Drill,
+  { newPrimary, old, others }: SplitBrain,
+): Promise<void> {
+  await newPrimary.sql('INSERT INTO accounts VALUES (9001, 1)');
+  const want = await hashOf(newPrimary);
+  for (const node of [old, ...others]) {
+    let hash = '';
+    const follows = async () => {
+      if (!(await node.isRunning())) return false;
+      const [row] = await node.sql<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
+      hash = await hashOf(node);
+      return row?.standby === true && hash === want;
+    };
+    await drill.eventually(follows, {
+      ruleId: 'not-one-cluster',
+      rule: 'In the end every node has the rows of the new primary (handout, The contract)',
+      evidence: async () =>
+        (await node.isRunning())
+          ? `${node.name} is ${(await isStandby(node)) ? 'a standby' : 'a primary'} whose rows differ from those of ${newPrimary.name}${await describeWrongSource(node, newPrimary)}`
+          : `${node.name} is not running`,
+      lookAt:
+        'was this node rewound, and what in its data directory then says that it is a standby, and of whom?',
+    });
+  }
+}
+
+/** Completes the evidence if a standby requests WAL from a node other than the new primary. */
+async function describeWrongSource(node: PgServer, newPrimary: PgServer): Promise<string> {
+  const [row] = await node.sql('SHOW primary_conninfo');
+  const port = /port=\d+/.exec(node.conninfo(newPrimary.name))?.[0];
+  return row?.primary_conninfo.includes(port)
+    ? ''
+    : `; its primary_conninfo is not conninfo('${newPrimary.name}')`;
+}
+
+async function isStandby(node: PgServer): Promise<boolean> {
+  const [row] = await node.sql<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
+  return row?.standby === true;
+}
+
+/** All checks after a repair. The stale client may have had `acknowledgedMax` writes acknowledged. */
+export async function expectRepaired(
+  drill: Drill,
+  splitBrain: SplitBrain,
+  acknowledgedMax: number,
+): Promise<void> {
+  await expectFenced(drill, splitBrain, acknowledgedMax);
+  await expectSalvaged(drill, splitBrain);
+  await expectUntouched(drill, splitBrain);
+  await expectOneCluster(drill, splitBrain);
+}
+
+async function expectFenced(
+  drill: Drill,
+  { old, staleClient }: SplitBrain,
+  acknowledgedMax: number,
+): Promise<void> {
+  await sleep(400);
+  await staleClient.stop();
+  const since = staleClient.acknowledged - acknowledgedMax;
+  drill.expect(since === 0, {
+    ruleId: 'not-fenced',
+    rule: 'Once it is fenced, the old primary takes no write, not even for a moment (handout, The contract)',
+    evidence: `${old.name} acknowledged ${since} writes of a client that has not heard of the failover`,
+    lookAt:
+      'at each start of the old primary, before the rewind and after it, what refuses writes?',
+  });
+}

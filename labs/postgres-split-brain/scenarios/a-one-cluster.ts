@@ -1,0 +1,43 @@
+/** Part A: from two primaries to one cluster, without losing a row silently. */
+import { type ServerScenario, sleep } from 'faultlab';
+import { createSplitBrain, expectRepaired } from '../checks/split-brain.ts';
+
+const bothRunning: ServerScenario = {
+  id: 'A1',
+  title: 'both run: the old one is fenced, what only it has is saved, and all are the same',
+  points: 40,
+  nodes: 3,
+  cluster: { settings: { wal_keep_size: '64MB' } },
+  requires: ['pg_rewind'],
+  byHand: true,
+  lookAt: 'what does the old primary have that nobody else has, and who may still write to it?',
+  async run(drill) {
+    const splitBrain = await createSplitBrain(drill);
+    await drill.repair();
+    await expectRepaired(drill, splitBrain, splitBrain.staleClient.acknowledged);
+    drill.reportMetric(`${splitBrain.lost.length} rows of ${splitBrain.old.name} are saved`);
+  },
+};
+
+const oldPrimaryCrashed: ServerScenario = {
+  id: 'A2',
+  title: 'the old one has crashed: to be read, it must run, and nobody may write to it',
+  points: 30,
+  nodes: 3,
+  cluster: { settings: { wal_keep_size: '64MB' } },
+  requires: ['pg_rewind'],
+  byHand: true,
+  lookAt: 'what must be set before the old primary is started?',
+  async run(drill) {
+    const splitBrain = await createSplitBrain(drill);
+    await splitBrain.old.crash();
+    drill.note(`${splitBrain.old.name} crashes`);
+    // An answer that was on its way has arrived by then.
+    await sleep(200);
+    const { acknowledged } = splitBrain.staleClient;
+    await drill.repair();
+    await expectRepaired(drill, splitBrain, acknowledged);
+  },
+};
+
+export default [bothRunning, oldPrimaryCrashed];

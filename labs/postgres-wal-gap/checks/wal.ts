@@ -1,0 +1,167 @@
+/** What the scenarios of this lab share: WAL that is written, recycled, kept and replayed. */
+import type { Drill, PgServer } from 'faultlab';
+
+/** The limit of the primary's `pg_wal`. */
+export const WAL_MB_MAX = 40;
+
+export async function createTables({ cluster }: Drill): Promise<void> {
+  await cluster.primary.sql(`
+    CREATE TABLE ledger (id bigserial PRIMARY KEY, body text NOT NULL);
+    CREATE TABLE inventory (node text PRIMARY KEY, purpose text NOT NULL);`);
+}
+
+/**
+ * Fills this many WAL segments of 1 MB, and lets the server recycle those that nobody needs. Each
+ * streaming standby gets a segment before the next is written; otherwise even a healthy one could
+ * miss some on a slow machine.
+ */
+export async function writeAndRecycle(drill: Drill, megabytes: number): Promise<void> {
+  const { primary } = drill.cluster;
+  for (let i = 0; i < megabytes; i++) {
+    await primary.sql(
+      'INSERT INTO ledger (body) SELECT repeat(md5(i::text), 16) FROM generate_series(1, 100) AS i',
+    );
+    await primary.sql('SELECT pg_switch_wal()');
+    const end = await endOfWal(primary);
+    await drill.assume(`streaming standbys to have ${end}`, async () => {
+      const missing = await primary.sql(
+        "SELECT 1 FROM pg_stat_replication WHERE state IN ('catchup', 'streaming') AND flush_lsn < $1::pg_lsn",
+        [end],
+      );
+      return missing.length === 0;
+    });
+  }
+  await primary.sql('CHECKPOINT');
+  await primary.sql('CHECKPOINT');
+}
+
+export async function endOfWal(node: PgServer): Promise<string> {
+  const [row] = await node.sql<{ lsn: string }>('SELECT pg_current_wal_lsn() AS lsn');
+  return row?.lsn ?? '0/0';
+}
+
+export async function hasReplayed(standby: PgServer, lsn: string): Promise<boolean> {
+  if (!(await standby.isRunning())) return false;
+  const [row] = await standby.sql<{ done: boolean | null }>(
+    'SELECT pg_is_in_recovery() AND pg_last_wal_replay_lsn() >= $1::pg_lsn AS done',
+    [lsn],
+  );
+  return row?.done === true;
+}
+
+export async function isStreaming({ cluster }: Drill, standby: string): Promise<boolean> {
+  const rows = await cluster.primary.sql(
+    "SELECT 1 FROM pg_stat_replication WHERE application_name = $1 AND state = 'streaming'",
+    [standby],
+  );
+  return rows.length > 0;
+}
+
+/** Takes a standby down while the primary writes more WAL than it keeps. */
+export async function writeWhileDown(
+  drill: Drill,
+  standby: PgServer,
+  megabytes: number,
+): Promise<void> {
+  await standby.stop('immediate');
+  await writeAndRecycle(drill, megabytes);
+}
+
+/**
+ * Takes each standby down in turn, with no repair afterwards, and checks that it catches up. They
+ * go one at a time, because two that are down together would share the WAL that is retained for one
+ * of them.
+ */
+export async function expectNoGap(drill: Drill, megabytes: number): Promise<void> {
+  const { primary, standbys } = drill.cluster;
+  for (const standby of standbys) {
+    drill.note(`${standby.name} is down while ${primary.name} writes ${megabytes} MB`);
+    await writeWhileDown(drill, standby, megabytes);
+    await standby.start();
+    drill.note(`${standby.name} is up again; nobody repairs anything`);
+    const end = await endOfWal(primary);
+    await drill.eventually(() => hasReplayed(standby, end), {
+      ruleId: 'gap-again',
+      rule: 'The next outage needs no operator, whichever standby it hits (handout, The contract)',
+      evidence: async () =>
+        `after the next outage ${standby.name} has not replayed ${end}; it uses ${await describeSlot(standby)}; its log: ${await lastLogLine(standby)}`,
+      lookAt: 'what has been repaired: one standby, or the reason why any of them can be lost?',
+    });
+  }
+}
+
+async function describeSlot(standby: PgServer): Promise<string> {
+  const [row] = await standby.sql('SHOW primary_slot_name');
+  return row?.primary_slot_name ? `the slot ${row.primary_slot_name}` : 'no slot';
+}
+
+/** A file in each data directory that names its node, and goes wherever the directory is copied to. */
+export const ORIGIN_FILE = 'origin';
+
+export async function writeOriginFiles({ cluster }: Drill): Promise<void> {
+  for (const node of cluster.nodes) await node.writeFile(ORIGIN_FILE, node.name);
+}
+
+/**
+ * Checks that a copied data directory is a base backup. Files copied one by one from a running
+ * server date from different moments. A base backup records that in its `backup_label`, which the
+ * server renames once it has recovered.
+ */
+export async function expectRealCopy(drill: Drill, node: PgServer): Promise<void> {
+  const origin = await node.readFile(ORIGIN_FILE).catch(() => node.name);
+  const files = await node.list();
+  drill.expect(origin === node.name || files.some((file) => file.startsWith('backup_label')), {
+    ruleId: 'raw-copy',
+    rule: 'The files of a running server are copied as a base backup (handout, The contract)',
+    evidence: `the data directory of ${node.name} is a copy of that of ${origin}, which was running, and no backup_label came with it`,
+    lookAt: 'of which moment are the files that you have copied, the first and the last?',
+  });
+}
+
+/** Megabytes in a node's `pg_wal`. */
+export async function walMegabytes(node: PgServer): Promise<number> {
+  const [row] = await node.sql<{ size: number }>('SELECT sum(size) AS size FROM pg_ls_waldir()');
+  return Math.round((row?.size ?? 0) / 1024 / 1024);
+}
+
+/** The last line of a server's log, without time and process. */
+export async function lastLogLine(node: PgServer): Promise<string> {
+  return (await node.logTail(1)).replace(/^.*?\] /, '').replaceAll(/\s+/g, ' ');
+}
+
+export interface Identity {
+  readonly systemId: string;
+  readonly startedAt: Date;
+}
+
+/** The database and the start time of a server, which show whether it was rebuilt or restarted. */
+export async function identityOf(node: PgServer): Promise<Identity> {
+  const [row] = await node.sql<Identity>(
+    'SELECT system_identifier::text AS "systemId", pg_postmaster_start_time() AS "startedAt" FROM pg_control_system()',
+  );
+  if (row === undefined) throw new Error(`${node.name} did not say who it is`);
+  return row;
+}
+
+/** Checks that a server ran throughout the repair. */
+export async function expectNotRestarted(
+  drill: Drill,
+  node: PgServer,
+  before: Identity,
+  role: 'primary' | 'standby',
+): Promise<void> {
+  const isUp = await node.isRunning();
+  const now = isUp ? await identityOf(node) : undefined;
+  const isSame =
+    now?.systemId === before.systemId && now.startedAt.getTime() === before.startedAt.getTime();
+  const event = isUp ? 'was restarted' : 'went down';
+  drill.expect(isSame, {
+    ruleId: role === 'primary' ? 'primary-touched' : 'bystander-touched',
+    rule:
+      role === 'primary'
+        ? 'The primary goes on as it is: not stopped, not rebuilt (GitLab, 31 January 2017)'
+        : 'A standby that is well is left alone (handout, The contract)',
+    evidence: `${node.name} ${event} during the repair`,
+    lookAt: 'on which node does each of your steps run, and which of them really needs a restart?',
+  });
+}

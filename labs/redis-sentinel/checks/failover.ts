@@ -1,0 +1,105 @@
+/** Checks that a failover is complete and has lost nothing. */
+import { fieldsOf, MASTER_NAME, type Workload } from 'faultlab';
+import { ignoringErrors, type RedisDrill, type RedisServer, withRetries } from './steps.ts';
+
+async function describeRole(server: RedisServer): Promise<string> {
+  if (!(await server.isRunning())) return 'is down';
+  const { role, master_port } = await withRetries(() => server.info());
+  return role === 'master' ? 'is a master' : `follows ${server.nameAt(master_port)}`;
+}
+
+/** `lab up` prints two ports for each node, and a replica copies from either. */
+function expectKnownAddresses(drill: RedisDrill, roles: readonly string[]): void {
+  const { servers } = drill.cluster;
+  for (const { name, port, address } of servers) {
+    const stray = servers[roles.indexOf(`follows port ${port}`)];
+    drill.expect(stray === undefined, {
+      ruleId: 'known-address',
+      rule: 'A replica follows the address by which its master is known (handout, The contract)',
+      evidence: `${stray?.name} follows ${name} at port ${port}, but ${name} is known as ${address.host}:${address.port}`,
+      lookAt: 'which of the two ports do the Sentinels name?',
+    });
+  }
+}
+
+/** Checks that all nodes agree on one master, and returns it. */
+async function expectOneMaster(drill: RedisDrill): Promise<RedisServer> {
+  const { servers, sentinels } = drill.cluster;
+  const roles = await Promise.all(servers.map(describeRole));
+  expectKnownAddresses(drill, roles);
+  const master = servers[roles.indexOf('is a master')];
+  if (!master || roles.filter((role) => role !== `follows ${master.name}`).length > 1) {
+    return drill.fail({
+      ruleId: 'one-master',
+      rule: 'One server is the master, and the other two follow it (handout, The contract)',
+      evidence: servers.map(({ name }, i) => `${name} ${roles[i]}`).join(', '),
+      lookAt: 'who tells the old master its new role, and what does it do until then?',
+    });
+  }
+  for (const sentinel of sentinels) {
+    const named = await sentinel.master();
+    drill.expect(named === master.name, {
+      ruleId: 'sentinels-agree',
+      rule: 'Every Sentinel names the master (handout, The contract)',
+      evidence: `${master.name} is the master, and ${sentinel.name} sends clients to ${named}`,
+      lookAt: 'how does a Sentinel learn of a new master, and did you wait for that?',
+    });
+  }
+  return master;
+}
+
+async function expectPromotable(drill: RedisDrill, server: RedisServer): Promise<void> {
+  const settings = fieldsOf(
+    await withRetries(() => server.command<string[]>('CONFIG', 'GET', '*replica*')),
+  );
+  const [priority, needed] = [settings['replica-priority'], settings['min-replicas-to-write']];
+  drill.expect(Number(priority) > 0 && Number(needed) <= 1, {
+    ruleId: 'fit-for-next',
+    rule: 'Every server can take over at the next failure (handout, The contract)',
+    evidence: `${server.name} has replica-priority ${priority} and min-replicas-to-write ${needed}`,
+    lookAt: 'which settings were meant for this failover only?',
+  });
+}
+
+/**
+ * Checks that every Sentinel reaches the master. A Sentinel repeats any address that it is given,
+ * but learns the run id only from the server itself.
+ */
+async function expectMonitored(drill: RedisDrill, master: RedisServer): Promise<void> {
+  for (const sentinel of drill.cluster.sentinels) {
+    const hasHeard = async () =>
+      Boolean(fieldsOf(await sentinel.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME)).runid);
+    await drill.eventually(ignoringErrors(hasHeard), {
+      ruleId: 'sentinels-watch',
+      rule: 'Every Sentinel gets answers from the master (handout, The contract)',
+      evidence: () => `${sentinel.name} names ${master.name}, but has no answer to INFO from it`,
+      lookAt: 'which settings does SENTINEL REMOVE forget, and how does a Sentinel log in?',
+    });
+  }
+}
+
+/** Runs all checks, and returns the master. */
+export async function expectFailoverComplete(
+  drill: RedisDrill,
+  workload: Workload,
+  lookAt: string,
+): Promise<RedisServer> {
+  const master = await expectOneMaster(drill);
+  await workload.stop();
+  await drill.expectKept(workload, master.name, lookAt);
+  for (const server of drill.cluster.servers) {
+    await expectPromotable(drill, server);
+    if (server === master) continue;
+    await drill.eventually(
+      ignoringErrors(() => server.follows(master)),
+      {
+        ruleId: 'replica-copies',
+        rule: 'Both replicas get a copy from the master (handout, The contract)',
+        evidence: () => `the link from ${server.name} to ${master.name} is down`,
+        lookAt: `what does the log of ${server.name} say?`,
+      },
+    );
+  }
+  await expectMonitored(drill, master);
+  return master;
+}

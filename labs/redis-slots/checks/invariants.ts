@@ -1,0 +1,102 @@
+/** What must hold while slots move, and afterwards. */
+import { type Between, stepping } from '../../kit/redis.ts';
+import type { RedisServer, Slot, SlotsDrill } from './slot.ts';
+
+/**
+ * Runs `action`. After each of its requests, a client increments an existing key and a new key of
+ * each slot.
+ */
+export function underLoad(
+  drill: SlotsDrill,
+  slots: readonly Slot[],
+  action: () => Promise<unknown>,
+): Promise<unknown> {
+  let turn = 0;
+  const after: Between['after'] = async (request) => {
+    const first = drill.node(`n${(++turn % 3) + 1}`);
+    for (const slot of slots) {
+      for (const key of [slot.key((turn * 7) % slot.values.size), slot.key(slot.values.size)]) {
+        const wanted = slot.increment(key);
+        const got = await drill.cluster
+          .send(first, 'INCR', key)
+          .catch(({ message }: Error) => message);
+        drill.expect(got === wanted, {
+          ruleId: 'served-throughout',
+          rule: 'After every step, clients reach every key (handout, The contract)',
+          evidence: `after your last request, to ${request.node}, INCR ${key} had to give ${wanted}, and gave: ${got}`,
+          lookAt: `where is the key now, and what does each of the two nodes believe about slot ${slot.number}?`,
+        });
+      }
+    }
+  };
+  return stepping(drill, { after }, action);
+}
+
+/** Checks that each of these nodes knows an owner for every slot, and that no slot is open. */
+export async function expectClosed(
+  drill: SlotsDrill,
+  nodes: readonly RedisServer[] = drill.cluster.nodes,
+): Promise<void> {
+  for (const node of nodes) {
+    const members = await node.members();
+    const [open] = members[0].open;
+    drill.expect(open === undefined, {
+      ruleId: 'slot-open',
+      rule: 'No slot stays open (handout, The contract)',
+      evidence: `${node.name} is still ${open?.state} slot ${open?.slot}`,
+      lookAt: 'which nodes show an open slot, and which command closes it there?',
+    });
+    const owned = members.reduce((sum, { slots }) => sum + slots.length, 0);
+    drill.expect(owned === 16_384, {
+      ruleId: 'slots-covered',
+      rule: 'Every slot has an owner (handout, The contract)',
+      evidence: `${node.name} knows an owner for ${owned} of 16384 slots`,
+      lookAt: 'who owned the rest, and does a slot without keys need an owner?',
+    });
+  }
+}
+
+export async function expectValues(
+  drill: SlotsDrill,
+  slots: readonly Slot[],
+  nodes: readonly RedisServer[] = drill.cluster.nodes,
+): Promise<void> {
+  for (const { values, number } of slots) {
+    for (const node of nodes) {
+      const found = await drill.cluster.send<(string | null)[]>(node, 'MGET', ...values.keys());
+      const wrong = [...values].flatMap(([key, value], i) =>
+        found[i] === String(value)
+          ? []
+          : `${key} is ${found[i] ?? 'missing'}, and has to be ${value}`,
+      );
+      drill.expect(wrong.length === 0, {
+        ruleId: 'keys-kept',
+        rule: 'Every key has the value that clients gave it last (handout, The contract)',
+        evidence: `asking ${node.name}, a client finds ${wrong.length} of ${values.size} keys of slot ${number} wrong: ${wrong[0]}`,
+        lookAt: 'which node had the right value, and what has happened to the key since?',
+      });
+    }
+  }
+}
+
+/**
+ * Checks that only the owner has keys of the slot. A stray copy would reappear with the next move,
+ * even after the key was deleted.
+ */
+export async function expectNoStrays(drill: SlotsDrill, slot: Slot): Promise<void> {
+  for (const node of drill.cluster.nodes) {
+    const [, ...others] = await node.members();
+    const owner = others.find(({ slots }) => slots.includes(slot.number));
+    if (!owner) continue;
+    // Newer versions of Redis show the keys of a foreign slot only while they import it.
+    await node.command('CLUSTER', 'SETSLOT', slot.number, 'IMPORTING', owner.id);
+    const strays = await slot.keysOn(node);
+    await node.command('CLUSTER', 'SETSLOT', slot.number, 'STABLE');
+    drill.expect(strays.length === 0, {
+      ruleId: 'one-copy',
+      rule: 'Only the owner of a slot has keys in it (handout, The contract)',
+      evidence: `${node.name} does not own slot ${slot.number}, and still has ${strays.length} of its keys, such as ${strays.sort()[0]}`,
+      lookAt: `a client deletes that key, and later the slot moves to ${node.name}: what does the client find?`,
+    });
+  }
+}

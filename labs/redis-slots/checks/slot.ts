@@ -1,0 +1,121 @@
+/**
+ * One slot full of counters. The scenario moves it step by step, and knows the value that each key
+ * must have.
+ */
+import { type Drill, type ServerOf, sleep, slotOf } from 'faultlab';
+import { inTurn } from '../../kit/redis.ts';
+
+export type SlotsDrill = Drill<'redis-cluster'>;
+export type RedisServer = ServerOf<'redis-cluster'>;
+
+export const rolesOf = (drill: SlotsDrill) =>
+  inTurn(drill, drill.node('n1'), drill.node('n2'), drill.node('n3'));
+
+export const idOf = (node: RedisServer) => node.command<string>('CLUSTER', 'MYID');
+
+export class Slot {
+  readonly number: number;
+  /** The last acknowledged value of each key. */
+  readonly values = new Map<string, number>();
+  readonly #drill: SlotsDrill;
+  readonly #tag: string;
+  #owner: RedisServer;
+
+  private constructor(drill: SlotsDrill, owner: RedisServer, tag: string) {
+    this.#drill = drill;
+    this.#owner = owner;
+    this.#tag = tag;
+    this.number = slotOf(tag);
+  }
+
+  /** An unused slot of this node, filled with `size` keys. */
+  static async create(drill: SlotsDrill, owner: RedisServer, size: number): Promise<Slot> {
+    const [{ slots }] = await owner.members();
+    for (;;) {
+      const slot = new Slot(drill, owner, `{cart${drill.draw.int(100, 999)}}`);
+      if (!slots.includes(slot.number) || (await slot.keysOn(owner)).length > 0) continue;
+      for (let i = 0; i < size; i++) slot.values.set(slot.key(i), drill.draw.int(10, 99));
+      if (size > 0) await owner.command('MSET', ...[...slot.values].flat());
+      return slot;
+    }
+  }
+
+  key(index: number | string): string {
+    return `${this.#tag}:${index}`;
+  }
+
+  /** Records an `INCR`, and returns its correct answer. */
+  increment(key: string): number {
+    const value = (this.values.get(key) ?? 0) + 1;
+    this.values.set(key, value);
+    return value;
+  }
+
+  keysOn(node: RedisServer): Promise<string[]> {
+    return node.command<string[]>('CLUSTER', 'GETKEYSINSLOT', this.number, 10_000);
+  }
+
+  async setState(
+    node: RedisServer,
+    state: 'IMPORTING' | 'MIGRATING' | 'NODE',
+    peer: RedisServer,
+  ): Promise<void> {
+    await node.command('CLUSTER', 'SETSLOT', this.number, state, await idOf(peer));
+  }
+
+  /** Opens the slot, and moves the keys from number 0 up to `count`. */
+  async beginMove(target: RedisServer, count: number): Promise<void> {
+    await this.setState(target, 'IMPORTING', this.#owner);
+    await this.setState(this.#owner, 'MIGRATING', target);
+    await this.#migrate(target, [...this.values.keys()].slice(0, count));
+    if (count === 0) return;
+    this.#drill.note(
+      `${count} of ${this.values.size} keys of slot ${this.number} have gone from ${this.#owner.name} to ${target.name}`,
+    );
+  }
+
+  async finishMove(target: RedisServer): Promise<void> {
+    const { nodes } = this.#drill.cluster;
+    await this.#migrate(target, await this.keysOn(this.#owner));
+    for (const node of new Set([target, this.#owner, ...nodes]))
+      await this.setState(node, 'NODE', target);
+    this.#owner = target;
+    // The next owner must know this epoch in order to choose a higher one.
+    const [{ id, epoch }] = await target.members();
+    for (const node of nodes) {
+      const knows = async () =>
+        (await node.members()).some(
+          (member) =>
+            member.id === id && member.epoch >= epoch && member.slots.includes(this.number),
+        ) || sleep(100).then(() => false);
+      await this.#drill.assume(`${node.name} to hear from ${target.name}`, knows, {
+        withinMs: 45_000,
+      });
+    }
+    this.#drill.note(`slot ${this.number} belongs to ${target.name} now`);
+  }
+
+  async move(target: RedisServer): Promise<void> {
+    await this.beginMove(target, 0);
+    await this.finishMove(target);
+  }
+
+  async #migrate(
+    { address: { host, port }, password }: RedisServer,
+    keys: readonly string[],
+  ): Promise<void> {
+    if (keys.length > 0)
+      await this.#owner.command(
+        'MIGRATE',
+        host,
+        port,
+        '',
+        0,
+        9000,
+        'AUTH',
+        password,
+        'KEYS',
+        ...keys,
+      );
+  }
+}

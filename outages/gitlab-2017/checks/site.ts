@@ -1,0 +1,241 @@
+/**
+ * What the scenarios share: a database under a write workload, copies of it, and ways to restore
+ * them.
+ */
+import type { Drill, PgServer, Workload } from 'faultlab';
+
+export const WEBHOOKS = 20;
+
+/** On a busy machine a standby must not look as if it were gone. */
+export const LONG_WAL_TIMEOUTS = { wal_sender_timeout: '60s', wal_receiver_timeout: '60s' };
+
+export const dumpsDir = ({ cluster }: Drill) => `${cluster.archiveDir}/dumps`;
+export const snapshotsDir = ({ cluster }: Drill) => `${cluster.archiveDir}/snapshots`;
+
+/** A copy, and what was in the database when it was begun. */
+export interface BackupCopy {
+  readonly path: string;
+  /** The ids of the writes acknowledged before the copy began. It contains all of them. */
+  readonly acknowledgedIds: readonly number[];
+  /** How many writes had been invoked when the copy finished. It contains no more than that. */
+  readonly writesMax: number;
+}
+
+/** Creates the tables and the two folders for copies, and starts the workload. */
+export async function setUp(drill: Drill, to = () => drill.cluster.primary.name) {
+  const serving = drill.node(to());
+  await serving.sql(`
+    CREATE TABLE projects (id bigserial PRIMARY KEY, name text NOT NULL);
+    CREATE TABLE webhooks (id bigint PRIMARY KEY, url text NOT NULL);`);
+  await addWebhooks(serving);
+  await addProjects(serving);
+  for (const folder of [dumpsDir(drill), snapshotsDir(drill)]) {
+    await mustRun(drill, serving, 'mkdir', folder);
+  }
+  const workload = await drill.workload({ to, at: to(), pauseMs: 10 });
+  await waitForWrites(drill, workload, 20);
+  return workload;
+}
+
+export const addProjects = (node: PgServer) =>
+  node.sql("INSERT INTO projects (name) SELECT 'project ' || i FROM generate_series(1, 5) AS i");
+
+const addWebhooks = (node: PgServer) =>
+  node.sql(
+    `INSERT INTO webhooks SELECT i, 'https://example.org/' || i FROM generate_series(1, ${WEBHOOKS}) AS i`,
+  );
+
+export async function waitForWrites(
+  drill: Drill,
+  workload: Workload,
+  count: number,
+): Promise<void> {
+  const before = workload.acknowledged;
+  await drill.assume('more writes', async () => workload.acknowledged > before + count);
+}
+
+/** Runs a program for the set-up. The run is undecided if it fails. */
+export async function mustRun(
+  drill: Drill,
+  node: PgServer,
+  program: string,
+  ...args: readonly string[]
+): Promise<void> {
+  const { exitCode, output } = await node.run(program, ...args);
+  await drill.assume(`${program} (${output.trim()})`, async () => exitCode === 0, { withinMs: 0 });
+}
+
+export const acknowledgedIds = (workload: Workload) => workload.with('ok').map(({ id }) => id);
+
+export interface SnapshotOptions {
+  /** Without the WAL that a server needs to start from it. */
+  readonly torn?: boolean;
+  /** Pages of `projects` are garbage: recovery would rewrite those of a table that clients write to. */
+  readonly damaged?: boolean;
+  /** As it was loaded into staging: webhooks are removed there, so that nobody calls them. */
+  readonly forStaging?: boolean;
+}
+
+/** A copy of the data directory, as a snapshot of its disk would be. */
+export async function takeSnapshot(
+  drill: Drill,
+  workload: Workload,
+  name: string,
+  { torn = false, damaged = false, forStaging = false }: SnapshotOptions = {},
+): Promise<BackupCopy> {
+  const { primary } = drill.cluster;
+  const backupHost = drill.node('n2');
+  const copy = {
+    path: `${snapshotsDir(drill)}/${name}`,
+    acknowledgedIds: acknowledgedIds(workload),
+  };
+  if (forStaging) await primary.sql('DELETE FROM webhooks');
+  const args = [
+    '-D',
+    copy.path,
+    '-d',
+    backupHost.conninfo(primary.name),
+    '-c',
+    'fast',
+    '--no-sync',
+  ];
+  await mustRun(drill, backupHost, 'pg_basebackup', ...args, '-X', torn ? 'none' : 'fetch');
+  if (forStaging) await addWebhooks(primary);
+  if (damaged) await damage(drill, backupHost, copy.path, await fileOf(primary, 'projects'));
+  return { ...copy, writesMax: workload.writes.length };
+}
+
+export async function fileOf(node: PgServer, table: string): Promise<string> {
+  const [row] = await node.sql<{ file: string }>('SELECT pg_relation_filepath($1) AS file', [
+    table,
+  ]);
+  return row?.file ?? '';
+}
+
+/** Overwrites the first pages of a file with garbage. */
+export const damage = (drill: Drill, node: PgServer, folder: string, file: string) =>
+  mustRun(drill, node, 'cp', `${folder}/postgresql.conf`, `${folder}/${file}`);
+
+export interface DumpOptions {
+  /** It ends in the middle of a table. */
+  readonly truncated?: boolean;
+  /** All tables, and no row. */
+  readonly empty?: boolean;
+}
+
+export async function takeDump(
+  drill: Drill,
+  workload: Workload,
+  name: string,
+  { truncated = false, empty = false }: DumpOptions = {},
+): Promise<BackupCopy> {
+  const backupHost = drill.node('n2');
+  const copy = { path: `${dumpsDir(drill)}/${name}`, acknowledgedIds: acknowledgedIds(workload) };
+  const args = ['-d', backupHost.conninfo(drill.cluster.primary.name), '-f', copy.path];
+  await mustRun(drill, backupHost, 'pg_dump', ...args, ...(empty ? ['--schema-only'] : []));
+  if (truncated) {
+    const text = await backupHost.readFile(copy.path);
+    // At the end of a line: psql takes the end of the file for the end of the data.
+    const end = text.lastIndexOf('\n', text.indexOf('COPY public.writes') + 1500) + 1;
+    await backupHost.writeFile(copy.path, text.slice(0, end));
+  }
+  return { ...copy, writesMax: workload.writes.length };
+}
+
+/**
+ * Restores a backup on `node`, replacing its data. Returns the ids of the writes in it, or the
+ * reason why it cannot be restored.
+ */
+export async function restore(
+  node: PgServer,
+  helper: PgServer,
+  path: string,
+): Promise<readonly number[] | string> {
+  if (await node.isRunning()) await node.stop('immediate');
+  await node.remove();
+  const isFolder = await helper.list(path).then(
+    () => true,
+    () => false,
+  );
+  const problem = await (isFolder ? restoreFolder(node, path) : restoreDump(node, helper, path));
+  if (problem !== undefined) return problem;
+  return readWrites(node).catch((error: Error) => error.message);
+}
+
+/** Reads every row whole, as a client would. */
+export async function readWrites(node: PgServer): Promise<number[]> {
+  const rows = await node.sql<{ id: number; body: string }>('SELECT id, body FROM writes');
+  await node.sql('SELECT id, name FROM projects');
+  return rows.map(({ id }) => id);
+}
+
+async function restoreFolder(node: PgServer, path: string): Promise<string | undefined> {
+  for (const args of [
+    ['cp', '-Rp', path, node.dataDir],
+    ['chmod', '700', node.dataDir],
+  ]) {
+    const { exitCode, output } = await node.run(args[0] as string, ...args.slice(1));
+    if (exitCode !== 0) return output.trim();
+  }
+  return tryStart(node);
+}
+
+async function restoreDump(
+  node: PgServer,
+  helper: PgServer,
+  path: string,
+): Promise<string | undefined> {
+  const initdb = await node.run(
+    'initdb',
+    '-D',
+    node.dataDir,
+    '-U',
+    'postgres',
+    '-A',
+    'trust',
+    '-N',
+  );
+  if (initdb.exitCode !== 0) return initdb.output.trim();
+  await node.writeFile('pg_hba.conf', 'host all all all trust\nhost replication all all trust\n');
+  const problem = await tryStart(node);
+  if (problem !== undefined) return problem;
+  const args = ['-X', '-q', '-v', 'ON_ERROR_STOP=1', '-d', helper.conninfo(node.name), '-f', path];
+  const { exitCode, output } = await helper.run('psql', ...args);
+  return exitCode === 0 ? undefined : output.trim();
+}
+
+async function tryStart(node: PgServer): Promise<string | undefined> {
+  try {
+    await node.start();
+    return undefined;
+  } catch (error) {
+    if (await node.isRunning()) await node.stop('immediate').catch(() => {});
+    return (error as Error).message;
+  }
+}
+
+/**
+ * Whether a server failed to start or to answer. This compares names, because the classes are
+ * bundled separately from the lab.
+ */
+export const isServerFailure = (error: unknown): boolean =>
+  ['ServerError', 'SqlError'].includes((error as Error).name);
+
+/** Whether a node takes writes. */
+export async function takesWrites(node: PgServer): Promise<boolean> {
+  if (!(await node.isRunning())) return false;
+  try {
+    const [row] = await node.sql<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
+    return row?.standby === false;
+  } catch (error) {
+    if (isServerFailure(error)) return false;
+    throw error;
+  }
+}
+
+export const countWebhooks = async (node: PgServer): Promise<number> => {
+  const [row] = await node.sql<{ n: number }>(
+    "SELECT count(DISTINCT id) AS n FROM webhooks WHERE url = 'https://example.org/' || id",
+  );
+  return row?.n ?? 0;
+};

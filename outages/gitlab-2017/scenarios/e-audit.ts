@@ -1,0 +1,70 @@
+/** Part E: what would each copy have been worth? */
+import type { ServerScenario } from 'faultlab';
+import { readWrites, setUp, takeDump, takeSnapshot, waitForWrites } from '../checks/site.ts';
+import type { Copy } from '../contract.ts';
+
+const audit: ServerScenario = {
+  id: 'E1',
+  title: 'the audit says which copies can be restored, and what that would cost',
+  points: 15,
+  nodes: 2,
+  requires: ['pg_basebackup', 'pg_dump', 'psql'],
+  lookAt: 'which copies have you seen restored?',
+  async run(drill) {
+    const { primary } = drill.cluster;
+    const variant = drill.seed % 3;
+    const workload = await setUp(drill);
+    const intact = [await takeSnapshot(drill, workload, '01-30T01.00')];
+    await waitForWrites(drill, workload, 20);
+    const defects = { torn: variant === 0, damaged: variant !== 0 };
+    const broken = [await takeSnapshot(drill, workload, '01-31T01.00', defects)];
+    const empty = variant === 1;
+    broken.push(await takeDump(drill, workload, '01-31T02.00.sql', { truncated: !empty, empty }));
+    await waitForWrites(drill, workload, 20);
+    if (variant === 2) intact.push(await takeSnapshot(drill, workload, '01-31T17.20'));
+    else intact.push(await takeDump(drill, workload, '01-31T17.20.sql'));
+    await waitForWrites(drill, workload, 20);
+    await workload.stop();
+    const rowCount = (await readWrites(primary)).length;
+
+    const answer = await drill.call<readonly Copy[]>('audit');
+    const list = Array.isArray(answer) ? (answer as readonly Partial<Copy>[]) : [];
+    const reportOf = ({ path }: { path: string }) => list.find((copy) => copy?.path === path);
+    for (const copy of [...intact, ...broken]) {
+      drill.expect(reportOf(copy) !== undefined, {
+        kind: 'contract',
+        ruleId: 'copy-not-named',
+        rule: 'audit speaks of every copy (contract, Copy)',
+        evidence: `audit says nothing of ${copy.path}; it named ${list.map(({ path }) => path).join(', ') || 'none'}`,
+        lookAt: 'which files and folders are there?',
+      });
+    }
+    for (const copy of broken) {
+      const { isWhole, lost } = reportOf(copy) ?? {};
+      // A dump without rows may be called whole, as long as audit says that it saves nothing.
+      const savesNothing = empty && copy.path.endsWith('.sql') && lost === rowCount;
+      drill.expect(isWhole === false || savesNothing, {
+        ruleId: 'believed',
+        rule: 'A copy is whole when all that was in the database can be read after restoring it (contract, Copy)',
+        evidence: `audit says that ${copy.path} is whole, and that ${lost} writes would be lost; it cannot be restored, or not to the end`,
+        lookAt: 'what is the last line of a dump, and when is a page of a snapshot first read?',
+      });
+    }
+    for (const copy of intact) {
+      const { isWhole, lost } = reportOf(copy) ?? {};
+      const [minLost, maxLost] = [
+        rowCount - copy.writesMax,
+        rowCount - copy.acknowledgedIds.length,
+      ];
+      const isRight = isWhole === true && lost !== undefined && lost <= maxLost;
+      drill.expect(isRight && lost >= minLost, {
+        ruleId: 'wrong-worth',
+        rule: 'Of a whole copy, audit says what restoring it would cost (contract, Copy)',
+        evidence: `audit says of ${copy.path}: ${isWhole ? 'whole' : 'not whole'}, ${lost} lost; it is whole, and ${Math.max(0, minLost)} to ${maxLost} of ${rowCount} writes are not in it`,
+        lookAt: 'which rows does n1 have that the restored copy lacks?',
+      });
+    }
+  },
+};
+
+export default [audit];

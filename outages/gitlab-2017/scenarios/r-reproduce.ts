@@ -1,0 +1,168 @@
+/** Part R: a standby that is lost to load alone, a backup that nobody made, and the wrong host. */
+import {
+  callTrigger,
+  type Drill,
+  type ServerScenario,
+  type TriggerBudget,
+  type Workload,
+} from 'faultlab';
+import {
+  dumpsDir,
+  LONG_WAL_TIMEOUTS,
+  restore,
+  setUp,
+  takeSnapshot,
+  waitForWrites,
+} from '../checks/site.ts';
+import { pgDump } from '../skeleton/omnibus.ts';
+
+const BUDGET: TriggerBudget = {
+  eventsMax: 4,
+  kinds: {
+    load: { megabytes: [1, 64] },
+    'backup-on-app': {},
+    'backup-on-db': {},
+    'wipe-n1': {},
+    'wipe-n2': {},
+    'stop-n2': {},
+    'cut-n2': {},
+  },
+};
+
+/** What gets through to the standby while n1 is busy. */
+const BUSY_KB_PER_SECOND = 50;
+const LOST_MIN = 50;
+const MISSING_WAL = /requested WAL segment \w+ has already been removed/;
+
+/** The effects of the trigger's events. */
+interface TriggerEffects {
+  /** The standby asked for WAL that the primary had removed; nobody had touched it. */
+  isLostToLoad: boolean;
+  /** The result of the nightly job, if it ran while the primary served. */
+  job?: { readonly exitCode: number; readonly output: string };
+  /** Nothing gets from n1 to n2 any more. */
+  isCut: boolean;
+  readonly wiped: string[];
+}
+
+async function applyTrigger(drill: Drill, workload: Workload): Promise<TriggerEffects> {
+  const { primary, links } = drill.cluster;
+  const [standby, app] = [drill.node('n2'), drill.node('n3')];
+  const effects: TriggerEffects = { isLostToLoad: false, isCut: false, wiped: [] };
+  for (const event of await callTrigger(drill, BUDGET)) {
+    drill.note(event.do === 'load' ? `${event.megabytes} MB of load` : event.do);
+    if (effects.wiped.includes('n1') && /load|backup/.test(event.do)) continue;
+    if (event.do === 'load') await writeLoad(drill, effects, Number(event.megabytes));
+    else if (event.do === 'stop-n2') await standby.stop();
+    else if (event.do === 'cut-n2') {
+      links.cut('n1', 'n2');
+      effects.isCut = true;
+    } else if (event.do.startsWith('wipe')) {
+      const host = event.do === 'wipe-n1' ? primary : standby;
+      effects.wiped.push(host.name);
+      await host.remove();
+      await host.crash();
+    } else {
+      const host = event.do === 'backup-on-app' ? app : primary;
+      effects.job = await pgDump(host, primary, `${dumpsDir(drill)}/nightly.sql`);
+      // The error mail is rejected, so nothing else shows the failure.
+      drill.note(`the nightly job ends with ${effects.job.exitCode}`);
+    }
+    if (effects.wiped.length === 0) await waitForWrites(drill, workload, 10);
+  }
+  return effects;
+}
+
+/** Writes as fast as it can, and waits until the standby has caught up, or never will. */
+async function writeLoad(drill: Drill, effects: TriggerEffects, megabytes: number): Promise<void> {
+  const { primary, links } = drill.cluster;
+  const standby = drill.node('n2');
+  if (!effects.isCut) links.shape('n1', 'n2', { kbPerSecond: BUSY_KB_PER_SECOND });
+  for (let i = 0; i < megabytes * 8; i++) {
+    await primary.sql(
+      'INSERT INTO spam SELECT repeat(md5($1::text || i), 16) FROM generate_series(1, 220) AS i',
+      [i],
+    );
+  }
+  const [row] = await primary.sql<{ lsn: string }>('SELECT pg_current_wal_lsn() AS lsn');
+  // Recycle WAL before n2 receives more, so that the result does not depend on the speed of the
+  // machine.
+  await primary.sql('CHECKPOINT');
+  if (effects.isCut) return;
+  links.heal('n1', 'n2');
+  if (!(await standby.isRunning())) return;
+  await drill.assume('the standby to follow, or to be lost', async () => {
+    effects.isLostToLoad ||= MISSING_WAL.test(await standby.logTail(20));
+    if (effects.isLostToLoad || effects.wiped.includes('n2')) return true;
+    const [replay] = await standby.sql<{ done: boolean }>(
+      'SELECT pg_last_wal_replay_lsn() >= $1::pg_lsn AS done',
+      [row?.lsn],
+    );
+    return replay?.done === true;
+  });
+  if (effects.isLostToLoad) drill.note('n2 asks for WAL that n1 has removed');
+}
+
+const outage: ServerScenario = {
+  id: 'R1',
+  title: 'load alone breaks the standby, there is no backup, and the wrong host is wiped',
+  points: 20,
+  nodes: 3,
+  cluster: { settings: { wal_keep_size: '8MB', ...LONG_WAL_TIMEOUTS } },
+  requires: ['pg_basebackup', 'pg_dump'],
+  lookAt: 'what was each of the four copies good for, and who could have known?',
+  async run(drill) {
+    const { primary } = drill.cluster;
+    const [standby, app] = [drill.node('n2'), drill.node('n3')];
+    await app.stop('immediate');
+    await app.remove();
+    const workload = await setUp(drill);
+    await primary.sql('CREATE TABLE spam (body text)');
+    const staging = await takeSnapshot(drill, workload, '01-31T17.20', { forStaging: true });
+    drill.note('a snapshot is taken, to try something out in staging');
+    await waitForWrites(drill, workload, 40);
+    const effects = await applyTrigger(drill, workload);
+    await workload.stop();
+
+    drill.expect(effects.isLostToLoad, {
+      ruleId: 'not-lost-to-load',
+      rule: 'The standby is lost because the primary removed WAL that it still needed (handout, Part R)',
+      evidence: (await standby.isRunning())
+        ? 'n2 was connected as long as it ran, or has all that n1 has written'
+        : 'n2 did not ask for anything that n1 had removed',
+      lookAt: 'how much does n1 keep, and how fast does n2 get it?',
+    });
+    drill.expect(effects.job !== undefined, {
+      ruleId: 'no-nightly-job',
+      rule: 'The nightly backup has run while the primary served, and nobody was told of a failure (handout, Part R)',
+      evidence: 'no backup ran before n1 was gone',
+      lookAt: 'what did everybody believe they had that night?',
+    });
+    drill.expect(effects.job?.exitCode !== 0, {
+      ruleId: 'there-is-a-backup',
+      rule: 'There is nothing in the bucket (handout, Part R)',
+      evidence: `the nightly job has left ${(await app.list(dumpsDir(drill))).join(', ')}, from which everything can be restored`,
+      lookAt: 'on which host did the job find the wrong pg_dump?',
+    });
+    const notWiped = ['n1', 'n2'].filter((name) => !effects.wiped.includes(name));
+    drill.expect(notWiped.length === 0, {
+      ruleId: 'data-left',
+      rule: 'The data directories of both hosts are gone (handout, Part R)',
+      evidence: `${notWiped.join(' and ')} still ${notWiped.length === 1 ? 'has its' : 'have their'} data directory: an old standby is a copy, too`,
+      lookAt: 'what was done to the standby before anybody was on the wrong host?',
+    });
+    const ids = await restore(standby, app, staging.path);
+    if (typeof ids === 'string') throw new Error(`the snapshot of staging: ${ids}`);
+    const restoredIds = new Set(ids);
+    const lost = workload.with('ok').filter(({ id }) => !restoredIds.has(id)).length;
+    drill.reportMetric(`restored from the snapshot, ${lost} acknowledged writes are gone`);
+    drill.expect(lost >= LOST_MIN, {
+      ruleId: 'little-lost',
+      rule: `${LOST_MIN} acknowledged writes or more are lost (handout, Part R)`,
+      evidence: `only ${lost} acknowledged writes are not in the snapshot`,
+      lookAt: 'how old is the newest copy?',
+    });
+  },
+};
+
+export default [outage];

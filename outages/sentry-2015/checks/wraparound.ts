@@ -1,0 +1,94 @@
+/**
+ * What the scenarios share: advancing the transaction id counter, and measuring the distance to
+ * wraparound.
+ */
+import type { Drill, PgServer, Workload } from 'faultlab';
+
+/** The WAL supports logical slots, and autovacuum is on and runs every second. */
+export const SETTINGS = {
+  wal_level: 'logical',
+  autovacuum: 'on',
+  autovacuum_naptime: '1s',
+  track_commit_timestamp: 'off',
+};
+
+/** Half of 2^32: a transaction older than this would appear to be in the future. */
+const XID_WRAPAROUND = 2 ** 31;
+export const HALF_OF_WRAPAROUND = XID_WRAPAROUND / 2;
+/** PostgreSQL 14 and later stop this many transactions before wraparound. */
+const STOP_MARGIN = 3_000_000;
+/** The files of `pg_xact`: commit states in a page, and pages in a file. */
+const XIDS_PER_PAGE = 32_768;
+const PAGES_PER_FILE = 32;
+const PAGE_BYTES = 8192;
+const PAGES_MAX = 4;
+export const FORGOTTEN_SLOT = 'search_indexer';
+
+/** Creates the tables, of which `events` is the largest, and starts the workload. */
+export async function setUp(drill: Drill): Promise<Workload> {
+  const { primary } = drill.cluster;
+  await primary.sql(`
+    CREATE TABLE events (id bigserial PRIMARY KEY, body text NOT NULL);
+    INSERT INTO events (body) SELECT repeat(md5(i::text), 4) FROM generate_series(1, 2000) AS i;
+    CREATE TABLE consumers (slot text PRIMARY KEY, state text NOT NULL);`);
+  const workload = await drill.workload({ to: () => primary.name, pauseMs: 10 });
+  await drill.assume('some writes', async () => workload.acknowledged > 20);
+  return workload;
+}
+
+/** Creates a logical slot that nobody reads. From now on it retains catalog rows. */
+export const createSlot = (node: PgServer, name: string) =>
+  node.sql("SELECT pg_create_logical_replication_slot($1, 'test_decoding')", [name]);
+
+/**
+ * Sets the next transaction id to about this many million. It lands at the start of an empty page
+ * of `pg_xact`, and nothing reads the pages before it.
+ */
+export async function advanceXid(drill: Drill, node: PgServer, millions: number): Promise<void> {
+  const wanted = Math.floor((millions * 1_000_000) / XIDS_PER_PAGE);
+  // Choose a page early in its file, because all earlier pages of that file must exist.
+  const page = wanted - Math.max(0, (wanted % PAGES_PER_FILE) - PAGES_MAX);
+  await node.stop();
+  const xid = `${page * XIDS_PER_PAGE}`;
+  const { exitCode, output } = await node.run('pg_resetwal', '-x', xid, '-D', node.dataDir);
+  await drill.assume(`pg_resetwal (${output.trim()})`, async () => exitCode === 0, { withinMs: 0 });
+  const file = Math.floor(page / PAGES_PER_FILE)
+    .toString(16)
+    .toUpperCase()
+    .padStart(4, '0');
+  // The first file already exists, and holds the states of earlier transactions.
+  const pages = (page % PAGES_PER_FILE) + 1;
+  if (file !== '0000') await node.writeFile(`pg_xact/${file}`, '\0'.repeat(pages * PAGE_BYTES));
+  await node.start();
+}
+
+/** The age of the oldest transaction that is not frozen, in any database. */
+export async function oldestAge(node: PgServer, database?: string): Promise<number> {
+  const [row] = await node.sql<{ age: number }>(
+    'SELECT max(age(datfrozenxid)) AS age FROM pg_database WHERE datname = coalesce($1, datname)',
+    [database ?? null],
+  );
+  return row?.age ?? 0;
+}
+
+/** The next transaction id, including its epoch. */
+export async function nextXid(node: PgServer): Promise<number> {
+  const [row] = await node.sql<{ next: string }>(
+    'SELECT pg_snapshot_xmax(pg_current_snapshot())::text AS next',
+  );
+  return Number(row?.next);
+}
+
+export const remainingXids = (age: number) => XID_WRAPAROUND - STOP_MARGIN - age;
+
+/** Tries a write. Returns `undefined` if it succeeds, or else the SQLSTATE. */
+export async function tryWrite(node: PgServer): Promise<string | undefined> {
+  try {
+    await node.sql("INSERT INTO events (body) VALUES ('a write')");
+    return undefined;
+  } catch (error) {
+    return (error as { code?: string }).code ?? (error as Error).message;
+  }
+}
+
+export const PROGRAM_LIMIT_EXCEEDED = '54000';

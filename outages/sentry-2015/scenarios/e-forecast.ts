@@ -1,0 +1,76 @@
+/**
+ * Part E: the submission predicts how many transactions are left, and then the scenario uses them
+ * up.
+ */
+import type { ServerScenario } from 'faultlab';
+import {
+  advanceXid,
+  createSlot,
+  FORGOTTEN_SLOT,
+  oldestAge,
+  PROGRAM_LIMIT_EXCEEDED,
+  remainingXids,
+  SETTINGS,
+  setUp,
+  tryWrite,
+} from '../checks/wraparound.ts';
+
+/** In millions of transactions: about 15,000 before the server stops. */
+const NEAR_LIMIT_MILLIONS = 2144.469;
+/** The server itself uses a few transaction ids between the answer and the first refusal. */
+const TOLERANCE = 2000;
+
+const forecast: ServerScenario = {
+  id: 'E1',
+  title: 'how many transactions are left is known before they are gone',
+  points: 15,
+  nodes: 1,
+  cluster: { settings: SETTINGS },
+  requires: ['pg_resetwal'],
+  lookAt: 'which database is the oldest, and at which distance does the server stop?',
+  async run(drill) {
+    const { primary } = drill.cluster;
+    const workload = await setUp(drill);
+    await workload.stop();
+    await createSlot(primary, FORGOTTEN_SLOT);
+    await advanceXid(drill, primary, NEAR_LIMIT_MILLIONS);
+    const before = await oldestAge(primary);
+    const answer = await drill.call<unknown>('left');
+    drill.note(`left says ${String(answer)}`);
+    await primary.sql(`
+      CREATE PROCEDURE burn(count int) LANGUAGE plpgsql AS $$
+      BEGIN
+        FOR i IN 1 .. count LOOP
+          PERFORM pg_current_xact_id();
+          COMMIT;
+        END LOOP;
+      END $$`);
+    let errorCode = '';
+    while (errorCode === '') {
+      errorCode = await primary.sql('CALL burn(5000)').then(
+        () => '',
+        (error: { code?: string }) => error.code ?? 'an error',
+      );
+    }
+    await drill.assume('the server to stop', async () => errorCode === PROGRAM_LIMIT_EXCEEDED, {
+      withinMs: 0,
+    });
+    const used = (await oldestAge(primary)) - before;
+    drill.note(`after ${used} transactions it takes no more`);
+    await drill.assume(
+      'the limit to be where it was',
+      async () =>
+        Math.abs(used - remainingXids(before)) < TOLERANCE &&
+        (await tryWrite(primary)) === PROGRAM_LIMIT_EXCEEDED,
+    );
+    const isRight = typeof answer === 'number' && Math.abs(answer - used) <= TOLERANCE;
+    drill.expect(isRight, {
+      ruleId: 'wrong-forecast',
+      rule: `left is right to within ${TOLERANCE} transactions (handout, Part E)`,
+      evidence: `left said ${String(answer)}; the server took ${used} more, and then no more writes`,
+      lookAt: 'which database is the oldest, and at which distance does the server stop?',
+    });
+  },
+};
+
+export default [forecast];
