@@ -2,8 +2,8 @@
  * The text of a file that some program has exported. Encodings that a file marks, or that its bytes prove,
  * are certain; a code page can only be guessed, and whoever shows the text says so.
  */
-import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
+import { detectUnicode, guessCodePage } from '../text/encoding.ts';
 import { RosterProblem } from './problem.ts';
 
 export interface Decoded {
@@ -40,37 +40,20 @@ export function decode(bytes: Buffer, encoding?: string): Decoded {
   return decoded;
 }
 
-function detect(bytes: Buffer): Decoded {
-  const as = (encoding: string, name: string) => {
-    return { encoding: name, text: iconv.decode(bytes, encoding) };
-  };
-  // iconv-lite takes the byte-order mark off.
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return as('utf-16le', 'UTF-16');
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return as('utf-16be', 'UTF-16');
-  // Names and numbers are mostly ASCII: in UTF-16, every other byte of theirs is zero.
-  const zeros = [0, 0];
-  for (const [i, byte] of bytes.entries()) if (byte === 0) zeros[i % 2]!++;
-  const [even = 0, odd = 0] = zeros;
-  if (Math.max(even, odd) > bytes.length / 4) {
-    return as(odd > even ? 'utf-16le' : 'utf-16be', 'UTF-16');
-  }
-  if (isUtf8(bytes)) return as('utf-8', 'UTF-8');
-  const guess = isMacRoman(bytes)
-    ? as('macintosh', 'Mac Roman')
-    : as('windows-1252', 'Windows-1252');
-  const [doubtful = ''] = /[\p{L}\p{M}'’]*[^\0-\x7f][\p{L}\p{M}'’]*/u.exec(guess.text) ?? [];
-  return { ...guess, doubtful };
-}
+const ENCODING_NAMES = {
+  'utf-8': 'UTF-8',
+  'utf-16le': 'UTF-16',
+  'utf-16be': 'UTF-16',
+  macintosh: 'Mac Roman',
+  'windows-1252': 'Windows-1252',
+} as const;
 
-/**
- * Letters with accents are below A0 in Mac Roman, and from C0 on in Windows-1252, which has quotation marks
- * and dashes at 91–97.
- */
-function isMacRoman(bytes: Buffer): boolean {
-  let [mac, windows] = [0, 0];
-  for (const byte of bytes) {
-    if (byte >= 0xc0) windows++;
-    else if (byte >= 0x80 && byte < 0xa0 && (byte < 0x91 || byte > 0x97)) mac++;
-  }
-  return mac > windows;
+function detect(bytes: Buffer): Decoded {
+  const unicode = detectUnicode(bytes);
+  const encoding = unicode ?? guessCodePage(bytes);
+  // iconv-lite strips a byte-order mark.
+  const decoded = { encoding: ENCODING_NAMES[encoding], text: iconv.decode(bytes, encoding) };
+  if (unicode) return decoded;
+  const [doubtful = ''] = /[\p{L}\p{M}'’]*[^\0-\x7f][\p{L}\p{M}'’]*/u.exec(decoded.text) ?? [];
+  return { ...decoded, doubtful };
 }

@@ -16,6 +16,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { detectUtf16 } from '../text/encoding.ts';
 
 /**
  * Replaces what `file` holds, and makes its folder when there is none. Permissions stay as they are, and
@@ -71,10 +72,6 @@ export const readText = (file: string): string => textOf(readFileSync(file));
 
 /** UTF-8 or UTF-16, with or without a byte-order mark; in what is returned, lines end with `\n`. */
 export function textOf(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  // What people keep begins with a letter, `{` or `#`: a zero beside it is half of a UTF-16 unit.
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  const encoding = isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8';
+  const encoding = detectUtf16(bytes) ?? 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');
 }
