@@ -9,7 +9,11 @@ import { kvKind, readOperations, registerKind } from '../grader/checkers/formats
 import { readHistory } from '../grader/checkers/formats/read.ts';
 import { checkLinearizability, partition } from '../grader/checkers/linearizability.ts';
 import { versionedKv } from '../grader/checkers/models.ts';
-import { recorded } from '../grader/testing/histories/recorded.ts';
+import {
+  readRecording,
+  recorded,
+  WHY_NO_RECORDINGS,
+} from '../grader/testing/histories/recorded.ts';
 
 /** Milliseconds on the machine where Go was measured. */
 const THERE = { goEtcd: 395.4, goC50Ok: 185.5, fixedWork: 14 };
@@ -44,40 +48,46 @@ function fixedWork(): number {
   return texts.size + (table[7] as number);
 }
 
-const text = recorded('porcupine');
-const etcd = registerKind({ initial: null, failedCasSeen: true });
-const logs = [...text]
-  .filter(([path]) => path.includes('/jepsen/'))
-  .map(([, log]) => readOperations(etcd, readHistory(log)));
-const kvLog = (name: string) =>
-  readOperations(kvKind, readHistory(text.get(`porcupine/kv/${name}.txt`) ?? ''));
-
-const fixedMs = median(fixedWork);
-const scale = fixedMs / THERE.fixedWork;
-const etcdMs = median(() => {
-  for (const log of logs) checkLinearizability(etcd.model, log);
-});
-const ok = kvLog('c50-ok');
-const okMs = median(() => checkLinearizability(kvKind.model, ok));
-const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
-console.log(`fixed work           ${fixedMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`);
-console.log(
-  `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, THERE.goEtcd)}   (bar 0.25)`,
-);
-console.log(
-  `c50-ok               ${okMs.toFixed(1)} ms, ${ratio(okMs, THERE.goC50Ok)}   (bar 0.5)`,
-);
-
-let slowest = 0;
-for (const [key, part] of partition(kvKind.model, kvLog('c50-bad'))) {
-  const { verdict } = checkLinearizability(kvKind.model, part);
-  if (verdict !== 'illegal') throw new Error(`key ${key} of c50-bad: ${verdict}`);
-  slowest = Math.max(
-    slowest,
-    median(() => checkLinearizability(kvKind.model, part), 3),
+function compareWithPorcupine(): void {
+  const etcd = registerKind({ initial: null, failedCasSeen: true });
+  const logs = [...recorded('porcupine/jepsen').values()].map((log) =>
+    readOperations(etcd, readHistory(log)),
   );
+  const kvLog = (name: string) =>
+    readOperations(kvKind, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
+
+  const fixedMs = median(fixedWork);
+  const scale = fixedMs / THERE.fixedWork;
+  const etcdMs = median(() => {
+    for (const log of logs) checkLinearizability(etcd.model, log);
+  });
+  const ok = kvLog('c50-ok');
+  const okMs = median(() => checkLinearizability(kvKind.model, ok));
+  const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
+  console.log(
+    `fixed work           ${fixedMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
+  );
+  console.log(
+    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, THERE.goEtcd)}   (bar 0.25)`,
+  );
+  console.log(
+    `c50-ok               ${okMs.toFixed(1)} ms, ${ratio(okMs, THERE.goC50Ok)}   (bar 0.5)`,
+  );
+
+  let slowest = 0;
+  for (const [key, part] of partition(kvKind.model, kvLog('c50-bad'))) {
+    const { verdict } = checkLinearizability(kvKind.model, part);
+    if (verdict !== 'violated') throw new Error(`key ${key} of c50-bad: ${verdict}`);
+    slowest = Math.max(
+      slowest,
+      median(() => checkLinearizability(kvKind.model, part), 3),
+    );
+  }
+  console.log(`c50-bad, each key    ${slowest.toFixed(1)} ms at most, all decided   (bar 200 ms)`);
 }
-console.log(`c50-bad, each key    ${slowest.toFixed(1)} ms at most, all decided   (bar 200 ms)`);
+
+if (WHY_NO_RECORDINGS) console.log(`Porcupine's histories: skipped, ${WHY_NO_RECORDINGS}`);
+else compareWithPorcupine();
 
 /** Twenty clients on five keys: half gets, half puts that succeed or not. */
 function gradingHistory(size: number) {

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
-import { explainIllegal } from '../grader/checkers/explain.ts';
+import { explainViolation } from '../grader/checkers/explain.ts';
 import { judgeHistory } from '../grader/checkers/judge.ts';
 import { checkLinearizability } from '../grader/checkers/linearizability.ts';
 import { ROOT } from '../grader/os/root.ts';
@@ -17,6 +17,7 @@ import {
   type Shape,
   WORKLOADS,
 } from '../grader/testing/histories/faulty.ts';
+import { jepsenEventsOf } from '../grader/testing/histories/jepsen.ts';
 import { transactionsOf } from '../grader/testing/histories/transactions.ts';
 
 const { ONLY = '' } = process.env;
@@ -49,9 +50,9 @@ function measure(name: string, length: number, mistake: (typeof MISTAKES)[number
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = faultyHistory(workload, { length, mistake, seed });
     const result = checkLinearizability(workload.model, history);
-    if (result.verdict !== 'illegal') continue;
+    if (result.verdict !== 'violated') continue;
     const [, verdictMs] = timed(() => checkLinearizability(workload.model, history));
-    const [{ pattern, core }, ms] = timed(() => explainIllegal(workload.model, result));
+    const [{ pattern, core }, ms] = timed(() => explainViolation(workload.model, result));
     return { verdictMs, ms, said: `${pattern}, ${core.operations.length}` };
   }
   return undefined;
@@ -94,19 +95,8 @@ const OPTIONS = {
 /** With the CPU time of the whole process, which only a shell tells. */
 function byCommand(name: keyof typeof OPTIONS, shape: Shape) {
   const history = faultyHistory(WORKLOADS[name]!, shape);
-  const events = history.flatMap(({ client, input, output, callAt, returnAt }) => {
-    const { kind: f, key, value: asked, by, from, to } = input;
-    const value = f === 'cas' ? [from, to] : (asked ?? by ?? null);
-    const isAnswered = value === null;
-    const type = f === 'cas' && !output.done ? 'fail' : 'ok';
-    const both = { process: Number(client.slice(1)), f, key };
-    return [
-      { ...both, type: 'invoke', value, time: callAt },
-      { ...both, type, value: isAnswered ? output.value : value, time: returnAt },
-    ];
-  });
   const file = join(scratch, 'history.json');
-  writeFileSync(file, JSON.stringify(events.sort((a, b) => a.time - b.time)));
+  writeFileSync(file, JSON.stringify(jepsenEventsOf(history)));
   const command = [join(ROOT, 'bin', 'lab.mjs'), 'check-history', file];
   const { exitCode, stderr } = execaSync(
     'bash',

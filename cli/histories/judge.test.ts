@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { recorded } from '../../grader/testing/histories/recorded.ts';
+import { ROOT } from '../../grader/os/root.ts';
 import type { CheckHistoryOptions } from './case.ts';
 import { judgeFile } from './judge.ts';
 
@@ -30,32 +30,33 @@ const operation = (more: object) =>
     ...more,
   });
 
-test('a recorded history that is not linearizable is explained', async () => {
-  const text = recorded('porcupine').get('porcupine/jepsen/etcd_004.log') ?? '';
-  expect(check(text, { model: 'register' })).toMatchInlineSnapshot(`
+test('in a Jepsen log of etcd, a failed compare-and-set has observed another value', () => {
+  const events = [
+    '0 :invoke :write 7',
+    '0 :ok :write 7',
+    '1 :invoke :cas [7 8]',
+    '1 :fail :cas [7 8]',
+  ];
+  const etcdLog = events.map((event) => `INFO  jepsen.util - ${event}`).join('\n');
+  expect(check(events.join('\n'), { model: 'register' })).toMatch(/^✓ linearizable/);
+  expect(check(etcdLog, { model: 'register' })).toMatchInlineSnapshot(`
     "✗ not linearizable
-      p4's read → 2 at #63 fits into no order together with 5 other operations.
+      p1's change 7 to 8 → refused at #4 does not show p0's write 7 at #2, which had
+      been acknowledged before it began.
 
-      p2  ├─1──┤
-      p0            ├─2──┤
-      p4                      ├─3──┤                        ├─6──┤
-      p1                                ├─4──┤
-      p7                                          ├─5──┤
+      p0  ├─────1─────┤
+      p1                          ├─────2─────┤
 
-      1  p2  change 2 to 2 → done  #36 – #37
-      2  p0  change 1 to 4 → done  #41 – #42
-      3  p4  read → 2  #53 – #54
-      4  p1  write 2  #55 – #56
-      5  p7  read → 4  #60 – #61
-      6  p4  read → 2  #62 – #63  <
+      1  p0  write 7  #1 – #2
+      2  p1  change 7 to 8 → refused  #3 – #4  <
 
-      It would be legal if it had begun by #61.
+      It would be legal if it had begun by #2.
       Times are events of the file, counted from #1.
     exit 1"
   `);
 });
 
-test('JSON lines: a stale read', async () => {
+test('JSON lines: a stale read', () => {
   const text = [
     operation({ f: 'put', asked: '1', callAt: 0.5, returnAt: 1.25 }),
     operation({ client: 'c2', f: 'put', asked: '2', callAt: 2, returnAt: 3 }),
@@ -79,14 +80,14 @@ test('JSON lines: a stale read', async () => {
   `);
 });
 
-test('transactions: what is ruled out, by what, and what still holds', async () => {
-  const text = recorded('elle').get('elle/si-without-g-single.edn') ?? '';
+test('transactions: what is ruled out, by what, and what still holds', () => {
+  const text = readFileSync(join(ROOT, 'grader/checkers/testdata/write-skew.edn'), 'utf8');
   expect(check(text, { model: 'list-append' })).toMatchSnapshot();
   const consistency = 'snapshot-isolation';
   expect(check(text, { model: 'list-append', consistency })).toMatchSnapshot();
 });
 
-test('sequential consistency, where linearizability is broken', async () => {
+test('sequential consistency, where linearizability is broken', () => {
   const text = [
     operation({ f: 'put', asked: '1', callAt: 0.5, returnAt: 1.25 }),
     operation({ client: 'c2', f: 'put', asked: '2', callAt: 2, returnAt: 3 }),
@@ -99,7 +100,7 @@ test('sequential consistency, where linearizability is broken', async () => {
   `);
 });
 
-test('a consistency that the model does not have', async () => {
+test('a consistency that the model does not have', () => {
   const options = { model: 'rw-register', consistency: 'serialisable' };
   expect(check(operation({ f: 'read' }), options)).toMatchInlineSnapshot(`
     "this model is not judged by consistency "serialisable"; did you mean serializable?
@@ -274,7 +275,7 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     { model: 'register' },
     '? undecided: none of the 1 operation succeeded, so there is nothing to judge',
   ],
-])('%s', async (_, text, options, expected) => {
+])('%s', (_, text, options, expected) => {
   const [first] = check(text, options).split('\n');
   expect(first).toBe(expected);
 });
@@ -292,14 +293,14 @@ test.each([
     'a read that saw less than another, and more than it could',
     `1 :invoke :read nil\n${log('0 add 1', '0 add 2')}\n1 :ok :read [2]`,
   ],
-])('a set: %s', async (_, text) => {
+])('a set: %s', (_, text) => {
   expect(check(text, { model: 'set' })).toMatchSnapshot();
 });
 
 test.each([
   ['a value written twice', '[:w x 1]', '[:w x 1]'],
   ['an unknown micro-operation', '[:w x 1]', '[:pop x 1]'],
-])('bad transactions: %s', async (_, one, two) => {
+])('bad transactions: %s', (_, one, two) => {
   const event = (line: string, type: string) =>
     `{:process 1 :type :${type} :f :txn :value [${line}]}`;
   const text = [one, two].flatMap((line) => [event(line, 'invoke'), event(line, 'ok')]).join('\n');
@@ -333,6 +334,6 @@ test.each([
   ['a time that is no number', operation({ callAt: 'noon' }), 'kv'],
   ['an end before its beginning', operation({ callAt: 3 }), 'kv'],
   ['an unknown model', operation({}), 'registr'],
-])('bad input: %s', async (_, text, model) => {
+])('bad input: %s', (_, text, model) => {
   expect(check(text, { model })).toMatchSnapshot();
 });

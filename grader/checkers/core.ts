@@ -33,7 +33,7 @@ export function coreOf<State, Input, Output>(
   questions: Questions<State, Input, Output>,
 ): Core<Input, Output> {
   type Op = Operation<Input, Output>;
-  const isIllegal = (operations: readonly Op[]) => questions.verdict(operations) === 'illegal';
+  const isViolated = (operations: readonly Op[]) => questions.verdict(operations) === 'violated';
 
   const culprit = culpritOf(refuted, questions);
   const prefix = prefixOf(refuted.operations, culprit.returnAt);
@@ -43,7 +43,7 @@ export function coreOf<State, Input, Output>(
   const reads = operations.filter((o) => isRead(o) && source.get(o) !== culprit);
   operations = cutDown(questions, reads, operations, (rest, gone) => {
     const kept = rest.filter((o) => !gone.has(o));
-    return isIllegal(kept) ? kept : undefined;
+    return isViolated(kept) ? kept : undefined;
   });
   const relaxed = new Set<Op>();
   const writers = operations.filter((o) => source.get(o) !== culprit);
@@ -54,7 +54,7 @@ export function coreOf<State, Input, Output>(
       source.set(loose, source.get(o) as Op);
       return loose;
     });
-    if (!isIllegal(weaker)) return undefined;
+    if (!isViolated(weaker)) return undefined;
     for (const o of gone) relaxed.add(source.get(o) as Op);
     return weaker;
   });
@@ -114,7 +114,7 @@ function culpritOf<State, Input, Output>(
     const middle = [guessed, guessed - 1].find((i) => i >= low && i < high) ?? (low + high) >> 1;
     const verdict = questions.verdict(prefixOf(all, times[middle] as number).map(({ now }) => now));
     if (verdict === undefined) [low, high] = [high, Math.min(high, guessed)];
-    else if (verdict === 'illegal') high = middle;
+    else if (verdict === 'violated') high = middle;
     else low = middle + 1;
   }
   if (high === guessed) return guess;

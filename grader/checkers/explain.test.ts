@@ -4,7 +4,7 @@ import { isLinearizableByForce, sample } from '../testing/histories/random.ts';
 import { samplers } from '../testing/histories/samplers.ts';
 import { flawedCore } from './appends.ts';
 import { atAnyTime, prefixOf, settledAt } from './core.ts';
-import { explainIllegal } from './explain.ts';
+import { explainViolation } from './explain.ts';
 import type { History, Operation } from './history.ts';
 import { checkLinearizability, partition } from './linearizability.ts';
 import { casRegister, type KvInput, type KvOutput, kv, type Model, versionedKv } from './models.ts';
@@ -41,14 +41,14 @@ test('the explanation of a denied write is a proof', () => {
   for (const sampler of samplers.filter(({ model }) => /kv|register/.test(model.name)))
     for (let seed = 1; seed <= 1500; seed++) {
       const history = sample(sampler, seed, { size: 3 + (seed % 6), clients: 3 });
-      if (checkLinearizability(sampler.model, history).verdict !== 'illegal') continue;
+      if (checkLinearizability(sampler.model, history).verdict !== 'violated') continue;
       const { pattern, core } = explained(sampler.model, history);
       if (pattern !== 'denied-write') continue;
       proofs++;
       const weaker = [...core.operations, ...core.relaxed.map(atAnyTime)];
       expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
         seed,
-        'illegal',
+        'violated',
       ]);
     }
   expect(proofs).toBeGreaterThan(20);
@@ -65,7 +65,7 @@ test('the core of a stale read that is found without a search is a proof', () =>
       const weaker = [...core.operations, ...core.relaxed.map(atAnyTime)];
       expect([seed, checkLinearizability(sampler.model, weaker).verdict]).toEqual([
         seed,
-        'illegal',
+        'violated',
       ]);
     }
   expect(proofs).toBeGreaterThan(20);
@@ -82,7 +82,7 @@ test('a read that lacks an append, has one twice or out of place, is never part 
       ).values();
       if (flawedCore(model, history) === undefined) continue;
       proofs++;
-      expect([seed, checkLinearizability(model, history).verdict]).toEqual([seed, 'illegal']);
+      expect([seed, checkLinearizability(model, history).verdict]).toEqual([seed, 'violated']);
     }
   expect(proofs).toBeGreaterThan(20);
 });
@@ -128,7 +128,7 @@ test.each([
   ['early', 'read-from-the-future'],
 ] as const)('among overlapping appends, %s is explained without a search', (mistake, pattern) => {
   const refuted = refute(kv, faultyHistory(appends(100), { length: 400, mistake }));
-  const told = explainIllegal({ ...kv, step: () => expect.unreachable() }, refuted);
+  const told = explainViolation({ ...kv, step: () => expect.unreachable() }, refuted);
   expect([told.pattern, told.core.operations.length]).toEqual([pattern, 2]);
 });
 
@@ -166,12 +166,12 @@ eachSampler('a %s: no order gets past where the search is stuck', { timeout: 0 }
   for (let seed = 1; seed <= HISTORIES; seed++) {
     const history = sample(sampler, seed, { size: 3 + (seed % 6), clients: 1 + (seed % 4) });
     const result = checkLinearizability(model, history, { lookAheadAfterSteps: 0 });
-    if (result.verdict !== 'illegal') continue;
+    if (result.verdict !== 'violated') continue;
     proofs++;
     const { operations, stuck } = result;
     const isLegalBy = (time: number) => isLinearizableByForce(model, upTo(operations, time));
     expect([seed, isLegalBy(settledAt(operations, stuck))]).toEqual([seed, false]);
-    const { pattern, core } = explainIllegal(model, result);
+    const { pattern, core } = explainViolation(model, result);
     if (pattern === 'denied-write') continue;
     // Times are whole numbers.
     const { returnAt } = core.culprit;
@@ -205,11 +205,11 @@ test.each(Object.entries(WORKLOADS))(
       const mistake = MISTAKES[seed % MISTAKES.length];
       const history = faultyHistory(workload, { length, mistake, seed });
       const result = checkLinearizability(model, history);
-      if (result.verdict !== 'illegal') continue;
+      if (result.verdict !== 'violated') continue;
       violations++;
-      const { culprit } = explainIllegal(model, result).core;
+      const { culprit } = explainViolation(model, result).core;
       const { verdict } = checkLinearizability(model, upTo(history, settledAt(history, culprit)));
-      expect([seed, verdict]).toEqual([seed, 'illegal']);
+      expect([seed, verdict]).toEqual([seed, 'violated']);
       expect(culprit.returnAt, `seed ${seed}`).toBeGreaterThanOrEqual(length - 4 * clients - 12);
     }
     expect(violations).toBeGreaterThan(0);
@@ -221,12 +221,12 @@ const upTo = <I, O>(history: History<I, O>, time: number) =>
 
 function refute<S, I, O>(model: Model<S, I, O>, history: History<I, O>) {
   const result = checkLinearizability(model, history);
-  if (result.verdict !== 'illegal') throw new Error(`the history is ${result.verdict}`);
+  if (result.verdict !== 'violated') throw new Error(`the history is ${result.verdict}`);
   return result;
 }
 
 const explained = <S, I, O>(model: Model<S, I, O>, history: History<I, O>) =>
-  explainIllegal(model, refute(model, history));
+  explainViolation(model, refute(model, history));
 
 function ok<Input, Output>(
   client: string,

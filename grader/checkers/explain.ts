@@ -35,7 +35,7 @@ const LONG = 200;
 const LONG_WITH_APPENDS = 100;
 
 /** For the operations of one key that `checkLinearizability` has found illegal. */
-export function explainIllegal<State, Input, Output>(
+export function explainViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   refuted: Refuted<Input, Output>,
   { showTime = String }: ExplainOptions = {},
@@ -118,7 +118,7 @@ function deniedWrite<S, I, O>(
     return isProof ? [{ write, read }] : [];
   });
   const isNotInitial = ({ read }: { read: Operation<I, O> }) =>
-    checkLinearizability(model, [read]).verdict === 'illegal';
+    checkLinearizability(model, [read]).verdict === 'violated';
   const first = pairs.sort((a, b) => a.read.returnAt - b.read.returnAt).find(isNotInitial);
   if (first === undefined) return undefined;
   const { write, read } = first;

@@ -14,14 +14,14 @@ const sampler: Sampler<readonly string[], SetInput, { readonly values: readonly 
 };
 
 test('random histories get the verdict of trying every order', { timeout: 0 }, () => {
-  const counts = { ok: 0, illegal: 0 };
+  const counts = { ok: 0, violated: 0 };
   for (let seed = 1; seed <= Number(process.env.HISTORIES ?? 3000); seed++) {
     const history = sample(sampler, seed, { size: 3 + (seed % 6), clients: 1 + (seed % 4) });
-    const expected = isLinearizableByForce(growOnlySet, history) ? 'ok' : 'illegal';
+    const expected = isLinearizableByForce(growOnlySet, history) ? 'ok' : 'violated';
     expect([seed, checkGrowingSet(growOnlySet, history).verdict]).toEqual([seed, expected]);
     counts[expected]++;
   }
-  expect(Math.min(counts.ok, counts.illegal)).toBeGreaterThan(100);
+  expect(Math.min(counts.ok, counts.violated)).toBeGreaterThan(100);
 });
 
 test('of two adds that begin as a read ends, one may have come before it', () => {
@@ -34,6 +34,6 @@ test('of two adds that begin as a read ends, one may have come before it', () =>
   } as const;
   const own = { ...add, client: 'c1', output: { values: [] } };
   const first = { ...read, outcome: 'ok', callAt: 0, returnAt: 5 } as const;
-  expect(checkGrowingSet(growOnlySet, [first, own]).verdict).toBe('illegal');
+  expect(checkGrowingSet(growOnlySet, [first, own]).verdict).toBe('violated');
   expect(checkGrowingSet(growOnlySet, [first, own, { ...own, client: 'c2' }]).verdict).toBe('ok');
 });

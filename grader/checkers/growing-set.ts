@@ -13,7 +13,7 @@ export type SetOperation = Operation<SetInput, SetOutput>;
 export type GrowingSet =
   | { readonly verdict: 'ok' }
   | {
-      readonly verdict: 'illegal';
+      readonly verdict: 'violated';
       readonly key: string;
       /**
        * - `never-written`: a read holds an element that nobody added.
@@ -53,12 +53,12 @@ export function checkGrowingSet(
 ): GrowingSet {
   for (const [key, operations] of partition(model, history)) {
     const wrong = whatIsWrong(operations);
-    if (wrong !== undefined) return { verdict: 'illegal', key, ...wrong };
+    if (wrong !== undefined) return { verdict: 'violated', key, ...wrong };
   }
   return { verdict: 'ok' };
 }
 
-type Wrong = Omit<Extract<GrowingSet, { verdict: 'illegal' }>, 'verdict' | 'key'>;
+type Wrong = Omit<Extract<GrowingSet, { verdict: 'violated' }>, 'verdict' | 'key'>;
 
 function whatIsWrong(operations: readonly SetOperation[]): Wrong | undefined {
   const place = new Map(operations.map((operation, i) => [operation, i]));
@@ -138,7 +138,7 @@ function whatIsWrong(operations: readonly SetOperation[]): Wrong | undefined {
 
 /** The contradiction in one sentence; `at` writes a time. */
 export function tellGrowingSet(
-  { pattern, element, other, operations }: Extract<GrowingSet, { verdict: 'illegal' }>,
+  { pattern, element, other, operations }: Extract<GrowingSet, { verdict: 'violated' }>,
   at: (time: number) => string,
 ): string {
   const name = ({ client, input, returnAt, callAt }: SetOperation) => {

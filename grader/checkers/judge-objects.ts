@@ -1,6 +1,6 @@
 /** Behind `judge.ts`: chooses the checker for a claim about single objects, and words its result. */
 import { indented, plural } from '../results/text.ts';
-import { type ExplainOptions, explainIllegal } from './explain.ts';
+import { type ExplainOptions, explainViolation } from './explain.ts';
 import { checkGrowingSet, type SetOperation, tellGrowingSet } from './growing-set.ts';
 import type { History } from './history.ts';
 import type { Judgement, JudgeOptions, ObjectGrounds } from './judgement.ts';
@@ -46,7 +46,7 @@ const linearizable: Judge = (history, { model, stepsMax, width, showTime }) => {
     const size = `${result.operations} operations, up to ${result.concurrency} at once`;
     return gaveUp(`${what} (${size}) was not decided in ${stepsMax} steps`, steps);
   }
-  const { core, ...told } = explainIllegal(model, result, { showTime });
+  const { core, ...told } = explainViolation(model, result, { showTime });
   const { operations, culprit } = core;
   return contradicted({ type: 'contradiction', key, ...told, operations, culprit }, width);
 };

@@ -31,7 +31,7 @@ export type Linearizability<Input = unknown, Output = unknown> =
       readonly orders: ReadonlyMap<string, History<Input, Output>>;
       readonly steps: number;
     }
-  | ({ readonly verdict: 'illegal'; readonly key: string } & Refuted<Input, Output>)
+  | ({ readonly verdict: 'violated'; readonly key: string } & Refuted<Input, Output>)
   | {
       readonly verdict: 'undecided';
       readonly key: string;
@@ -72,15 +72,15 @@ export function checkLinearizability<State, Input, Output>(
     const inTurn = oneAfterAnother(operations);
     if (inTurn !== undefined) {
       const stuck = firstImpossible(model, inTurn);
-      if (stuck !== undefined) return { verdict: 'illegal', key, operations, stuck, steps };
+      if (stuck !== undefined) return { verdict: 'violated', key, operations, stuck, steps };
       orders.set(key, inTurn);
       continue;
     }
     const search = new Search(model, operations);
     const result = search.run({ stepsMax: Math.max(1, stepsMax - steps), lookAheadAfterSteps });
     steps += search.steps;
-    if (result === 'illegal')
-      return { verdict: 'illegal', key, operations, stuck: search.stuck!, steps };
+    if (result === 'violated')
+      return { verdict: 'violated', key, operations, stuck: search.stuck!, steps };
     if (result === 'undecided') {
       const { concurrency } = search;
       undecided ??= {

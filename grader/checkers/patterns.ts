@@ -66,7 +66,7 @@ function neverWritten<S, I, O>(subject: Subject<S, I, O>): Told | undefined {
   // Where each change names its value, no question is needed.
   const isUnreachable = () =>
     others.every(({ input }) => model.written?.(input) !== undefined) ||
-    questions.verdict([...others.map(atAnyTime), core.culprit]) === 'illegal';
+    questions.verdict([...others.map(atAnyTime), core.culprit]) === 'violated';
   if (isLegalAlone || !isUnreachable()) return undefined;
   const sentence = `${name(subject, core.culprit)} saw a value that was never written.`;
   return { pattern: 'never-written', sentence, witnesses: [] };

@@ -48,7 +48,7 @@ export class Questions<State, Input, Output> {
   }
 
   /** Undefined when it is too much work to know. */
-  verdict(operations: History<Input, Output>): 'ok' | 'illegal' | undefined {
+  verdict(operations: History<Input, Output>): 'ok' | 'violated' | undefined {
     const verdict = this.check(operations)?.verdict;
     return verdict === 'undecided' ? undefined : verdict;
   }

@@ -1,7 +1,17 @@
-import { expect, test } from 'vitest';
-import { ETCD_LINEARIZABLE, recorded } from '../testing/histories/recorded.ts';
-import { whyNotProved } from '../testing/histories/verify.ts';
-import { explainIllegal } from './explain.ts';
+/**
+ * The checkers agree with Porcupine, Knossos, Elle and AWDIT on those projects' own histories.
+ * `testing/histories/recorded.ts` says where the files come from. `generated.test.ts` covers the
+ * same behaviour without them.
+ */
+import { describe, expect, test } from 'vitest';
+import {
+  readRecording,
+  recorded,
+  WHY_NO_RECORDINGS,
+  whyUnreadable,
+} from '../testing/histories/recorded.ts';
+import { verifiedVerdict } from '../testing/histories/verify.ts';
+import { explainViolation } from './explain.ts';
 import {
   kvKind,
   multiRegisterKind,
@@ -11,89 +21,160 @@ import {
   registerKind,
 } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
-import type { Operation } from './history.ts';
+import { readTransactions } from './formats/transactions.ts';
 import { checkLinearizability, partition } from './linearizability.ts';
+import { checkListAppend, checkRwRegister } from './transactions/check.ts';
+import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
+import { describeTransactionResult } from './transactions/tell.ts';
+import { checkWeak } from './weak/check.ts';
 
-const porcupine = recorded('porcupine');
-const knossos = recorded('knossos');
-const etcd = registerKind({ initial: null, failedCasSeen: true });
-
-/** The verdict; a certificate is verified on the way. */
-function verdict<S, I, O>({ model }: ObjectKind<S, I, O>, operations: Operation<I, O>[]): string {
-  const result = checkLinearizability(model, operations);
-  if (result.verdict === 'ok') {
-    expect(whyNotProved(model, operations, result)).toBeUndefined();
-  }
-  return result.verdict;
+if (WHY_NO_RECORDINGS) {
+  test.skip(`histories recorded by other projects: skipped, ${WHY_NO_RECORDINGS}`, () => {});
+} else {
+  describe('Porcupine', porcupineTests);
+  describe('Knossos', knossosTests);
+  describe('Elle', elleTests);
+  describe('AWDIT', awditTests);
 }
 
-test('etcd logs: the verdicts of Porcupine', { timeout: 0 }, () => {
-  for (const [path, text] of porcupine) {
-    const number = /etcd_(\d+)\.log$/.exec(path)?.[1];
-    if (number === undefined) continue;
-    const expected = ETCD_LINEARIZABLE.has(number) ? 'ok' : 'illegal';
-    expect([path, verdict(etcd, readOperations(etcd, readHistory(text)))]).toEqual([
-      path,
-      expected,
-    ]);
+const verdictOf = <S, I, O>(kind: ObjectKind<S, I, O>, text: string) =>
+  verifiedVerdict(kind.model, readOperations(kind, readHistory(text)));
+
+/** The verdicts of whole files are those of porcupine_test.go. */
+function porcupineTests(): void {
+  const etcd = registerKind({ initial: null, failedCasSeen: true });
+  const linearizable = '002 005 007 018 025 031 038 045 048 049 051 053 056'.split(' ');
+
+  test.each(Array.from({ length: 60 }, (_, i) => String(i).padStart(3, '0')))(
+    'etcd log %s',
+    (number) => {
+      const verdict = verdictOf(etcd, readRecording(`porcupine/jepsen/etcd_${number}.log`));
+      expect(verdict).toBe(linearizable.includes(number) ? 'ok' : 'violated');
+    },
+  );
+
+  test.each([
+    ['c01-ok', []],
+    ['c01-bad', ['7']],
+    ['c10-ok', []],
+    ['c10-bad', ['0', '1', '2', '3', '5', '6', '7', '9']],
+    ['c50-ok', []],
+    ['c50-bad', ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']],
+  ])('key-value log %s: every key is decided', (name, violatedKeys) => {
+    const text = readRecording(`porcupine/kv/${name}.txt`);
+    const { model } = kvKind;
+    for (const [key, operations] of partition(model, readOperations(kvKind, readHistory(text)))) {
+      const expected = violatedKeys.some((violated) => violated === key) ? 'violated' : 'ok';
+      expect(verifiedVerdict(model, operations), `key ${key}`).toBe(expected);
+    }
+  });
+
+  function expectExplanation<S, I, O>(kind: ObjectKind<S, I, O>, path: string, expected: string) {
+    const operations = readOperations(kind, readHistory(readRecording(`porcupine/${path}`)));
+    const result = checkLinearizability(kind.model, operations);
+    if (result.verdict !== 'violated') throw new Error(`${path} is ${result.verdict}`);
+    const { pattern, picture } = explainViolation(kind.model, result);
+    expect(pattern, path).toBe(expected);
+    expect(picture.length).toBeLessThanOrEqual(25);
+    expect(picture.filter((line) => line.length > 80)).toEqual([]);
   }
-});
 
-test.each([
-  ['c01-ok', []],
-  ['c01-bad', ['7']],
-  ['c10-ok', []],
-  ['c10-bad', ['0', '1', '2', '3', '5', '6', '7', '9']],
-  ['c50-ok', []],
-  ['c50-bad', ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']],
-])('key-value log %s: every key is decided', { timeout: 0 }, (name, expected) => {
-  const text = porcupine.get(`porcupine/kv/${name}.txt`) ?? '';
-  const operations = readOperations(kvKind, readHistory(text));
-  const bad: string[] = [];
-  for (const [key, part] of partition(kvKind.model, operations)) {
-    const outcome = verdict(kvKind, part);
-    expect(outcome).not.toBe('undecided');
-    if (outcome === 'illegal') bad.push(key);
-  }
-  expect(bad.sort()).toEqual(expected);
-});
+  test('violations are explained on one screen', () => {
+    expectExplanation(etcd, 'jepsen/etcd_003.log', 'stale-read');
+    expectExplanation(etcd, 'jepsen/etcd_010.log', 'no-order');
+    expectExplanation(kvKind, 'kv/c01-bad.txt', 'lost-append');
+    expectExplanation(kvKind, 'kv/c50-bad.txt', 'lost-append');
+  });
+}
 
-test('Knossos: good is good, for one of its initial values, and bad is bad for both', () => {
-  for (const [path, text] of knossos) {
-    if (!path.includes('cas-register')) continue;
-    const raw = readHistory(text);
-    const outcomes = [0, null].map((initial) => {
-      const kind = registerKind({ initial, failedCasSeen: false });
-      return verdict(kind, readOperations(kind, raw));
-    });
-    const expected = path.includes('/good/') ? 'ok' : 'illegal';
-    expect([path, outcomes.includes('ok') ? 'ok' : 'illegal']).toEqual([path, expected]);
-  }
-});
+/** Knossos keeps linearizable histories in `good/`, and the others in `bad/`. */
+function knossosTests(): void {
+  // Some of its tests start the register at 0, others at nil.
+  test.for([...recorded('knossos/cas-register')])('%s', ([path, text]) => {
+    const verdicts = [0, null].map((initial) =>
+      verdictOf(registerKind({ initial, failedCasSeen: false }), text),
+    );
+    if (path.includes('/good/')) expect(verdicts).toContain('ok');
+    else expect(verdicts).toEqual(['violated', 'violated']);
+  });
 
-test('Knossos: a lock that two hold, and two registers', () => {
-  const read = (path: string) => readHistory(knossos.get(`knossos/${path}`) ?? '');
-  expect(verdict(mutexKind, readOperations(mutexKind, read('mutex/bad/etcd.edn')))).toBe('illegal');
-  const two = multiRegisterKind({ x: 0, y: 0 });
-  const operations = readOperations(two, read('multi-register/good/multi-register.edn'));
-  expect(verdict(two, operations)).toBe('ok');
-});
+  test('a lock with two holders', () => {
+    expect(verdictOf(mutexKind, readRecording('knossos/mutex/bad/etcd.edn'))).toBe('violated');
+  });
 
-test.each([
-  ['porcupine/jepsen/etcd_003.log', etcd],
-  ['porcupine/jepsen/etcd_010.log', etcd],
-  ['porcupine/kv/c01-bad.txt', kvKind],
-  ['porcupine/kv/c50-bad.txt', kvKind],
-] as const)('%s is explained', async (path, kind) => {
-  const model = kind.model as typeof kvKind.model;
-  const read = kind as typeof kvKind;
-  const operations = readOperations(read, readHistory(porcupine.get(path) ?? ''));
-  const result = checkLinearizability(model, operations);
-  if (result.verdict !== 'illegal') throw new Error(result.verdict);
-  const told = explainIllegal(model, result, { showTime: (time) => `#${time}` });
-  const text = [told.pattern, told.sentence, told.legalIf, ...told.picture, ''].join('\n');
-  const name = path.replace(/.*\//, '').replace(/\.\w+$/, '');
-  await expect(text).toMatchFileSnapshot(`testdata/explained/${name}.txt`);
-  expect(told.picture.length).toBeLessThanOrEqual(25);
-  expect(Math.max(...told.picture.map((line) => line.length))).toBeLessThanOrEqual(80);
-});
+  test('transactions on two registers', () => {
+    const text = readRecording('knossos/multi-register/good/multi-register.edn');
+    expect(verdictOf(multiRegisterKind({ x: 0, y: 0 }), text)).toBe('ok');
+  });
+}
+
+/** The weakest levels ruled out follow Elle's list_append_test.clj and elle-cli's test.sh. */
+function elleTests(): void {
+  const historyOf = (path: string) => readTransactions(readHistory(readRecording(path)));
+
+  test.for([
+    ['elle/paper-example.edn', ['G-single'], 'snapshot-isolation'],
+    ['elle/si-without-g-single.edn', ['G2-item', 'G-single-realtime'], 'repeatable-read'],
+    ['elle/huge-scc.edn', ['G-single-realtime'], 'strong-snapshot-isolation'],
+    ['elle-cli/elle/paper-example.edn', ['G-single'], 'snapshot-isolation'],
+    ['elle-cli/elle/paper-example.json', ['G-single'], 'snapshot-isolation'],
+    ['elle-cli/elle/list-append-gh-30.edn', ['G2-item'], 'repeatable-read'],
+  ] as const)('%s has %j and rules out %s', ([path, names, weakest], { skip }) => {
+    const why = whyUnreadable(path);
+    if (why) skip(why);
+    const result = checkListAppend(historyOf(path));
+    expect(result.verdict).toBe('violated');
+    expect(result.anomalies.map(({ name }) => name)).toEqual(names);
+    expect(result.ruledOut[0]).toBe(weakest);
+    if (path.includes('huge-scc')) expect(result.holds).toEqual(['strong-session-serializable']);
+    const lines = describeTransactionResult(result);
+    expect(lines.length).toBeLessThanOrEqual(14);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  });
+
+  test.each(['edn', 'json'])(
+    'rw-register.%s has a garbage read that Elle does not report',
+    (extension) => {
+      const { anomalies } = checkRwRegister(historyOf(`elle-cli/elle/rw-register.${extension}`));
+      expect(anomalies.map(({ name }) => name)).toEqual(['garbage-read']);
+    },
+  );
+}
+
+/** AWDIT files each history under the strongest model that holds. */
+function awditTests(): void {
+  const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
+  const folders = ['none', 'read-committed', 'read-atomic', 'causal'];
+  test.for([...recorded('awdit')])('%s', ([path, text]) => {
+    const history = readAwdit(text);
+    const modelsHeld = folders.indexOf(path.split('/')[1] ?? '');
+    const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);
+    expect(verdicts).toEqual(models.map((_, i) => (i < modelsHeld ? 'ok' : 'violated')));
+  });
+}
+
+/** AWDIT's own format: a session ends with ===, a transaction with ---. */
+function readAwdit(text: string): TransactionHistory {
+  let at = 0;
+  return text.split(/=====+/).flatMap((session, client) =>
+    session.split(/-----+/).flatMap((transaction) => {
+      const micros = transaction
+        .split('\n')
+        .map((line) => line.trim().split(/\s+/))
+        .filter(([f]) => f === 'r' || f === 'w')
+        .map(([f = '', key = '', value]): MicroOperation => [f, key, Number(value)]);
+      if (micros.length === 0) return [];
+      at++;
+      return [
+        {
+          client: `s${client}`,
+          input: micros,
+          output: micros,
+          outcome: 'ok' as const,
+          callAt: at,
+          returnAt: at + 0.5,
+        },
+      ];
+    }),
+  );
+}

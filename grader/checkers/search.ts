@@ -389,7 +389,7 @@ export class Search<State, Input, Output> {
   run({
     stepsMax,
     lookAheadAfterSteps,
-  }: Required<Limits>): History<Input, Output> | 'illegal' | 'undecided' {
+  }: Required<Limits>): History<Input, Output> | 'violated' | 'undecided' {
     const byRank = new Int32Array(this.#returnsLeft);
     for (let i = 0; i < this.#count; i++) {
       if (this.#rank(i) < byRank.length) byRank[this.#rank(i)] = i;
@@ -414,7 +414,7 @@ export class Search<State, Input, Output> {
     let horizon = 0;
     const illegal = (rank: number) => {
       this.stuck = this.#operations[byRank[Math.min(rank, byRank.length - 1)] as number];
-      return 'illegal' as const;
+      return 'violated' as const;
     };
     const isPlaced = (i: number) => this.#placed[i] === 1;
     const rankNow = (entry: number) => (entry === 0 ? byRank.length : this.#rank((entry - 2) >> 1));

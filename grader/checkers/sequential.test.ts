@@ -39,17 +39,17 @@ test.each(samplers.map((sampler) => [sampler.model.name, sampler] as const))(
   'random histories of a %s get the verdict of trying every interleaving',
   { timeout: 0 },
   (_, sampler) => {
-    const counts = { ok: 0, illegal: 0, weaker: 0 };
+    const counts = { ok: 0, violated: 0, weaker: 0 };
     for (let seed = 1; seed <= 1200; seed++) {
       const history = sample(sampler, seed, { size: 3 + (seed % 5), clients: 2 + (seed % 2) });
-      const expected = isSequentialByForce(sampler.model, history) ? 'ok' : 'illegal';
+      const expected = isSequentialByForce(sampler.model, history) ? 'ok' : 'violated';
       expect([seed, checkSequential(sampler.model, history).verdict]).toEqual([seed, expected]);
       counts[expected]++;
       const isLinearizable = checkLinearizability(sampler.model, history).verdict === 'ok';
       if (isLinearizable) expect(expected).toBe('ok');
       else if (expected === 'ok') counts.weaker++;
     }
-    expect(Math.min(counts.ok, counts.illegal, counts.weaker)).toBeGreaterThan(0);
+    expect(Math.min(counts.ok, counts.violated, counts.weaker)).toBeGreaterThan(0);
   },
 );
 

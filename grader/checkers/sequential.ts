@@ -18,7 +18,7 @@ const LINEAR_STEPS = 10;
 
 export type Sequential<Input, Output> =
   | { readonly verdict: 'ok'; readonly order: History<Input, Output> }
-  | { readonly verdict: 'illegal' | 'undecided'; readonly steps: number };
+  | { readonly verdict: 'violated' | 'undecided'; readonly steps: number };
 
 /** An operation that was placed, and how to go on without it. */
 interface Frame {
@@ -82,7 +82,7 @@ export function checkSequential<State, Input, Output>(
   while (left > 0) {
     if (session === sessions.length) {
       const frame = stack.pop();
-      if (frame === undefined) return { verdict: 'illegal', steps };
+      if (frame === undefined) return { verdict: 'violated', steps };
       undo(frame);
       session = frame.isForGood ? sessions.length : frame.session + 1;
       continue;

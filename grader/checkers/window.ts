@@ -57,7 +57,7 @@ export function windowCore<State, Input, Output>(
     const anew = beginningAt(model, start);
     const questions = new Questions(anew, budget);
     const result = questions.check([...source.keys()], SHARE);
-    if (result?.verdict !== 'illegal') continue;
+    if (result?.verdict !== 'violated') continue;
     const { operations, culprit, relaxed } = coreOf(anew, result, questions);
     const original = (o: Op) => source.get(o) as Op;
     return {

@@ -30,7 +30,7 @@ export function hasSerialOrder(
   const limits = { stepsMax };
   if (order === 'realtime') {
     const result = checkLinearizability(model, operations, limits);
-    if (result.verdict !== 'ok') return result.verdict === 'illegal' ? 'no' : 'unknown';
+    if (result.verdict !== 'ok') return result.verdict === 'violated' ? 'no' : 'unknown';
     return [...result.orders.values()].every(keepsSessions) ? 'yes' : 'unknown';
   }
   const alone = (operation: MultiRegisterOperation, i: number) => ({
@@ -39,7 +39,7 @@ export function hasSerialOrder(
   });
   const asked = order === 'none' ? operations.map(alone) : operations;
   const result = checkSequential(model, asked, limits);
-  if (result.verdict !== 'ok') return result.verdict === 'illegal' ? 'no' : 'unknown';
+  if (result.verdict !== 'ok') return result.verdict === 'violated' ? 'no' : 'unknown';
   return keepsSessions(result.order) ? 'yes' : 'unknown';
 }
 

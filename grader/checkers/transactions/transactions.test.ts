@@ -17,7 +17,7 @@ function compare(seed: number, write: Write): string[] {
     if (!out && !sure) return `${level} undecided`;
     if (legal === sure) return `${level} ${sure ? 'ok' : 'violated'}`;
     throw new Error(
-      `seed ${seed}: ${level} is ${legal ? 'legal' : 'illegal'}, the checker says ` +
+      `seed ${seed}: ${level} is ${legal ? 'legal' : 'violated'}, the checker says ` +
         `${sure ? 'ok' : `violated (${anomalies.map((a) => a.name)})`}\n` +
         history.map((operation) => JSON.stringify(operation)).join('\n'),
     );

@@ -1,6 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { randomHistory } from '../../testing/histories/brute-force.ts';
-import { recorded } from '../../testing/histories/recorded.ts';
+import { parse } from '../../testing/histories/parse.ts';
+import { transactionsOf } from '../../testing/histories/transactions.ts';
 import type { MicroOperation, TransactionHistory } from '../transactions/columns.ts';
 import { checkWeak } from './check.ts';
 import { WEAK_MODELS, type WeakModel } from './models.ts';
@@ -166,40 +167,15 @@ test.each(MODELS)(
   },
 );
 
-/** AWDIT's own format: a session ends with ===, a transaction with ---. */
-function readAwdit(text: string): TransactionHistory {
-  let at = 0;
-  return text.split(/=====+/).flatMap((session, client) =>
-    session.split(/-----+/).flatMap((transaction) => {
-      const micros = transaction
-        .split('\n')
-        .map((line) => line.trim().split(/\s+/))
-        .filter(([f]) => f === 'r' || f === 'w')
-        .map(([f = '', key = '', value]): MicroOperation => [f, key, Number(value)]);
-      if (micros.length === 0) return [];
-      at++;
-      return [
-        {
-          client: `s${client}`,
-          input: micros,
-          output: micros,
-          outcome: 'ok' as const,
-          callAt: at,
-          returnAt: at + 0.5,
-        },
-      ];
-    }),
-  );
-}
-
-describe('the histories of AWDIT: the strongest model that holds', () => {
-  const chain = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
-  const folders = ['none', 'read-committed', 'read-atomic', 'causal'];
-  test.each([...recorded('awdit')])('%s', (path, text) => {
-    const history = readAwdit(text);
-    const held = chain.map((model) => checkWeak(history, { model, write: 'w' }).verdict === 'ok');
-    const strongest = held.lastIndexOf(true) + 1;
-    expect(folders[strongest]).toBe(path.split('/')[1]);
-    expect(held.slice(0, strongest)).not.toContain(false);
-  });
+test.each([
+  ['circular information flow', parse('a w x 1, r y 1\n| b w y 1, r x 1', false), 0],
+  ['a fractured read', parse('a w x 1, w y 1\nb r y, r x 1', false), 1],
+  ['an effect without its cause', parse('a w x 1\nb r x 1, w y 1\nc r y 1\nc r x', false), 2],
+  ['a lost update', parse('a r x, w x 1\n| b r x, w x 2', false), 3],
+  ['a long fork', parse('a w x 1\n| b w y 1\n| c r x 1, r y\n| d r x, r y 1', false), 3],
+  ['a long serializable history', transactionsOf(1000, 'w', 0), 3],
+])('read committed, read atomic and causal form a hierarchy: %s', (_, history, modelsHeld) => {
+  const models = ['monotonic-read-committed', 'session-read-atomic', 'causal'] as const;
+  const verdicts = models.map((model) => checkWeak(history, { model, write: 'w' }).verdict);
+  expect(verdicts).toEqual(models.map((_, i) => (i < modelsHeld ? 'ok' : 'violated')));
 });

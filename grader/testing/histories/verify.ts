@@ -3,11 +3,28 @@
  * order holds every operation that returned, keeps to real time, and the model accepts each answer.
  */
 import { byCall, type History, type Operation } from '../../checkers/history.ts';
-import { type Linearizability, partition } from '../../checkers/linearizability.ts';
+import {
+  checkLinearizability,
+  type Linearizability,
+  partition,
+} from '../../checkers/linearizability.ts';
 import type { Model } from '../../checkers/models.ts';
+import type { Limits } from '../../checkers/search.ts';
+
+/** The checker's verdict. @throws {Error} if it is `ok` and the witness does not prove that */
+export function verifiedVerdict<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: History<Input, Output>,
+  limits?: Limits,
+): Linearizability['verdict'] {
+  const result = checkLinearizability(model, history, limits);
+  const problem = result.verdict === 'ok' ? whyNotProved(model, history, result) : undefined;
+  if (problem) throw new Error(`the witness is invalid: ${problem}`);
+  return result.verdict;
+}
 
 /** Undefined when the certificate is right, otherwise what is wrong with it. */
-export function whyNotProved<State, Input, Output>(
+function whyNotProved<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: History<Input, Output>,
   { orders }: Extract<Linearizability<Input, Output>, { verdict: 'ok' }>,
