@@ -1,13 +1,15 @@
 /**
- * ▲ Linearizability against Porcupine (Go), in CPU time, medians: all etcd logs ≤ 0.25 ×, the history
- * c50-ok ≤ 0.5 ×, every key of c50-bad decided in < 200 ms; a grading history of 20,000 operations
- * ≤ 0.2 s. Go's times were measured on another machine; the same fixed work, run there and here, shows how
- * much slower or faster this machine is.
+ * ▲ Compares the linearizability checker with Porcupine (Go), by median CPU time. Targets: all etcd
+ * logs ≤ 0.25 ×, c50-ok ≤ 0.5 ×, every key of c50-bad decided in < 200 ms, and a grading history of
+ * 20,000 operations in ≤ 0.2 s. Porcupine was timed on another machine, so its times are scaled by
+ * a fixed workload that ran on both. The comparison needs FAULTLAB_HISTORIES (see
+ * grader/testing/histories/recorded.ts).
+ *
  * Run: npm run bench -- checkers
  */
-import { kvKind, readOperations, registerKind } from '../grader/checkers/formats/objects.ts';
+import { kvReader, readOperations, registerReader } from '../grader/checkers/formats/objects.ts';
 import { readHistory } from '../grader/checkers/formats/read.ts';
-import { checkLinearizability, partition } from '../grader/checkers/linearizability.ts';
+import { checkLinearizability, partition } from '../grader/checkers/linearizability/check.ts';
 import { versionedKv } from '../grader/checkers/models.ts';
 import {
   readRecording,
@@ -15,8 +17,8 @@ import {
   WHY_NO_RECORDINGS,
 } from '../grader/testing/histories/recorded.ts';
 
-/** Milliseconds on the machine where Go was measured. */
-const THERE = { goEtcd: 395.4, goC50Ok: 185.5, fixedWork: 14 };
+/** The times on the machine where Porcupine was measured. */
+const BASELINE_MS = { goEtcd: 395.4, goC50Ok: 185.5, fixedWork: 14 };
 
 const cpuMs = () => {
   const { user, system } = process.cpuUsage();
@@ -34,53 +36,53 @@ function median(run: () => void, times = 9): number {
   return all.sort((a, b) => a - b)[times >> 1] ?? Number.NaN;
 }
 
-/** Work of the kind that a search does: numbers in a table, texts in a map. */
+/** A calibration workload that resembles a search: integers in a table, strings in a map. */
 function fixedWork(): number {
   const table = new Int32Array(1 << 16);
-  const texts = new Map<string, number>();
+  const strings = new Map<string, number>();
   let hash = 1;
   for (let i = 0; i < 4_000_000; i++) {
     hash = Math.imul(hash ^ i, 0x85ebca6b) ^ (hash >>> 13);
     const at = hash & 0xffff;
     table[at] = (table[at] as number) + 1;
-    if ((i & 63) === 0) texts.set(`${at}`, i);
+    if ((i & 63) === 0) strings.set(`${at}`, i);
   }
-  return texts.size + (table[7] as number);
+  return strings.size + (table[7] as number);
 }
 
 function compareWithPorcupine(): void {
-  const etcd = registerKind({ initial: null, failedCasSeen: true });
+  const etcd = registerReader({ initial: null, isFailedCasObserved: true });
   const logs = [...recorded('porcupine/jepsen').values()].map((log) =>
     readOperations(etcd, readHistory(log)),
   );
   const kvLog = (name: string) =>
-    readOperations(kvKind, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
+    readOperations(kvReader, readHistory(readRecording(`porcupine/kv/${name}.txt`)));
 
   const fixedMs = median(fixedWork);
-  const scale = fixedMs / THERE.fixedWork;
+  const scale = fixedMs / BASELINE_MS.fixedWork;
   const etcdMs = median(() => {
     for (const log of logs) checkLinearizability(etcd.model, log);
   });
   const ok = kvLog('c50-ok');
-  const okMs = median(() => checkLinearizability(kvKind.model, ok));
+  const okMs = median(() => checkLinearizability(kvReader.model, ok));
   const ratio = (ms: number, go: number) => `${(ms / (go * scale)).toFixed(2)} × Go`;
   console.log(
     `fixed work           ${fixedMs.toFixed(0)} ms, ${scale.toFixed(2)} × the time there`,
   );
   console.log(
-    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, THERE.goEtcd)}   (bar 0.25)`,
+    `etcd, 60 logs        ${etcdMs.toFixed(1)} ms, ${ratio(etcdMs, BASELINE_MS.goEtcd)}   (bar 0.25)`,
   );
   console.log(
-    `c50-ok               ${okMs.toFixed(1)} ms, ${ratio(okMs, THERE.goC50Ok)}   (bar 0.5)`,
+    `c50-ok               ${okMs.toFixed(1)} ms, ${ratio(okMs, BASELINE_MS.goC50Ok)}   (bar 0.5)`,
   );
 
   let slowest = 0;
-  for (const [key, part] of partition(kvKind.model, kvLog('c50-bad'))) {
-    const { verdict } = checkLinearizability(kvKind.model, part);
+  for (const [key, part] of partition(kvReader.model, kvLog('c50-bad'))) {
+    const { verdict } = checkLinearizability(kvReader.model, part);
     if (verdict !== 'violated') throw new Error(`key ${key} of c50-bad: ${verdict}`);
     slowest = Math.max(
       slowest,
-      median(() => checkLinearizability(kvKind.model, part), 3),
+      median(() => checkLinearizability(kvReader.model, part), 3),
     );
   }
   console.log(`c50-bad, each key    ${slowest.toFixed(1)} ms at most, all decided   (bar 200 ms)`);
@@ -89,23 +91,23 @@ function compareWithPorcupine(): void {
 if (WHY_NO_RECORDINGS) console.log(`Porcupine's histories: skipped, ${WHY_NO_RECORDINGS}`);
 else compareWithPorcupine();
 
-/** Twenty clients on five keys: half gets, half puts that succeed or not. */
+/** Twenty clients on five keys, alternating gets and versioned puts. */
 function gradingHistory(size: number) {
   const state = new Map<string, { value: string; version: number }>();
   return Array.from({ length: size }, (_, i) => {
     const key = `k${i % 5}`;
-    const now = state.get(key) ?? { value: '', version: 0 };
+    const current = state.get(key) ?? { value: '', version: 0 };
     const at = { client: `c${i % 20}`, outcome: 'ok' as const, callAt: i, returnAt: i + 15 };
     if (i % 2 === 0) {
-      const output = now.version
-        ? { ok: true as const, ...now }
+      const output = current.version
+        ? { ok: true as const, ...current }
         : { ok: false as const, error: 'no-key' };
       return { ...at, input: { kind: 'get' as const, key }, output };
     }
     const value = `v${i}`;
-    state.set(key, { value, version: now.version + 1 });
-    const input = { kind: 'put' as const, key, value, version: now.version };
-    return { ...at, input, output: { ok: true as const, version: now.version + 1 } };
+    state.set(key, { value, version: current.version + 1 });
+    const input = { kind: 'put' as const, key, value, version: current.version };
+    return { ...at, input, output: { ok: true as const, version: current.version + 1 } };
   });
 }
 const grading = gradingHistory(20_000);

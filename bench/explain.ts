@@ -1,29 +1,31 @@
 /**
- * The CPU time of explaining a violation, beside that of the verdict. Bar: twice as much. `ONLY=queue` for some.
- * Long histories are timed in this process. The search of a short one takes a millisecond, so there the verdict is
- * what a user waits for: `lab check-history` on the same history without its mistake.
+ * Compares the CPU time of explaining a violation with that of the verdict. Target: at most twice
+ * as much. `ONLY=queue` selects workloads by name.
+ *
+ * Long histories are timed in this process. The search of a short one takes a millisecond, so its
+ * baseline is what a user waits for: `lab check-history` on the same history without the bug.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
-import { explainViolation } from '../grader/checkers/explain.ts';
+import { explainViolation } from '../grader/checkers/explain/explain.ts';
 import { judgeHistory } from '../grader/checkers/judge.ts';
-import { checkLinearizability } from '../grader/checkers/linearizability.ts';
+import { checkLinearizability } from '../grader/checkers/linearizability/check.ts';
 import { ROOT } from '../grader/os/root.ts';
 import {
+  BUGS,
   faultyHistory,
-  MISTAKES,
-  type Shape,
+  type HistoryOptions,
   WORKLOADS,
 } from '../grader/testing/histories/faulty.ts';
 import { jepsenEventsOf } from '../grader/testing/histories/jepsen.ts';
-import { transactionsOf } from '../grader/testing/histories/transactions.ts';
+import { generateTransactions } from '../grader/testing/histories/transactions.ts';
 
 const { ONLY = '' } = process.env;
 const SEEDS = 4;
 
-/** The better of two runs: the first may have compiled the code. */
+/** Takes the faster of two runs, because the first may include JIT compilation. */
 function timed<Result>(work: () => Result): [result: Result, ms: number] {
   const once = (): [Result, number] => {
     const before = process.cpuUsage();
@@ -35,48 +37,55 @@ function timed<Result>(work: () => Result): [result: Result, ms: number] {
   return [result, Math.min(firstMs, secondMs)];
 }
 
-const inMs = (ms: number) => `${ms.toFixed(0).padStart(5)} ms`;
+const formatMs = (ms: number) => `${ms.toFixed(0).padStart(5)} ms`;
 let worstRatio = 0;
 
-function show(what: string, verdictMs: number, explainingMs: number, said: string): void {
+function printRow(what: string, verdictMs: number, explainingMs: number, note: string): void {
   const ratio = explainingMs / verdictMs;
   worstRatio = Math.max(worstRatio, ratio);
-  console.log(`${what.padEnd(38)}${inMs(verdictMs)} ${ratio.toFixed(2).padStart(5)} ×  ${said}`);
+  console.log(
+    `${what.padEnd(38)}${formatMs(verdictMs)} ${ratio.toFixed(2).padStart(5)} ×  ${note}`,
+  );
 }
 
-/** For the first seed with which the mistake shows. */
-function measure(name: string, length: number, mistake: (typeof MISTAKES)[number]) {
+/** Measures the first seed with which the bug causes a violation. */
+function measure(name: string, length: number, bug: (typeof BUGS)[number]) {
   const workload = WORKLOADS[name]!;
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const history = faultyHistory(workload, { length, mistake, seed });
+    const history = faultyHistory(workload, { length, bug, seed });
     const result = checkLinearizability(workload.model, history);
     if (result.verdict !== 'violated') continue;
     const [, verdictMs] = timed(() => checkLinearizability(workload.model, history));
     const [{ pattern, core }, ms] = timed(() => explainViolation(workload.model, result));
-    return { verdictMs, ms, said: `${pattern}, ${core.operations.length}` };
+    return { verdictMs, ms, note: `${pattern}, ${core.operations.length}` };
   }
   return undefined;
 }
 
-console.log(`${''.padEnd(39)}verdict, explaining, operations told`);
-for (const name of Object.keys(WORKLOADS).filter((one) => one.includes(ONLY))) {
-  // A value that no put shortens makes a history grow with the square of its length.
+console.log(`${''.padEnd(39)}verdict, explaining, operations shown`);
+for (const name of Object.keys(WORKLOADS).filter((candidate) => candidate.includes(ONLY))) {
+  // Without puts the value keeps growing, so the size of the history is quadratic in its length.
   const long = name.startsWith('appends') ? 1500 : 5000;
-  for (const mistake of MISTAKES) {
-    const found = measure(name, long, mistake);
-    if (found) show(`${name}, ${long}, ${mistake}`, found.verdictMs, found.ms, found.said);
+  for (const bug of BUGS) {
+    const found = measure(name, long, bug);
+    if (found) printRow(`${name}, ${long}, ${bug}`, found.verdictMs, found.ms, found.note);
   }
 }
 
-// These checkers find and explain in one go. So explaining is what a violation adds to the time without one.
+// These checkers decide and explain in one pass, so explaining costs what a violation adds.
 const CLAIMS = ['strict-serializable', 'snapshot-isolation', 'causal', 'monotonic-reads'] as const;
-for (const model of (['list-append', 'rw-register'] as const).filter((one) => one.includes(ONLY))) {
+for (const model of (['list-append', 'rw-register'] as const).filter((candidate) =>
+  candidate.includes(ONLY),
+)) {
   const write = model === 'list-append' ? 'append' : 'w';
-  const [sound, stale] = [transactionsOf(20_000, write, 0), transactionsOf(20_000, write, 0.01)];
+  const [correct, stale] = [
+    generateTransactions(20_000, write, 0),
+    generateTransactions(20_000, write, 0.01),
+  ];
   for (const consistency of CLAIMS) {
-    const [, verdictMs] = timed(() => judgeHistory(sound, { model, consistency }));
+    const [, verdictMs] = timed(() => judgeHistory(correct, { model, consistency }));
     const [{ verdict }, ms] = timed(() => judgeHistory(stale, { model, consistency }));
-    show(`${model}, ${consistency}`, verdictMs, Math.max(0, ms - verdictMs), verdict);
+    printRow(`${model}, ${consistency}`, verdictMs, Math.max(0, ms - verdictMs), verdict);
   }
 }
 
@@ -92,8 +101,8 @@ const OPTIONS = {
   queue: '--model queue',
 };
 
-/** With the CPU time of the whole process, which only a shell tells. */
-function byCommand(name: keyof typeof OPTIONS, shape: Shape) {
+/** Runs the command under the shell's `time`, to get the CPU time of the whole process. */
+function timeCommand(name: keyof typeof OPTIONS, shape: HistoryOptions) {
   const history = faultyHistory(WORKLOADS[name]!, shape);
   const file = join(scratch, 'history.json');
   writeFileSync(file, JSON.stringify(jepsenEventsOf(history)));
@@ -110,11 +119,12 @@ function byCommand(name: keyof typeof OPTIONS, shape: Shape) {
 
 for (const name of Object.keys(OPTIONS) as (keyof typeof OPTIONS)[]) {
   for (const length of name.includes(ONLY) ? [99, 199, 400] : []) {
-    const verdictMs = byCommand(name, { length }).ms;
-    const found = MISTAKES.map((mistake) => byCommand(name, { length, mistake }));
+    const verdictMs = timeCommand(name, { length }).ms;
+    const found = BUGS.map((bug) => timeCommand(name, { length, bug }));
     const times = found.flatMap(({ isViolated, ms }) => (isViolated ? [ms - verdictMs] : []));
-    const said = `the worst of ${times.length} mistakes`;
-    if (times.length > 0) show(`${name}, ${length}, command`, verdictMs, Math.max(...times), said);
+    const note = `the worst of ${times.length} bugs`;
+    if (times.length > 0)
+      printRow(`${name}, ${length}, command`, verdictMs, Math.max(...times), note);
   }
 }
 console.log(`at most ${worstRatio.toFixed(2)} ×`);

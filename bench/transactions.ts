@@ -1,23 +1,24 @@
 /**
- * ▲ Transactions of appends and of registers against strict serializability, real time included:
- * ≥ 200,000 transactions per CPU second, and the same from 100,000 to 1,000,000 transactions (linear).
- * Strictly serializable histories; then the same with one stale read in a thousand.
+ * ▲ Checks list-append and rw-register histories for strict serializability. Targets: ≥ 200,000
+ * transactions per CPU second, at the same rate for 100,000 and 1,000,000 transactions. The
+ * histories are first correct, and then have one stale read in a thousand.
+ *
  * Run: npm run bench -- transactions
  */
 import { checkListAppend, checkRwRegister } from '../grader/checkers/transactions/check.ts';
-import { transactionsOf } from '../grader/testing/histories/transactions.ts';
+import { generateTransactions } from '../grader/testing/histories/transactions.ts';
 
 const check = { append: checkListAppend, w: checkRwRegister } as const;
 
 for (const write of ['append', 'w'] as const) {
-  check[write](transactionsOf(20_000, write, 0.001));
+  check[write](generateTransactions(20_000, write, 0.001));
   const rates = new Map<number, number>();
   for (const [count, staleShare] of [
     [100_000, 0],
     [1_000_000, 0],
     [100_000, 0.001],
   ] as const) {
-    const history = transactionsOf(count, write, staleShare);
+    const history = generateTransactions(count, write, staleShare);
     const before = process.cpuUsage();
     const { verdict } = check[write](history);
     const { user, system } = process.cpuUsage(before);

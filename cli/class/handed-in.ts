@@ -1,27 +1,27 @@
-/** What a student has handed in, and a whole class of it in the form that a similarity tool wants. */
+/** Finds a student's submissions, and exports those of a whole class for a similarity tool. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Submitted, Trouble } from '../../grader/course/batch.ts';
-import { exportForTool, type HandedIn, TOOLS } from '../../grader/course/similarity.ts';
+import type { GradingFailure, SubmissionToGrade } from '../../grader/course/batch.ts';
+import { exportForTool, type StudentSubmission, TOOLS } from '../../grader/course/similarity.ts';
 import type { Student } from '../../grader/course/student.ts';
-import { onOneLine } from '../../grader/course/why.ts';
+import { flattenUsageMessage } from '../../grader/course/why.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { shown } from '../workspace/workspace.ts';
 import { submissionsIn } from './submissions.ts';
 
-type Found = Omit<Submitted, 'references'>;
+type FoundSubmission = Omit<SubmissionToGrade, 'references'>;
 
-/** The submissions of a student, or why there are none. What throws is a fault of the grader. */
+/** Returns a student's submissions, or why there are none. An exception is the grader's fault. */
 export async function handedIn(
   student: Student,
   lab?: string,
-): Promise<readonly Found[] | Trouble> {
-  const { folder, unclear, isNamed } = student;
+): Promise<readonly FoundSubmission[] | GradingFailure> {
+  const { folder, unclear, isFolderExplicit } = student;
   if (unclear) return { cause: 'submission', trouble: `${unclear}; add a column dir` };
   if (!existsSync(folder)) {
     const name = shown(folder);
-    return isNamed
+    return isFolderExplicit
       ? { cause: 'submission', trouble: `the roster names the folder ${name}, which is missing` }
       : { cause: 'absent', trouble: `nothing was handed in: there is no folder ${name}` };
   }
@@ -36,7 +36,7 @@ export async function handedIn(
   }
 }
 
-/** Instead of grading: the class in the form that a similarity tool wants. */
+/** Exports the class for a similarity tool instead of grading it. */
 export async function exportFor(
   ui: Ui,
   students: readonly Student[],
@@ -47,11 +47,11 @@ export async function exportFor(
     const what = `--export-for got ${JSON.stringify(wanted)}`;
     throw new UsageError({ what, value: wanted, allowed: TOOLS, todo: 'give one of these' });
   }
-  const submissions: HandedIn[] = [];
+  const submissions: StudentSubmission[] = [];
   for (const student of students) {
     const found = await handedIn(student, lab);
-    if ('trouble' in found) ui.err(`- ${student.name}: ${onOneLine(found.trouble)}`);
-    else submissions.push(...found.map((one) => ({ student, ...one })));
+    if ('trouble' in found) ui.err(`- ${student.name}: ${flattenUsageMessage(found.trouble)}`);
+    else submissions.push(...found.map((submission) => ({ student, ...submission })));
   }
   if (submissions.length === 0) {
     throw new UsageError({ what: 'nobody has handed in anything', todo: 'check the roster' });

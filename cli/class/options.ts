@@ -1,4 +1,4 @@
-/** Options that all commands for courses share: seeds, detail, isolation. */
+/** The options that all course commands share: seeds, detail and isolation. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,14 +40,16 @@ export const COURSE_OPTIONS = {
 
 export type CourseOptions = ValuesOf<typeof COURSE_OPTIONS>;
 
-/** This grader with these labs: a change in either may change results. */
+/**
+ * Identifies this build of the grader and its labs, since a change in either may change results.
+ */
 export function graderName(): string {
   const file = join(ROOT, 'dist', '.hash');
   const hash = existsSync(file) ? `+${readFileSync(file, 'utf8').slice(0, 12)}` : '';
   return `${VERSION}${hash}${ownLabsHash()}`;
 }
 
-/** The labs that the workspace adds, in short; '' when there are none. */
+/** A short hash of the workspace's own labs; '' if it has none. */
 function ownLabsHash(): string {
   const workspace = findWorkspace();
   const folders = ownLabs(workspace).map((slug) => join(workspace, 'labs', slug));
@@ -59,7 +61,7 @@ function ownLabsHash(): string {
   return `+${hash.digest('hex').slice(0, 12)}`;
 }
 
-/** The choice of seeds that a result depends on, in a word. */
+/** Identifies the choice of seeds in one word, which is stored with each result. */
 export function seedsName(seeds: SeedChoice): string {
   if ('from' in seeds) return commitmentOf({ version: 1, name: '-', seeds: [...seeds.from] });
   if ('list' in seeds) return seeds.list.join(',');
@@ -81,7 +83,7 @@ export function seedsOf(options: CourseOptions): SeedChoice {
   }
 }
 
-/** Hidden seeds stay hidden unless somebody says otherwise. */
+/** The detail level. With a seed set it defaults to `rule`, so that hidden seeds stay hidden. */
 export function detailOf({ detail, seedSet }: CourseOptions): Detail {
   if (detail === undefined) return seedSet === undefined ? 'full' : 'rule';
   const found = DETAILS.find((known) => known === detail);
@@ -91,8 +93,8 @@ export function detailOf({ detail, seedSet }: CourseOptions): Detail {
 }
 
 /**
- * The isolation in force and what it does not resist, for the labs that are graded (all, when those are
- * not known yet), and what this machine cannot do.
+ * Describes what the isolation level protects against for these labs (by default, for all labs),
+ * and which of its protections this machine lacks.
  */
 export async function isolationLines(
   isolation: Isolation,

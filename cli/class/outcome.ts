@@ -1,4 +1,4 @@
-/** What became of a class: the tables and pages of `--out`, and who has no result, with what to do about it. */
+/** Writes the tables and pages of a batch to `--out`, and lists the students who need attention. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exportBatch } from '../../grader/course/export.ts';
@@ -17,7 +17,7 @@ import { shown } from '../workspace/workspace.ts';
 import { COURSE_OPTIONS, detailOf } from './options.ts';
 import { ROSTER_OPTIONS } from './roster.ts';
 
-/** What the tables depend on, besides the results. */
+/** The options that the tables depend on. */
 export const CLASS_OPTIONS = {
   out: { type: 'text', value: 'folder', default: 'grades', help: 'the folder for the results' },
   detail: COURSE_OPTIONS.detail,
@@ -38,23 +38,29 @@ export const CLASS_OPTIONS = {
   },
 } as const;
 
-interface Outcome {
+interface BatchOutcome {
   readonly students: readonly Student[];
   readonly results: readonly ResultLine[];
   readonly options: ValuesOf<typeof CLASS_OPTIONS>;
 }
 
-/** Writes the tables and pages, and says who has no result, and what to do about it. */
+/**
+ * Writes the tables and pages, lists who has no result and what to do, and returns the exit code.
+ */
 export function tellOutcome(
   ui: Ui,
   { due }: Roster,
-  { students, results, options }: Outcome,
+  { students, results, options }: BatchOutcome,
 ): number {
   const { out, graceHours, percentPerDay, percentMax } = options;
   const late: LatePolicy | undefined =
     due === undefined ? undefined : { due, graceHours, percentPerDay, percentMax };
   const grades = exportBatch({
-    ...{ out, students, results, detail: detailOf(options), version: VERSION },
+    out,
+    students,
+    results,
+    detail: detailOf(options),
+    version: VERSION,
     command: ui.command,
     late,
   });
@@ -62,64 +68,66 @@ export function tellOutcome(
   ui.out(
     `${graded.length} submissions of ${students.length} students graded; grades: ${shown(grades)}`,
   );
-  const told = GROUPS.map((group) => ({ ...group, own: results.filter(group.holds) }));
-  for (const { own, head, text, todo } of told.filter(({ own }) => own.length > 0)) {
-    ui.out(`${own.length} ${head}:`);
-    for (const result of own) {
+  const groups = GROUPS.map((group) => ({ ...group, members: results.filter(group.includes) }));
+  for (const { members, heading, text, todo } of groups.filter(
+    ({ members }) => members.length > 0,
+  )) {
+    ui.out(`${members.length} ${heading}:`);
+    for (const result of members) {
       const [first = '', ...rest] = wrap(`- ${plainLine(result.student)}: ${text(result)}`, 76);
       ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
     }
     if (todo !== undefined) ui.out(`  do: ${todo}`);
   }
-  return Math.max(...told.map(({ own, code }) => (own.length > 0 ? code : 0)));
+  return Math.max(...groups.map(({ members, code }) => (members.length > 0 ? code : 0)));
 }
 
 interface Group {
-  readonly head: string;
-  readonly holds: (result: ResultLine) => boolean;
+  readonly heading: string;
+  readonly includes: (result: ResultLine) => boolean;
   readonly text: (result: ResultLine) => string;
   readonly todo?: string;
-  /** The exit code of a batch that has some. */
+  /** The exit code of a batch in which this group is not empty. */
   readonly code: number;
 }
 
-/** What the points alone do not say. Those who failed are graded, and not among these. */
+/** The results that need attention. A submission that was graded and failed is not among them. */
 const GROUPS: readonly Group[] = [
   {
-    head: 'with files that no lab can use, which were left out',
-    holds: ({ leftOut }) => leftOut !== undefined,
+    heading: 'with files that no lab can use, which were left out',
+    includes: ({ leftOut }) => leftOut !== undefined,
     text: ({ leftOut = [] }) => plainLine(leftOut.join(', '), 200),
     code: 0,
   },
   {
-    head: 'without a submission',
-    holds: ({ report, cause }) => !report && cause === 'absent',
+    heading: 'without a submission',
+    includes: ({ report, cause }) => !report && cause === 'absent',
     text: whyNot,
     code: 0,
   },
   {
-    head: 'could not be graded, and have no points yet',
-    holds: ({ report, cause = 'submission' }) => !report && cause === 'submission',
+    heading: 'could not be graded, and have no points yet',
+    includes: ({ report, cause = 'submission' }) => !report && cause === 'submission',
     text: whyNot,
     code: 2,
   },
   {
-    head: 'not graded through a fault of the grader or the machine',
-    holds: ({ report, cause }) => !report && cause === 'grader',
+    heading: 'not graded through a fault of the grader or the machine',
+    includes: ({ report, cause }) => !report && cause === 'grader',
     text: whyNot,
     todo: 'run the same command again',
     code: 3,
   },
   {
-    head: 'undecided, through no fault of their own',
-    holds: ({ report }) => report?.verdict === 'undecided',
+    heading: 'undecided, through no fault of their own',
+    includes: ({ report }) => report?.verdict === 'undecided',
     text: whyNot,
     todo: 'run the same command with --redo undecided',
     code: 3,
   },
 ];
 
-/** From the folder of a batch, or the file in it. */
+/** Reads the results of a batch, given its output folder or its results file. */
 export function resultsAt(path: string) {
   const file = path.endsWith('.jsonl') ? path : resultsFile(path);
   if (!existsSync(file)) {

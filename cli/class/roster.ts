@@ -1,16 +1,16 @@
-/** The class as a command is given it: what a roster says is shown, and what it leaves open is refused. */
+/** Reads the roster for a command, formats its summary, and turns its errors into usage errors. */
 import { existsSync } from 'node:fs';
-import { RosterProblem } from '../../grader/course/problem.ts';
 import { type Roster, readRoster } from '../../grader/course/roster.ts';
+import { RosterError } from '../../grader/course/roster-error.ts';
+import type { SummaryLine } from '../../grader/course/roster-summary.ts';
 import { type DateOrder, isZone } from '../../grader/course/times.ts';
-import type { Understood } from '../../grader/course/told.ts';
 import { plainLine } from '../../grader/results/plain.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { ValuesOf } from '../command.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 import { shown } from '../workspace/workspace.ts';
 
-/** How a roster is read. */
+/** The options that control how a roster is read. */
 export const ROSTER_OPTIONS = {
   due: {
     type: 'text',
@@ -46,13 +46,13 @@ interface RosterChoices extends ValuesOf<typeof ROSTER_OPTIONS> {
   readonly submissions?: string;
 }
 
-/** @throws {UsageError} when the roster cannot be read, or says less than the grades depend on */
+/** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
 export function rosterAt(path: string, options: RosterChoices): Roster {
   const { timezone, ...choices } = options;
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
-    const town = timezone.split('/').at(-1)?.replaceAll(' ', '_') ?? '';
-    const near = zones.filter((zone) => zone.toLowerCase().endsWith(`/${town.toLowerCase()}`));
+    const city = timezone.split('/').at(-1)?.replaceAll(' ', '_') ?? '';
+    const near = zones.filter((zone) => zone.toLowerCase().endsWith(`/${city.toLowerCase()}`));
     throw new UsageError({
       what: `--timezone got ${JSON.stringify(timezone)}`,
       allowed: near.length > 0 ? near : nearest(timezone, zones),
@@ -63,7 +63,7 @@ export function rosterAt(path: string, options: RosterChoices): Roster {
   try {
     return readRoster(path, { ...choices, timezone, dateOrder });
   } catch (error) {
-    if (!(error instanceof RosterProblem)) throw error;
+    if (!(error instanceof RosterError)) throw error;
     const what = error.message.startsWith('--')
       ? error.message
       : `the roster ${JSON.stringify(path)}: ${error.message}`;
@@ -83,15 +83,18 @@ function dateOrderFrom(text: string | undefined): DateOrder | undefined {
   throw new UsageError({ what, value: text, allowed: DATE_ORDERS, todo: 'give one of these' });
 }
 
-/** What was understood, at 80 columns. */
-export function understoodLines(understood: readonly Understood[]): string[] {
+/** Formats the summary of a roster for 80 columns. */
+export function understoodLines(understood: readonly SummaryLine[]): string[] {
   return understood.flatMap(([about, text]) =>
     wrap(plainLine(text, 800), 69).map((line, i) => `${(i === 0 ? about : '').padEnd(10)} ${line}`),
   );
 }
 
-/** Nobody's folder was found, or too many places have some: then grading would only hand out zeros. */
-export function refuseStrangers(path: string, { students, several }: Roster): void {
+/**
+ * Rejects a roster if no student's folder was found, or if several folders hold submissions.
+ * Grading would then only hand out zeros.
+ */
+export function refuseStrangers(path: string, { students, ambiguousBases: several }: Roster): void {
   const todo = 'name the folder that holds them with --submissions, or add a column dir';
   if (several) {
     const what = 'several folders hold submissions of this class';

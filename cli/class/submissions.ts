@@ -1,4 +1,4 @@
-/** Which submissions does a folder hold, and of which labs? In words for whoever named the folder. */
+/** Finds the submissions in a folder, and turns a failed search into a usage error. */
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
@@ -16,8 +16,10 @@ import { shown } from '../workspace/workspace.ts';
 export type { Submission };
 
 /**
- * A path is a submission, or a folder that holds some, however deep: `work/`, a repository, an unpacked archive.
- * @throws {UsageError} when there is none, or its lab cannot be told
+ * The path is a submission, or a folder that contains some, such as `work/`, a repository or an
+ * unpacked archive.
+ *
+ * @throws {UsageError} if there is no submission, or its lab cannot be determined
  */
 export async function submissionsIn(path: string, slug?: string): Promise<readonly Submission[]> {
   const folder = resolve(path);
@@ -30,22 +32,26 @@ export async function submissionsIn(path: string, slug?: string): Promise<readon
   const labs = await Promise.all(course.map((entry) => entry.load()));
   const search = findSubmissions(folder, labs, wanted);
   if (search.type === 'found') return search.submissions;
-  throw new UsageError(misuse(name, search, wanted));
+  throw new UsageError(describeSearchFailure(name, search, wanted));
 }
 
-const listed = (names: readonly string[], max = 3) => {
+const abbreviateList = (names: readonly string[], max = 3) => {
   const some = names.slice(0, max).map((name) => plainLine(name, 60));
   return names.length > max ? `${some.join(', ')} and ${names.length - max} more` : some.join(', ');
 };
 
-function misuse(name: string, search: Exclude<SubmissionSearch, { type: 'found' }>, wanted?: Lab) {
+function describeSearchFailure(
+  name: string,
+  search: Exclude<SubmissionSearch, { type: 'found' }>,
+  wanted?: Lab,
+) {
   if (search.type === 'unclear') {
     const which = search.folder === '.' ? name : `${plainLine(search.folder)} in ${name}`;
     const what = `${which} could belong to several labs: ${search.labs.join(', ')}`;
     return { what, todo: `say which with --lab, such as --lab ${search.labs[0]}` };
   }
   if (search.type === 'twice') {
-    const what = `${name} holds ${search.lab} more than once: in ${listed(search.folders, 5)}`;
+    const what = `${name} holds ${search.lab} more than once: in ${abbreviateList(search.folders, 5)}`;
     return { what, todo: 'keep one of them, or give its folder' };
   }
   if (search.type === 'other') {
@@ -56,10 +62,10 @@ function misuse(name: string, search: Exclude<SubmissionSearch, { type: 'found' 
   const archive = files.find((file) => /\.(zip|t?gz|tar|7z|rar)$/i.test(file));
   const lacks = wanted === undefined ? 'holds no lab' : `has no ${wanted.entry}`;
   if (links.length > 0) {
-    const what = `${name} ${lacks}, but links, which are not followed: ${listed(links)}`;
+    const what = `${name} ${lacks}, but links, which are not followed: ${abbreviateList(links)}`;
     return { what, todo: 'hand in the files themselves' };
   }
-  const instead = files.length === 0 ? 'it has no files' : `it has ${listed(files)}`;
+  const instead = files.length === 0 ? 'it has no files' : `it has ${abbreviateList(files)}`;
   return {
     what: `${name} ${lacks}: ${instead}`,
     todo: archive

@@ -1,4 +1,4 @@
-/** What the verdicts on all kinds of histories share. */
+/** The options, exit codes and output helpers that `lab check-history` uses for every model. */
 import type { RawOperation } from '../../grader/checkers/formats/events.ts';
 import type { Judgement } from '../../grader/checkers/judgement.ts';
 import { plural, wrap } from '../../grader/results/text.ts';
@@ -44,37 +44,40 @@ export const CHECK_HISTORY_OPTIONS = {
 } as const;
 
 export type CheckHistoryOptions = ValuesOf<typeof CHECK_HISTORY_OPTIONS> & {
-  /** The columns that a verdict has. @default 80 */
+  /** The width at which the output is wrapped. @default 80 */
   readonly width?: number;
 };
 
-/** What to print, and the exit code; or what is wrong with the file or the options. */
+/** The lines to print and the exit code, or a problem with the file or the options. */
 export type Told =
   | { readonly lines: readonly string[]; readonly code: number }
   | { readonly problem: string };
 
-/** A history that has been read, and how its verdict is to be told. */
-export interface HistoryCase {
-  /** Prints. */
+/** A parsed history, with the options for checking it and printing the verdict. */
+export interface CheckRequest {
+  /** Appends lines to the output. */
   readonly out: (...lines: string[]) => void;
   readonly raw: readonly RawOperation[];
   readonly json: boolean;
   readonly width: number;
-  /** As it was typed. */
+  /** The value of --consistency, not yet validated. */
   readonly consistency?: string;
-  /** Of a search. Default: in proportion to the history. */
+  /** The step limit of a search. By default it is proportional to the history. */
   readonly stepsMax?: number;
 }
 
 export const EXIT = { ok: 0, violated: 1, undecided: 3 } as const;
 const MARK = { ok: '✓', violated: '✗', undecided: '?' } as const;
 
-export function linesOf({ verdict, summary, lines }: Judgement<unknown>, width: number): string[] {
+export function formatJudgement(
+  { verdict, summary, lines }: Judgement<unknown>,
+  width: number,
+): string[] {
   return [...wrap(`${MARK[verdict]} ${summary}`, width), ...lines];
 }
 
-/** The first of `levels` unless one is asked for. */
-export function levelAmong<Level extends string>(
+/** The level that `consistency` names; by default, the first of `levels`. */
+export function chooseLevel<Level extends string>(
   levels: readonly Level[],
   consistency?: string,
 ): Level {
@@ -85,15 +88,15 @@ export function levelAmong<Level extends string>(
   throw new UsageError({ what, value: consistency as string, allowed: levels, todo });
 }
 
-/** No verdict, and why. */
+/** The output for an `undecided` verdict, with its reason. */
 export function undecided(why: string, { json }: { readonly json?: boolean }) {
   const verdict = 'undecided';
-  const told = json ? JSON.stringify({ verdict, why }, null, 2) : `? ${verdict}: ${why}`;
-  return { lines: told.split('\n'), code: EXIT[verdict] };
+  const text = json ? JSON.stringify({ verdict, why }, null, 2) : `? ${verdict}: ${why}`;
+  return { lines: text.split('\n'), code: EXIT[verdict] };
 }
 
-/** Nobody was told anything, so any system could have behaved like this. */
-export function tellSilence({ out, raw, json }: HistoryCase): number {
+/** Reports a history in which no operation succeeded. Any system could have produced it. */
+export function reportNoSuccess({ out, raw, json }: CheckRequest): number {
   const why = `none of the ${plural(raw.length, 'operation')} succeeded, so there is nothing to judge`;
   const { lines, code } = undecided(why, { json });
   out(...lines);

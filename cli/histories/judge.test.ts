@@ -6,15 +6,15 @@ import { ROOT } from '../../grader/os/root.ts';
 import type { CheckHistoryOptions } from './case.ts';
 import { judgeFile } from './judge.ts';
 
-/** What the command prints for a history given as text, and its exit code. */
+/** The command's output and exit code for a history that is given as a string. */
 function check(text: string, options: CheckHistoryOptions): string {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   const file = join(folder, 'history');
   writeFileSync(file, text);
-  const told = judgeFile(file, options);
+  const output = judgeFile(file, options);
   rmSync(folder, { recursive: true });
-  if ('problem' in told) return told.problem.replaceAll(file, 'history');
-  return [...told.lines, `exit ${told.code}`].join('\n');
+  if ('problem' in output) return output.problem.replaceAll(file, 'history');
+  return [...output.lines, `exit ${output.code}`].join('\n');
 }
 
 const operation = (more: object) =>
@@ -114,7 +114,7 @@ test('a consistency that the model does not have', () => {
   `);
 });
 
-/** Events for each `process f asked`, answered by the same or by what follows an arrow. */
+/** Builds a log from `process f value → result`. Without an arrow, the result is the value. */
 const log = (...operations: string[]) =>
   operations
     .flatMap((operation) => {
@@ -195,19 +195,19 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     '✗ violated: 3 transactions do not satisfy strict serializability.',
   ],
   [
-    'only ends, without processes',
+    'only completions, without processes',
     '{:type :ok, :value [[:append x 1]]}\n{:type :ok, :value [[:r x [1]]]}',
     { model: 'list-append' },
     '✓ ok: 2 transactions satisfy serializability.',
   ],
   [
-    'a write of what the register began with',
+    'a write of the initial value',
     log('0 txn [[:w x nil]]'),
     { model: 'rw-register' },
     'history: line 1: null is written to "x", which a read cannot tell from the value before any write; let writes have values of their own, or name another initial value',
   ],
   [
-    'one client goes on in the very instant of an answer',
+    'a call at the time of the same client’s last return',
     [
       operation({ f: 'write', asked: 1, callAt: 0, returnAt: 1 }),
       operation({ f: 'read', answered: null, callAt: 1, returnAt: 2 }),
@@ -246,13 +246,13 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     '✓ linearizable: 3 operations',
   ],
   [
-    'a set that is no set',
+    'a set that is read as a number',
     log('0 read nil → 7'),
     { model: 'set' },
     'history:1: a set was read as 7; expected its elements',
   ],
   [
-    'a lock that begins as something',
+    'a lock with an initial value',
     log('0 acquire nil'),
     { model: 'mutex', initial: '3' },
     '--initial is for kv, register, cas, rw-register: a lock begins free',
@@ -270,7 +270,7 @@ test.each<[string, string, CheckHistoryOptions, string]>([
     'history:1: there is no operation of a client in it, so nothing can be judged',
   ],
   [
-    'no answer at all',
+    'no operation succeeded',
     '0\t:invoke\t:write\t1\n0\t:info\t:write\t1',
     { model: 'register' },
     '? undecided: none of the 1 operation succeeded, so there is nothing to judge',
@@ -300,10 +300,12 @@ test.each([
 test.each([
   ['a value written twice', '[:w x 1]', '[:w x 1]'],
   ['an unknown micro-operation', '[:w x 1]', '[:pop x 1]'],
-])('bad transactions: %s', (_, one, two) => {
+])('bad transactions: %s', (_, first, second) => {
   const event = (line: string, type: string) =>
     `{:process 1 :type :${type} :f :txn :value [${line}]}`;
-  const text = [one, two].flatMap((line) => [event(line, 'invoke'), event(line, 'ok')]).join('\n');
+  const text = [first, second]
+    .flatMap((line) => [event(line, 'invoke'), event(line, 'ok')])
+    .join('\n');
   expect(check(text, { model: 'rw-register' })).toMatchSnapshot();
 });
 
@@ -313,9 +315,9 @@ test.each([
   ['half a form', '[{:type :invoke, :f :read', 'register'],
   ['a map that is no event', '{:f :read}', 'register'],
   ['an unknown type', '{:process 1 :type :begin :f :read}', 'register'],
-  ['an end without a beginning', '{:process 1 :type :ok :f :read}', 'register'],
+  ['a completion without an invocation', '{:process 1 :type :ok :f :read}', 'register'],
   [
-    'two at a time',
+    'two pending operations of one process',
     '{:process 1 :type :invoke :f :read}\n{:process 1 :type :invoke :f :read}',
     'register',
   ],
@@ -332,7 +334,7 @@ test.each([
   ['a line that is not JSON', `${operation({})}\n{"client": `, 'kv'],
   ['an unknown outcome', operation({ outcome: 'maybe' }), 'kv'],
   ['a time that is no number', operation({ callAt: 'noon' }), 'kv'],
-  ['an end before its beginning', operation({ callAt: 3 }), 'kv'],
+  ['a return before its call', operation({ callAt: 3 }), 'kv'],
   ['an unknown model', operation({}), 'registr'],
 ])('bad input: %s', (_, text, model) => {
   expect(check(text, { model })).toMatchSnapshot();

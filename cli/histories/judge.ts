@@ -1,10 +1,14 @@
-/** Reads one file and judges it; everything that `lab check-history` does except for its limits. */
+/** Reads one file and judges it. This is `lab check-history` without its time and memory limits. */
 import { readFileSync } from 'node:fs';
-import { counterKind, queueKind, setKind } from '../../grader/checkers/formats/collections.ts';
+import {
+  counterReader,
+  queueReader,
+  setReader,
+} from '../../grader/checkers/formats/collections.ts';
 import { decodeHistory } from '../../grader/checkers/formats/decode.ts';
 import { readEdn } from '../../grader/checkers/formats/edn.ts';
 import { HistoryError } from '../../grader/checkers/formats/events.ts';
-import { kvKindFrom, mutexKind, registerKind } from '../../grader/checkers/formats/objects.ts';
+import { kvReaderFor, mutexReader, registerReader } from '../../grader/checkers/formats/objects.ts';
 import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { MalformedHistory } from '../../grader/checkers/transactions/check.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -12,15 +16,15 @@ import { type CheckHistoryOptions, type Told, undecided } from './case.ts';
 import { reportObjects } from './objects.ts';
 import { reportTransactions } from './transactions.ts';
 
-/** In the etcd logs of 2014, a failed compare-and-set has seen another value; elsewhere, it has not happened. */
+/** Detects Jepsen's etcd logs of 2014, where a failed compare-and-set observed another value. */
 const isEtcdLog = (text: string) => /^INFO\s+jepsen\.util - /m.test(text.slice(0, 2000));
 
 const OBJECTS = ['kv', 'register', 'cas', 'mutex', 'counter', 'set', 'queue'];
 const TRANSACTIONS = ['list-append', 'rw-register'];
 const MODELS = [...OBJECTS, ...TRANSACTIONS];
 const WITH_INITIAL = ['kv', 'register', 'cas', 'rw-register'];
-/** How the others begin. */
-const BEGINS: Readonly<Record<string, string>> = {
+/** The initial states of the models that do not accept --initial. */
+const FIXED_INITIAL_STATES: Readonly<Record<string, string>> = {
   mutex: 'a lock begins free',
   counter: 'a counter begins at 0',
   set: 'a set begins empty',
@@ -28,7 +32,7 @@ const BEGINS: Readonly<Record<string, string>> = {
   'list-append': 'a list begins empty',
 };
 
-/** What the command prints, and its exit code; or what is wrong with the question. */
+/** Returns the lines to print and the exit code, or a problem with the file or the options. */
 export function judgeFile(file: string, options: CheckHistoryOptions): Told {
   const lines: string[] = [];
   const out = (...more: string[]) => void lines.push(...more);
@@ -36,7 +40,7 @@ export function judgeFile(file: string, options: CheckHistoryOptions): Told {
     return { lines, code: judge(out, file, options) };
   } catch (error) {
     if (error instanceof UsageError) return { problem: error.message };
-    // A table, a text or the stack is as large as the engine allows.
+    // An array, a string or the stack has outgrown the limits of the engine.
     if (error instanceof RangeError)
       return undecided(`it is too large for this program (${error.message})`, options);
     throw error;
@@ -53,11 +57,11 @@ function judge(
     throw new UsageError({ what, value: model, allowed: MODELS, todo: 'give one of these' });
   }
   if (initial !== undefined && !WITH_INITIAL.includes(model)) {
-    const what = `--initial is for ${WITH_INITIAL.join(', ')}: ${BEGINS[model]}`;
+    const what = `--initial is for ${WITH_INITIAL.join(', ')}: ${FIXED_INITIAL_STATES[model]}`;
     throw new UsageError({ what, todo: 'leave --initial out, or give another --model' });
   }
   const bytes = readBytes(file);
-  return told(file, () => {
+  return withHistoryErrors(file, () => {
     const text = decodeHistory(bytes);
     const raw = readHistory(text);
     if (raw.length === 0) {
@@ -65,15 +69,18 @@ function judge(
       throw new UsageError({ what, todo: 'give a history with at least one' });
     }
     const history = { out, raw, json, width, consistency, stepsMax: steps };
-    const first = initialOf(initial);
+    const initialValue = parseInitial(initial);
     if (model === 'list-append' || model === 'rw-register')
-      return reportTransactions(history, { model, initial: first });
-    if (model === 'kv') return reportObjects(history, kvKindFrom(first));
-    if (model === 'mutex') return reportObjects(history, mutexKind);
-    if (model === 'counter') return reportObjects(history, counterKind());
-    if (model === 'queue') return reportObjects(history, queueKind);
-    if (model === 'set') return reportObjects(history, setKind);
-    return reportObjects(history, registerKind({ initial: first, failedCasSeen: isEtcdLog(text) }));
+      return reportTransactions(history, { model, initial: initialValue });
+    if (model === 'kv') return reportObjects(history, kvReaderFor(initialValue));
+    if (model === 'mutex') return reportObjects(history, mutexReader);
+    if (model === 'counter') return reportObjects(history, counterReader());
+    if (model === 'queue') return reportObjects(history, queueReader);
+    if (model === 'set') return reportObjects(history, setReader);
+    return reportObjects(
+      history,
+      registerReader({ initial: initialValue, isFailedCasObserved: isEtcdLog(text) }),
+    );
   });
 }
 
@@ -88,8 +95,8 @@ function readBytes(file: string): Buffer {
   }
 }
 
-/** As in a history: `nil` or nothing, a number, a text, or any other value in EDN or JSON. */
-function initialOf(text = 'nil'): unknown {
+/** Parses --initial like a value in a history: `nil`, a number, a string, or any EDN or JSON. */
+function parseInitial(text = 'nil'): unknown {
   if (text === 'null') return null;
   try {
     const forms = text.startsWith('{"') ? [{ value: JSON.parse(text) }] : readEdn(text);
@@ -99,8 +106,8 @@ function initialOf(text = 'nil'): unknown {
   }
 }
 
-/** Whatever is wrong with the text is reported with its file and line. */
-function told(file: string, judge: () => number): number {
+/** Runs `judge`, and turns a malformed history into a UsageError with the file and line. */
+function withHistoryErrors(file: string, judge: () => number): number {
   try {
     return judge();
   } catch (error) {

@@ -4,48 +4,48 @@ import { describe, expect, test } from 'vitest';
 import { appends, faultyHistory, WORKLOADS } from '../testing/histories/faulty.ts';
 import { JEPSEN_FORMATS, jepsenEventsOf } from '../testing/histories/jepsen.ts';
 import { parse } from '../testing/histories/parse.ts';
-import { transactionsOf } from '../testing/histories/transactions.ts';
+import { generateTransactions } from '../testing/histories/transactions.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
-import { counterKind, queueKind } from './formats/collections.ts';
+import { counterReader, queueReader } from './formats/collections.ts';
 import {
-  kvKind,
-  multiRegisterKind,
-  mutexKind,
-  type ObjectKind,
+  kvReader,
+  type ModelReader,
+  multiRegisterReader,
+  mutexReader,
   readOperations,
-  registerKind,
+  registerReader,
 } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { readTransactions } from './formats/transactions.ts';
 import { judgeHistory } from './judge.ts';
-import { partition } from './linearizability.ts';
+import { partition } from './linearizability/check.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import { describeTransactionResult } from './transactions/tell.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: readers of all models in one list
-type AnyKind = ObjectKind<any, any, any>;
+type AnyReader = ModelReader<any, any, any>;
 
-const verdictOf = (kind: AnyKind, text: string) =>
+const verdictOf = (kind: AnyReader, text: string) =>
   verifiedVerdict(kind.model, readOperations(kind, readHistory(text)));
-const register = (initial: unknown) => registerKind({ initial, failedCasSeen: true });
+const register = (initial: unknown) => registerReader({ initial, isFailedCasObserved: true });
 /** A history in the format of `history.txt`, from events that are separated by semicolons. */
 const log = (events: string) => events.replaceAll('; ', '\n');
 
 describe.each(Object.entries(JEPSEN_FORMATS))('a generated history in %s', (_, format) => {
-  test.each<[string, AnyKind]>([
+  test.each<[string, AnyReader]>([
     ['register', register(0)],
     ['cas, five values', register(0)],
-    ['appends and puts', kvKind],
-    ['counter', counterKind()],
-    ['queue', queueKind],
+    ['appends and puts', kvReader],
+    ['counter', counterReader()],
+    ['queue', queueReader],
   ])('%s: the file has the verdict of the history', (name, kind) => {
     const workload = WORKLOADS[name]!;
     const verdicts = new Set<string>();
-    for (const mistake of [undefined, 'lost', 'stale', 'early'] as const) {
+    for (const bug of [undefined, 'lost', 'stale', 'early'] as const) {
       for (const seed of [1, 2, 3]) {
-        const history = faultyHistory(workload, { length: 120, mistake, seed });
+        const history = faultyHistory(workload, { length: 120, bug, seed });
         const verdict = verdictOf(kind, format(jepsenEventsOf(history)));
-        expect(verdict).toBe(mistake ? verifiedVerdict(workload.model, history) : 'ok');
+        expect(verdict).toBe(bug ? verifiedVerdict(workload.model, history) : 'ok');
         verdicts.add(verdict);
       }
     }
@@ -67,18 +67,18 @@ describe.each(Object.entries(JEPSEN_FORMATS))('a generated history in %s', (_, f
 test('200 clients append to ten keys: every key is decided', () => {
   const mistakes = { 2: 'lost', 5: 'doubled', 7: 'forked' } as const;
   const history = Array.from({ length: 10 }, (_, key) => {
-    const mistake = mistakes[key as keyof typeof mistakes];
-    return faultyHistory(appends(), { length: 200, mistake, seed: key + 1 }).map((operation) => ({
+    const bug = mistakes[key as keyof typeof mistakes];
+    return faultyHistory(appends(), { length: 200, bug, seed: key + 1 }).map((operation) => ({
       ...operation,
       client: `c${100 * key + Number(operation.client.slice(1))}`,
       input: { ...operation.input, key: String(key) },
     }));
   }).flat();
   const text = JEPSEN_FORMATS['EDN maps'](jepsenEventsOf(history));
-  const keys = partition(kvKind.model, readOperations(kvKind, readHistory(text)));
+  const keys = partition(kvReader.model, readOperations(kvReader, readHistory(text)));
   expect(keys.size).toBe(10);
   for (const [key, operations] of keys) {
-    expect(verifiedVerdict(kvKind.model, operations), `key ${key}`).toBe(
+    expect(verifiedVerdict(kvReader.model, operations), `key ${key}`).toBe(
       key in mistakes ? 'violated' : 'ok',
     );
   }
@@ -86,16 +86,18 @@ test('200 clients append to ten keys: every key is decided', () => {
 
 test('a failed compare-and-set either observed another value or did not happen', () => {
   const text = log('0 :invoke :cas [0 1]; 0 :fail :cas [0 1]; 1 :invoke :read nil; 1 :ok :read 0');
-  expect(verdictOf(registerKind({ initial: 0, failedCasSeen: true }), text)).toBe('violated');
-  expect(verdictOf(registerKind({ initial: 0, failedCasSeen: false }), text)).toBe('ok');
+  expect(verdictOf(registerReader({ initial: 0, isFailedCasObserved: true }), text)).toBe(
+    'violated',
+  );
+  expect(verdictOf(registerReader({ initial: 0, isFailedCasObserved: false }), text)).toBe('ok');
 });
 
 test('a lock has two holders, unless a release that timed out took effect', () => {
   const acquire = (process: number) => `${process} :invoke :acquire; ${process} :ok :acquire`;
   const withRelease = (type: string) =>
     log(`${acquire(0)}; 0 :invoke :release; 0 :${type} :release; ${acquire(1)}`);
-  expect(verdictOf(mutexKind, withRelease('fail'))).toBe('violated');
-  expect(verdictOf(mutexKind, withRelease('info'))).toBe('ok');
+  expect(verdictOf(mutexReader, withRelease('fail'))).toBe('violated');
+  expect(verdictOf(mutexReader, withRelease('info'))).toBe('ok');
 });
 
 test('a transaction on two registers is seen whole or not at all', () => {
@@ -104,7 +106,7 @@ test('a transaction on two registers is seen whole or not at all', () => {
       '0 :invoke :txn [[:write :x 1] [:write :y 1]]; 1 :invoke :txn [[:read :x nil] [:read :y nil]]; ' +
         `1 :ok :txn [[:read :x ${x}] [:read :y ${y}]]; 0 :ok :txn [[:write :x 1] [:write :y 1]]`,
     );
-  const kind = multiRegisterKind({ x: 0, y: 0 });
+  const kind = multiRegisterReader({ x: 0, y: 0 });
   const verdicts = [reading(0, 0), reading(1, 1), reading(1, 0)].map((text) =>
     verdictOf(kind, text),
   );
@@ -112,7 +114,7 @@ test('a transaction on two registers is seen whole or not at all', () => {
 });
 
 describe('a violation of linearizability is explained', () => {
-  function explain(kind: AnyKind, text: string) {
+  function explain(kind: AnyReader, text: string) {
     const { grounds, lines } = judgeHistory(readOperations(kind, readHistory(text)), {
       model: kind.model,
     });
@@ -140,8 +142,8 @@ describe('a violation of linearizability is explained', () => {
   });
 
   test.each([
-    ['stale-read', 'register', register(0), 1],
-    ['lost-append', 'appends', kvKind, '0,'],
+    ['resurrection', 'register', register(0), 1],
+    ['lost-append', 'appends', kvReader, '0,'],
   ])('%s at the end of a long history', (expected, name, kind, oldValue) => {
     const history = faultyHistory(WORKLOADS[name]!, { length: 400 });
     const lastRead = { ...history.at(-1)!, output: { value: oldValue } };
@@ -171,7 +173,7 @@ describe('an anomaly of transactions is explained', () => {
 
   test('by a short cycle, in a strongly connected component of 10,000 transactions', () => {
     // The last read misses the first append, so real time closes a cycle through nearly everything.
-    const earlier = transactionsOf(10_000, 'append', 0);
+    const earlier = generateTransactions(10_000, 'append', 0);
     const input = [['r', 0, []]] as const;
     const callAt = earlier.at(-1)!.returnAt + 1;
     const staleRead = {

@@ -1,12 +1,16 @@
-/** Behind `judge.ts`: chooses the checker for a claim about single objects, and words its result. */
+/** Chooses the checker for a claim about single objects, and formats its result. See `judge.ts`. */
 import { indented, plural } from '../results/text.ts';
-import { type ExplainOptions, explainViolation } from './explain.ts';
-import { checkGrowingSet, type SetOperation, tellGrowingSet } from './growing-set.ts';
+import { type ExplainOptions, explainViolation } from './explain/explain.ts';
 import type { History } from './history.ts';
-import type { Judgement, JudgeOptions, ObjectGrounds } from './judgement.ts';
-import { checkLinearizability, STEPS_MAX } from './linearizability.ts';
+import type { Judgement, JudgeOptions, ObjectEvidence } from './judgement.ts';
+import { checkLinearizability, STEPS_MAX } from './linearizability/check.ts';
+import {
+  checkGrowOnlySet,
+  describeSetViolation,
+  type SetOperation,
+} from './linearizability/grow-only-set.ts';
 import type { Model } from './models.ts';
-import { checkSequential } from './sequential.ts';
+import { checkSequential } from './sequential/check.ts';
 
 export interface ObjectClaim<State, Input, Output> extends JudgeOptions, ExplainOptions {
   readonly model: Model<State, Input, Output>;
@@ -14,22 +18,22 @@ export interface ObjectClaim<State, Input, Output> extends JudgeOptions, Explain
   readonly consistency?: 'linearizable' | 'sequential';
 }
 
-/** The default limit grows with a long history, which is not hard for its length alone. */
+/** The default step limit grows with the history, so that length alone never makes it undecided. */
 const STEPS_PER_OPERATION = 50;
 
 type Judge = <State, Input, Output>(
   history: History<Input, Output>,
   claim: Required<Omit<ObjectClaim<State, Input, Output>, 'consistency'>>,
-) => Judgement<ObjectGrounds<Input, Output>>;
+) => Judgement<ObjectEvidence<Input, Output>>;
 
 export function judgeObjects<State, Input, Output>(
   history: History<Input, Output>,
   claim: ObjectClaim<State, Input, Output>,
-): Judgement<ObjectGrounds<Input, Output>> {
+): Judgement<ObjectEvidence<Input, Output>> {
   const { model, consistency, width = 80, showTime = String } = claim;
   const stepsMax = claim.stepsMax ?? Math.max(STEPS_MAX, STEPS_PER_OPERATION * history.length);
-  const linear = model.isGrowingSet ? growingSet : linearizable;
-  const judge = consistency === 'sequential' ? sequential : linear;
+  const linearizabilityJudge = model.isGrowingSet ? growOnlySet : linearizable;
+  const judge = consistency === 'sequential' ? sequential : linearizabilityJudge;
   return judge(history, { model, stepsMax, width, showTime });
 }
 
@@ -44,22 +48,22 @@ const linearizable: Judge = (history, { model, stepsMax, width, showTime }) => {
   if (result.verdict === 'undecided') {
     const what = key === '' ? 'the history' : `the history of key ${JSON.stringify(key)}`;
     const size = `${result.operations} operations, up to ${result.concurrency} at once`;
-    return gaveUp(`${what} (${size}) was not decided in ${stepsMax} steps`, steps);
+    return undecided(`${what} (${size}) was not decided in ${stepsMax} steps`, steps);
   }
-  const { core, ...told } = explainViolation(model, result, { showTime });
+  const { core, ...explanation } = explainViolation(model, result, { showTime });
   const { operations, culprit } = core;
-  return contradicted({ type: 'contradiction', key, ...told, operations, culprit }, width);
+  return violated({ type: 'contradiction', key, ...explanation, operations, culprit }, width);
 };
 
-const growingSet: Judge = (history, { model, width, showTime }) => {
+const growOnlySet: Judge = (history, { model, width, showTime }) => {
   // `isGrowingSet` promises these types.
-  const result = checkGrowingSet(model as never, history as readonly SetOperation[]);
+  const result = checkGrowOnlySet(model as never, history as readonly SetOperation[]);
   if (result.verdict === 'ok') return ok(`linearizable: ${plural(history.length, 'operation')}`);
   const { key, pattern } = result;
   const operations = [...new Set<unknown>(result.operations)] as typeof history;
-  const told = { pattern, sentence: tellGrowingSet(result, showTime), picture: [] };
+  const explanation = { pattern, sentence: describeSetViolation(result, showTime), picture: [] };
   const culprit = operations[0]!;
-  return contradicted({ type: 'contradiction', key, ...told, operations, culprit }, width);
+  return violated({ type: 'contradiction', key, ...explanation, operations, culprit }, width);
 };
 
 const sequential: Judge = (history, { model, stepsMax, width }) => {
@@ -67,7 +71,7 @@ const sequential: Judge = (history, { model, stepsMax, width }) => {
   const count = plural(history.length, 'operation');
   if (result.verdict === 'ok') return ok(`sequentially consistent: ${count}`);
   if (result.verdict === 'undecided')
-    return gaveUp(`${count} were not decided in ${stepsMax} steps`, result.steps);
+    return undecided(`${count} were not decided in ${stepsMax} steps`, result.steps);
   const why = `No order of the ${count} explains every answer and keeps the order of each client; ${result.steps} steps were tried.`;
   return {
     verdict: 'violated',
@@ -77,19 +81,19 @@ const sequential: Judge = (history, { model, stepsMax, width }) => {
   };
 };
 
-function ok(summary: string, steps?: number): Judgement<ObjectGrounds<never, never>> {
+function ok(summary: string, steps?: number): Judgement<ObjectEvidence<never, never>> {
   return { verdict: 'ok', summary, lines: [], grounds: { type: 'order', steps } };
 }
 
-function gaveUp(why: string, steps: number): Judgement<ObjectGrounds<never, never>> {
+function undecided(why: string, steps: number): Judgement<ObjectEvidence<never, never>> {
   const grounds = { type: 'limit', why, steps } as const;
   return { verdict: 'undecided', summary: `undecided: ${why}`, lines: [], grounds };
 }
 
-function contradicted<Input, Output>(
-  grounds: Extract<ObjectGrounds<Input, Output>, { type: 'contradiction' }>,
+function violated<Input, Output>(
+  grounds: Extract<ObjectEvidence<Input, Output>, { type: 'contradiction' }>,
   width: number,
-): Judgement<ObjectGrounds<Input, Output>> {
+): Judgement<ObjectEvidence<Input, Output>> {
   const { key, sentence, picture, legalIf } = grounds;
   const lines = indented(sentence, width);
   if (picture.length > 0) lines.push('', ...picture.map((line) => `  ${line}`.trimEnd()), '');

@@ -1,9 +1,9 @@
-/** Behind `judge.ts`: chooses the checker for a claim about transactions, and words its result. */
+/** Chooses the checker for a claim about transactions, and formats its result. See `judge.ts`. */
 import { indented, plural, wrap } from '../results/text.ts';
-import type { Judgement, JudgeOptions, TransactionGrounds } from './judgement.ts';
+import type { Judgement, JudgeOptions, TransactionEvidence } from './judgement.ts';
 import { checkListAppend, checkRwRegister, type TransactionHistory } from './transactions/check.ts';
-import { included, LEVELS, type Level, strongest } from './transactions/levels.ts';
-import { describeTransactionResult, verdictSentence } from './transactions/tell.ts';
+import { LEVELS, type Level, levelsImpliedBy, strongest } from './transactions/levels.ts';
+import { describeTransactionResult, describeVerdict } from './transactions/tell.ts';
 import { checkWeak } from './weak/check.ts';
 import { isWeak, WEAK_MODELS, type WeakModel } from './weak/models.ts';
 
@@ -13,16 +13,21 @@ export interface TransactionClaim extends JudgeOptions {
   readonly consistency?: Level | WeakModel;
   /** What a register holds before any write; no transaction may write it. @default null */
   readonly initial?: unknown;
-  /** Only these are said to hold: a history without times proves nothing about real time. @default all */
+  /**
+   * Only these levels may be reported as holding. A history without call times, for example, proves
+   * nothing about real time.
+   *
+   * @default all levels
+   */
   readonly provable?: readonly (Level | WeakModel)[];
-  /** Long transactions are wrapped over several lines where there is room, instead of cut. */
+  /** Wraps long transactions instead of truncating them, if there are enough lines. */
   readonly whole?: boolean;
 }
 
 export function judgeTransactions(
   history: TransactionHistory,
   claim: TransactionClaim,
-): Judgement<TransactionGrounds> {
+): Judgement<TransactionEvidence> {
   const { consistency = 'strict-serializable' } = claim;
   return isWeak(consistency)
     ? judgeWeak(history, consistency, claim)
@@ -33,15 +38,18 @@ function judgeIsolation(
   history: TransactionHistory,
   level: Level,
   { model, initial, stepsMax, provable = LEVELS, width = 80, whole = false }: TransactionClaim,
-): Judgement<TransactionGrounds> {
+): Judgement<TransactionEvidence> {
   const found =
     model === 'list-append'
       ? checkListAppend(history, { level })
       : checkRwRegister(history, { level, initial, orderStepsMax: stepsMax });
-  const isHeld = (one: Level) => found.holds.some((stronger) => included(stronger).includes(one));
-  const holds = strongest(LEVELS.filter((one) => provable.includes(one) && isHeld(one)));
+  const isHeld = (candidate: Level) =>
+    found.holds.some((stronger) => levelsImpliedBy(stronger).includes(candidate));
+  const holds = strongest(
+    LEVELS.filter((candidate) => provable.includes(candidate) && isHeld(candidate)),
+  );
   const result = { ...found, holds };
-  const summary = verdictSentence(result);
+  const summary = describeVerdict(result);
   const lines = describeTransactionResult(result, { width, whole }).slice(
     wrap(summary, width).length,
   );
@@ -52,14 +60,14 @@ function judgeWeak(
   history: TransactionHistory,
   guarantee: WeakModel,
   { model, initial, width = 80 }: TransactionClaim,
-): Judgement<TransactionGrounds> {
+): Judgement<TransactionEvidence> {
   const write = model === 'list-append' ? 'append' : 'w';
   const result = checkWeak(history, { model: guarantee, write, initial });
   const { verdict, transactions, story } = result;
-  const does = `${verdict === 'ok' ? 'keeps' : 'breaks'} ${guarantee.replaceAll('-', ' ')}`;
+  const outcome = `${verdict === 'ok' ? 'keeps' : 'breaks'} ${guarantee.replaceAll('-', ' ')}`;
   return {
     verdict,
-    summary: `${plural(transactions, 'transaction')}: ${does}: ${WEAK_MODELS[guarantee].promise}`,
+    summary: `${plural(transactions, 'transaction')}: ${outcome}: ${WEAK_MODELS[guarantee].guarantee}`,
     lines: story.flatMap((sentence) => indented(sentence, width)),
     grounds: { type: 'weak', result },
   };

@@ -1,18 +1,21 @@
-/** All checkers answer in one form, and long ordinary histories cost work in proportion. Work is counted, not timed. */
+/**
+ * All checkers return the same kind of result, and their work grows about linearly on ordinary
+ * histories. Work is counted, not timed.
+ */
 import { expect, test } from 'vitest';
 import type { Operation } from './history.ts';
 import { judgeHistory } from './judge.ts';
 import { kv } from './models.ts';
 
-/** The operation that has its turn at `place`; it overlaps the next `overlaps` ones. */
-function done<const Input, const Output>(
-  place: number,
+/** The operation at `index` of a history. It overlaps the next `overlaps` operations. */
+function completed<const Input, const Output>(
+  index: number,
   input: Input,
   output: Output,
   overlaps = 0,
 ): Operation<Input, Output> {
-  const [callAt, returnAt] = [2 * place, 2 * (place + overlaps) + 1];
-  return { client: `c${place % 5}`, input, output, outcome: 'ok', callAt, returnAt };
+  const [callAt, returnAt] = [2 * index, 2 * (index + overlaps) + 1];
+  return { client: `c${index % 5}`, input, output, outcome: 'ok', callAt, returnAt };
 }
 
 /** Puts of unique values, each followed by a get; the last get returns the first value if `isStale`. */
@@ -20,8 +23,8 @@ function putsAndGets(count: number, { isStale = false, overlaps = 3 } = {}) {
   return Array.from({ length: count }, (_, i) => {
     const value = `v${isStale && i === count - 1 ? 0 : i >> 1}.`;
     return i % 2 === 0
-      ? done(i, { kind: 'put', key: 'x', value }, { value: '' }, overlaps)
-      : done(i, { kind: 'get', key: 'x' }, { value }, overlaps);
+      ? completed(i, { kind: 'put', key: 'x', value }, { value: '' }, overlaps)
+      : completed(i, { kind: 'get', key: 'x' }, { value }, overlaps);
   });
 }
 
@@ -43,8 +46,8 @@ test.each([
   ['read-your-writes', 'violated', 'weak'],
 ] as const)('a client that misses its own write, as %s, is %s', (consistency, verdict, type) => {
   const history = [
-    done(0, [['w', 'x', 1]], [['w', 'x', 1]]),
-    done(5, [['r', 'x', null]], [['r', 'x', null]]),
+    completed(0, [['w', 'x', 1]], [['w', 'x', 1]]),
+    completed(5, [['r', 'x', null]], [['r', 'x', null]]),
   ];
   const judgement = judgeHistory(history, { model: 'rw-register', consistency, width: 72 });
   expect(judgement).toMatchObject({ verdict, grounds: { type } });
@@ -59,19 +62,19 @@ test('a search that reaches its limit is undecided', () => {
   });
 });
 
-/** How often the model is asked, and its look-ahead asks back, until verdict and explanation are there. */
+/** Counts the model's steps and the look-ahead's queries for a verdict and its explanation. */
 function workFor(count: number, { isStale = false } = {}): number {
   let work = 0;
-  const step: typeof kv.step = (...given) => {
+  const step: typeof kv.step = (...args) => {
     work++;
-    return kv.step(...given);
+    return kv.step(...args);
   };
   const lookAhead: typeof kv.lookAhead = (operations) => {
-    const look = kv.lookAhead?.(operations);
-    return look && ((state, isPlaced) => look(state, (i) => ++work > 0 && isPlaced(i)));
+    const passes = kv.lookAhead?.(operations);
+    return passes && ((state, isLinearized) => passes(state, (i) => ++work > 0 && isLinearized(i)));
   };
-  // With an append, only searches can explain a stale read.
-  const append = done(-9, { kind: 'append', key: 'x', value: 'a' }, { value: '' });
+  // The append rules out the direct proof of a stale read, so explaining has to search.
+  const append = completed(-9, { kind: 'append', key: 'x', value: 'a' }, { value: '' });
   const history = [append, ...putsAndGets(count, { isStale })];
   const { verdict } = judgeHistory(history, { model: { ...kv, step, lookAhead } });
   expect(verdict).toBe(isStale ? 'violated' : 'ok');

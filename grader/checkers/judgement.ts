@@ -1,20 +1,20 @@
-/** What every checker's answer looks like from outside: one verdict, its words, and what it rests on. */
+/** The result type that all checkers share: a verdict, its explanation, and its evidence. */
 import type { Operation } from './history.ts';
 import type { TransactionResult } from './transactions/check.ts';
 import type { WeakResult } from './weak/check.ts';
 
-export interface Judgement<Grounds> {
+export interface Judgement<Evidence> {
   /** `undecided` is neither a pass nor a failure: a search gave up, or too little was observed. */
   readonly verdict: 'ok' | 'violated' | 'undecided';
   /** The verdict in one sentence. */
   readonly summary: string;
-  /** The argument, as lines to print below the summary. */
+  /** The explanation, as lines to print below the summary. */
   readonly lines: readonly string[];
-  readonly grounds: Grounds;
+  readonly grounds: Evidence;
 }
 
-export type ObjectGrounds<Input, Output> =
-  /** An order explains every answer. `steps` are those of the search for a linearizable one. */
+export type ObjectEvidence<Input, Output> =
+  /** A legal order exists. `steps` counts the steps of the search for a linearization. */
   | { readonly type: 'order'; readonly steps?: number }
   /** A few operations on one key contradict each other. */
   | {
@@ -23,25 +23,25 @@ export type ObjectGrounds<Input, Output> =
       /** `stale-read`, `lost-write` …; `no-order` when no pattern fits. */
       readonly pattern: string;
       readonly sentence: string;
-      /** What would have made it legal, when one change would. */
+      /** The change of timing that would make the history legal, if a single change is enough. */
       readonly legalIf?: string;
       readonly operations: readonly Operation<Input, Output>[];
-      /** The one among them whose answer cannot be explained. */
+      /** The operation among them whose output cannot be explained. */
       readonly culprit: Operation<Input, Output>;
       readonly picture: readonly string[];
     }
-  /** Every order was tried. */
+  /** An exhaustive search found no legal order. */
   | { readonly type: 'no-order' }
   /** The search reached its limit. */
   | { readonly type: 'limit'; readonly why: string; readonly steps: number };
 
-export type TransactionGrounds =
+export type TransactionEvidence =
   | { readonly type: 'isolation'; readonly result: TransactionResult }
   | { readonly type: 'weak'; readonly result: WeakResult };
 
 export interface JudgeOptions {
-  /** How far a search may go before the verdict is `undecided`. */
+  /** The number of search steps after which the verdict is `undecided`. */
   readonly stepsMax?: number;
-  /** The columns at which sentences in `lines` are broken. @default 80 */
+  /** The width at which `lines` are wrapped. @default 80 */
   readonly width?: number;
 }

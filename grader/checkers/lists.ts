@@ -1,11 +1,13 @@
-/** Work on lists that are as long as a history, where a scan or a copy for each operation would be quadratic. */
+/**
+ * Helpers for lists as long as a history, where a scan or copy per operation would be quadratic.
+ */
 
-/** How many items at the start of a list hold, when those that do come first. A binary search. */
-export function countWhile<T>(list: readonly T[], holds: (item: T) => boolean): number {
+/** Counts by binary search the items that satisfy `predicate`. They must all come first. */
+export function countWhile<T>(list: readonly T[], predicate: (item: T) => boolean): number {
   let [low, high] = [0, list.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (holds(list[middle] as T)) low = middle + 1;
+    if (predicate(list[middle] as T)) low = middle + 1;
     else high = middle;
   }
   return low;

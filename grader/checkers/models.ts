@@ -1,71 +1,81 @@
 /**
- * Sequential specifications: what an object may answer if operations happen one at a time. A model
- * is about ten lines; the checkers do the rest. `step` gets each operation with what its client was
- * told, and returns the state of the object afterwards, or says that this answer was impossible.
+ * Sequential specifications: how an object behaves when operations run one at a time. A model takes
+ * about ten lines, and the checkers do the rest. As in Porcupine, `step` gets a state, an input and
+ * an output, and returns the next state or rejects the output.
  */
 import type { Operation } from './history.ts';
-import { appendLookAhead, type KvInput, type KvOutput, oneForAllUnseen } from './kv-search.ts';
-import { Structure } from './value.ts';
+import {
+  appendLookAhead,
+  type KvInput,
+  type KvOutput,
+  mergeUnobservedValues,
+} from './linearizability/kv-pruning.ts';
+import { CompositeValue } from './value.ts';
 
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly initial: State;
   /**
-   * The state after the operation; undefined when `output` is impossible in `state`. When the
-   * outcome is unknown, `output` is undefined: any answer is possible. Pure; never changes `state`.
+   * Returns the state after the operation, or undefined if `output` is illegal in `state`. For an
+   * indeterminate operation `output` is undefined, and any output is allowed. Must be pure.
    */
   step(state: State, input: Input, output: Output | undefined): State | undefined;
-  /** Operations on different keys do not see each other, and are checked one key at a time. */
+  /**
+   * Partitions the history. Operations on different keys are independent, and checked separately.
+   */
   key?(input: Input): string;
-  /** The operation never changes the state. Makes checking fast; when in doubt, false. */
+  /** Whether the operation never changes the state. Speeds up the search; when in doubt, false. */
   isRead?(input: Input, output: Output | undefined): boolean;
   /**
-   * The state afterwards is the same whatever it was before, and so is the answer. Makes histories with
-   * operations of unknown outcome easy; when in doubt, false.
+   * Whether the operation is a blind write: neither its output nor the next state depends on the
+   * current state. Speeds up histories with indeterminate operations; when in doubt, false.
    */
   isBlind?(input: Input): boolean;
-  /** The only state in which this answer is possible, if there is only one. */
+  /** The state that this output requires, if it is legal in exactly one. */
   needs?(input: Input, output: Output | undefined): State | undefined;
   /**
-   * The state after an operation that changes it, whatever it was before. Together with `needs`, this shows at once
-   * that a state is gone for good. Undefined for one operation switches that off for the whole history.
-   * With either of the two, a long history is explained from a moment at which its state is known.
+   * The state that a mutating operation produces, if that does not depend on the previous state.
+   * With `needs`, this lets the search prune as soon as a required state has become unreachable.
+   * Returning undefined for one operation turns that pruning off for the whole history. Either
+   * method also lets the explanation of a long history start at a point where the state is known.
    */
   leaves?(input: Input, output: Output | undefined): State | undefined;
   /**
-   * Necessary conditions for the rest of a history: prepared once for its operations, in the order of their
-   * calls, then checked in many states. Makes hard histories of appends easy.
+   * Builds a test of necessary conditions for the rest of a history. It is called once with the
+   * operations in call order, and the test then runs in many states. Makes histories with many
+   * concurrent appends tractable.
    */
   lookAhead?(operations: readonly Operation<Input, Output>[]): LookAhead<State> | undefined;
   /**
-   * Prepared once for the operations of a history: gives one state for all those that they cannot tell apart, not
-   * even after further steps.
+   * Builds a function that maps equivalent states to one representative. States are equivalent if
+   * these operations cannot distinguish them, even after further steps.
    */
   representative?(
     operations: readonly Operation<Input, Output>[],
   ): ((state: State) => State) | undefined;
-  /** `get x → 3`, for messages. */
+  /** Formats an operation for messages, such as `get x → 3`. */
   describe(input: Input, output: Output | undefined): string;
-  /** The value that the operation leaves behind, if its input says so; for explanations. */
+  /** The value that the operation writes, if its input determines it. Used in explanations. */
   written?(input: Input): string | undefined;
-  /** The value that a successful read saw; for explanations. */
+  /** The value that a successful read returned. Used in explanations. */
   seen?(input: Input, output: Output | undefined): string | undefined;
-  /** It behaves exactly as `growOnlySet`, whose linearizability can be decided without a search. */
+  /** The model behaves exactly like `growOnlySet`, which is checked without a search. */
   readonly isGrowingSet?: true;
 }
 
 /**
- * False when the operations that are left cannot be placed from `state`. `isPlaced(i)` tells which
- * are already placed. `blame(i)` may be told of one that has become impossible: explanations begin there.
+ * Returns false if the remaining operations cannot be linearized from `state`. `isLinearized(i)`
+ * says which ones already are. It may call `blame(i)` with an operation that has become impossible;
+ * the explanation starts there.
  */
 export type LookAhead<State> = (
   state: State,
-  isPlaced: (operation: number) => boolean,
+  isLinearized: (operation: number) => boolean,
   blame?: (operation: number) => void,
 ) => boolean;
 
-const text = (value: unknown): string =>
-  typeof value === 'string' || value instanceof Structure
+const formatValue = (value: unknown): string =>
+  typeof value === 'string' || value instanceof CompositeValue
     ? `${value}`
     : (JSON.stringify(value) ?? 'nothing');
 
@@ -76,7 +86,7 @@ export type RegisterInput<Value> =
   | { readonly kind: 'write'; readonly value: Value }
   | { readonly kind: 'cas'; readonly from: Value; readonly to: Value };
 
-/** Of a read: the value. Of a compare-and-set: whether it was done. */
+/** A read returns the value, and a compare-and-set returns whether it succeeded. */
 export type RegisterOutput<Value> = Value | boolean | undefined;
 
 /** One register with read, write, and compare-and-set. */
@@ -110,19 +120,19 @@ export function casRegister<Value>(
       return input.kind === 'write' ? input.value : input.to;
     },
     describe(input, output) {
-      if (input.kind === 'write') return `write ${text(input.value)}`;
+      if (input.kind === 'write') return `write ${formatValue(input.value)}`;
       if (input.kind === 'read') {
-        return `read → ${output && 'value' in output ? text(output.value) : '?'}`;
+        return `read → ${output && 'value' in output ? formatValue(output.value) : '?'}`;
       }
-      const came = output && 'done' in output ? (output.done ? 'done' : 'refused') : '?';
-      return `change ${text(input.from)} to ${text(input.to)} → ${came}`;
+      const result = output && 'done' in output ? (output.done ? 'done' : 'refused') : '?';
+      return `change ${formatValue(input.from)} to ${formatValue(input.to)} → ${result}`;
     },
     written(input) {
       if (input.kind === 'read') return undefined;
-      return text(input.kind === 'write' ? input.value : input.to);
+      return formatValue(input.kind === 'write' ? input.value : input.to);
     },
     seen: (input, output) =>
-      input.kind === 'read' && output && 'value' in output ? text(output.value) : undefined,
+      input.kind === 'read' && output && 'value' in output ? formatValue(output.value) : undefined,
   };
 }
 
@@ -162,14 +172,14 @@ export const kv: Model<string, KvInput, KvOutput> = {
     return input.kind === 'cas' ? input.to : undefined;
   },
   lookAhead: appendLookAhead,
-  representative: oneForAllUnseen,
+  representative: mergeUnobservedValues,
   describe(input, output) {
     switch (input.kind) {
       case 'get':
         return `get ${input.key} → ${output === undefined ? '?' : JSON.stringify(output.value)}`;
       case 'cas': {
-        const came = output?.done === undefined ? '?' : output.done ? 'done' : 'refused';
-        return `change ${input.key} from ${input.from || '""'} to ${input.to || '""'} → ${came}`;
+        const result = output?.done === undefined ? '?' : output.done ? 'done' : 'refused';
+        return `change ${input.key} from ${input.from || '""'} to ${input.to || '""'} → ${result}`;
       }
       default:
         return `${input.kind} ${input.key} ${JSON.stringify(input.value)}`;
@@ -202,8 +212,8 @@ interface Versioned {
 }
 
 /**
- * A put takes effect if it names the present version. Errors: `no-key` for a key that was never written,
- * `version` for another version.
+ * A put succeeds if it names the current version. The error is `no-key` for a key that was never
+ * written, and `version` for a version mismatch.
  */
 export const versionedKv: Model<Versioned, VersionedKvInput, VersionedKvOutput> = {
   name: 'versioned kv',
@@ -234,15 +244,15 @@ export const versionedKv: Model<Versioned, VersionedKvInput, VersionedKvOutput> 
     return input.kind === 'put' ? { value: input.value, version: input.version + 1 } : undefined;
   },
   describe(input, output) {
-    const came =
+    const result =
       output === undefined
         ? '?'
         : output.ok
           ? `${output.value === undefined ? 'ok, now' : `${output.value} at`} version ${output.version}`
           : `"${output.error}"`;
     return input.kind === 'get'
-      ? `get ${input.key} → ${came}`
-      : `put ${input.key}=${input.value} at version ${input.version} → ${came}`;
+      ? `get ${input.key} → ${result}`
+      : `put ${input.key}=${input.value} at version ${input.version} → ${result}`;
   },
   written: (input) => (input.kind === 'put' ? input.value : undefined),
   seen: (input, output) => (input.kind === 'get' && output?.ok ? output.value : undefined),
@@ -252,11 +262,11 @@ export const versionedKv: Model<Versioned, VersionedKvInput, VersionedKvOutput> 
 
 export interface LockInput {
   readonly kind: 'acquire' | 'release';
-  /** Who; the same for all in a lock without owners. */
+  /** The caller. In a lock without owners, all callers use the same name. */
   readonly owner: string;
 }
 
-/** A lock: acquire is possible while it is free, release only by its owner. */
+/** A lock. It can be acquired only while it is free, and released only by its owner. */
 export const mutex: Model<string | null, LockInput, unknown> = {
   name: 'mutex',
   initial: null,
@@ -268,7 +278,7 @@ export const mutex: Model<string | null, LockInput, unknown> = {
   describe: ({ kind, owner }) => `${kind} by ${owner}`,
 };
 
-/** A lock with fencing tokens: each acquire is answered with a higher token than all before. */
+/** A lock with fencing tokens: each acquire returns a higher token than all before it. */
 export const fencedLock: Model<
   { readonly owner: string | null; readonly token: number },
   LockInput,
@@ -296,7 +306,7 @@ export type QueueInput =
   | { readonly kind: 'enqueue'; readonly value: string }
   | { readonly kind: 'dequeue' };
 
-/** A first-in-first-out queue; a dequeue of an empty one is answered with null. */
+/** A FIFO queue. A dequeue returns null if the queue is empty. */
 export const queue: Model<readonly string[], QueueInput, { readonly value: string | null }> = {
   name: 'queue',
   initial: [],
@@ -333,7 +343,7 @@ export const counter: Model<number, CounterInput, { readonly value: number }> = 
 
 export type SetInput = { readonly kind: 'add'; readonly value: string } | { readonly kind: 'read' };
 
-/** A set that only grows; a read is answered with its elements, in any order. */
+/** A grow-only set. A read returns its elements, in any order. */
 export const growOnlySet: Model<
   readonly string[],
   SetInput,
@@ -346,7 +356,7 @@ export const growOnlySet: Model<
       return state.includes(input.value) ? state : [...state, input.value].sort();
     }
     if (output === undefined) return state;
-    // The state holds nothing twice; an answer that does is as long as another set.
+    // The state has no duplicates, so an output with a duplicate fails one of these two tests.
     const isSame =
       output.values.length === state.length && state.every((v) => output.values.includes(v));
     return isSame ? state : undefined;
@@ -369,20 +379,20 @@ export function multiRegister(
     name: 'multi-register',
     initial,
     step(state, input, output) {
-      let now = state;
+      let current = state;
       for (const [i, part] of input.entries()) {
-        if (part.kind === 'write') now = { ...now, [part.key]: part.value };
-        else if (output !== undefined && output[i] !== now[part.key]) return undefined;
+        if (part.kind === 'write') current = { ...current, [part.key]: part.value };
+        else if (output !== undefined && output[i] !== current[part.key]) return undefined;
       }
-      return now;
+      return current;
     },
     isRead: (input) => input.every((part) => part.kind === 'read'),
     describe: (input, output) =>
       input
         .map((part, i) =>
           part.kind === 'read'
-            ? `read ${part.key} → ${text(output?.[i])}`
-            : `write ${part.key}=${text(part.value)}`,
+            ? `read ${part.key} → ${formatValue(output?.[i])}`
+            : `write ${part.key}=${formatValue(part.value)}`,
         )
         .join(', '),
   };

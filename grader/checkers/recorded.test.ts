@@ -11,18 +11,18 @@ import {
   whyUnreadable,
 } from '../testing/histories/recorded.ts';
 import { verifiedVerdict } from '../testing/histories/verify.ts';
-import { explainViolation } from './explain.ts';
+import { explainViolation } from './explain/explain.ts';
 import {
-  kvKind,
-  multiRegisterKind,
-  mutexKind,
-  type ObjectKind,
+  kvReader,
+  type ModelReader,
+  multiRegisterReader,
+  mutexReader,
   readOperations,
-  registerKind,
+  registerReader,
 } from './formats/objects.ts';
 import { readHistory } from './formats/read.ts';
 import { readTransactions } from './formats/transactions.ts';
-import { checkLinearizability, partition } from './linearizability.ts';
+import { checkLinearizability, partition } from './linearizability/check.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
 import { describeTransactionResult } from './transactions/tell.ts';
@@ -37,12 +37,12 @@ if (WHY_NO_RECORDINGS) {
   describe('AWDIT', awditTests);
 }
 
-const verdictOf = <S, I, O>(kind: ObjectKind<S, I, O>, text: string) =>
+const verdictOf = <S, I, O>(kind: ModelReader<S, I, O>, text: string) =>
   verifiedVerdict(kind.model, readOperations(kind, readHistory(text)));
 
 /** The verdicts of whole files are those of porcupine_test.go. */
 function porcupineTests(): void {
-  const etcd = registerKind({ initial: null, failedCasSeen: true });
+  const etcd = registerReader({ initial: null, isFailedCasObserved: true });
   const linearizable = '002 005 007 018 025 031 038 045 048 049 051 053 056'.split(' ');
 
   test.each(Array.from({ length: 60 }, (_, i) => String(i).padStart(3, '0')))(
@@ -62,14 +62,14 @@ function porcupineTests(): void {
     ['c50-bad', ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']],
   ])('key-value log %s: every key is decided', (name, violatedKeys) => {
     const text = readRecording(`porcupine/kv/${name}.txt`);
-    const { model } = kvKind;
-    for (const [key, operations] of partition(model, readOperations(kvKind, readHistory(text)))) {
+    const { model } = kvReader;
+    for (const [key, operations] of partition(model, readOperations(kvReader, readHistory(text)))) {
       const expected = violatedKeys.some((violated) => violated === key) ? 'violated' : 'ok';
       expect(verifiedVerdict(model, operations), `key ${key}`).toBe(expected);
     }
   });
 
-  function expectExplanation<S, I, O>(kind: ObjectKind<S, I, O>, path: string, expected: string) {
+  function expectExplanation<S, I, O>(kind: ModelReader<S, I, O>, path: string, expected: string) {
     const operations = readOperations(kind, readHistory(readRecording(`porcupine/${path}`)));
     const result = checkLinearizability(kind.model, operations);
     if (result.verdict !== 'violated') throw new Error(`${path} is ${result.verdict}`);
@@ -82,8 +82,8 @@ function porcupineTests(): void {
   test('violations are explained on one screen', () => {
     expectExplanation(etcd, 'jepsen/etcd_003.log', 'stale-read');
     expectExplanation(etcd, 'jepsen/etcd_010.log', 'no-order');
-    expectExplanation(kvKind, 'kv/c01-bad.txt', 'lost-append');
-    expectExplanation(kvKind, 'kv/c50-bad.txt', 'lost-append');
+    expectExplanation(kvReader, 'kv/c01-bad.txt', 'lost-append');
+    expectExplanation(kvReader, 'kv/c50-bad.txt', 'lost-append');
   });
 }
 
@@ -92,19 +92,19 @@ function knossosTests(): void {
   // Some of its tests start the register at 0, others at nil.
   test.for([...recorded('knossos/cas-register')])('%s', ([path, text]) => {
     const verdicts = [0, null].map((initial) =>
-      verdictOf(registerKind({ initial, failedCasSeen: false }), text),
+      verdictOf(registerReader({ initial, isFailedCasObserved: false }), text),
     );
     if (path.includes('/good/')) expect(verdicts).toContain('ok');
     else expect(verdicts).toEqual(['violated', 'violated']);
   });
 
   test('a lock with two holders', () => {
-    expect(verdictOf(mutexKind, readRecording('knossos/mutex/bad/etcd.edn'))).toBe('violated');
+    expect(verdictOf(mutexReader, readRecording('knossos/mutex/bad/etcd.edn'))).toBe('violated');
   });
 
   test('transactions on two registers', () => {
     const text = readRecording('knossos/multi-register/good/multi-register.edn');
-    expect(verdictOf(multiRegisterKind({ x: 0, y: 0 }), text)).toBe('ok');
+    expect(verdictOf(multiRegisterReader({ x: 0, y: 0 }), text)).toBe('ok');
   });
 }
 
@@ -153,7 +153,7 @@ function awditTests(): void {
   });
 }
 
-/** AWDIT's own format: a session ends with ===, a transaction with ---. */
+/** Parses AWDIT's test format, in which ===== ends a session and ----- ends a transaction. */
 function readAwdit(text: string): TransactionHistory {
   let at = 0;
   return text.split(/=====+/).flatMap((session, client) =>

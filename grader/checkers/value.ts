@@ -1,10 +1,10 @@
 /**
- * Values as recorded histories hold them: any JSON or EDN, with integers of any size. The checkers compare
- * with `===`, so whatever is no plain number, string or boolean becomes one object for all that are equal.
+ * Values in recorded histories may be any JSON or EDN, with integers of any size. The checkers
+ * compare with `===`, so everything but numbers, strings and booleans is interned.
  */
 
-/** A list, a map, a large integer, or nil where nil is a value like any other. */
-export class Structure {
+/** An interned list, map or big integer, or nil where nil is an ordinary value. */
+export class CompositeValue {
   readonly text: string;
 
   constructor(text: string) {
@@ -15,43 +15,45 @@ export class Structure {
     return this.text;
   }
 
-  /** Never the same as that of a string. */
+  /** The NUL prefix keeps this distinct from the JSON of an equal string. */
   toJSON(): string {
     return `\u0000${this.text}`;
   }
 }
 
-/** Makes values comparable with `===`, as long as all come from the same instance. */
-export class Values {
-  readonly #known = new Map<string, Structure>();
+/** Interns values. Those from the same interner can be compared with `===`. */
+export class ValueInterner {
+  readonly #interned = new Map<string, CompositeValue>();
 
   /** Null stays null. */
   of(value: unknown): unknown {
     return value === null || value === undefined ? null : this.scalar(value);
   }
 
-  scalar(value: unknown): string | number | boolean | Structure {
-    if (isPlain(value) || value instanceof Structure) return value;
-    const text = textOf(value);
-    let known = this.#known.get(text);
-    if (known === undefined) {
-      known = new Structure(text);
-      this.#known.set(text, known);
+  scalar(value: unknown): string | number | boolean | CompositeValue {
+    if (isPrimitive(value) || value instanceof CompositeValue) return value;
+    const text = canonicalJson(value);
+    let interned = this.#interned.get(text);
+    if (interned === undefined) {
+      interned = new CompositeValue(text);
+      this.#interned.set(text, interned);
     }
-    return known;
+    return interned;
   }
 }
 
-export function isPlain(value: unknown): value is string | number | boolean {
+export function isPrimitive(value: unknown): value is string | number | boolean {
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean';
 }
 
-/** Like JSON, with the keys of maps in order, so that equal values have equal texts. */
-export function textOf(value: unknown): string {
+/** JSON with sorted keys, so that equal values give equal strings. */
+export function canonicalJson(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (value === null || value === undefined) return 'null';
-  if (Array.isArray(value)) return `[${value.map(textOf).join(',')}]`;
-  if (typeof value !== 'object' || value instanceof Structure) return String(value);
-  const entries = Object.entries(value).map(([key, of]) => `${JSON.stringify(key)}:${textOf(of)}`);
+  if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;
+  if (typeof value !== 'object' || value instanceof CompositeValue) return String(value);
+  const entries = Object.entries(value).map(
+    ([key, of]) => `${JSON.stringify(key)}:${canonicalJson(of)}`,
+  );
   return `{${entries.sort().join(',')}}`;
 }

@@ -1,4 +1,4 @@
-/** The parts of a batch that need no worker: rosters, lateness, results that survive a crash, comparison. */
+/** The parts of a batch that need no worker: sharding, late penalties, the result log, exports. */
 import {
   appendFileSync,
   cpSync,
@@ -18,10 +18,10 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { loadLab } from '../lab/load.ts';
 import { labFolder } from '../os/paths.ts';
 import type { Report } from '../results/report.ts';
-import { gradeBatch, type Trouble } from './batch.ts';
+import { type GradingFailure, gradeBatch } from './batch.ts';
 import { compareResults, hasLosses } from './compare.ts';
 import { exportBatch } from './export.ts';
-import { afterLateness } from './late.ts';
+import { applyLatePenalty } from './late.ts';
 import { type ResultLine, ResultLog, readResults, resultsFile } from './results.ts';
 import { readRoster, shardOf } from './roster.ts';
 import { exportForTool } from './similarity.ts';
@@ -48,7 +48,7 @@ test('shards are disjoint, and add up to all', () => {
 describe('lateness', () => {
   const policy = { due: '2026-12-01T12:00:00Z', graceHours: 2, percentPerDay: 10, percentMax: 35 };
   const at = (submittedAt: string, extensionDays = 0) =>
-    afterLateness(80, { submittedAt, extensionDays }, policy);
+    applyLatePenalty(80, { submittedAt, extensionDays }, policy);
   test.each([
     ['in time', '2026-12-01T12:00:00Z', 0, 0, 80],
     ['within grace', '2026-12-01T14:00:00Z', 0, 0, 80],
@@ -77,8 +77,15 @@ const report = (earned: number, b1: 'passed' | 'failed' = 'passed'): Report => (
       earned,
       scenarios: [
         {
-          ...{ id: 'B1', title: 'an entry is committed', points: 10, earned, verdict: b1 },
-          ...{ seedsRun: 1, seedsPassed: 1, virtualMs: 1, events: 1 },
+          id: 'B1',
+          title: 'an entry is committed',
+          points: 10,
+          earned,
+          verdict: b1,
+          seedsRun: 1,
+          seedsPassed: 1,
+          virtualMs: 1,
+          events: 1,
         },
       ],
     },
@@ -94,7 +101,7 @@ const lineOf = (student: string, graded?: Report): ResultLine => ({
   conditions: { files: 'f00', grader: '0.1.0', seeds: 'grade' },
   ...(graded ? { report: graded } : { trouble: 'nothing there\n  do: x' }),
 });
-function keep(...lines: readonly ResultLine[]): string {
+function writeResults(...lines: readonly ResultLine[]): string {
   const log = new ResultLog(resultsFile(base));
   for (const line of lines) log.append(line);
   log.close();
@@ -103,58 +110,67 @@ function keep(...lines: readonly ResultLine[]): string {
 
 describe('results', () => {
   test('the last line of a student counts', () => {
-    const file = keep(lineOf('ada', report(0, 'failed')), lineOf('ada', report(10)));
+    const file = writeResults(lineOf('ada', report(0, 'failed')), lineOf('ada', report(10)));
     expect([...readResults(file).values()].map((line) => line.report?.earned)).toEqual([10]);
   });
-  test('half a line, as a crash leaves it, is lost; the next one is not', () => {
-    const file = keep(lineOf('ada', report(10)));
+  test('a torn last line is dropped, and appending continues', () => {
+    const file = writeResults(lineOf('ada', report(10)));
     appendFileSync(file, '{"version":1,"student":"b');
     expect(readResults(file).size).toBe(1);
-    keep(lineOf('bob', report(10)));
+    writeResults(lineOf('bob', report(10)));
     expect(readResults(file).size).toBe(2);
   });
-  test('a line that somebody damaged is named', () => {
-    const file = keep(lineOf('ada', report(10)));
+  test('a corrupt line is reported by number', () => {
+    const file = writeResults(lineOf('ada', report(10)));
     writeFileSync(file, `x\n${readFileSync(file, 'utf8')}`);
     expect(() => readResults(file)).toThrow('line 1 of');
   });
 });
 
 describe('a batch', () => {
-  /** Grades `ada`, whose submission is refused at once, and says whether an old result was kept. */
-  async function batchOf(isolation: 'home' | 'course' | 'official', trouble?: () => Trouble) {
+  /**
+   * Grades `ada`, whose submission is rejected at once, and records whether a result was reused.
+   */
+  async function batchOf(
+    isolation: 'home' | 'course' | 'official',
+    trouble?: () => GradingFailure,
+  ) {
     mkdirSync(join(base, 'ada'), { recursive: true });
     if (!existsSync(join(base, 'ada', 'server.ts'))) {
       symlinkSync('/etc/hostname', join(base, 'ada', 'server.ts'));
     }
     const lab = await loadLab('kv-server');
-    const kept: boolean[] = [];
+    const reused: boolean[] = [];
     const results = await gradeBatch({
       students: rosterOf('student\nada\n'),
       submissionsOf: async ({ folder }) => trouble?.() ?? [{ lab, folder, references: {} }],
-      ...{ out: base, seeds: { mode: 'grade' }, conditions: { grader: '1', seeds: 'grade' } },
-      ...{ redo: { failed: false, undecided: false, students: [] }, isolation, jobs: 1 },
-      onResult: (_, isKept) => kept.push(isKept),
+      out: base,
+      seeds: { mode: 'grade' },
+      conditions: { grader: '1', seeds: 'grade' },
+      redo: { failed: false, undecided: false, students: [] },
+      isolation,
+      jobs: 1,
+      onResult: (_, isReused) => reused.push(isReused),
     });
-    return { kept, results };
+    return { reused, results };
   }
-  test('a result is kept under the level it was graded at, and lower ones', async () => {
-    expect((await batchOf('home')).kept).toEqual([false]);
-    expect((await batchOf('official')).kept).toEqual([false]);
-    expect((await batchOf('official')).kept).toEqual([true]);
-    expect((await batchOf('course')).kept).toEqual([true]);
+  test('a result is reused at the level it was graded at, and lower ones', async () => {
+    expect((await batchOf('home')).reused).toEqual([false]);
+    expect((await batchOf('official')).reused).toEqual([false]);
+    expect((await batchOf('official')).reused).toEqual([true]);
+    expect((await batchOf('course')).reused).toEqual([true]);
   });
   test('a result of a version that did not note the level counts as the lowest', async () => {
     await batchOf('home');
     const file = resultsFile(base);
     writeFileSync(file, readFileSync(file, 'utf8').replace(',"isolation":"home"', ''));
-    expect((await batchOf('home')).kept).toEqual([true]);
-    expect((await batchOf('course')).kept).toEqual([false]);
+    expect((await batchOf('home')).reused).toEqual([true]);
+    expect((await batchOf('course')).reused).toEqual([false]);
   });
-  test('a fault of the grader is not one of the submission', async () => {
+  test('a fault of the grader is not blamed on the submission', async () => {
     const unknown = { cause: 'submission', trouble: 'which lab?' } as const;
-    const [told] = (await batchOf('home', () => unknown)).results;
-    expect(told).toMatchObject({ student: 'ada', lab: '-', ...unknown });
+    const [unclear] = (await batchOf('home', () => unknown)).results;
+    expect(unclear).toMatchObject({ student: 'ada', lab: '-', ...unknown });
     const fault = () => {
       throw new Error('the disk is full');
     };
@@ -163,7 +179,7 @@ describe('a batch', () => {
   });
 });
 
-test('why there are no points is always told', () => {
+test('a result without points always has a reason', () => {
   const rule = {
     kind: 'safety',
     ruleId: 'r',
@@ -175,9 +191,9 @@ test('why there are no points is always told', () => {
   const failed = structuredClone(report(0, 'failed')) as ReturnType<typeof JSON.parse>;
   failed.parts[0].scenarios[0].firstBad = firstBad;
   const unbuilt = { ...report(0, 'failed'), problems: [{ where: 'a.ts:1:2', text: 'no "}"' }] };
-  expect([failed, unbuilt, undefined, report(10)].map((one) => whyNot(lineOf('ada', one)))).toEqual(
-    ['B1 failed: Leader completeness', 'a.ts:1:2: no "}"', 'nothing there; x', ''],
-  );
+  expect(
+    [failed, unbuilt, undefined, report(10)].map((graded) => whyNot(lineOf('ada', graded))),
+  ).toEqual(['B1 failed: Leader completeness', 'a.ts:1:2: no "}"', 'nothing there; x', '']);
 });
 
 test('grades, scenarios, pages and an index, with the columns of the roster', () => {
@@ -199,7 +215,7 @@ test('grades, scenarios, pages and an index, with the columns of the roster', ()
   expect(readFileSync(join(base, 'index.html'), 'utf8')).toContain('href="students/ada/raft.html"');
 });
 
-test('a table opens with right names in Excel, and as before where names are plain', () => {
+test('a table has a byte-order mark for Excel only if it is not pure ASCII', () => {
   const opened = (name: string) => {
     const students = rosterOf(`student,full\nada,${name}\n`);
     const facts = { detail: 'full', command: 'lab', version: '0.1.0' } as const;

@@ -1,6 +1,6 @@
 /**
- * Grades many submissions, several at a time, each on one core. A submission that is missing, broken
- * or hostile costs its own result only; a batch that is cut off resumes where it was.
+ * Grades many submissions in parallel, each on one core. A missing, broken or hostile submission
+ * affects only its own result. An interrupted batch resumes where it stopped.
  */
 
 import { availableParallelism } from 'node:os';
@@ -12,8 +12,8 @@ import { ISOLATIONS } from '../os/isolation.ts';
 import type { Report } from '../results/report.ts';
 import { withTaken } from '../submission/taken.ts';
 import {
-  type Cause,
   type Conditions,
+  type FailureCause,
   keyOf,
   LEFT_OUT_MAX,
   NO_LAB,
@@ -24,45 +24,47 @@ import {
 } from './results.ts';
 import type { Student } from './student.ts';
 
-export interface Submitted {
+export interface SubmissionToGrade {
   readonly lab: Lab;
   readonly folder: string;
   /** Folders that stand in for labs that this one is built on. */
   readonly references: Readonly<Record<string, string>>;
 }
 
-/** Why nothing of a student can be graded. */
-export interface Trouble {
-  readonly cause: Cause;
+/** Why none of a student's work can be graded. Both fields are stored in the result line. */
+export interface GradingFailure {
+  readonly cause: FailureCause;
   readonly trouble: string;
 }
 
-/** Which old results are not kept. */
+/** Selects stored results that are graded again instead of reused. */
 export interface Redo {
-  /** Those that lost points. */
+  /** Regrade submissions that lost points. */
   readonly failed: boolean;
-  /** Those that could not be decided. */
+  /** Regrade submissions with an undecided verdict. */
   readonly undecided: boolean;
   readonly students: readonly string[];
 }
 
 export interface BatchOptions {
   readonly students: readonly Student[];
-  /** What a student handed in. */
-  readonly submissionsOf: (student: Student) => Promise<readonly Submitted[] | Trouble>;
+  /** Finds a student's submissions. */
+  readonly submissionsOf: (
+    student: Student,
+  ) => Promise<readonly SubmissionToGrade[] | GradingFailure>;
   readonly out: string;
   readonly seeds: GradeOptions['seeds'];
   /** What the results depend on, besides the files. */
   readonly conditions: Omit<Conditions, 'files' | 'isolation'>;
   readonly redo: Redo;
   readonly isolation: NonNullable<GradeOptions['isolation']>;
-  /** Submissions in parallel. @default one per core */
+  /** How many submissions are graded in parallel. @default one per core */
   readonly jobs?: number;
   readonly signal?: AbortSignal;
-  readonly onResult?: (result: ResultLine, kept: boolean) => void;
+  readonly onResult?: (result: ResultLine, isReused: boolean) => void;
 }
 
-/** Grades those not yet graded under these conditions; returns the results of all. */
+/** Grades the submissions that have no result under these conditions, and returns all results. */
 export async function gradeBatch(options: BatchOptions): Promise<readonly ResultLine[]> {
   const { students, jobs = availableParallelism() } = options;
   const batch = new Batch(options);
@@ -83,19 +85,24 @@ export async function gradeBatch(options: BatchOptions): Promise<readonly Result
   return batch.results.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
 }
 
-/** What throws is the grader's own fault: reported, not scored, and tried again by the next batch. */
-const faultOf = ({ message }: Error): Trouble => ({ cause: 'grader', trouble: message });
+/**
+ * An exception is the grader's fault. It is reported, not scored, and retried by the next batch.
+ */
+const graderFaultOf = ({ message }: Error): GradingFailure => ({
+  cause: 'grader',
+  trouble: message,
+});
 
 class Batch {
   readonly results: ResultLine[] = [];
   readonly #options: BatchOptions;
-  readonly #old: ReadonlyMap<string, ResultLine>;
+  readonly #previous: ReadonlyMap<string, ResultLine>;
   readonly #log: ResultLog;
 
   constructor(options: BatchOptions) {
     this.#options = options;
     const file = resultsFile(options.out);
-    this.#old = readResults(file);
+    this.#previous = readResults(file);
     this.#log = new ResultLog(file);
   }
 
@@ -104,61 +111,71 @@ class Batch {
   }
 
   async gradeStudent(student: Student): Promise<void> {
-    const submitted = await this.#options.submissionsOf(student).catch(faultOf);
+    const submitted = await this.#options.submissionsOf(student).catch(graderFaultOf);
     if ('trouble' in submitted) {
-      this.#keep({ student, lab: NO_LAB, files: '', ...submitted });
+      this.#record({ student, lab: NO_LAB, files: '', ...submitted });
       return;
     }
-    for (const one of submitted) await this.#gradeOne(student, one);
+    for (const submission of submitted) await this.#gradeOne(student, submission);
   }
 
-  async #gradeOne(student: Student, { lab, folder, references }: Submitted): Promise<void> {
+  async #gradeOne(student: Student, { lab, folder, references }: SubmissionToGrade): Promise<void> {
     const { seeds, isolation, signal } = this.#options;
     try {
-      await withTaken(lab, folder, references, async (taken) => {
-        const { folder: submission, uses, problems, hash: files } = taken;
-        const old = this.#old.get(keyOf({ student: student.name, lab: lab.slug }));
-        if (old !== undefined && this.#isKept(old, files)) {
-          this.#told(old, true);
+      await withTaken(lab, folder, references, async (copy) => {
+        const { folder: submission, uses, problems, hash: files } = copy;
+        const old = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
+        if (old !== undefined && this.#canReuse(old, files)) {
+          this.#publish(old, true);
           return;
         }
         const report =
           problems.length > 0
             ? problemReport(lab, problems)
             : await grade({
-                ...{ lab: lab.slug, submission, seeds, uses, isolation, jobs: 1 },
+                lab: lab.slug,
+                submission,
+                seeds,
+                uses,
+                isolation,
+                jobs: 1,
                 signal,
               });
-        const names = taken.leftOut.slice(0, LEFT_OUT_MAX).map(({ name }) => name);
+        const names = copy.leftOut.slice(0, LEFT_OUT_MAX).map(({ name }) => name);
         const leftOut = names.length > 0 ? { leftOut: names } : {};
-        this.#keep({ student, lab: lab.slug, files, report, ...leftOut });
+        this.#record({ student, lab: lab.slug, files, report, ...leftOut });
       });
     } catch (error) {
       if (signal?.aborted) return;
-      this.#keep({ student, lab: lab.slug, files: '', ...faultOf(error as Error) });
+      this.#record({ student, lab: lab.slug, files: '', ...graderFaultOf(error as Error) });
     }
   }
 
-  #isKept(old: ResultLine, files: string): boolean {
+  #canReuse(old: ResultLine, files: string): boolean {
     const { conditions, redo } = this.#options;
     const { report } = old;
     if (report === undefined || redo.students.includes(old.student)) return false;
     if (redo.failed && report.earned < report.points) return false;
     if (redo.undecided && report.verdict === 'undecided') return false;
     const { grader, seeds } = conditions;
-    const then = old.conditions;
-    // What was graded under a stricter level holds under this one.
+    const oldConditions = old.conditions;
+    // A result from a stricter isolation level is valid under this one.
     const levelOf = (isolation: Conditions['isolation'] = 'home') => ISOLATIONS.indexOf(isolation);
-    const isStrict = levelOf(then.isolation) >= levelOf(this.#options.isolation);
-    return isStrict && then.files === files && then.grader === grader && then.seeds === seeds;
+    const isStrict = levelOf(oldConditions.isolation) >= levelOf(this.#options.isolation);
+    return (
+      isStrict &&
+      oldConditions.files === files &&
+      oldConditions.grader === grader &&
+      oldConditions.seeds === seeds
+    );
   }
 
-  #keep(result: {
+  #record(result: {
     student: Student;
     lab: string;
     files: string;
     trouble?: string;
-    cause?: Cause;
+    cause?: FailureCause;
     report?: Report;
     leftOut?: string[];
   }) {
@@ -172,11 +189,11 @@ class Batch {
       ...rest,
     };
     this.#log.append(line);
-    this.#told(line, false);
+    this.#publish(line, false);
   }
 
-  #told(line: ResultLine, kept: boolean): void {
+  #publish(line: ResultLine, isReused: boolean): void {
     this.results.push(line);
-    this.#options.onResult?.(line, kept);
+    this.#options.onResult?.(line, isReused);
   }
 }

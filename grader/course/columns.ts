@@ -1,6 +1,6 @@
 /**
- * What the columns of a roster mean, by their names: as Canvas, Moodle, Gradescope and GitHub Classroom
- * write them, as people type them, and in a few languages.
+ * Recognises the columns of a roster by their headers: those of Canvas, Moodle, Gradescope and
+ * GitHub Classroom, and those that people type, in several languages.
  */
 export type Role =
   | 'student'
@@ -17,17 +17,17 @@ export type Role =
   | 'submittedAt'
   | 'extensionDays';
 
-interface Meaning {
+interface ColumnMeaning {
   readonly role: Role;
-  /** It can tell one student from another. */
-  readonly isWho: boolean;
+  /** Whether the column can distinguish one student from another. */
+  readonly identifiesStudent: boolean;
 }
 
 /**
- * Those that can say who a student is come first, in the order in which they are tried. Words that people
- * also use for something else, such as `submitted` (yes or no), are not here.
+ * The headers of each role. Roles that identify a student come first, in order of preference.
+ * Ambiguous headers, such as `submitted` (which may be yes or no), are deliberately missing.
  */
-const WORDS: Readonly<Record<Role, string>> = {
+const HEADER_NAMES: Readonly<Record<Role, string>> = {
   student: 'student',
   username:
     'username, user name, login, login id, login name, sis login id, netid, net id, user id, github username, ' +
@@ -57,18 +57,18 @@ const WORDS: Readonly<Record<Role, string>> = {
     'extension days, extra days, days of extension, verlangerung tage, verlangerungstage',
 };
 
-const NOT_WHO: readonly Role[] = ['submission', 'dir', 'submittedAt', 'extensionDays'];
+const NOT_IDENTIFYING: readonly Role[] = ['submission', 'dir', 'submittedAt', 'extensionDays'];
 
-const MEANINGS: ReadonlyMap<string, Meaning> = new Map(
-  (Object.keys(WORDS) as Role[]).flatMap((role) =>
-    WORDS[role]
+const MEANINGS: ReadonlyMap<string, ColumnMeaning> = new Map(
+  (Object.keys(HEADER_NAMES) as Role[]).flatMap((role) =>
+    HEADER_NAMES[role]
       .split(', ')
-      .map((word) => [word, { role, isWho: !NOT_WHO.includes(role) }] as const),
+      .map((word) => [word, { role, identifiesStudent: !NOT_IDENTIFYING.includes(role) }] as const),
   ),
 );
 
-/** `Submitted_At`, `submittedAt` and `SUBMITTED AT` are the same. */
-function wordsOf(header: string): string {
+/** Normalises a header, so that `Submitted_At`, `submittedAt` and `SUBMITTED AT` are equal. */
+function normalizeHeader(header: string): string {
   return header
     .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
     .normalize('NFKD')
@@ -79,23 +79,23 @@ function wordsOf(header: string): string {
 }
 
 /** A gradebook of Gradescope has `Lab 1 - Submission Time` for each assignment. */
-const OF_ASSIGNMENT = /^(.+) submission time$/;
+const ASSIGNMENT_TIME = /^(.+) submission time$/;
 
-export function meaningOf(header: string): Meaning | undefined {
-  const words = wordsOf(header);
-  if (OF_ASSIGNMENT.test(words)) return { role: 'submittedAt', isWho: false };
+export function meaningOf(header: string): ColumnMeaning | undefined {
+  const words = normalizeHeader(header);
+  if (ASSIGNMENT_TIME.test(words)) return { role: 'submittedAt', identifiesStudent: false };
   return MEANINGS.get(words);
 }
 
-/** The assignment that a column is about, as plain words; undefined when the column is about all. */
+/** The normalised name of the assignment that a column is about; undefined for a general column. */
 export const assignmentOf = (header: string): string | undefined =>
-  OF_ASSIGNMENT.exec(wordsOf(header))?.[1];
+  ASSIGNMENT_TIME.exec(normalizeHeader(header))?.[1];
 
 export const CANVAS = 'a Canvas gradebook';
 
-/** Whose export it is, by the columns that only that platform writes. */
+/** Names the platform that exported the file, judging by columns that only it writes. */
 export function platformOf(header: readonly string[]): string | undefined {
-  const words = new Set(header.map(wordsOf));
+  const words = new Set(header.map(normalizeHeader));
   const has = (...all: string[]) => all.every((word) => words.has(word));
   const isCanvas = ['sis login id', 'sis user id', 'current score'].some((word) => words.has(word));
   if (isCanvas && has('student', 'id')) return CANVAS;

@@ -1,4 +1,4 @@
-/** What changed between two gradings of the same class: by a new version of the grader, or new seeds. */
+/** Compares two gradings of the same class, such as with a new grader version or new seeds. */
 import type { Report } from '../results/report.ts';
 import type { ResultLine } from './results.ts';
 
@@ -7,13 +7,13 @@ export interface PointsDifference {
   readonly lab: string;
   readonly before: number | undefined;
   readonly after: number | undefined;
-  /** Scenarios with another verdict: `B4 passed → failed`. */
+  /** The scenarios whose verdict changed, as in `B4 passed → failed`. */
   readonly scenarios: readonly string[];
 }
 
 type Results = ReadonlyMap<string, ResultLine>;
 
-/** Those whose points or verdicts differ, in the order of the first file, then of the second. */
+/** The results whose points or verdicts differ, in the order of `before` and then of `after`. */
 export function compareResults(before: Results, after: Results): readonly PointsDifference[] {
   const keys = new Set([...before.keys(), ...after.keys()]);
   return [...keys].flatMap((key): PointsDifference[] => {
@@ -25,7 +25,7 @@ export function compareResults(before: Results, after: Results): readonly Points
   });
 }
 
-/** Whether somebody lost points that the other grading gave. */
+/** Whether any student has fewer points in the second grading. */
 export const hasLosses = (changes: readonly PointsDifference[]) =>
   changes.some(({ before = 0, after = 0 }) => after < before);
 

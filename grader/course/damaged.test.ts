@@ -1,26 +1,31 @@
-/** Rosters with seeded damage: each is refused with a cause, or read without harm to the rows that are whole. */
+/**
+ * Fuzzes the roster reader with fixed seeds. A damaged roster is either rejected with a reason or
+ * read without affecting its intact rows.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { RosterProblem } from './problem.ts';
 import { readRoster } from './roster.ts';
+import { RosterError } from './roster-error.ts';
 
 const RUNS = { seed: 1, numRuns: Number(process.env.ROSTERS ?? 60) };
 
 const base = mkdtempSync(join(tmpdir(), 'roster-'));
 afterAll(() => rmSync(base, { recursive: true }));
 
-/** What decides each student's points, or the refusal. Any other error fails the test. */
-function read(contents: string | Uint8Array): string[] | RosterProblem {
+/** The fields that decide each student's points, or the RosterError. Other errors fail the test. */
+function read(contents: string | Uint8Array): string[] | RosterError {
   const file = join(base, 'roster.csv');
   writeFileSync(file, contents);
   try {
     const { students } = readRoster(file, { timezone: 'Europe/Berlin', due: '2026-12-01 23:59' });
-    return students.map((one) => `${one.folder} ${one.submittedAt} ${one.extensionDays}`);
+    return students.map(
+      (student) => `${student.folder} ${student.submittedAt} ${student.extensionDays}`,
+    );
   } catch (error) {
-    if (error instanceof RosterProblem) return error;
+    if (error instanceof RosterError) return error;
     throw error;
   }
 }
@@ -41,7 +46,7 @@ describe.each([
     const noise = fc.string({ unit: fc.constantFrom(...'",;\t|\n\r\0 -+:./0139Té'), maxLength: 2 });
     const property = fc.property(fc.nat(row.length), fc.nat(2), noise, (at, cut, text) => {
       const students = read(around(row.slice(0, at) + text + row.slice(at + cut)));
-      if (students instanceof RosterProblem) {
+      if (students instanceof RosterError) {
         expect(students.message).toMatch(/line [345]|not a text file/);
         return;
       }
@@ -53,8 +58,8 @@ describe.each([
 
   test('any bytes in any place are read or refused', () => {
     const whole = Buffer.from(around(row));
-    const place = fc.nat(whole.length);
-    const property = fc.property(place, fc.uint8Array(), place, (to, bytes, from) => {
+    const offset = fc.nat(whole.length);
+    const property = fc.property(offset, fc.uint8Array(), offset, (to, bytes, from) => {
       expect(read(Buffer.concat([whole.subarray(0, to), bytes, whole.subarray(from)]))).not.toEqual(
         [],
       );

@@ -1,23 +1,24 @@
 /**
- * The times of a roster and the deadline, as instants. A text that leaves something open is accepted as
- * long as nothing depends on it: neither how late somebody is, nor which hand-in is the latest.
+ * Resolves the deadline and the submission times of a roster to instants. An ambiguous time is
+ * accepted as long as the ambiguity affects neither a student's lateness nor which submission is
+ * the latest.
  */
 import { daysLate } from './late.ts';
-import { RosterProblem } from './problem.ts';
+import { RosterError } from './roster-error.ts';
 import {
+  type Ambiguity,
   type DateOrder,
+  decisiveAmbiguity,
+  formatDate,
+  type Interpretation,
   instantOf,
-  type Open,
-  openIn,
-  type Reading,
-  readingsOf,
+  interpretationsOf,
+  type ParsedTime,
   readTime,
-  spelled,
-  type WrittenTime,
 } from './times.ts';
 
-export interface Clock {
-  /** Of times that name none. */
+export interface TimeOptions {
+  /** The time zone of times that do not name one. */
   readonly timezone?: string | undefined;
   readonly dateOrder?: DateOrder | undefined;
 }
@@ -25,140 +26,165 @@ export interface Clock {
 /** When work is due. */
 export interface Deadline {
   readonly cell: TimeCell;
-  readonly times: Times;
+  readonly times: TimeColumn;
   readonly graceHours: number;
   /** ISO 8601. */
   readonly iso: string;
 }
 
-/** @throws {RosterProblem} when the text is no time */
+/** @throws {RosterError} if `due` is not a time */
 export function deadlineOf({
   due,
   graceHours = 0,
-  ...clock
-}: Clock & { readonly due?: string | undefined; readonly graceHours?: number }):
+  ...options
+}: TimeOptions & { readonly due?: string | undefined; readonly graceHours?: number }):
   | Deadline
   | undefined {
   if (due === undefined) return undefined;
-  const cell = cellOf('--due', due);
-  const times = new Times([cell], clock);
+  const cell = parseTimeCell('--due', due);
+  const times = new TimeColumn([cell], options);
   return { cell, times, graceHours, iso: new Date(times.instantOf(cell)).toISOString() };
 }
 
-/** A time with its place, for messages: `line 3: submitted_at`. */
+/** A time with its location for messages, such as `line 3: submitted_at`. */
 export interface TimeCell {
   readonly where: string;
-  readonly written: WrittenTime;
+  readonly parsed: ParsedTime;
 }
 
-/** @throws {RosterProblem} when the text is no time */
-export function cellOf(where: string, text: string): TimeCell {
-  const written = readTime(text);
-  if (!('problem' in written)) return { where, written };
-  throw new RosterProblem(
-    `${where} is ${JSON.stringify(text)}: ${written.problem}`,
+/** @throws {RosterError} if the string is not a time */
+export function parseTimeCell(where: string, text: string): TimeCell {
+  const parsed = readTime(text);
+  if (!('problem' in parsed)) return { where, parsed };
+  throw new RosterError(
+    `${where} is ${JSON.stringify(text)}: ${parsed.problem}`,
     'write dates as 2026-12-01 23:59',
   );
 }
 
-/** The cells of one column: what one of them shows about the order of day and month holds for all. */
-export class Times {
-  readonly #readings: readonly Reading[];
+/** The times of one column. If one cell proves the order of day and month, that holds for all. */
+export class TimeColumn {
+  readonly #interpretations: readonly Interpretation[];
   readonly #sample: TimeCell | undefined;
-  readonly #clock: Clock;
+  readonly #options: TimeOptions;
 
-  /** @throws {RosterProblem} when two cells contradict one another */
-  constructor(cells: readonly TimeCell[], clock: Clock) {
-    const shows = (order: DateOrder) => cells.find(({ written }) => written.shows === order);
-    const [dayFirst, monthFirst] = [shows('day-first'), shows('month-first')];
+  /** @throws {RosterError} when two cells contradict one another */
+  constructor(cells: readonly TimeCell[], options: TimeOptions) {
+    const provenOrder = (order: DateOrder) =>
+      cells.find(({ parsed }) => parsed.provenOrder === order);
+    const [dayFirst, monthFirst] = [provenOrder('day-first'), provenOrder('month-first')];
     if (dayFirst && monthFirst) {
-      const seen = [dayFirst, monthFirst].map((one) => `${one.where} is "${one.written.text}"`);
-      throw new RosterProblem(
+      const seen = [dayFirst, monthFirst].map((cell) => `${cell.where} is "${cell.parsed.text}"`);
+      throw new RosterError(
         `the day comes first in one date and the month in another: ${seen.join(', ')}`,
         'write all dates as 2026-12-01',
       );
     }
-    const order = dayFirst ? 'day-first' : monthFirst ? 'month-first' : clock.dateOrder;
-    this.#clock = clock;
-    this.#readings = readingsOf({ zone: clock.timezone, order });
-    this.#sample = cells.find(({ written }) => written.order === 'open') ?? cells[0];
+    const order = dayFirst ? 'day-first' : monthFirst ? 'month-first' : options.dateOrder;
+    this.#options = options;
+    this.#interpretations = interpretationsOf({ zone: options.timezone, order });
+    this.#sample = cells.find(({ parsed }) => parsed.order === 'open') ?? cells[0];
   }
 
-  /** Whether `one` is later. @throws {RosterProblem} when that depends on what is open */
-  isLater(one: TimeCell, other: TimeCell): boolean {
-    const results = this.#readings.map(
-      (reading) => instantOf(one.written, reading) > instantOf(other.written, reading),
+  /** Whether `cell` is later than `other`. @throws {RosterError} if that is ambiguous */
+  isLater(cell: TimeCell, other: TimeCell): boolean {
+    const results = this.#interpretations.map(
+      (interpretation) =>
+        instantOf(cell.parsed, interpretation) > instantOf(other.parsed, interpretation),
     );
-    this.#refuse(one, openIn(this.#readings, results), 'which hand-in is the latest');
+    this.#rejectIfAmbiguous(
+      cell,
+      decisiveAmbiguity(this.#interpretations, results),
+      'which hand-in is the latest',
+    );
     return results[0] === true;
   }
 
-  /** Milliseconds since 1970; any reading will do once nothing depends on it. */
+  /** Milliseconds since 1970, in the first interpretation. `check` ensures that any would do. */
   instantOf(cell: TimeCell): number {
-    return instantOf(cell.written, this.#readings[0] as Reading);
+    return instantOf(cell.parsed, this.#interpretations[0] as Interpretation);
   }
 
   /**
-   * Makes sure that the lateness of each hand-in is the same however the texts are read.
-   * @throws {RosterProblem} with the cell that decides
+   * Checks that each submission is equally late in every interpretation.
+   *
+   * @throws {RosterError} naming the ambiguous cell
    */
   check(
-    handedIn: readonly {
+    submissions: readonly {
       readonly name: string;
       readonly time?: TimeCell;
       readonly extensionDays: number;
     }[],
     due: Deadline,
   ): void {
-    const dues = due.times.#readings.map((reading) => instantOf(due.cell.written, reading));
-    for (const { name, time: cell, extensionDays } of handedIn) {
+    const dues = due.times.#interpretations.map((interpretation) =>
+      instantOf(due.cell.parsed, interpretation),
+    );
+    for (const { name, time: cell, extensionDays } of submissions) {
       if (cell === undefined) continue;
-      const instants = this.#readings.map((reading) => instantOf(cell.written, reading));
+      const instants = this.#interpretations.map((interpretation) =>
+        instantOf(cell.parsed, interpretation),
+      );
       const lateness = (submittedMs: number, dueMs: number) =>
         daysLate({ submittedMs, dueMs, extensionDays, graceHours: due.graceHours });
       const what = `how late ${name} is`;
       for (const submittedMs of instants) {
         const results = dues.map((dueMs) => lateness(submittedMs, dueMs));
-        due.times.#refuse(due.cell, openIn(due.times.#readings, results), what);
+        due.times.#rejectIfAmbiguous(
+          due.cell,
+          decisiveAmbiguity(due.times.#interpretations, results),
+          what,
+        );
       }
       for (const dueMs of dues) {
         const results = instants.map((submittedMs) => lateness(submittedMs, dueMs));
-        this.#refuse(cell, openIn(this.#readings, results), what);
+        this.#rejectIfAmbiguous(cell, decisiveAmbiguity(this.#interpretations, results), what);
       }
     }
   }
 
-  #refuse({ where, written }: TimeCell, open: Open | undefined, what: string): void {
-    if (open === undefined) return;
-    const [first, last] = [this.#readings[0], this.#readings.at(-1)] as [Reading, Reading];
+  #rejectIfAmbiguous(
+    { where, parsed }: TimeCell,
+    ambiguity: Ambiguity | undefined,
+    what: string,
+  ): void {
+    if (ambiguity === undefined) return;
+    const [first, last] = [this.#interpretations[0], this.#interpretations.at(-1)] as [
+      Interpretation,
+      Interpretation,
+    ];
     const [why, todo] = {
       order: [
-        `which may be ${spelled(written, first)} or ${spelled(written, last)}`,
+        `which may be ${formatDate(parsed, first)} or ${formatDate(parsed, last)}`,
         'add --date-order day-first or --date-order month-first',
       ],
       zone: [
         'which names no time zone',
         'say where the clock was: --timezone Europe/Berlin, or --timezone +01:00',
       ],
-      edge: ['without a time of day', 'write the time too, as in 2026-12-01 23:59'],
-      turn: [
-        `an hour that the clocks of ${this.#clock.timezone} skipped or repeated`,
+      timeOfDay: ['without a time of day', 'write the time too, as in 2026-12-01 23:59'],
+      disambiguation: [
+        `an hour that the clocks of ${this.#options.timezone} skipped or repeated`,
         'write the time with its offset, as in 2026-10-25 02:30 +01:00',
       ],
-    }[open] as [string, string];
-    throw new RosterProblem(`${where} is "${written.text}", ${why}; ${what} depends on that`, todo);
+    }[ambiguity] as [string, string];
+    throw new RosterError(`${where} is "${parsed.text}", ${why}; ${what} depends on that`, todo);
   }
 
-  /** How the column was read, with an example: `02.12.2026 00:30 is 2 December 2026, 00:30`. */
-  get told(): string {
+  /** Shows by example how the column was read: `02.12.2026 00:30 is 2 December 2026, 00:30`. */
+  get description(): string {
     if (this.#sample === undefined) return '';
-    const { written } = this.#sample;
-    const [first, last] = [this.#readings[0], this.#readings.at(-1)] as [Reading, Reading];
-    const [read, other] = [spelled(written, first), spelled(written, last)];
-    const zone = written.offset ?? this.#clock.timezone;
-    const isSerial = written.isSerial ? ', as spreadsheets store it' : '';
+    const { parsed } = this.#sample;
+    const [first, last] = [this.#interpretations[0], this.#interpretations.at(-1)] as [
+      Interpretation,
+      Interpretation,
+    ];
+    const [read, other] = [formatDate(parsed, first), formatDate(parsed, last)];
+    const zone = parsed.offset ?? this.#options.timezone;
+    const isSerial = parsed.isSerial ? ', as spreadsheets store it' : '';
     const what = read === other ? read : `${read} or ${other} (nothing depends on which)`;
     const where = zone ? ` (${zone})` : ' (of no known time zone; nothing depends on it)';
-    return `${written.text} is ${what}${where}${isSerial}`;
+    return `${parsed.text} is ${what}${where}${isSerial}`;
   }
 }

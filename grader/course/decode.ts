@@ -1,19 +1,19 @@
 /**
- * The text of a file that some program has exported. Encodings that a file marks, or that its bytes prove,
- * are certain; a code page can only be guessed, and whoever shows the text says so.
+ * Decodes the bytes of a roster. Unicode encodings are detected reliably. A legacy code page can
+ * only be guessed, and the summary of the roster then says so.
  */
 import iconv from 'iconv-lite';
 import { detectUnicode, guessCodePage } from '../text/encoding.ts';
-import { RosterProblem } from './problem.ts';
+import { RosterError } from './roster-error.ts';
 
-export interface Decoded {
+export interface DecodedText {
   readonly text: string;
   readonly encoding: string;
-  /** A word that would read differently in another code page, when the encoding is a guess. */
-  readonly doubtful?: string;
+  /** If the encoding is a guess: a word that would read differently in another code page. */
+  readonly ambiguousWord?: string;
 }
 
-/** What is not text, by its first bytes. */
+/** The magic numbers of binary formats that people pass instead of a CSV file. */
 const NOT_TEXT: readonly (readonly [start: string, what: string])[] = [
   ['PK\u0003\u0004', 'a workbook (.xlsx, .ods or .numbers)'],
   ['\u00d0\u00cf\u0011\u00e0', 'an old Excel workbook (.xls)'],
@@ -21,21 +21,21 @@ const NOT_TEXT: readonly (readonly [start: string, what: string])[] = [
 ];
 const AS_CSV = 'open it in the spreadsheet and save it as "CSV UTF-8"';
 
-/** @throws {RosterProblem} for what is not text, and for an encoding that does not exist */
-export function decode(bytes: Buffer, encoding?: string): Decoded {
+/** @throws {RosterError} if the bytes are not text, or the encoding does not exist */
+export function decode(bytes: Buffer, encoding?: string): DecodedText {
   const start = bytes.toString('latin1', 0, 4);
   const binary = NOT_TEXT.find(([known]) => start === known);
-  if (binary) throw new RosterProblem(`it is ${binary[1]}, not a CSV file`, AS_CSV);
+  if (binary) throw new RosterError(`it is ${binary[1]}, not a CSV file`, AS_CSV);
   if (encoding !== undefined && !iconv.encodingExists(encoding)) {
-    throw new RosterProblem(
+    throw new RosterError(
       `there is no encoding ${JSON.stringify(encoding)}`,
       'give --encoding a name such as utf-8, windows-1252, windows-1250 or macintosh',
     );
   }
   const decoded = encoding ? { encoding, text: iconv.decode(bytes, encoding) } : detect(bytes);
-  if (decoded.text.includes('\0')) throw new RosterProblem('it is not a text file', AS_CSV);
+  if (decoded.text.includes('\0')) throw new RosterError('it is not a text file', AS_CSV);
   if (/^\s*<(!doctype|html|table|\?xml)/i.test(decoded.text)) {
-    throw new RosterProblem('it is a web page or XML, not a CSV file', AS_CSV);
+    throw new RosterError('it is a web page or XML, not a CSV file', AS_CSV);
   }
   return decoded;
 }
@@ -48,12 +48,12 @@ const ENCODING_NAMES = {
   'windows-1252': 'Windows-1252',
 } as const;
 
-function detect(bytes: Buffer): Decoded {
+function detect(bytes: Buffer): DecodedText {
   const unicode = detectUnicode(bytes);
   const encoding = unicode ?? guessCodePage(bytes);
   // iconv-lite strips a byte-order mark.
   const decoded = { encoding: ENCODING_NAMES[encoding], text: iconv.decode(bytes, encoding) };
   if (unicode) return decoded;
-  const [doubtful = ''] = /[\p{L}\p{M}'’]*[^\0-\x7f][\p{L}\p{M}'’]*/u.exec(decoded.text) ?? [];
-  return { ...decoded, doubtful };
+  const [ambiguousWord = ''] = /[\p{L}\p{M}'’]*[^\0-\x7f][\p{L}\p{M}'’]*/u.exec(decoded.text) ?? [];
+  return { ...decoded, ambiguousWord };
 }

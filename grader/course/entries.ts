@@ -1,72 +1,82 @@
-/** The students in a table: which rows stand for one, what identifies them, and what is known of each. */
+/**
+ * Extracts the students from a table: which rows are students, what identifies them, their data.
+ */
 import { assignmentOf, CANVAS, meaningOf, platformOf, type Role } from './columns.ts';
-import { cellOf, type TimeCell } from './deadline.ts';
-import type { Id, Wanted } from './folders.ts';
-import { RosterProblem } from './problem.ts';
+import { parseTimeCell, type TimeCell } from './deadline.ts';
+import type { Id, StudentKeys } from './folders.ts';
+import { RosterError } from './roster-error.ts';
 import type { Row, Table } from './table.ts';
 import { readTime } from './times.ts';
 
-export interface Entry {
+export interface RosterEntry {
   readonly line: number;
   /** Unique, and safe as a file name. */
   readonly name: string;
-  /** As typed, relative to the roster; '' when the folder has to be found. */
+  /** The folder as typed, relative to the roster; '' if it has to be searched for. */
   readonly dir: string;
   readonly extensionDays: number;
   readonly time?: TimeCell;
-  readonly wanted: Wanted;
+  readonly keys: StudentKeys;
   readonly columns: Readonly<Record<string, string>>;
 }
 
-export interface Entries {
-  readonly entries: readonly Entry[];
-  /** Rows that stand for nobody. */
+export interface RosterEntries {
+  readonly entries: readonly RosterEntry[];
+  /** The rows that are not students. */
   readonly leftOut: readonly { readonly line: number; readonly why: string }[];
-  /** Headers of the columns that name a student, and of the others that are used. */
-  readonly who: readonly string[];
+  /** The headers of the columns that identify a student. `used` has the other known headers. */
+  readonly identifiers: readonly string[];
   readonly used: readonly string[];
-  /** Columns with the times of different assignments, none of which is known to be the one. */
-  readonly manyTimes: readonly string[];
-  /** Columns of unknown meaning that hold times, when no column is known to say when work was handed in. */
-  readonly maybeTimes: readonly string[];
+  /** Time columns of several assignments, if it is unknown which one applies. */
+  readonly ambiguousTimeColumns: readonly string[];
+  /** Unrecognised columns that hold times, if no submission time column was recognised. */
+  readonly possibleTimeColumns: readonly string[];
 }
 
-const PLAIN = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,99}$/;
-/** Names as people have them; file systems take these too. */
-const NAME = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} .,_@'’()+-]{0,98}[\p{L}\p{M}\p{N}_@)-])?$/u;
+const LOGIN_PATTERN = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,99}$/;
+/** Matches personal names that are also valid file names. */
+const NAME_PATTERN = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} .,_@'’()+-]{0,98}[\p{L}\p{M}\p{N}_@)-])?$/u;
 
-/** What may say who a student is, the best first. */
-const WHO: readonly Role[] = ['student', 'username', 'name', 'id', 'sid', 'email', 'identifier'];
+/** The roles that can identify a student, in order of preference. */
+const IDENTIFYING_ROLES: readonly Role[] = [
+  'student',
+  'username',
+  'name',
+  'id',
+  'sid',
+  'email',
+  'identifier',
+];
 
-/** @throws {RosterProblem} for a name that cannot be that of a folder */
+/** @throws {RosterError} if the name cannot be used as a folder name */
 export function checkName(name: string, where: string): void {
   if (/^\d([.,]\d+)?E\+\d+$/i.test(name)) {
-    throw new RosterProblem(
+    throw new RosterError(
       `${where}: the spreadsheet has cut the number ${name}, so that it could be several students’`,
       'format the column as text or as a whole number there, and save again',
     );
   }
-  if (NAME.test(name)) return;
-  throw new RosterProblem(
+  if (NAME_PATTERN.test(name)) return;
+  throw new RosterError(
     `${where}: the name ${JSON.stringify(name)} cannot be used for a result folder; use letters, digits, ".", "_", "@" and "-"`,
   );
 }
 
-/** @throws {RosterProblem} */
-export function entriesOf(table: Table, lab?: string): Entries {
-  const columns = new Columns(table.header, lab);
+/** @throws {RosterError} */
+export function entriesOf(table: Table, lab?: string): RosterEntries {
+  const columns = new RosterColumns(table.header, lab);
   const { rows, leftOut } = studentsIn(table, columns);
-  const who = whoOf(rows, columns);
-  const entries = rows.map((row) => entryOf(row, who, columns));
+  const identifiers = identifyingRolesOf(rows, columns);
+  const entries = rows.map((row) => entryOf(row, identifiers, columns));
   return {
     entries,
     leftOut,
-    who: who.flatMap((role) => columns.headersOf(role)),
+    identifiers: identifiers.flatMap((role) => columns.headersOf(role)),
     used: (['dir', 'submittedAt', 'extensionDays'] as const).flatMap((role) =>
       columns.headersOf(role),
     ),
-    manyTimes: columns.manyTimes,
-    maybeTimes: columns.headersOf('submittedAt').length > 0 ? [] : timesIn(table),
+    ambiguousTimeColumns: columns.ambiguousTimeColumns,
+    possibleTimeColumns: columns.headersOf('submittedAt').length > 0 ? [] : timesIn(table),
   };
 }
 
@@ -78,73 +88,75 @@ function timesIn({ header, rows }: Table): string[] {
   });
 }
 
-/** The cells of a row by what they mean. */
-class Columns {
+/** Looks up the cells of a row by role. */
+class RosterColumns {
   readonly header: readonly string[];
-  readonly manyTimes: readonly string[];
-  readonly #places = new Map<Role, number[]>();
+  readonly ambiguousTimeColumns: readonly string[];
+  readonly #indices = new Map<Role, number[]>();
 
   constructor(header: readonly string[], lab?: string) {
     this.header = header;
     for (const [i, name] of header.entries()) {
       const role = meaningOf(name)?.role;
-      if (role !== undefined) this.#places.set(role, [...this.#at(role), i]);
+      if (role !== undefined) this.#indices.set(role, [...this.#indicesOf(role), i]);
     }
     // German lists have `Name` and `Vorname`.
-    if (this.#at('first').length > 0 && this.#at('last').length === 0) {
-      this.#places.set('last', this.#at('name'));
-      this.#places.delete('name');
+    if (this.#indicesOf('first').length > 0 && this.#indicesOf('last').length === 0) {
+      this.#indices.set('last', this.#indicesOf('name'));
+      this.#indices.delete('name');
     }
-    const times = timesFor(header, this.#at('submittedAt'), lab);
-    this.#places.set('submittedAt', times.length === 1 ? times : []);
-    this.manyTimes = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
+    const times = timesFor(header, this.#indicesOf('submittedAt'), lab);
+    this.#indices.set('submittedAt', times.length === 1 ? times : []);
+    this.ambiguousTimeColumns = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
   }
 
-  #at = (role: Role) => this.#places.get(role) ?? [];
+  #indicesOf = (role: Role) => this.#indices.get(role) ?? [];
 
   headersOf(role: Role): string[] {
-    return this.#at(role).map((i) => this.header[i] ?? '');
+    return this.#indicesOf(role).map((i) => this.header[i] ?? '');
   }
 
-  /** The first that is filled in; '' when none is. */
+  /** The first non-empty cell with this role, or ''. */
   get(row: Row, role: Role): string {
     return this.all(row, [role])[0] ?? '';
   }
 
   all({ cells }: Row, roles: readonly Role[]): string[] {
-    return roles.flatMap((role) => this.#at(role).flatMap((i) => contentOf(cells[i]) || []));
+    return roles.flatMap((role) => this.#indicesOf(role).flatMap((i) => contentOf(cells[i]) || []));
   }
 }
 
-/** What stands for an empty cell, and what programs make of a whole number. */
-const NOTHING = /^(n\/a|nan|null|[-–—]+)$/i;
+/**
+ * Placeholders for an empty cell. `contentOf` also drops the `.0` that programs add to integers.
+ */
+const EMPTY_CELL = /^(n\/a|nan|null|[-–—]+)$/i;
 function contentOf(cell = ''): string {
   const text = cell.replace(/\s+/g, ' ');
-  return NOTHING.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
+  return EMPTY_CELL.test(text) ? '' : text.replace(/^(\d+)\.0$/, '$1');
 }
 
-/** Of the columns with times, the one that is about no assignment, or about this lab. */
-function timesFor(header: readonly string[], places: readonly number[], lab?: string): number[] {
+/** Among the time columns, picks the general one, or else the one for this lab. */
+function timesFor(header: readonly string[], indices: readonly number[], lab?: string): number[] {
   const assignment = (i: number) => assignmentOf(header[i] ?? '');
-  const ofAll = places.filter((i) => assignment(i) === undefined);
+  const ofAll = indices.filter((i) => assignment(i) === undefined);
   if (ofAll.length > 0) return ofAll.slice(0, 1);
   const slug = lab?.replaceAll('-', ' ') ?? '';
-  const own = places.filter((i) => slug !== '' && assignment(i)?.includes(slug));
-  return own.length === 1 ? own : [...places];
+  const own = indices.filter((i) => slug !== '' && assignment(i)?.includes(slug));
+  return own.length === 1 ? own : [...indices];
 }
 
 const TOTAL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
 
-/** Leaves out what is no student: maximal points, a platform's test student, a line of totals at the end. */
-function studentsIn({ header, rows }: Table, columns: Columns) {
+/** Drops rows that are not students: maximum points, a platform's test student, a final total. */
+function studentsIn({ header, rows }: Table, columns: RosterColumns) {
   const isCanvas = platformOf(header) === CANVAS;
   const leftOut: { line: number; why: string }[] = [];
-  const kept = rows.filter((row) => {
+  const studentRows = rows.filter((row) => {
     const { line, cells } = row;
     const first = cells.find((cell) => cell !== '') ?? '';
-    const isNobody = isCanvas && columns.get(row, 'id') === '';
+    const lacksId = isCanvas && columns.get(row, 'id') === '';
     const isTotal = row === rows.at(-1) && TOTAL.test(first);
-    if (isNobody || isTotal || /^points possible$/i.test(first)) {
+    if (lacksId || isTotal || /^points possible$/i.test(first)) {
       leftOut.push({ line, why: `“${first}” is no student` });
       return false;
     }
@@ -152,29 +164,32 @@ function studentsIn({ header, rows }: Table, columns: Columns) {
       leftOut.push({ line, why: 'the test student of Canvas' });
       return false;
     }
-    if (columns.all(row, [...WHO, 'first', 'last']).length > 0) return true;
+    if (columns.all(row, [...IDENTIFYING_ROLES, 'first', 'last']).length > 0) return true;
     if (columns.all(row, ['dir', 'submittedAt', 'extensionDays']).length > 0) {
-      const names = WHO.flatMap((role) => columns.headersOf(role));
-      throw new RosterProblem(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
+      const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
+      throw new RosterError(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
     }
     leftOut.push({ line, why: 'names nobody' });
     return false;
   });
-  return { rows: kept, leftOut };
+  return { rows: studentRows, leftOut };
 }
 
 /**
- * Which columns name a student: those whose cells are all short names without spaces, or else those with
- * names as people have them. A name that two people share, by their other columns, identifies nobody.
+ * Chooses the columns that identify students. Columns of login-like names are preferred to columns
+ * of personal names. A column is unusable if, judging by the other columns, two people share a
+ * value in it.
  */
-function whoOf(rows: readonly Row[], columns: Columns): readonly Role[] {
-  const filled = WHO.filter((role) => rows.some((row) => columns.get(row, role) !== ''));
-  for (const pattern of [PLAIN, NAME]) {
+function identifyingRolesOf(rows: readonly Row[], columns: RosterColumns): readonly Role[] {
+  const filled = IDENTIFYING_ROLES.filter((role) =>
+    rows.some((row) => columns.get(row, role) !== ''),
+  );
+  for (const pattern of [LOGIN_PATTERN, NAME_PATTERN]) {
     const fit = filled.filter((role) => {
       const cells = rows.map((row) => columns.get(row, role)).filter(Boolean);
       return cells.every((cell) => pattern.test(cell)) && !isShared(rows, role, columns);
     });
-    // Whoever lacks the first may have the second: a guest without a login, say.
+    // Later columns are fallbacks, such as for a guest without a login.
     const isEnough = (roles: readonly Role[]) =>
       rows.every((row) => columns.all(row, roles).length > 0);
     const count = fit.findIndex((_, i) => isEnough(fit.slice(0, i + 1)));
@@ -183,33 +198,33 @@ function whoOf(rows: readonly Row[], columns: Columns): readonly Role[] {
   return filled;
 }
 
-function isShared(rows: readonly Row[], role: Role, columns: Columns): boolean {
+function isShared(rows: readonly Row[], role: Role, columns: RosterColumns): boolean {
   const others = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
   return others.some((other) => {
     const seen = new Map<string, string>();
     return rows.some((row) => {
-      const [name, one] = [columns.get(row, role), columns.get(row, other)];
-      if (name === '' || one === '') return false;
-      const before = seen.get(name) ?? one;
+      const [name, otherValue] = [columns.get(row, role), columns.get(row, other)];
+      if (name === '' || otherValue === '') return false;
+      const before = seen.get(name) ?? otherValue;
       seen.set(name, before);
-      return before !== one;
+      return before !== otherValue;
     });
   });
 }
 
-function entryOf(row: Row, who: readonly Role[], columns: Columns): Entry {
+function entryOf(row: Row, identifiers: readonly Role[], columns: RosterColumns): RosterEntry {
   const { line, cells } = row;
   const get = (role: Role) => columns.get(row, role);
-  const [name = ''] = columns.all(row, who);
+  const [name = ''] = columns.all(row, identifiers);
   if (name === '') {
-    const names = WHO.flatMap((role) => columns.headersOf(role));
-    throw new RosterProblem(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
+    const names = IDENTIFYING_ROLES.flatMap((role) => columns.headersOf(role));
+    throw new RosterError(`line ${line} has no name`, `fill in ${names.join(' or ')}`);
   }
   checkName(name, `line ${line}`);
   const days = get('extensionDays').normalize('NFKC').replace(',', '.');
   if (days !== '' && !/^\d+(\.\d+)?$/.test(days)) {
     const [header] = columns.headersOf('extensionDays');
-    throw new RosterProblem(
+    throw new RosterError(
       `line ${line}: ${header} is ${JSON.stringify(get('extensionDays'))}, not a number of days`,
       'give a number such as 2 or 1.5, or leave the cell empty',
     );
@@ -217,14 +232,17 @@ function entryOf(row: Row, who: readonly Role[], columns: Columns): Entry {
   const [header = ''] = columns.headersOf('submittedAt');
   const when = get('submittedAt');
   return {
-    ...{ line, name, dir: get('dir'), extensionDays: Number(days) },
-    ...(when ? { time: cellOf(`line ${line}: ${header}`, when) } : {}),
-    wanted: wantedOf(name, row, columns),
+    line,
+    name,
+    dir: get('dir'),
+    extensionDays: Number(days),
+    ...(when ? { time: parseTimeCell(`line ${line}: ${header}`, when) } : {}),
+    keys: studentKeysOf(name, row, columns),
     columns: Object.fromEntries(columns.header.map((key, i) => [key, cells[i] ?? ''])),
   };
 }
 
-function wantedOf(name: string, row: Row, columns: Columns): Wanted {
+function studentKeysOf(name: string, row: Row, columns: RosterColumns): StudentKeys {
   const get = (role: Role) => columns.get(row, role);
   const own = columns.all(row, ['student', 'username', 'id', 'sid', 'email', 'identifier']);
   const numbered = (kind: 'moodle' | 'canvas' | 'submission', text: string): Id[] => {
@@ -239,19 +257,19 @@ function wantedOf(name: string, row: Row, columns: Columns): Wanted {
       ...numbered('canvas', get('id')),
       ...numbered('submission', get('submission')),
     ],
-    calledAs: [
-      ...columns.all(row, ['student', 'name']).flatMap(bothWays),
-      ...bothWays([get('first'), get('last')].filter(Boolean).join(' ')),
+    aliases: [
+      ...columns.all(row, ['student', 'name']).flatMap(inBothOrders),
+      ...inBothOrders([get('first'), get('last')].filter(Boolean).join(' ')),
       get('email').split('@')[0] ?? '',
     ].filter(Boolean),
   };
 }
 
-/** `Surname, First` is `First Surname` too; `First Surname` is `Surname First`. */
-function bothWays(name: string): string[] {
+/** Returns the name in both orders, since a folder may have either given name or surname first. */
+function inBothOrders(name: string): string[] {
   const words = name.split(/[\s,]+/);
-  const turned = name.includes(',')
+  const reversed = name.includes(',')
     ? name.split(',').reverse().join(' ')
     : [words.at(-1), ...words.slice(0, -1)].join(' ');
-  return [name, turned];
+  return [name, reversed];
 }

@@ -1,15 +1,15 @@
 /**
- * The results of a batch as files: `grades.csv` for the gradebook, one folder per student, an index, and
- * how each scenario went. Made from `results.jsonl` alone, so they can be made again.
+ * Writes the results of a batch: `grades.csv` for the gradebook, one folder for each student, an
+ * index page, and pass rates by scenario. They derive from `results.jsonl`, and can be regenerated.
  */
 
 import { join } from 'node:path';
 import { writeWhole } from '../os/files.ts';
 import { type Detail, withDetail } from '../report/detail.ts';
-import { table } from '../report/formats/csv.ts';
+import { formatCsv } from '../report/formats/csv.ts';
 import { escapeHtml, html, htmlPage } from '../report/formats/html.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
-import { afterLateness, type LatePolicy } from './late.ts';
+import { applyLatePenalty, type LatePolicy } from './late.ts';
 import { NO_LAB, type ResultLine } from './results.ts';
 import { resultFolder } from './roster.ts';
 import type { Student } from './student.ts';
@@ -26,9 +26,11 @@ export interface ExportOptions {
   readonly version: string;
 }
 
-const OWN = 'lab earned points verdict days_late percent_taken final files trouble'.split(' ');
+const GRADE_COLUMNS = 'lab earned points verdict days_late percent_taken final files trouble'.split(
+  ' ',
+);
 
-/** Writes all files; gives the path of the grades. */
+/** Writes all files, and returns the path of `grades.csv`. */
 export function exportBatch(options: ExportOptions): string {
   const { out, results } = options;
   for (const result of results) writeStudent(options, result);
@@ -43,21 +45,21 @@ function writeStudent({ out, detail, command, version }: ExportOptions, result: 
   const { student, lab, report } = result;
   if (report === undefined) return;
   const folder = resultFolder(out, student);
-  const told = withDetail(report, detail);
-  writeWhole(join(folder, `${lab}.json`), `${JSON.stringify(told, null, 2)}\n`);
-  writeWhole(join(folder, `${lab}.html`), html.write([told], { version, command, student }));
+  const redacted = withDetail(report, detail);
+  writeWhole(join(folder, `${lab}.json`), `${JSON.stringify(redacted, null, 2)}\n`);
+  writeWhole(join(folder, `${lab}.html`), html.write([redacted], { version, command, student }));
 }
 
-/** The columns of the roster, then ours; a line for each student and lab, and for those without any. */
+/** The roster's columns followed by ours, with one row for each result line. */
 function gradesCsv({ students, results, late }: ExportOptions): string {
   const columns = [...new Set(students.flatMap(({ columns }) => Object.keys(columns)))];
   const rows = students.flatMap((student) => {
     const own = results.filter((result) => result.student === student.name);
-    const theirs = columns.map((column) => student.columns[column] ?? '');
+    const rosterCells = columns.map((column) => student.columns[column] ?? '');
     return own.map((result) => {
       const { lab, report, conditions } = result;
       const earned = report?.earned ?? 0;
-      const { daysLate, percentTaken, points } = afterLateness(earned, student, late);
+      const { daysLate, percentTaken, points } = applyLatePenalty(earned, student, late);
       const facts = [
         lab === NO_LAB ? '' : lab,
         earned,
@@ -65,13 +67,13 @@ function gradesCsv({ students, results, late }: ExportOptions): string {
         report?.verdict ?? 'not graded',
       ];
       const files = conditions.files.slice(0, 16);
-      return [...theirs, ...facts, daysLate, percentTaken, points, files, whyNot(result)];
+      return [...rosterCells, ...facts, daysLate, percentTaken, points, files, whyNot(result)];
     });
   });
-  return table([[...columns, ...OWN], ...rows]);
+  return formatCsv([[...columns, ...GRADE_COLUMNS], ...rows]);
 }
 
-/** How many passed each scenario: one that nobody or everybody passes does not tell students apart. */
+/** The pass rate of each scenario. One that nobody or everybody passes does not discriminate. */
 function scenariosCsv(results: readonly ResultLine[]): string {
   const counts = new Map<
     string,
@@ -89,7 +91,7 @@ function scenariosCsv(results: readonly ResultLine[]): string {
   const rows = [...counts.values()].map(({ lab, result: { id, title, points }, run, passed }) => {
     return [lab, id, title, points, run, passed, `${Math.round((100 * passed) / run)}%`];
   });
-  return table(['lab scenario title points run passed share'.split(' '), ...rows]);
+  return formatCsv(['lab scenario title points run passed share'.split(' '), ...rows]);
 }
 
 function indexPage({ results }: ExportOptions): string {

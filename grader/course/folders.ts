@@ -1,65 +1,66 @@
 /**
- * Which folder holds what a student handed in: named after the student, or as Moodle, Canvas and Gradescope
- * name the folders of a download. A folder that could be two students' is nobody's.
+ * Matches students to their submission folders. A folder is named after the student, or follows the
+ * naming scheme of a Moodle, Canvas or Gradescope download. A folder that could belong to two
+ * students is assigned to neither.
  */
 import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { RosterProblem } from './problem.ts';
+import { RosterError } from './roster-error.ts';
 
-/** By what a student's folder may be recognised. */
-export interface Wanted {
+/** The keys by which a student's folder can be recognised. */
+export interface StudentKeys {
   readonly name: string;
-  /** What belongs to one student only, by kind: the number 12 means another person to each platform. */
+  /** Unique ids, prefixed by their kind, because 12 is a different person on each platform. */
   readonly ids: readonly Id[];
-  /** Full names, and addresses without their domain: two students may share one. */
-  readonly calledAs: readonly string[];
+  /** Full names and the local parts of email addresses. Two students may share one. */
+  readonly aliases: readonly string[];
 }
 
-/** `own`: a login, a number or an address. The others are numbers that a platform gives out. */
+/** `own` is a login, student number or email address. The others are a platform's numbers. */
 export type Id = `${'own' | 'moodle' | 'canvas' | 'submission'}:${string}`;
 
-export interface Located {
-  /** Where the folders lie. */
+export interface FolderMatches {
+  /** The folder that contains the students' folders. */
   readonly base: string;
-  /** Full paths, by the names of students. */
+  /** student name → the absolute path of their folder */
   readonly folders: ReadonlyMap<string, string>;
-  /** Why a student has none, when there are several that could be theirs. */
+  /** student name → why the match is ambiguous */
   readonly unclear: ReadonlyMap<string, string>;
-  /** Names of folders that are nobody's. */
+  /** The names of the folders that match no student. */
   readonly unclaimed: readonly string[];
-  /** When a folder was handed in, as Gradescope noted it; by the names of students. */
+  /** student name → the submission time that Gradescope recorded */
   readonly times: ReadonlyMap<string, string>;
-  /** Several folders hold submissions: it is not for us to choose. */
-  readonly several?: readonly string[];
+  /** Set if several folders contain submissions. The user has to choose one. */
+  readonly ambiguousBases?: readonly string[];
 }
 
-/** Looks in `base`, and when nobody's folder is there, in the one folder below it that has some. */
-export function locate(wanted: readonly Wanted[], base: string): Located {
-  const here = locateIn(wanted, base);
+/** Searches `base`. If no student's folder is there, searches the one subfolder that has some. */
+export function matchFolders(keys: readonly StudentKeys[], base: string): FolderMatches {
+  const here = matchFoldersIn(keys, base);
   if (here.folders.size + here.unclear.size > 0) return here;
   const below = foldersIn(base)
-    .map((name) => locateIn(wanted, join(base, name)))
+    .map((name) => matchFoldersIn(keys, join(base, name)))
     .filter(({ folders, unclear }) => folders.size + unclear.size > 0);
   const [only] = below;
   if (only !== undefined && below.length === 1) return only;
-  return below.length === 0 ? here : { ...here, several: below.map((one) => one.base) };
+  return below.length === 0 ? here : { ...here, ambiguousBases: below.map((item) => item.base) };
 }
 
-/** A folder that fits a student, and how surely: the higher, the surer. */
+/** A possible match of a student and a folder. A higher weight means a more reliable match. */
 interface Claim {
   readonly student: string;
-  readonly entry: Signs;
+  readonly entry: FolderKeys;
   readonly weight: number;
 }
 
-function locateIn(wanted: readonly Wanted[], base: string): Located {
+function matchFoldersIn(keys: readonly StudentKeys[], base: string): FolderMatches {
   const submitters = readSubmitters(base);
-  const entries = foldersIn(base).map((folder) => signsOf(folder, submitters.get(folder)));
-  const claimsOf = claimant(entries);
-  const claims = wanted.map((student) => ({ name: student.name, own: claimsOf(student) }));
-  const byEntry = grouped(
+  const entries = foldersIn(base).map((folder) => folderKeysOf(folder, submitters.get(folder)));
+  const claimsOf = claimFinder(entries);
+  const claims = keys.map((student) => ({ name: student.name, own: claimsOf(student) }));
+  const byEntry = groupBy(
     claims.flatMap(({ own }) => own),
     ({ entry }) => [entry],
   );
@@ -74,7 +75,7 @@ function locateIn(wanted: readonly Wanted[], base: string): Located {
       .get(entry)
       ?.find((other) => other.student !== name && other.weight >= weight);
     if (own.length > 1) {
-      unclear.set(name, `could be ${own.map((one) => one.entry.folder).join(' or ')}`);
+      unclear.set(name, `could be ${own.map((item) => item.entry.folder).join(' or ')}`);
     } else if (rival !== undefined && !entry.isGroup) {
       unclear.set(name, `${entry.folder} could also be that of ${rival.student}`);
     } else {
@@ -86,16 +87,16 @@ function locateIn(wanted: readonly Wanted[], base: string): Located {
   return { base, folders, unclear, unclaimed, times };
 }
 
-/** Finds the folders that fit a student best: by their name, or else by an id, or else by what they are called. */
-function claimant(entries: readonly Signs[]): (student: Wanted) => readonly Claim[] {
-  const byName = grouped(entries, ({ folder }) => [same(folder)]);
-  const byId = grouped(entries, ({ ids }) => ids.map(same));
-  const byCalling = grouped(entries, ({ calledAs }) => calledAs.map(lettersOf));
-  return ({ name, ids, calledAs }) => {
+/** Returns a function that finds a student's best matches: by name, else by id, else by alias. */
+function claimFinder(entries: readonly FolderKeys[]): (student: StudentKeys) => readonly Claim[] {
+  const byName = groupBy(entries, ({ folder }) => [foldCase(folder)]);
+  const byId = groupBy(entries, ({ ids }) => ids.map(foldCase));
+  const byAlias = groupBy(entries, ({ aliases }) => aliases.map(lettersOf));
+  return ({ name, ids, aliases }) => {
     const fits = [
-      byName.get(same(name)) ?? [],
-      ids.flatMap((id) => byId.get(same(id)) ?? []),
-      calledAs.flatMap((one) => byCalling.get(lettersOf(one)) ?? []),
+      byName.get(foldCase(name)) ?? [],
+      ids.flatMap((id) => byId.get(foldCase(id)) ?? []),
+      aliases.flatMap((item) => byAlias.get(lettersOf(item)) ?? []),
     ];
     const best = fits.findIndex((found) => found.length > 0);
     const found = new Set(fits[best] ?? []);
@@ -103,19 +104,22 @@ function claimant(entries: readonly Signs[]): (student: Wanted) => readonly Clai
   };
 }
 
-function grouped<T, K>(all: readonly T[], keysOf: (one: T) => readonly K[]): Map<K, T[]> {
+function groupBy<T, K>(all: readonly T[], keysOf: (item: T) => readonly K[]): Map<K, T[]> {
   const groups = new Map<K, T[]>();
-  for (const one of all) {
-    for (const key of keysOf(one)) {
+  for (const item of all) {
+    for (const key of keysOf(item)) {
       const group = groups.get(key);
-      if (group) group.push(one);
-      else groups.set(key, [one]);
+      if (group) group.push(item);
+      else groups.set(key, [item]);
     }
   }
   return groups;
 }
 
-/** Real folders only: a link could lead into another student's. One that may not be read has none. */
+/**
+ * Lists subfolders, but not symlinks, which could lead to another student's work. An unreadable
+ * folder counts as empty.
+ */
 export function foldersIn(base: string): readonly string[] {
   let entries: Dirent[];
   try {
@@ -130,8 +134,8 @@ export function foldersIn(base: string): readonly string[] {
     .sort();
 }
 
-/** What a folder says about whose it is. */
-interface Signs extends Omit<Wanted, 'name'> {
+/** The keys that a folder's name or metadata gives for its owner. */
+interface FolderKeys extends Omit<StudentKeys, 'name'> {
   readonly folder: string;
   readonly isGroup?: boolean;
   readonly submittedAt?: string;
@@ -141,26 +145,26 @@ const MOODLE = /^(.+)_(\d+)_assignsubmission_[a-z]+_?$/;
 const CANVAS = /^([^_]+)(?:_LATE)?_(\d+)_/;
 const GRADESCOPE = /^submission_(\d+)$/;
 
-function signsOf(folder: string, submitted: Submitted | undefined): Signs {
+function folderKeysOf(folder: string, submitted: GradescopeSubmission | undefined): FolderKeys {
   const [, inMoodle, participant] = MOODLE.exec(folder) ?? [];
-  if (inMoodle) return { folder, ids: [`moodle:${participant}`], calledAs: [inMoodle] };
+  if (inMoodle) return { folder, ids: [`moodle:${participant}`], aliases: [inMoodle] };
   const [, inCanvas, user] = CANVAS.exec(folder) ?? [];
-  if (inCanvas) return { folder, ids: [`canvas:${user}`], calledAs: [inCanvas] };
+  if (inCanvas) return { folder, ids: [`canvas:${user}`], aliases: [inCanvas] };
   const [, submission] = GRADESCOPE.exec(folder) ?? [];
-  if (submission === undefined) return { folder, ids: [`own:${folder}`], calledAs: [folder] };
+  if (submission === undefined) return { folder, ids: [`own:${folder}`], aliases: [folder] };
   const ids = submitted?.ids ?? [];
-  return { folder, calledAs: [], ...submitted, ids: [`submission:${submission}`, ...ids] };
+  return { folder, aliases: [], ...submitted, ids: [`submission:${submission}`, ...ids] };
 }
 
-const same = (text: string) => text.normalize('NFC').toLowerCase();
-/** `Müller, Zweite`, `Zweite Müller` and `müllerzweite` have the same letters, in either order. */
+const foldCase = (text: string) => text.normalize('NFC').toLowerCase();
+/** Reduces a name to its letters and digits, so that `Müller, Zweite` matches `müllerzweite`. */
 const lettersOf = (text: string) =>
   text
     .normalize('NFKD')
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, '');
 
-type Submitted = Omit<Signs, 'folder'>;
+type GradescopeSubmission = Omit<FolderKeys, 'folder'>;
 
 const METADATA = 'submission_metadata.yml';
 const text = z
@@ -175,8 +179,8 @@ const metadata = z.record(
   }),
 );
 
-/** Who handed in what, as a download from Gradescope says in a file beside the folders. */
-function readSubmitters(base: string): ReadonlyMap<string, Submitted> {
+/** Reads the submitters of each folder from the metadata file of a Gradescope download. */
+function readSubmitters(base: string): ReadonlyMap<string, GradescopeSubmission> {
   const file = join(base, METADATA);
   if (!existsSync(file)) return new Map();
   let parsed: ReturnType<typeof metadata.safeParse>;
@@ -184,15 +188,15 @@ function readSubmitters(base: string): ReadonlyMap<string, Submitted> {
     parsed = metadata.safeParse(parse(readFileSync(file, 'utf8')));
   } catch (error) {
     const [reason] = (error as Error).message.split('\n');
-    throw new RosterProblem(`${file} is damaged: ${reason}`, 'download it again, or take it away');
+    throw new RosterError(`${file} is damaged: ${reason}`, 'download it again, or take it away');
   }
   if (!parsed.success) return new Map();
   return new Map(
     Object.entries(parsed.data).map(([folder, { ':submitters': people, ':created_at': at }]) => {
-      const known = people.flatMap((one) => [one[':sid'], one[':email']]).filter(Boolean);
+      const known = people.flatMap((item) => [item[':sid'], item[':email']]).filter(Boolean);
       const ids = known.map((id): Id => `own:${id}`);
-      const calledAs = people.map((one) => one[':name']);
-      return [folder, { ids, calledAs, isGroup: people.length > 1, submittedAt: at }];
+      const aliases = people.map((item) => item[':name']);
+      return [folder, { ids, aliases, isGroup: people.length > 1, submittedAt: at }];
     }),
   );
 }

@@ -1,20 +1,20 @@
 /**
- * What lateness costs. A pure function of times: the grader's points stay as they are, and the
- * course's arithmetic goes beside them and can be redone.
+ * Late penalties. They are a pure function of the times and leave the grader's points unchanged, so
+ * a course can recompute them with another policy.
  */
 export interface LatePolicy {
   /** ISO 8601. */
   readonly due: string;
-  /** Hours that cost nothing. */
+  /** The grace period, within which there is no penalty. */
   readonly graceHours: number;
-  /** Of the points earned, for each day begun. */
+  /** The percentage of the earned points that is deducted for each started day. */
   readonly percentPerDay: number;
   /** Never more than this is deducted. */
   readonly percentMax: number;
 }
 
 export interface Lateness {
-  /** Days begun after the deadline with its extension and grace; 0 when in time. */
+  /** Started days after the extended deadline; 0 if on time or within the grace period. */
   readonly daysLate: number;
   readonly percentTaken: number;
   readonly points: number;
@@ -22,7 +22,7 @@ export interface Lateness {
 
 const DAY_MS = 24 * 3600 * 1000;
 
-export function afterLateness(
+export function applyLatePenalty(
   earned: number,
   { submittedAt, extensionDays }: { submittedAt?: string; extensionDays: number },
   policy: LatePolicy | undefined,
@@ -37,7 +37,7 @@ export function afterLateness(
   return { daysLate: days, percentTaken, points };
 }
 
-/** Days begun after the deadline; 0 when in time. */
+/** Started days after the extended deadline; 0 if on time or within the grace period. */
 export function daysLate(when: {
   readonly submittedMs: number;
   readonly dueMs: number;

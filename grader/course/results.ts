@@ -1,6 +1,6 @@
 /**
- * The results of a batch: a file to which a line is added for each graded submission, so that a batch
- * that was cut off resumes where it was. The last line for a student and lab counts.
+ * The result log of a batch. One line is appended for each graded submission, so that an
+ * interrupted batch can resume. The last line for a student and lab counts.
  */
 import {
   closeSync,
@@ -22,14 +22,14 @@ const conditions = z.strictObject({
   /** SHA-256 over the submission and what it is built on; empty when there was none. */
   files: z.string(),
   grader: z.string(),
-  /** Seeds: `grade`, a number, or the commitment of a set. */
+  /** The choice of seeds: `grade`, a number, or the commitment of a seed set. */
   seeds: z.string(),
-  /** Absent in lines of earlier versions, which did not say: those count as the lowest level. */
+  /** Lines written by earlier versions lack this field, and count as the lowest level. */
   isolation: z.enum(ISOLATIONS).optional(),
 });
 /**
- * Why there is no report. `absent`: nothing was handed in. `submission`: something was, but it cannot be told
- * what. `grader`: a fault of the grader or the machine.
+ * Why there is no report. `absent`: nothing was submitted. `submission`: the submission could not
+ * be identified. `grader`: the grader or the machine failed.
  */
 const cause = z.enum(['absent', 'submission', 'grader']);
 const line = z.strictObject({
@@ -37,35 +37,35 @@ const line = z.strictObject({
   student: z.string(),
   lab: z.string(),
   conditions,
-  /** What kept it from being graded: no submission, several labs in one folder … */
+  /** The message that explains why nothing was graded. */
   trouble: z.string().optional(),
   cause: cause.optional(),
-  /** Files that were handed in and that no lab can use: their names, the first few. */
+  /** The names of the first few submitted files that no lab can use. */
   leftOut: z.array(z.string()).optional(),
   report: reportSchema.optional(),
 });
 
 export const LEFT_OUT_MAX = 20;
 
-/** Instead of a lab, when nothing of a student could be graded. */
+/** The value of `lab` in the line of a student with nothing to grade. */
 export const NO_LAB = '-';
 
 export type Conditions = z.infer<typeof conditions>;
-export type Cause = z.infer<typeof cause>;
+export type FailureCause = z.infer<typeof cause>;
 export type ResultLine = z.infer<typeof line>;
 
 export const resultsFile = (out: string) => join(out, 'results.jsonl');
 
-/** Results by student and lab. @throws {Error} with the line's number, for a file that was damaged */
+/** Reads the results, keyed by student and lab. @throws {Error} naming a corrupt line */
 export function readResults(file: string): Map<string, ResultLine> {
   const results = new Map<string, ResultLine>();
   if (!existsSync(file)) return results;
   const lines = readFileSync(file, 'utf8').split('\n');
   for (const [i, text] of lines.entries()) {
     if (text === '') continue;
-    const parsed = line.safeParse(jsonOf(text));
+    const parsed = line.safeParse(tryParseJson(text));
     if (parsed.success) results.set(keyOf(parsed.data), parsed.data);
-    // A crash can leave half of the last line; anything else is somebody's doing.
+    // A crash can tear only the last line. Any other bad line means that the file was edited.
     else if (i < lines.length - 1) throw new Error(`line ${i + 1} of ${file} is not a result`);
   }
   return results;
@@ -74,18 +74,21 @@ export function readResults(file: string): Map<string, ResultLine> {
 export const keyOf = ({ student, lab }: Pick<ResultLine, 'student' | 'lab'>) =>
   `${student}\t${lab}`;
 
-/** Adds lines to a file; each is on disk when `append` returns. */
+/** An append-only file of results. Each line is durable when `append` returns. */
 export class ResultLog {
   readonly #handle: number;
 
   constructor(file: string) {
     mkdirSync(dirname(file), { recursive: true });
     this.#handle = openSync(file, 'a');
-    const whole = readFileSync(file, 'utf8').lastIndexOf('\n') + 1;
-    ftruncateSync(this.#handle, Buffer.byteLength(readFileSync(file, 'utf8').slice(0, whole)));
+    const completeLength = readFileSync(file, 'utf8').lastIndexOf('\n') + 1;
+    ftruncateSync(
+      this.#handle,
+      Buffer.byteLength(readFileSync(file, 'utf8').slice(0, completeLength)),
+    );
   }
 
-  /** Fields go in the order of the schema, so that equal results are equal byte for byte. */
+  /** Writes fields in schema order, so that equal results are equal byte for byte. */
   append(result: ResultLine): void {
     const parsed = line.safeParse(result);
     if (!parsed.success) throw new Error(`this is not a result: ${z.prettifyError(parsed.error)}`);
@@ -98,7 +101,7 @@ export class ResultLog {
   }
 }
 
-function jsonOf(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -1,4 +1,6 @@
-/** Rosters as platforms, spreadsheets and people write them: who is in them, and what each column means. */
+/**
+ * Rosters as platforms, spreadsheets and people write them: their students, columns and folders.
+ */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -15,19 +17,21 @@ afterEach(() => rmSync(base, { recursive: true, force: true }));
 function read(csv: string | Buffer, options: RosterOptions = {}) {
   writeFileSync(join(base, 'roster.csv'), csv);
   const roster = readRoster(join(base, 'roster.csv'), options);
-  const told = [...roster.understood, ...roster.folders].map((line) => line.join(': ')).join('\n');
-  return { ...roster, told };
+  const summary = [...roster.understood, ...roster.folders]
+    .map((line) => line.join(': '))
+    .join('\n');
+  return { ...roster, summary };
 }
 const folders = (...names: readonly string[]) => {
   for (const name of names) mkdirSync(join(base, name), { recursive: true });
 };
 /** `ada → class/ada` for each student, relative to the roster. */
-const whereabouts = (csv: string | Buffer, options?: RosterOptions) =>
+const foldersOf = (csv: string | Buffer, options?: RosterOptions) =>
   read(csv, options).students.map(
     ({ name, folder, unclear }) => `${name} → ${unclear ?? relative(base, folder)}`,
   );
 
-describe('any usual form', () => {
+describe('common CSV dialects', () => {
   const PLAIN = 'student,dir,extension_days,full\nada,a,1.5,"Müller, Ada"\nbob,b,,Bob\n';
   const rows = (text: string) => text.split('\n').slice(0, -1);
   const forms: readonly (readonly [string, string | Buffer])[] = [
@@ -62,14 +66,14 @@ describe('any usual form', () => {
     const full = Object.entries(students[0]?.columns ?? {}).find(([name]) => /full/i.test(name));
     expect(full?.[1]).toBe('Müller, Ada');
   });
-  test('a guessed code page is told, with a word to check it by, and can be given', () => {
+  test('a guessed code page is reported with a sample word, and can be overridden', () => {
     const czech = iconv.encode('student;name\nada;Dvořák\n', 'windows-1250');
-    expect(read(czech).told).toContain('Windows-1252 – a guess: if "Dvoøák" is wrong');
-    const { students, told } = read(czech, { encoding: 'windows-1250' });
+    expect(read(czech).summary).toContain('Windows-1252 – a guess: if "Dvoøák" is wrong');
+    const { students, summary } = read(czech, { encoding: 'windows-1250' });
     expect(students[0]?.columns.name).toBe('Dvořák');
-    expect(told).not.toContain('guess');
+    expect(summary).not.toContain('guess');
   });
-  test('a line feed in a cell, and where the next line is', () => {
+  test('line numbers account for line breaks inside cells', () => {
     const csv = 'student,note,extension_days\nada,"late\ntrain",\nbob,,x\n';
     expect(() => read(csv)).toThrow('line 4: extension_days is "x", not a number of days');
   });
@@ -101,7 +105,7 @@ describe('refused, with the reason', () => {
   ])('%j: %s', (csv, problem) => expect(() => read(csv)).toThrow(problem));
 });
 
-describe('who is who', () => {
+describe('identifying students', () => {
   test('Canvas: by the login; maximal points and the test student are left out', () => {
     folders('s1', 's2');
     const csv = `Student,ID,SIS User ID,SIS Login ID,Section,Raft (12)
@@ -110,8 +114,8 @@ describe('who is who', () => {
 "Müller, Bob",102,u2,s2,A,
 "Student, Test",103,,f00d,A,
 `;
-    expect(whereabouts(csv)).toEqual(['s1 → s1', 's2 → s2']);
-    expect(read(csv).told).toContain(
+    expect(foldersOf(csv)).toEqual(['s1 → s1', 's2 → s2']);
+    expect(read(csv).summary).toContain(
       'Left out: line 2: “Points Possible” is no student, line 5: the test student of Canvas',
     );
   });
@@ -121,7 +125,7 @@ describe('who is who', () => {
 "Lovelace, Ada",101,s1,A
 "Müller, Bob",102,s2,A
 `;
-    expect(whereabouts(csv)).toEqual([
+    expect(foldersOf(csv)).toEqual([
       's1 → lovelaceada_101_9001_raft',
       's2 → mllerbob_LATE_102_9002_raft',
     ]);
@@ -133,7 +137,7 @@ describe('who is who', () => {
 Ada,Lovelace,${ids[0]},ada@uni.example
 Bob,Müller,${ids[1]},bob@uni.example
 `;
-    expect(whereabouts(csv(['11', '12']))).toEqual([
+    expect(foldersOf(csv(['11', '12']))).toEqual([
       '11 → download/Ada Lovelace_7001_assignsubmission_file_',
       '12 → download/Bob Müller_7002_assignsubmission_file_',
     ]);
@@ -148,7 +152,7 @@ Bob,Müller,${ids[1]},bob@uni.example
 Participant 7001,Ada Lovelace,a1@uni.example,Submitted,"Friday, 4 December 2026, 11:59 PM"
 Participant 7002,Ada Lovelace,a2@uni.example,No submission,-
 `;
-    expect(whereabouts(csv)).toEqual([
+    expect(foldersOf(csv)).toEqual([
       'a1@uni.example → Ada Lovelace_7001_assignsubmission_file_',
       'a2@uni.example → Ada Lovelace_7002_assignsubmission_file_',
     ]);
@@ -179,7 +183,7 @@ submission_101:
     );
     const csv =
       'Name,SID,Email\nAda Lovelace,101,ada@uni.example\nBob Müller,102,bob@uni.example\n';
-    expect(whereabouts(csv)).toEqual(['101 → export/submission_9', '102 → export/submission_101']);
+    expect(foldersOf(csv)).toEqual(['101 → export/submission_9', '102 → export/submission_101']);
     expect(read(csv).students[0]?.submittedAt).toBe('2026-12-02T08:15:04.000Z');
   });
   test('Gradescope: of the times of several assignments, those of the lab', () => {
@@ -193,11 +197,11 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
       'several columns say when work was handed in: Raft - Submission Time, kv-server',
     );
   });
-  test('numbers as programs write them, nothing as people do, and totals at the end', () => {
+  test('integers with .0, n/a cells, and a final row of totals', () => {
     const csv = 'sid,email\n101.0,a@b.example\nn/a,c@d.example\nTotal,\n';
-    const { students, told } = read(csv);
+    const { students, summary } = read(csv);
     expect(students.map(({ name }) => name)).toEqual(['101', 'c@d.example']);
-    expect(told).toContain('line 4: “Total” is no student');
+    expect(summary).toContain('line 4: “Total” is no student');
   });
   test('names in German columns, shared surnames', () => {
     const csv = 'Name;Vorname;Matrikelnummer\nMeier;Ada;11\nMeier;Bob;12\n';
@@ -205,37 +209,37 @@ Ada Lovelace,101,a@b.example,2026-12-01 10:00:00 -0800,2026-12-02 10:00:00 -0800
   });
   test('names with spaces and accents will do when there is nothing shorter', () => {
     folders('Ada Müller');
-    expect(whereabouts('Name\nAda Müller\n')).toEqual(['Ada Müller → Ada Müller']);
+    expect(foldersOf('Name\nAda Müller\n')).toEqual(['Ada Müller → Ada Müller']);
   });
 });
 
 describe('never somebody else’s folder', () => {
-  test('two students whom one folder fits have none', () => {
+  test('a folder that matches two students is assigned to neither', () => {
     folders('ada');
     const csv = 'student id,email\n1,ada@a.example\n2,ada@b.example\n';
-    expect(whereabouts(csv)).toEqual([
+    expect(foldersOf(csv)).toEqual([
       '1 → ada could also be that of 2',
       '2 → ada could also be that of 1',
     ]);
   });
-  test('a number is not another platform’s number', () => {
+  test('ids of different platforms do not match', () => {
     folders('submission_101', 'Bob_102_assignsubmission_file_', 'x');
-    const { folders: told } = read('student,email\n101,x@a.example\n102,y@a.example\n');
-    expect(told).toContainEqual(['None for', '102']);
-    expect(told).toContainEqual(['Nobody’s', 'Bob_102_assignsubmission_file_, submission_101']);
+    const { folders: summary } = read('student,email\n101,x@a.example\n102,y@a.example\n');
+    expect(summary).toContainEqual(['None for', '102']);
+    expect(summary).toContainEqual(['Nobody’s', 'Bob_102_assignsubmission_file_, submission_101']);
   });
-  test('a link is no folder', () => {
+  test('a symlink does not count as a folder', () => {
     folders('bob');
     symlinkSync(join(base, 'bob'), join(base, 'ada'));
     expect(read('student\nada\nbob\n').folders).toContainEqual(['None for', 'ada']);
   });
-  test('two places with submissions: neither is chosen', () => {
+  test('two folders with submissions: neither is chosen', () => {
     folders('week1/ada', 'week2/ada');
-    expect(read('student\nada\n').several?.map((one) => relative(base, one))).toEqual([
+    expect(read('student\nada\n').ambiguousBases?.map((item) => relative(base, item))).toEqual([
       'week1',
       'week2',
     ]);
-    expect(whereabouts('student\nada\n', { submissions: join(base, 'week2') })).toEqual([
+    expect(foldersOf('student\nada\n', { submissions: join(base, 'week2') })).toEqual([
       'ada → week2/ada',
     ]);
   });
@@ -254,9 +258,9 @@ test('a folder for --submissions that is not there', () => {
 
 test('a deadline without times: nobody is late, and a column that may have them is named', () => {
   const csv = 'student,Zeitstempel,year\nada,2026-12-02 10:00,2026\nbob,,2025\n';
-  const { told } = read(csv, { due: '2026-12-01T23:59Z' });
-  expect(told).toContain('nobody counts as late');
-  expect(told).toContain('If "Zeitstempel" has them, call that column submitted_at');
+  const { summary } = read(csv, { due: '2026-12-01T23:59Z' });
+  expect(summary).toContain('nobody counts as late');
+  expect(summary).toContain('If "Zeitstempel" has them, call that column submitted_at');
 });
 
 test('a folder of folders, without archives’ leftovers and results', () => {
@@ -265,12 +269,12 @@ test('a folder of folders, without archives’ leftovers and results', () => {
   expect(readRoster(base).students.map(({ name }) => name)).toEqual(['Ada Müller', 'bob']);
 });
 
-test('of several hand-ins by a student, the latest counts, and that is told', () => {
+test('the latest of several submissions counts, and the summary says so', () => {
   const csv = `student,dir,submitted_at
 ada,v1,2026-12-01T10:00:00Z
 ada,v3,2026-12-01T13:00:00+01:00
 ada,v2,2026-12-01T11:00:00Z
 `;
-  expect(whereabouts(csv)).toEqual(['ada → v3']);
-  expect(read(csv).told).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
+  expect(foldersOf(csv)).toEqual(['ada → v3']);
+  expect(read(csv).summary).toContain('ada on lines 2, 3, 4: the latest counts, line 3');
 });

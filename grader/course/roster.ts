@@ -1,25 +1,35 @@
 /**
- * Who handed in what: a folder with one folder per student, or a CSV file as a platform, a spreadsheet or a
- * person writes it. What was understood comes along in words, to be shown before anything is graded.
+ * Reads a roster: a folder with one subfolder for each student, or a CSV file from a platform, a
+ * spreadsheet or a person. The result includes a summary of how it was read, which is shown before
+ * anything is graded.
  */
 
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { type Clock, cellOf, deadlineOf, Times } from './deadline.ts';
+import { deadlineOf, parseTimeCell, TimeColumn, type TimeOptions } from './deadline.ts';
 import { decode } from './decode.ts';
-import { checkName, type Entry, entriesOf } from './entries.ts';
-import { foldersIn, type Located, locate } from './folders.ts';
-import { RosterProblem } from './problem.ts';
+import { checkName, entriesOf, type RosterEntry } from './entries.ts';
+import { type FolderMatches, foldersIn, matchFolders } from './folders.ts';
+import { RosterError } from './roster-error.ts';
+import {
+  describeDeadline,
+  describeFile,
+  describeFolders,
+  type SummaryLine,
+} from './roster-summary.ts';
 import type { Student } from './student.ts';
 import { readTable } from './table.ts';
-import { deadlineTold, fileTold, foldersTold, type Understood } from './told.ts';
 
-export interface RosterOptions extends Clock {
-  /** Of the file, when its bytes do not tell. */
+export interface RosterOptions extends TimeOptions {
+  /** The encoding of the file, if it cannot be detected. */
   readonly encoding?: string | undefined;
-  /** Where the students' folders lie. @default beside the roster, or in the one folder there that has them */
+  /**
+   * The folder that contains the students' folders.
+   *
+   * @default the roster's folder, or the one subfolder of it that has them
+   */
   readonly submissions?: string | undefined;
-  /** The deadline as typed: how late somebody is must not depend on how a time is read. */
+  /** The deadline as typed. Lateness must not depend on how an ambiguous time is read. */
   readonly due?: string | undefined;
   /** @default 0 */
   readonly graceHours?: number;
@@ -28,21 +38,21 @@ export interface RosterOptions extends Clock {
 }
 
 export interface Roster {
-  /** Sorted by name, so that shards and repeats see one order. */
+  /** The students, sorted by name so that shards and reruns see the same order. */
   readonly students: readonly Student[];
-  readonly understood: readonly Understood[];
-  /** Where the folders were found, or not. */
-  readonly folders: readonly Understood[];
-  /** Folders that all hold submissions, when it is not known which is meant. */
-  readonly several?: readonly string[];
+  readonly understood: readonly SummaryLine[];
+  /** The summary of where the students' folders were found, and which are missing. */
+  readonly folders: readonly SummaryLine[];
+  /** Set if several folders contain submissions and it is unknown which one is meant. */
+  readonly ambiguousBases?: readonly string[];
   /** ISO 8601. */
   readonly due?: string;
 }
 
-/** @throws {RosterProblem} */
+/** @throws {RosterError} */
 export function readRoster(path: string, options: RosterOptions = {}): Roster {
   const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new RosterProblem('it does not exist');
+  if (stats === undefined) throw new RosterError('it does not exist');
   return stats.isDirectory() ? fromFolder(path, options) : fromCsv(path, options);
 }
 
@@ -51,14 +61,14 @@ function fromFolder(path: string, options: RosterOptions): Roster {
     checkName(name, 'folder');
     return { name, folder: resolve(path, name), extensionDays: 0, columns: { student: name } };
   });
-  if (students.length === 0) throw new RosterProblem('it lists nobody');
+  if (students.length === 0) throw new RosterError('it lists nobody');
   const deadline = deadlineOf(options);
   const name = basename(resolve(path));
   return {
     students: sorted(students),
     understood: [
       ['Roster', `the ${students.length} folders in ${name}, one for each student`],
-      ...deadlineTold(deadline, students),
+      ...describeDeadline(deadline, students),
     ],
     folders: [],
     ...(deadline ? { due: deadline.iso } : {}),
@@ -72,29 +82,29 @@ function fromCsv(path: string, options: RosterOptions): Roster {
   const decoded = decode(readFileSync(path), options.encoding);
   const table = readTable(decoded.text);
   const found = entriesOf(table, options.lab);
-  if (found.entries.length === 0) throw new RosterProblem('it lists nobody');
+  if (found.entries.length === 0) throw new RosterError('it lists nobody');
   const base = resolve(options.submissions ?? dirname(path));
   if (!statSync(base, { throwIfNoEntry: false })?.isDirectory()) {
-    throw new RosterProblem(
+    throw new RosterError(
       `--submissions ${JSON.stringify(options.submissions)} is no folder`,
       'give the folder that holds those of the students',
     );
   }
-  const located = locate(
-    found.entries.flatMap(({ dir, wanted }) => (dir === '' ? wanted : [])),
+  const matches = matchFolders(
+    found.entries.flatMap(({ dir, keys }) => (dir === '' ? keys : [])),
     base,
   );
-  const timed = found.entries.map((entry) => withNote(entry, located));
-  const times = new Times(
+  const timed = found.entries.map((entry) => withPlatformTime(entry, matches));
+  const times = new TimeColumn(
     timed.flatMap(({ time }) => time ?? []),
     options,
   );
-  const { latest, twice } = latestOf(timed, times);
+  const { latest, duplicates } = latestOf(timed, times);
   const deadline = deadlineOf(options);
   if (deadline) {
-    if (found.manyTimes.length > 0) {
-      throw new RosterProblem(
-        `several columns say when work was handed in: ${found.manyTimes.join(', ')}`,
+    if (found.ambiguousTimeColumns.length > 0) {
+      throw new RosterError(
+        `several columns say when work was handed in: ${found.ambiguousTimeColumns.join(', ')}`,
         'name the lab with --lab, or take out the columns of other assignments',
       );
     }
@@ -102,11 +112,13 @@ function fromCsv(path: string, options: RosterOptions): Roster {
   }
   const students = latest.map((entry): Student => {
     const { name, dir, extensionDays, columns, time } = entry;
-    const unclear = located.unclear.get(name);
+    const unclear = matches.unclear.get(name);
     return {
-      ...{ name, extensionDays, columns },
-      folder: dir ? resolve(dirname(path), dir) : (located.folders.get(name) ?? join(base, name)),
-      ...(dir ? { isNamed: true } : {}),
+      name,
+      extensionDays,
+      columns,
+      folder: dir ? resolve(dirname(path), dir) : (matches.folders.get(name) ?? join(base, name)),
+      ...(dir ? { isFolderExplicit: true } : {}),
       ...(unclear ? { unclear } : {}),
       ...(time ? { submittedAt: new Date(times.instantOf(time)).toISOString() } : {}),
     };
@@ -114,54 +126,56 @@ function fromCsv(path: string, options: RosterOptions): Roster {
   return {
     students: sorted(students),
     understood: [
-      ...fileTold(basename(path), { table, decoded, found, students: students.length }),
-      ...(twice.length > 0 ? [['Twice', twice.join('; ')] as const] : []),
-      ...(times.told ? [['Times', times.told] as const] : []),
-      ...deadlineTold(deadline, students, found.maybeTimes),
+      ...describeFile(basename(path), { table, decoded, found, students: students.length }),
+      ...(duplicates.length > 0 ? [['Twice', duplicates.join('; ')] as const] : []),
+      ...(times.description ? [['Times', times.description] as const] : []),
+      ...describeDeadline(deadline, students, found.possibleTimeColumns),
     ],
-    folders: foldersTold(students, located, dirname(resolve(path))),
-    ...(located.several ? { several: located.several } : {}),
+    folders: describeFolders(students, matches, dirname(resolve(path))),
+    ...(matches.ambiguousBases ? { ambiguousBases: matches.ambiguousBases } : {}),
     ...(deadline ? { due: deadline.iso } : {}),
   };
 }
 
-/** With the time that a platform has noted beside the folders, when the roster has none. */
-function withNote(entry: Entry, { times }: Located): Entry {
-  const noted = times.get(entry.name);
-  if (entry.time || !noted) return entry;
-  return { ...entry, time: cellOf(`the submission of ${entry.name}`, noted) };
+/** Fills in the submission time from the platform's metadata, if the roster has none. */
+function withPlatformTime(entry: RosterEntry, { times }: FolderMatches): RosterEntry {
+  const platformTime = times.get(entry.name);
+  if (entry.time || !platformTime) return entry;
+  return { ...entry, time: parseTimeCell(`the submission of ${entry.name}`, platformTime) };
 }
 
-/** Of several hand-ins by a student, the latest counts. @throws {RosterProblem} when that is unclear */
-function latestOf(entries: readonly Entry[], times: Times) {
-  const byName = new Map<string, Entry[]>();
+/** Keeps the latest submission of each student. @throws {RosterError} if that is ambiguous */
+function latestOf(entries: readonly RosterEntry[], times: TimeColumn) {
+  const byName = new Map<string, RosterEntry[]>();
   for (const entry of entries) {
     const key = entry.name.toLowerCase();
     byName.set(key, [...(byName.get(key) ?? []), entry]);
   }
-  const twice: string[] = [];
+  const duplicates: string[] = [];
   const latest = [...byName.values()].map((own) => {
-    const counts = own.reduce((a, b) => (isLater(b, a, times) ? b : a));
+    const latestEntry = own.reduce((a, b) => (isLater(b, a, times) ? b : a));
     if (own.length > 1) {
       const lines = own.map(({ line }) => line).join(', ');
-      twice.push(`${counts.name} on lines ${lines}: the latest counts, line ${counts.line}`);
+      duplicates.push(
+        `${latestEntry.name} on lines ${lines}: the latest counts, line ${latestEntry.line}`,
+      );
     }
-    return counts;
+    return latestEntry;
   });
-  return { latest, twice };
+  return { latest, duplicates };
 }
 
-function isLater(one: Entry, other: Entry, times: Times): boolean {
-  if (one.name === other.name && one.time && other.time) {
-    return times.isLater(one.time, other.time);
+function isLater(candidate: RosterEntry, other: RosterEntry, times: TimeColumn): boolean {
+  if (candidate.name === other.name && candidate.time && other.time) {
+    return times.isLater(candidate.time, other.time);
   }
-  throw new RosterProblem(
-    `the student ${JSON.stringify(one.name)} is listed twice, on lines ${other.line} and ${one.line}`,
+  throw new RosterError(
+    `the student ${JSON.stringify(candidate.name)} is listed twice, on lines ${other.line} and ${candidate.line}`,
     'take one out; with a column submitted_at, the latest would count',
   );
 }
 
-/** Part `index` (from 1) of `count`: the same students on whichever machine. */
+/** Shard `index` (from 1) of `count`. It has the same students on every machine. */
 export function shardOf<T>(
   all: readonly T[],
   { index, count }: { index: number; count: number },

@@ -1,20 +1,20 @@
 /**
- * A class as Dolos and JPlag want it: what students wrote themselves, and the base code they were given,
- * which is no sign of copying. What a likeness means is for people to judge; no points depend on it.
+ * Exports a class for Dolos or JPlag: the students' own code, and the skeleton as base code that is
+ * no sign of copying. People judge what a similarity means; no points depend on it.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isSpecification, type Lab } from '../lab/lab.ts';
 import { givenFile, labFolder } from '../os/paths.ts';
-import { bareTable } from '../report/formats/csv.ts';
+import { formatCsvWithoutBom } from '../report/formats/csv.ts';
 import { withTaken } from '../submission/taken.ts';
 import type { Student } from './student.ts';
 
 export const TOOLS = ['dolos', 'jplag'] as const;
 export type Tool = (typeof TOOLS)[number];
 
-export interface HandedIn {
+export interface StudentSubmission {
   readonly student: Student;
   readonly lab: Lab;
   readonly folder: string;
@@ -23,9 +23,9 @@ export interface HandedIn {
 export interface ToolExport {
   readonly lab: string;
   readonly students: number;
-  /** What to type next. */
+  /** The command that runs the tool on the export. */
   readonly command: string;
-  /** Whose submission was left out, and why. */
+  /** The students whose submissions were skipped, with the reasons. */
   readonly leftOut: readonly { readonly student: string; readonly why: string }[];
 }
 
@@ -34,29 +34,29 @@ type Sources = ReadonlyMap<string, string>;
 /** Writes `<out>/<lab>/` for each lab that somebody handed in. */
 export async function exportForTool(
   tool: Tool,
-  submissions: readonly HandedIn[],
+  submissions: readonly StudentSubmission[],
   out: string,
 ): Promise<readonly ToolExport[]> {
   const labs = new Map(submissions.map(({ lab }) => [lab.slug, lab]));
   return Promise.all(
     [...labs.values()].map(async (lab) => {
       const base = join(out, lab.slug);
-      const own = submissions.filter((one) => one.lab.slug === lab.slug);
+      const own = submissions.filter((submission) => submission.lab.slug === lab.slug);
       const leftOut: { student: string; why: string }[] = [];
-      const taken: { student: Student; sources: Sources }[] = [];
+      const included: { student: Student; sources: Sources }[] = [];
       for (const { student, folder } of own) {
         await withTaken({ slug: lab.slug }, folder, {}, async ({ folder, problems: [problem] }) => {
           if (problem)
             leftOut.push({ student: student.name, why: `${problem.where}: ${problem.text}` });
           else if (isSpecification(lab))
             leftOut.push({ student: student.name, why: `${tool} compares programs, not TLA+` });
-          else taken.push({ student, sources: ownSources(lab, folder) });
+          else included.push({ student, sources: ownSources(lab, folder) });
         });
       }
       const skeleton = ownSources(lab, join(labFolder(lab.slug), 'skeleton'));
-      const [files, command] = LAYOUTS[tool](base, skeleton, taken);
-      for (const [name, text] of files) put(join(base, name), text);
-      return { lab: lab.slug, students: taken.length, command, leftOut };
+      const [files, command] = LAYOUTS[tool](base, skeleton, included);
+      for (const [name, text] of files) writeFile(join(base, name), text);
+      return { lab: lab.slug, students: included.length, command, leftOut };
     }),
   );
 }
@@ -64,37 +64,37 @@ export async function exportForTool(
 type Layout = (
   base: string,
   skeleton: Sources,
-  taken: readonly { readonly student: Student; readonly sources: Sources }[],
+  included: readonly { readonly student: Student; readonly sources: Sources }[],
 ) => readonly [ReadonlyMap<string, string>, string];
 
 const LAYOUTS: Readonly<Record<Tool, Layout>> = {
-  /** Compares single files; `info.csv` says whose each one is, and which is base code. */
-  dolos(base, skeleton, taken) {
-    const files = new Map([['skeleton.ts', whole(skeleton)]]);
+  /** Dolos compares single files. `info.csv` names their authors and marks the base code. */
+  dolos(base, skeleton, included) {
+    const files = new Map([['skeleton.ts', concatenate(skeleton)]]);
     const columns = ['filename', 'full_name', 'id', 'created_at', 'labels', 'ignored'];
     const rows = [['skeleton.ts', 'skeleton', '', '', '', 'true']];
-    for (const { student, sources } of taken) {
+    for (const { student, sources } of included) {
       const { name, submittedAt = '', columns: known } = student;
-      files.set(`files/${name}.ts`, whole(sources));
+      files.set(`files/${name}.ts`, concatenate(sources));
       rows.push([`files/${name}.ts`, name, name, submittedAt, known.section ?? '', '']);
     }
-    files.set('info.csv', bareTable([columns, ...rows]));
+    files.set('info.csv', formatCsvWithoutBom([columns, ...rows]));
     return [files, `dolos run -f web -l typescript ${join(base, 'info.csv')}`];
   },
-  /** A folder per student, and one with the base code. */
-  jplag(base, skeleton, taken) {
+  /** JPlag takes one folder for each student, and one with the base code. */
+  jplag(base, skeleton, included) {
     const files = new Map<string, string>();
     const add = (folder: string, sources: Sources) => {
       for (const [name, text] of sources) files.set(`${folder}/${name}`, text);
     };
     add('skeleton', skeleton);
-    for (const { student, sources } of taken) add(`submissions/${student.name}`, sources);
-    const [base_, root] = [join(base, 'skeleton'), join(base, 'submissions')];
-    return [files, `java -jar jplag.jar -l typescript -bc ${base_} ${root}`];
+    for (const { student, sources } of included) add(`submissions/${student.name}`, sources);
+    const [baseCode, root] = [join(base, 'skeleton'), join(base, 'submissions')];
+    return [files, `java -jar jplag.jar -l typescript -bc ${baseCode} ${root}`];
   },
 };
 
-/** What a student may have written: TypeScript that the lab does not give. */
+/** The TypeScript files that a student may have written, which excludes the given files. */
 function ownSources({ slug, given }: Lab, folder: string): Sources {
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
   const isGiven = (name: string) => given.includes(name) && existsSync(givenFile(slug, name));
@@ -102,10 +102,10 @@ function ownSources({ slug, given }: Lab, folder: string): Sources {
   return new Map(own.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
-const whole = (sources: Sources) =>
+const concatenate = (sources: Sources) =>
   [...sources].map(([name, text]) => `// ${name}\n${text.trimEnd()}\n`).join('\n');
 
-function put(path: string, text: string): void {
+function writeFile(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, text);
 }

@@ -2,11 +2,11 @@
 export interface Student {
   /** Unique, and safe as a file name. */
   readonly name: string;
-  /** Full path of what was handed in; it need not exist. */
+  /** The absolute path of the student's folder. It need not exist. */
   readonly folder: string;
   /** Whether the roster names this folder, so that it has to be there. */
-  readonly isNamed?: true;
-  /** Why it cannot be said which folder is theirs. */
+  readonly isFolderExplicit?: true;
+  /** Set if the student's folder is ambiguous, with the reason. */
   readonly unclear?: string;
   /** ISO 8601. */
   readonly submittedAt?: string;

@@ -1,20 +1,20 @@
 /**
- * A CSV file as people have it: any usual separator, a title above the header, empty rows and columns. The
- * header is the row that says the most; what it means is for `columns.ts`.
+ * Parses a real-world CSV file: any common separator, a title above the header, empty rows and
+ * columns. The header is the row with the most known column names (see `columns.ts`).
  */
 import { CsvError, parse } from 'csv-parse/sync';
 import { meaningOf } from './columns.ts';
-import { RosterProblem } from './problem.ts';
+import { RosterError } from './roster-error.ts';
 
 export interface Row {
-  /** Its first line in the file, from 1. */
+  /** The first line of the row in the file, counted from 1. */
   readonly line: number;
   readonly cells: readonly string[];
 }
 
 export interface Table {
   readonly separator: Separator;
-  /** Unique names; a column without one is called after its place. */
+  /** Unique column names. An unnamed column is called `column 3`, after its position. */
   readonly header: readonly string[];
   readonly rows: readonly Row[];
   /** Lines above the header, such as a title. */
@@ -25,10 +25,10 @@ const SEPARATORS = { ',': 'commas', ';': 'semicolons', '\t': 'tabs', '|': 'bars'
 export type Separator = keyof typeof SEPARATORS;
 export const separatorName = (separator: Separator) => SEPARATORS[separator];
 
-/** How far down a header is looked for. */
-const ABOVE_MAX = 20;
+/** The header is searched for in this many rows. */
+const HEADER_SEARCH_ROWS = 20;
 
-/** @throws {RosterProblem} */
+/** @throws {RosterError} */
 export function readTable(text: string): Table {
   // Excel writes and obeys such a first line.
   const declared = /^sep=(.)\r?\n?/i.exec(text)?.[1];
@@ -37,19 +37,19 @@ export function readTable(text: string): Table {
   const parsed = (candidates.length > 0 ? candidates : all).map((separator) =>
     candidateOf(text, separator),
   );
-  const best = parsed.reduce((a, b) => (weightOf(b) > weightOf(a) ? b : a));
+  const best = parsed.reduce((a, b) => (scoreOf(b) > scoreOf(a) ? b : a));
   if (best.brokenLine !== undefined) {
-    throw new RosterProblem(
+    throw new RosterError(
       `line ${best.brokenLine} has a quotation mark that is not closed, or that stands inside a value`,
       'put quotation marks around the whole value, and double those inside it',
     );
   }
-  if (best.known === 0) {
-    const shown = best.rows.find(isFilled)?.cells.join(', ').slice(0, 100) ?? '';
-    throw new RosterProblem(
-      shown === ''
+  if (best.knownHeaders === 0) {
+    const firstRow = best.rows.find(isFilled)?.cells.join(', ').slice(0, 100) ?? '';
+    throw new RosterError(
+      firstRow === ''
         ? 'it is empty'
-        : `no column says who a student is; the first row has ${JSON.stringify(shown)}`,
+        : `no column says who a student is; the first row has ${JSON.stringify(firstRow)}`,
       'name a column student, username, email or id in the first row',
     );
   }
@@ -59,16 +59,18 @@ export function readTable(text: string): Table {
 interface Candidate {
   readonly separator: Separator;
   readonly rows: readonly Row[];
-  /** Index of the row that would be the header, and how many of its words are known. */
-  readonly head: number;
-  readonly known: number;
-  /** Where the first row begins that cannot be read; `rows` are those above it. */
+  /** The index of the best header row, and the number of known column names in it. */
+  readonly headerIndex: number;
+  readonly knownHeaders: number;
+  /** The line of the first row that cannot be parsed. `rows` holds the rows above it. */
   readonly brokenLine?: number;
 }
 
-/** Of two separators that find the same header, one that reads the whole file is the better. */
-const weightOf = ({ known, rows, head, brokenLine }: Candidate) =>
-  known * 1000 + Math.min(999, rows[head]?.cells.length ?? 0) + (brokenLine ? 0 : 0.5);
+/** Ranks a separator. If two find the same header, the one that parses the whole file wins. */
+const scoreOf = ({ knownHeaders, rows, headerIndex, brokenLine }: Candidate) =>
+  knownHeaders * 1000 +
+  Math.min(999, rows[headerIndex]?.cells.length ?? 0) +
+  (brokenLine ? 0 : 0.5);
 
 function candidateOf(text: string, separator: Separator): Candidate {
   const rows: Row[] = [];
@@ -89,26 +91,32 @@ function candidateOf(text: string, separator: Separator): Candidate {
     if (!(error instanceof CsvError)) throw error;
     brokenLine = line;
   }
-  const counts = rows.slice(0, ABOVE_MAX).map(({ cells }) => knownIn(cells));
-  const known = Math.max(0, ...counts);
-  return { separator, rows, head: Math.max(0, counts.indexOf(known)), known, brokenLine };
+  const counts = rows.slice(0, HEADER_SEARCH_ROWS).map(({ cells }) => countKnownHeaders(cells));
+  const knownHeaders = Math.max(0, ...counts);
+  return {
+    separator,
+    rows,
+    headerIndex: Math.max(0, counts.indexOf(knownHeaders)),
+    knownHeaders,
+    brokenLine,
+  };
 }
 
-/** How many cells name a column that we know; none, unless one of them says who a student is. */
-function knownIn(cells: readonly string[]): number {
+/** Counts the known column names in a row. Returns 0 unless one of them identifies students. */
+function countKnownHeaders(cells: readonly string[]): number {
   const meanings = new Set(cells.flatMap((cell) => meaningOf(cell) ?? []));
-  return [...meanings].some((meaning) => meaning.isWho) ? meanings.size : 0;
+  return [...meanings].some((meaning) => meaning.identifiesStudent) ? meanings.size : 0;
 }
 
 const isFilled = ({ cells }: Row) => cells.some((cell) => cell !== '');
 
-function tableOf({ separator, rows, head }: Candidate): Table {
-  const names = rows[head]?.cells ?? [];
-  const below = rows.slice(head + 1).filter(isFilled);
+function tableOf({ separator, rows, headerIndex }: Candidate): Table {
+  const names = rows[headerIndex]?.cells ?? [];
+  const below = rows.slice(headerIndex + 1).filter(isFilled);
   const wide = below.find(({ cells }) => cells.slice(names.length).some((cell) => cell !== ''));
   if (wide !== undefined) {
     const cells = wide.cells.length;
-    throw new RosterProblem(
+    throw new RosterError(
       `line ${wide.line} has ${cells} cells, and the header only ${names.length}`,
       `put quotation marks around a value that holds one of the ${separatorName(separator)}`,
     );
@@ -128,6 +136,8 @@ function tableOf({ separator, rows, head }: Candidate): Table {
     separator,
     header,
     rows: below.map(({ line, cells }) => ({ line, cells: used.map((i) => cells[i] ?? '') })),
-    above: rows.slice(0, head).filter((row) => isFilled(row) && !row.cells[0]?.startsWith('sep=')),
+    above: rows
+      .slice(0, headerIndex)
+      .filter((row) => isFilled(row) && !row.cells[0]?.startsWith('sep=')),
   };
 }

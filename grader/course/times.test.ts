@@ -1,12 +1,12 @@
-/** Times as they are written, and what may depend on the part that a text leaves open. */
+/** Parsing of dates and times, and when an ambiguous time is rejected. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type RosterOptions, readRoster } from './roster.ts';
-import { instantOf, readingsOf, readTime } from './times.ts';
+import { instantOf, interpretationsOf, readTime } from './times.ts';
 
-const [BERLIN] = readingsOf({ zone: 'Europe/Berlin', order: 'day-first' });
+const [BERLIN] = interpretationsOf({ zone: 'Europe/Berlin', order: 'day-first' });
 
 describe('one instant, however it is written', () => {
   test.each([
@@ -35,16 +35,16 @@ describe('one instant, however it is written', () => {
     ['46358.0208333333'],
     ['46358,0208333333'],
   ])('%s', (text) => {
-    const written = readTime(text);
-    if ('problem' in written) throw new Error(written.problem);
-    expect(Math.trunc(instantOf(written, BERLIN!) / 1000)).toBe(
+    const parsed = readTime(text);
+    if ('problem' in parsed) throw new Error(parsed.problem);
+    expect(Math.trunc(instantOf(parsed, BERLIN!) / 1000)).toBe(
       Date.parse('2026-12-01T23:30:00Z') / 1000,
     );
   });
   test('24:00 is the end of a day', () => {
-    const written = readTime('2026-12-01T24:00:00Z');
-    if ('problem' in written) throw new Error(written.problem);
-    expect(instantOf(written, BERLIN!)).toBe(Date.parse('2026-12-02T00:00:00Z'));
+    const parsed = readTime('2026-12-01T24:00:00Z');
+    if ('problem' in parsed) throw new Error(parsed.problem);
+    expect(instantOf(parsed, BERLIN!)).toBe(Date.parse('2026-12-02T00:00:00Z'));
   });
 });
 
@@ -61,13 +61,13 @@ test.each([
   ['2026-12-01 23:59 XYZ', 'that is no date that could be read'],
 ])('%s: %s', (text, problem) => expect(readTime(text)).toEqual({ problem }));
 
-describe('what is open is refused only when lateness depends on it', () => {
+describe('an ambiguous time is rejected only if lateness depends on it', () => {
   let base: string;
   beforeEach(() => {
     base = mkdtempSync(join(tmpdir(), 'times-'));
   });
   afterEach(() => rmSync(base, { recursive: true, force: true }));
-  /** Who handed in late, in the words of the summary. */
+  /** The part of the summary that says who submitted late. */
   function lateness(cells: readonly string[], options: RosterOptions): string {
     const rows = cells.map((cell, i) => `s${i + 1};${cell}\n`);
     writeFileSync(join(base, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
@@ -105,8 +105,8 @@ describe('what is open is refused only when lateness depends on it', () => {
       '0 of 1 handed in late',
     ],
     ['due in the same unknown zone, but nobody has a time', [''], { due: '2026-12-01' }, ''],
-  ] as const)('%s', (_name, cells, options, told) => {
-    expect(lateness(cells, options)).toContain(told);
+  ] as const)('%s', (_name, cells, options, summary) => {
+    expect(lateness(cells, options)).toContain(summary);
   });
 
   test.each([

@@ -1,109 +1,114 @@
 /**
- * Dates and times as platforms, spreadsheets and people write them. Nothing is guessed: what a text leaves
- * open – day or month first, the time zone, the time of day, an hour that a clock change skips or
- * repeats – stays open, as several readings, and matters only if the readings lead to different results.
+ * Parses dates and times as platforms, spreadsheets and people write them, without guessing. A
+ * string may be ambiguous in the order of day and month, the time zone, the time of day, or an hour
+ * that daylight saving skips or repeats. All interpretations are kept, and the ambiguity matters
+ * only if they lead to different results.
  */
 import { Temporal } from 'temporal-polyfill';
 
 export type DateOrder = 'day-first' | 'month-first';
 
-/** One way to take everything that a text may leave open. */
-export interface Reading {
+/** One way to resolve every possible ambiguity. */
+export interface Interpretation {
   readonly order: DateOrder;
-  /** Of times that name none: `Europe/Berlin`, `+01:00`. */
+  /** The time zone of times that do not name one: `Europe/Berlin`, `+01:00`. */
   readonly zone: string;
-  /** When a date has no time of day. */
-  readonly edge: 'start' | 'end';
-  /** When a clock change skips or repeats an hour. */
-  readonly turn: 'earlier' | 'later';
+  /** Whether a date without a time means the start or the end of the day. */
+  readonly timeOfDay: 'start' | 'end';
+  /** Which instant is meant in an hour that daylight saving skips or repeats. */
+  readonly disambiguation: 'earlier' | 'later';
 }
-export type Open = keyof Reading;
+export type Ambiguity = keyof Interpretation;
 
-/** A point in time as written. */
-export interface WrittenTime {
+/** A parsed date and time, which may still be ambiguous. */
+export interface ParsedTime {
   readonly text: string;
   readonly year: number;
-  /** The two numbers of day and month, in the order of the text, unless `settled` says month and day. */
+  /** The day and the month, in the order that `order` states. */
   readonly numbers: readonly [number, number];
-  /** Open: the text itself does not say which is the day. */
+  /** `open` if the string does not show which number is the day. */
   readonly order: DateOrder | 'open';
-  /** Written with strokes or dashes, and one number can only be a day: so is the rest of its column. */
-  readonly shows?: DateOrder;
+  /** Set if the format allows both orders but the numbers only one. It applies to the column. */
+  readonly provenOrder?: DateOrder;
   readonly time?: { readonly hour: number; readonly minute: number; readonly second: number };
   readonly offset?: string;
-  /** A number of days since 1900, as a spreadsheet stores dates. */
+  /** The string was a spreadsheet's serial date: a number of days since 1900. */
   readonly isSerial?: true;
 }
 
-/** The first and the last clock on Earth. */
+/** The two extreme UTC offsets. */
 const ANY_ZONE = ['+14:00', '-12:00'];
 
-/** Every reading that is possible with what is known. */
-export function readingsOf({
+/** All interpretations that are consistent with the known zone and order. */
+export function interpretationsOf({
   zone,
   order,
 }: {
   readonly zone?: string | undefined;
   readonly order?: DateOrder | undefined;
-}): readonly Reading[] {
+}): readonly Interpretation[] {
   const orders = order ? [order] : (['day-first', 'month-first'] as const);
   const zones = zone ? [zone] : ANY_ZONE;
   return orders.flatMap((order) =>
     zones.flatMap((zone) =>
-      (['start', 'end'] as const).flatMap((edge) =>
-        (['earlier', 'later'] as const).map((turn) => ({ order, zone, edge, turn })),
+      (['start', 'end'] as const).flatMap((timeOfDay) =>
+        (['earlier', 'later'] as const).map((disambiguation) => ({
+          order,
+          zone,
+          timeOfDay,
+          disambiguation,
+        })),
       ),
     ),
   );
 }
 
 /** Milliseconds since 1970. */
-export function instantOf(written: WrittenTime, reading: Reading): number {
-  const { time, offset } = written;
-  const date = dateOf(written, reading.order);
-  const clock = time ?? (reading.edge === 'start' ? START : END);
+export function instantOf(parsed: ParsedTime, interpretation: Interpretation): number {
+  const { time, offset } = parsed;
+  const date = dateOf(parsed, interpretation.order);
+  const clock = time ?? (interpretation.timeOfDay === 'start' ? START : END);
   // The end of a day is often written as 24:00.
   const day = clock.hour === 24 ? date.add({ days: 1 }) : date;
-  const wall = day.toPlainDateTime({ ...clock, hour: clock.hour % 24 });
-  return wall.toZonedDateTime(offset ?? reading.zone, { disambiguation: reading.turn })
-    .epochMilliseconds;
+  const local = day.toPlainDateTime({ ...clock, hour: clock.hour % 24 });
+  return local.toZonedDateTime(offset ?? interpretation.zone, {
+    disambiguation: interpretation.disambiguation,
+  }).epochMilliseconds;
 }
 const START = { hour: 0, minute: 0, second: 0 };
 const END = { hour: 23, minute: 59, second: 59 };
 
 /** @throws {RangeError} when there is no such day */
-function dateOf({ year, numbers: [a, b], order: own }: WrittenTime, order: DateOrder) {
-  const isDayFirst = (own === 'open' ? order : own) === 'day-first';
+function dateOf({ year, numbers: [a, b], order: writtenOrder }: ParsedTime, order: DateOrder) {
+  const isDayFirst = (writtenOrder === 'open' ? order : writtenOrder) === 'day-first';
   const [day, month] = isDayFirst ? [a, b] : [b, a];
   return Temporal.PlainDate.from({ year, month, day }, { overflow: 'reject' });
 }
 
-/**
- * What makes the difference, when the results under these readings differ: two of them differ in that alone.
- */
-export function openIn(
-  readings: readonly Reading[],
+/** If the interpretations give different results, finds an aspect that alone changes the result. */
+export function decisiveAmbiguity(
+  interpretations: readonly Interpretation[],
   results: readonly unknown[],
-): Open | undefined {
+): Ambiguity | undefined {
   if (new Set(results).size < 2) return undefined;
-  const aspects = ['order', 'edge', 'zone', 'turn'] as const;
+  const aspects = ['order', 'timeOfDay', 'zone', 'disambiguation'] as const;
   return aspects.find((aspect) =>
-    readings.some((one, i) =>
-      readings.some(
-        (other, j) =>
+    interpretations.some((a, i) =>
+      interpretations.some(
+        (b, j) =>
           results[i] !== results[j] &&
-          aspects.every((same) => (same === aspect) === (one[same] !== other[same])),
+          aspects.every((same) => (same === aspect) === (a[same] !== b[same])),
       ),
     ),
   );
 }
 
-/** `2 December 2026, 00:30`: what a text was read as, in words that leave nothing open. */
-export function spelled(written: WrittenTime, reading: Reading): string {
-  const { day, month, year } = dateOf(written, reading.order);
+/** Formats a time unambiguously, as in `2 December 2026, 00:30`. */
+export function formatDate(parsed: ParsedTime, interpretation: Interpretation): string {
+  const { day, month, year } = dateOf(parsed, interpretation.order);
   const date = `${day} ${ENGLISH[month - 1]} ${year}`;
-  if (written.time === undefined) return date;
-  const { hour, minute } = written.time;
+  if (parsed.time === undefined) return date;
+  const { hour, minute } = parsed.time;
   return `${date}, ${[hour, minute].map((n) => String(n).padStart(2, '0')).join(':')}`;
 }
 
@@ -123,16 +128,16 @@ const TIME =
 const ZONE =
   /(?:^|\s)(?:(?:UTC|GMT)?\s?([+-])(\d{2}):?(\d{2})?|(Z|UTC|GMT|[ECMP][SD]T))(?=$|\s)(?:\s?\(.*\))?/i;
 const OFFSET_HOURS_MAX = 14;
-const AMERICAN = { E: 5, C: 6, M: 7, P: 8 } as const;
+const US_ZONE_HOURS = { E: 5, C: 6, M: 7, P: 8 } as const;
 
-/** What a text says, or why it is no point in time. */
-export function readTime(raw: string): WrittenTime | { readonly problem: string } {
+/** Parses a date with an optional time and zone, or says why the string is not one. */
+export function readTime(raw: string): ParsedTime | { readonly problem: string } {
   const text = raw.replace(/\s+/g, ' ').trim();
-  if (/^\d{5}([.,]\d+)?$/.test(text)) return serial(text);
+  if (/^\d{5}([.,]\d+)?$/.test(text)) return parseSerialDate(text);
   const time = TIME.exec(text);
   const head = time ? text.slice(0, time.index) : text;
   const tail = time ? text.slice(time.index + time[0].length) : '';
-  // A letter Z may follow the digits at once.
+  // A `Z` may directly follow the digits.
   const zone = ZONE.exec(tail.startsWith(' ') ? tail : ` ${tail}`);
   const rest = zone ? ` ${tail}`.replace(zone[0].trim(), ' ') : tail;
   const date = readDate(`${head} ${rest}`.replace(/\s+/g, ' ').trim());
@@ -141,25 +146,27 @@ export function readTime(raw: string): WrittenTime | { readonly problem: string 
   if (clock === null) return { problem: 'there is no such time of day' };
   if (Number(zone?.[2]) > OFFSET_HOURS_MAX || Number(zone?.[3]) > 59)
     return { problem: 'no time zone has this offset' };
-  const written = {
+  const parsed = {
     text,
     ...date,
     ...(clock ? { time: clock } : {}),
     ...(zone ? { offset: offsetOf(zone) } : {}),
   };
-  return settled(written);
+  return resolveOrder(parsed);
 }
 
-/** Numbers above 12 are days; the date must exist. */
-function settled(written: WrittenTime): WrittenTime | { readonly problem: string } {
-  const [a, b] = written.numbers;
-  const isOpen = written.order === 'open';
-  const order = isOpen ? orderOf(a, b) : written.order;
-  const shows = isOpen && order !== 'open' && a !== b ? { shows: order } : {};
-  const result = { ...written, order, ...shows };
+/** Resolves the order if a number exceeds 12, and checks that the date exists. */
+function resolveOrder(parsed: ParsedTime): ParsedTime | { readonly problem: string } {
+  const [a, b] = parsed.numbers;
+  const isAmbiguous = parsed.order === 'open';
+  const order = isAmbiguous ? orderOf(a, b) : parsed.order;
+  const provenOrder = isAmbiguous && order !== 'open' && a !== b ? { provenOrder: order } : {};
+  const result = { ...parsed, order, ...provenOrder };
   try {
-    for (const reading of order === 'open' ? (['day-first', 'month-first'] as const) : [order]) {
-      dateOf(result, reading);
+    for (const interpretation of order === 'open'
+      ? (['day-first', 'month-first'] as const)
+      : [order]) {
+      dateOf(result, interpretation);
     }
     return result;
   } catch {
@@ -167,11 +174,11 @@ function settled(written: WrittenTime): WrittenTime | { readonly problem: string
   }
 }
 
-const orderOf = (a: number, b: number): WrittenTime['order'] =>
+const orderOf = (a: number, b: number): ParsedTime['order'] =>
   a > 12 || a === b ? 'day-first' : b > 12 ? 'month-first' : 'open';
 
-/** 36526 is the first day of 2000. */
-function serial(text: string): WrittenTime | { readonly problem: string } {
+/** Parses a spreadsheet's serial date. 36526 is 1 January 2000. */
+function parseSerialDate(text: string): ParsedTime | { readonly problem: string } {
   const days = Number(text.replace(',', '.'));
   if (days < 36526 || days > 73050) return { problem: 'a spreadsheet would not mean a date by it' };
   const seconds = Math.round((days % 1) * 86_400);
@@ -183,7 +190,7 @@ function serial(text: string): WrittenTime | { readonly problem: string } {
   return { text, year, numbers: [day, month], order: 'day-first', ...time, isSerial: true };
 }
 
-/** Null for 25:00 and 13 pm. */
+/** Returns null for an invalid time, such as 25:00 or 13 pm. */
 function clockOf([, hours, minutes, seconds = '0', half]: RegExpExecArray) {
   const [hour, minute, second] = [Number(hours), Number(minutes), Number(seconds)];
   const isEnd = hour === 24 && minute === 0 && second === 0;
@@ -196,15 +203,15 @@ function clockOf([, hours, minutes, seconds = '0', half]: RegExpExecArray) {
 function offsetOf([, sign, hours, minutes = '00', name = '']: RegExpExecArray): string {
   if (sign) return `${sign}${hours}:${minutes}`;
   const [letter = '', season] = name.toUpperCase();
-  if (!(letter in AMERICAN) || name.length !== 3) return '+00:00';
-  const behind = AMERICAN[letter as keyof typeof AMERICAN] - (season === 'D' ? 1 : 0);
+  if (!(letter in US_ZONE_HOURS) || name.length !== 3) return '+00:00';
+  const behind = US_ZONE_HOURS[letter as keyof typeof US_ZONE_HOURS] - (season === 'D' ? 1 : 0);
   return `-0${behind}:00`;
 }
 
-type Date_ = Pick<WrittenTime, 'year' | 'numbers' | 'order'>;
+type DateFields = Pick<ParsedTime, 'year' | 'numbers' | 'order'>;
 
-function readDate(written: string): Date_ | { readonly problem: string } {
-  const text = written
+function readDate(parsed: string): DateFields | { readonly problem: string } {
+  const text = parsed
     .split(' ')
     .filter((word) => !FILLERS.has(word.toLowerCase()))
     .join(' ')
@@ -217,28 +224,28 @@ function readDate(written: string): Date_ | { readonly problem: string } {
   if (short) {
     const [, a, sign, b, years = ''] = short;
     const year = Number(years) + (years.length === 2 ? 2000 : 0);
-    // Points are written between day, month and year only; strokes and dashes in both orders.
+    // Dots imply day first. Slashes and dashes are used with both orders.
     return { year, numbers: pair(a, b), order: sign === '.' ? 'day-first' : 'open' };
   }
-  return readWords(text);
+  return readNamedMonth(text);
 }
 
 const pair = (a?: string, b?: string): [number, number] => [Number(a), Number(b)];
 
 const LANGUAGES = 'en de fr es it pt nl sv da nb pl fi'.split(' ');
 const ENGLISH = monthsIn('en', 'long');
-/** What may stand in a date and says nothing. */
+/** Filler words that may occur in a date. */
 const FILLERS = new Set('at um uhr a as om kl klo de of the le el den ore'.split(' '));
 
 /** `Friday, 4 December 2026`, `Dec 4, 2026`, `4. Dezember 2026`, `Tue Dec 1 2026`. */
-function readWords(text: string): Date_ | { readonly problem: string } {
-  const { months, weekdays } = names();
-  const tokens = plainWord(text).split(/[\s,./-]+/);
+function readNamedMonth(text: string): DateFields | { readonly problem: string } {
+  const { months, weekdays } = calendarNames();
+  const tokens = normalizeWord(text).split(/[\s,./-]+/);
   const numbers = tokens.flatMap((token) => /^(\d+)(st|nd|rd|th|er|º|ª)?$/.exec(token)?.[1] ?? []);
   const words = tokens.filter((token) => /^\p{L}/u.test(token) && !FILLERS.has(token));
-  const other = words.filter((word) => !weekdays.has(word));
-  // `mar` is Tuesday or March; with another month beside it, it is the day.
-  const named = (other.length > 0 ? other : words).map((word) => months.get(word));
+  const b = words.filter((word) => !weekdays.has(word));
+  // `mar` can be Tuesday or March. Next to another month name, it is the weekday.
+  const named = (b.length > 0 ? b : words).map((word) => months.get(word));
   const [month] = named;
   if (named.length !== 1 || month === undefined) {
     return { problem: 'that is no date that could be read' };
@@ -250,28 +257,28 @@ function readWords(text: string): Date_ | { readonly problem: string } {
   return { year: Number(year), numbers: [Number(day), month], order: 'day-first' };
 }
 
-const plainWord = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+const normalizeWord = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
 
-let known: { months: ReadonlyMap<string, number>; weekdays: ReadonlySet<string> } | undefined;
+let cachedNames: { months: ReadonlyMap<string, number>; weekdays: ReadonlySet<string> } | undefined;
 
 /** Months and weekdays in all languages, long and short. */
-function names() {
-  if (known) return known;
+function calendarNames() {
+  if (cachedNames) return cachedNames;
   const months = new Map<string, number>();
   const weekdays = new Set<string>();
   for (const language of LANGUAGES) {
     for (const style of ['long', 'short'] as const) {
-      const clean = (word: string) => plainWord(word).replace(/\.$/, '');
+      const clean = (word: string) => normalizeWord(word).replace(/\.$/, '');
       for (const [i, name] of monthsIn(language, style).entries()) months.set(clean(name), i + 1);
       const format = new Intl.DateTimeFormat(language, { weekday: style, timeZone: 'UTC' });
       for (let day = 1; day <= 7; day++) weekdays.add(clean(format.format(Date.UTC(2026, 0, day))));
     }
   }
-  known = { months, weekdays };
-  return known;
+  cachedNames = { months, weekdays };
+  return cachedNames;
 }
 
-/** As they stand beside a day: `4 grudnia`, not `grudzień`. */
+/** The month names as inflected in a date: Polish has `4 grudnia`, not `grudzień`. */
 function monthsIn(language: string, style: 'long' | 'short'): string[] {
   const format = new Intl.DateTimeFormat(language, {
     day: 'numeric',

@@ -1,28 +1,33 @@
-/** Why a student has no points, or not all that could be given, in one line for the instructor. */
+/** Explains to the instructor, in one line, why a student has no points or an undecided result. */
 import { withDetail } from '../report/detail.ts';
 import { plainLine } from '../results/plain.ts';
 import type { Report } from '../results/report.ts';
 import type { ResultLine } from './results.ts';
 
-/** Empty when there is nothing to explain: the submission was graded, and earned something. */
+/** Returns '' if there is nothing to explain: the submission was graded and earned points. */
 export function whyNot({ report, trouble }: ResultLine): string {
-  if (report === undefined) return onOneLine(trouble ?? 'not graded');
+  if (report === undefined) return flattenUsageMessage(trouble ?? 'not graded');
   const [problem] = report.problems;
   if (problem) return plainLine(`${problem.where}: ${problem.text}`);
-  return report.earned === 0 || report.verdict === 'undecided' ? plainLine(firstBad(report)) : '';
+  return report.earned === 0 || report.verdict === 'undecided'
+    ? plainLine(describeFirstFailure(report))
+    : '';
 }
 
-/** Messages for a terminal have what is allowed, and what to do, on lines of their own. */
-export function onOneLine(message: string): string {
+/**
+ * Puts the message of a UsageError on one line. It has to be parsed, because `results.jsonl` stores
+ * only the formatted message, with `allowed:` and `do:` on lines of their own.
+ */
+export function flattenUsageMessage(message: string): string {
   const [, what = message, allowed, todo] =
     /^(.*?)(?:\n\s*allowed: (.*?))?(?:\n\s*do: (.*))?$/s.exec(message) ?? [];
   const advice = todo === undefined ? '' : `; ${todo}`;
-  // Last, as it may be long.
+  // The allowed values come last, because the list may be long enough to be truncated.
   return plainLine(`${what}${advice}${allowed === undefined ? '' : `: ${allowed}`}`, 240);
 }
 
-/** The first scenario that was not passed, without what gives hidden seeds away. */
-function firstBad(report: Report): string {
+/** Describes the first scenario that did not pass, without revealing hidden seeds. */
+function describeFirstFailure(report: Report): string {
   const results = withDetail(report, 'rule').parts.flatMap(({ scenarios }) => scenarios);
   const wanted = report.verdict === 'undecided' ? 'undecided' : 'failed';
   const bad = results.find(({ verdict }) => verdict === wanted);

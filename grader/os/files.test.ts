@@ -31,7 +31,7 @@ it('makes the folder, replaces the text, and leaves nothing else behind', () => 
   expect(readdirSync(join(root, 'a', 'b'))).toEqual(['r.json']);
 });
 
-it('what an earlier crash left is not in the way', () => {
+it('leftovers of an earlier crash do not interfere', () => {
   writeWhole(file, 'one');
   mkdirSync(`${file}.${process.pid}`);
   writeFileSync(`${file}.1`, 'half');
@@ -50,7 +50,7 @@ it('permissions and links stay as they are', () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
 });
 
-it('what is no file is written to, not replaced', () => {
+it('a device is written to, not replaced', () => {
   writeWhole('/dev/null', 'text');
   expect(statSync('/dev/null').isCharacterDevice()).toBe(true);
 });
@@ -88,9 +88,9 @@ it.each([
   ['UTF-8 with a mark', Buffer.from('\ufeff{"a": "ä"}\n')],
   ['UTF-16 with a mark', Buffer.from('\ufeff{"a": "ä"}\n', 'utf16le')],
   ['UTF-16 without', Buffer.from('{"a": "ä"}\n', 'utf16le')],
-  ['UTF-16, the other way round', Buffer.from('\ufeff{"a": "ä"}\n', 'utf16le').swap16()],
-  ['lines of Windows', Buffer.from('{"a": "ä"}\r\n')],
-  ['lines of an old Mac', Buffer.from('{"a": "ä"}\r')],
+  ['big-endian UTF-16', Buffer.from('\ufeff{"a": "ä"}\n', 'utf16le').swap16()],
+  ['CRLF line ends', Buffer.from('{"a": "ä"}\r\n')],
+  ['CR line ends', Buffer.from('{"a": "ä"}\r')],
 ])('reads %s', (_, bytes) => {
   expect(textOf(bytes)).toBe('{"a": "ä"}\n');
 });

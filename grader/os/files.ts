@@ -1,6 +1,6 @@
 /**
- * Files that people keep. A write is whole or has not happened: a reader, a crash and a full disk find
- * the old text or the new one.
+ * Reads and writes users' files. Writes are atomic: a concurrent reader, a crash or a full disk
+ * finds either the old contents or the new.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -19,10 +19,10 @@ import { dirname, join } from 'node:path';
 import { detectUtf16 } from '../text/encoding.ts';
 
 /**
- * Replaces what `file` holds, and makes its folder when there is none. Permissions stay as they are, and
- * so does a link to the file.
+ * Atomically replaces the contents of `file`, creating its folder if needed. Permissions and
+ * symlinks to the file are preserved.
  *
- * @throws {Error} in one sentence that names the file
+ * @throws {Error} with one sentence that names the file
  */
 export function writeWhole(file: string, content: string | Uint8Array): void {
   try {
@@ -38,20 +38,20 @@ export function writeWhole(file: string, content: string | Uint8Array): void {
 function replace(file: string, content: string | Uint8Array, mode = 0o666): void {
   const folder = dirname(file);
   mkdirSync(folder, { recursive: true });
-  // A name of its own each time: whatever an earlier crash, or another user, left behind is not in the way.
-  const part = join(folder, `.${randomUUID()}.part`);
+  // A unique name avoids collisions with leftovers of a crash or of another user.
+  const temporary = join(folder, `.${randomUUID()}.part`);
   try {
-    writeFileSync(part, content, { flag: 'wx', flush: true, mode });
-    renameSync(part, file);
+    writeFileSync(temporary, content, { flag: 'wx', flush: true, mode });
+    renameSync(temporary, file);
   } catch (error) {
-    rmSync(part, { force: true });
+    rmSync(temporary, { force: true });
     throw error;
   }
-  keepNames(folder);
+  fsyncFolder(folder);
 }
 
-/** Has the new name of a file survive a power failure too, where the system can promise that. */
-function keepNames(folder: string): void {
+/** Makes a rename durable, on systems that can fsync a folder. */
+function fsyncFolder(folder: string): void {
   try {
     const handle = openSync(folder, 'r');
     try {
@@ -60,17 +60,17 @@ function keepNames(folder: string): void {
       closeSync(handle);
     }
   } catch {
-    // Windows, and some network drives, cannot; there the old name may come back, with the old text.
+    // Windows and some network drives cannot. There, a power failure may bring the old file back.
   }
 }
 
-/** `ENOSPC: no space left on device`, without the name of the part. */
+/** The reason alone, such as `ENOSPC: no space left on device`, without the temporary name. */
 const reasonOf = (error: unknown) => (error as Error).message.replace(/, \w+( '.*)?$/s, '');
 
-/** A text file as people and Windows save it. @throws {Error} as `readFileSync` does */
+/** Reads a text file with `decodeText`. @throws {Error} as `readFileSync` does */
 export const readText = (file: string): string => textOf(readFileSync(file));
 
-/** UTF-8 or UTF-16, with or without a byte-order mark; in what is returned, lines end with `\n`. */
+/** Decodes UTF-8 or UTF-16, with or without a byte-order mark, and normalises line ends to `\n`. */
 export function textOf(bytes: Uint8Array): string {
   const encoding = detectUtf16(bytes) ?? 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');

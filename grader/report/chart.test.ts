@@ -7,7 +7,7 @@ const chart = (rows: Chart['rows'], marks: Chart['marks'] = []): Chart => {
 };
 const row = (name: string, unit: string, values: readonly number[]) => ({ name, unit, values });
 
-test('each row is scaled to its own top, per cent to 100', () => {
+test('each row is scaled to its own maximum, per cent to 100', () => {
   const lines = chartLines(chart([row('up', '%', [100, 50, 0]), row('asked', '/s', [1, 2, 16])]));
   expect(lines).toEqual([
     'up     100 %  █▄_', //

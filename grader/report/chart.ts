@@ -13,18 +13,18 @@ type Row = Chart['rows'][number];
 
 const WIDTH = 78;
 const BARS = '▁▂▃▄▅▆▇█';
-/** So that zero can be told from a little. */
+/** Zero has its own symbol, to distinguish it from a small value. */
 const ZERO = '_';
 const MARKS = 'abcdefghijklmnopqrstuvwxyz';
 
 /** `137`, `0.25`, `12k`. */
-function short(value: number): string {
+function formatNumber(value: number): string {
   if (value >= 10_000) return `${Math.round(value / 1000)}k`;
   return value >= 10 || Number.isInteger(value) ? `${Math.round(value)}` : value.toFixed(2);
 }
 
-/** As many values as there are columns: each the mean of the values it stands for. */
-function squeezed(values: readonly number[], columns: number): number[] {
+/** Reduces the values to one for each column, by averaging. */
+function downsample(values: readonly number[], columns: number): number[] {
   return Array.from({ length: columns }, (_, column) => {
     const from = Math.floor((column * values.length) / columns);
     const to = Math.max(from + 1, Math.floor(((column + 1) * values.length) / columns));
@@ -43,17 +43,20 @@ function bars(values: readonly number[], max: number): string {
     .join('');
 }
 
-/** The chart in lines; none when nothing was measured. */
+/** Formats a chart. Returns no lines if nothing was measured. */
 export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): string[] {
   const count = rows[0]?.values.length ?? 0;
   if (count === 0) return [];
-  const topOf = ({ values, unit, scaledAs }: Row): number => {
+  const scaleMaxOf = ({ values, unit, scaledAs }: Row): number => {
     const other = rows.find(({ name }) => name === scaledAs);
-    if (other !== undefined) return topOf(other);
+    if (other !== undefined) return scaleMaxOf(other);
     return unit === '%' ? 100 : Math.max(...values);
   };
   const heads = rows.map((row) => {
-    return { name: row.name, top: `${short(topOf(row))}${row.unit === '' ? '' : ` ${row.unit}`}` };
+    return {
+      name: row.name,
+      top: `${formatNumber(scaleMaxOf(row))}${row.unit === '' ? '' : ` ${row.unit}`}`,
+    };
   });
   const nameColumns = Math.max(...heads.map(({ name }) => name.length)) + 2;
   const topColumns = Math.max(...heads.map(({ top }) => top.length)) + 2;
@@ -61,8 +64,8 @@ export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): stri
   const columns = Math.min(count, width - margin.length);
   const lines = rows.map((row, i) => {
     const { name = '', top = '' } = heads[i] ?? {};
-    const max = Math.max(topOf(row), Number.MIN_VALUE);
-    return `${name.padEnd(nameColumns)}${top.padEnd(topColumns)}${bars(squeezed(row.values, columns), max)}`;
+    const max = Math.max(scaleMaxOf(row), Number.MIN_VALUE);
+    return `${name.padEnd(nameColumns)}${top.padEnd(topColumns)}${bars(downsample(row.values, columns), max)}`;
   });
   const untilMs = count * everyMs;
   const named = marks.filter(({ atMs }) => atMs <= untilMs).slice(0, MARKS.length);
@@ -73,7 +76,7 @@ export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): stri
   ].map((line) => (line.length > width ? `${line.slice(0, width - 1)}…` : line));
 }
 
-/** `0 s      a   b         720 s`. Letters that would touch a time get a line of their own. */
+/** Formats the time axis. Marks that would touch a time label get a line of their own. */
 function axis(columns: number, untilMs: number, marks: Chart['marks']): string[] {
   const end = ` ${Math.round(untilMs / 1000)} s`;
   const times = `0 s${end.length > columns - 3 ? '' : end.padStart(columns - 3)}`;

@@ -1,14 +1,14 @@
 /**
- * How much a student gets to see of a failure. Courses that grade on hidden seeds want the verdict
- * without what gives the seed away; a grader that tells everything can be solved from its messages.
+ * Limits how much of a failure a student sees. Courses that grade with hidden seeds must not reveal
+ * the seed, and detailed messages would let students fit their code to the grader.
  */
 import type { Report, ScenarioResult } from '../results/report.ts';
 
-/** `full`: all. `rule`: the broken rule, no evidence, no seed. `none`: the kind of failure only. */
+/** `full`: everything. `rule`: the broken rule without evidence or seed. `none`: only the kind. */
 export const DETAILS = ['full', 'rule', 'none'] as const;
 export type Detail = (typeof DETAILS)[number];
 
-/** The Report with less detail; hidden scenarios get the least. Points and verdicts stay as they are. */
+/** Redacts a report. Hidden scenarios always get `none`. Points and verdicts are unchanged. */
 export function withDetail(report: Report, detail: Detail): Report {
   const parts = report.parts.map((part) => ({
     ...part,
@@ -18,11 +18,11 @@ export function withDetail(report: Report, detail: Detail): Report {
 }
 
 export function resultWithDetail(result: ScenarioResult, detail: Detail): ScenarioResult {
-  if (result.hidden) return withLess(result, 'none');
-  return detail === 'full' ? result : withLess(result, detail);
+  if (result.hidden) return redact(result, 'none');
+  return detail === 'full' ? result : redact(result, detail);
 }
 
-function withLess(result: ScenarioResult, detail: Exclude<Detail, 'full'>): ScenarioResult {
+function redact(result: ScenarioResult, detail: Exclude<Detail, 'full'>): ScenarioResult {
   // Notes and charts are measurements of one seed: they would give it away.
   const { firstBad, shrunk, notes, chart, ...rest } = result;
   if (firstBad === undefined) return rest;

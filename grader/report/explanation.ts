@@ -1,10 +1,10 @@
-/** The section of a report on `lab explain`, in words. */
+/** Formats the section of a report about `lab explain`. */
 
 import type { Explanation, WriteUp } from '../results/report.ts';
 import { plural } from '../results/text.ts';
 import type { Style } from './terminal.ts';
 
-/** Some lines below the points; none when nothing was explained or asked. */
+/** Formats the lines that follow the points: the questions, and the write-up if there is one. */
 export function explanationLines(
   lab: string,
   { questions, runs, problem, writeUp }: Explanation,
@@ -35,12 +35,14 @@ function writeUpLines(
 ): string[] {
   const wrong = claims.filter((claim) => claim.wrong !== '');
   const isDone = wrong.length === 0 && open.length === 0 && missing.length === 0;
-  const held = `${claims.length - wrong.length} of ${plural(claims.length, 'fact')} hold`;
-  const left = open.length === 0 ? '' : `, ${plural(open.length, 'line')} not filled in`;
-  const lines = [`${isDone ? green('✓') : ' '} ${`Account of ${run}`.padEnd(33)}${held}${left}`];
-  for (const { line, text, wrong: why } of wrong.slice(0, WRONG_SHOWN))
+  const factsText = `${claims.length - wrong.length} of ${plural(claims.length, 'fact')} hold`;
+  const openText = open.length === 0 ? '' : `, ${plural(open.length, 'line')} not filled in`;
+  const lines = [
+    `${isDone ? green('✓') : ' '} ${`Account of ${run}`.padEnd(33)}${factsText}${openText}`,
+  ];
+  for (const { line, text, wrong: why } of wrong.slice(0, WRONG_CLAIMS_MAX))
     lines.push(`  ${yellow('!')} line ${line}: ${text}: no, ${why}`);
   return lines;
 }
 
-const WRONG_SHOWN = 5;
+const WRONG_CLAIMS_MAX = 5;

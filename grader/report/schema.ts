@@ -1,8 +1,8 @@
 /**
- * The published shape of a Report, for whoever reads `lab grade --report json`: made into
- * `docs/report.schema.json` by `npm run docs`, and used to check reports that are read from files.
- * A new field of a Report is added here too, or the types do not fit; a field that changes its meaning,
- * or goes, makes a new `version`.
+ * The published schema of a Report, for readers of `lab grade --report json`. `npm run docs`
+ * generates `docs/report.schema.json` from it, and it validates reports that are read from files. A
+ * new field of Report must be added here too, or type checking fails. Removing a field or changing
+ * its meaning requires a new `version`.
  */
 import { z } from 'zod';
 import type { Report } from '../results/report.ts';
@@ -200,15 +200,15 @@ export const reportSchema = z.strictObject({
   verdict,
 });
 
-/** With no field optional: otherwise one that only one side has would go unnoticed. */
-type Whole<T> = T extends readonly (infer Item)[]
-  ? readonly Whole<Item>[]
+/** Makes all fields required. Otherwise an optional field on only one side would go unnoticed. */
+type DeepRequired<T> = T extends readonly (infer Item)[]
+  ? readonly DeepRequired<Item>[]
   : T extends object
-    ? { [Key in keyof T]-?: Whole<T[Key]> }
+    ? { [Key in keyof T]-?: DeepRequired<T[Key]> }
     : T;
-/** Neither may have what the other lacks. */
-type Same<A, B> = [A] extends [B] ? ([B] extends [A] ? true : false) : false;
-true satisfies Same<Whole<z.infer<typeof reportSchema>>, Whole<Report>>;
+/** True if the two types are assignable to each other. */
+type Equal<A, B> = [A] extends [B] ? ([B] extends [A] ? true : false) : false;
+true satisfies Equal<DeepRequired<z.infer<typeof reportSchema>>, DeepRequired<Report>>;
 
 /** JSON Schema, draft 2020-12. */
 export const reportJsonSchema = () => ({

@@ -1,6 +1,6 @@
 /**
- * A Report as text for a terminal of 80 columns. Pure: values in, lines out. Everything can be read
- * without colour; colour only repeats what marks and words say.
+ * Formats a Report for a terminal of 80 columns. All functions are pure. Everything is readable
+ * without colour, which only repeats what marks and words say.
  */
 
 import type { createColors } from 'picocolors';
@@ -21,7 +21,7 @@ export interface Style {
   readonly colours: ReturnType<typeof createColors>;
   /** How the command is called: `lab` or `npx lab`. */
   readonly command: string;
-  /** Added to replay commands: which submission it was, when it is not the student's. */
+  /** Arguments for replay commands that select the submission, if it is not the student's own. */
   readonly replayArguments?: string;
 }
 
@@ -34,14 +34,14 @@ const RIGHT_WIDTH = 17;
 
 const MARK = { passed: '✓', failed: '✗', undecided: '?' } as const;
 
-function paint(verdict: PartResult['verdict'], { colours }: Style): (text: string) => string {
+function colourOf(verdict: PartResult['verdict'], { colours }: Style): (text: string) => string {
   if (verdict === 'passed') return colours.green;
   if (verdict === 'failed') return colours.red;
   return colours.yellow;
 }
 
-/** What a verdict rests on; of a specification, on all its states. */
-function runsOf({ states, firstBad, seedsRun }: ScenarioResult): string {
+/** The failing seed or the number of seeds. A specification has no seeds. */
+function describeSeeds({ states, firstBad, seedsRun }: ScenarioResult): string {
   if (states !== undefined) return '';
   return firstBad ? `seed ${firstBad.seed}` : plural(seedsRun, 'seed');
 }
@@ -50,11 +50,11 @@ function runsOf({ states, firstBad, seedsRun }: ScenarioResult): string {
 export function resultLines(result: ScenarioResult, style: Style): string[] {
   const { verdict } = result;
   const title = wrap(result.title, WIDTH - TITLE_COLUMN - RIGHT_WIDTH - 1);
-  // A hunt is worth nothing.
+  // A hunt has no points.
   const points = (result.points > 0 ? `${result.earned}/${result.points}` : '').padStart(5);
-  const right = `${points}  ${runsOf(result)}`;
+  const right = `${points}  ${describeSeeds(result)}`;
   const first = (title[0] ?? '').padEnd(WIDTH - TITLE_COLUMN - RIGHT_WIDTH);
-  const mark = paint(verdict, style)(MARK[verdict]);
+  const mark = colourOf(verdict, style)(MARK[verdict]);
   const head = `${mark} ${style.colours.bold(result.id.padEnd(4))}${first}${right}`.trimEnd();
   const notes = (result.notes ?? [])
     .flatMap((line) =>
@@ -64,7 +64,7 @@ export function resultLines(result: ScenarioResult, style: Style): string[] {
   return [head, ...[...title.slice(1), ...notes].map((line) => ' '.repeat(TITLE_COLUMN) + line)];
 }
 
-/** The failing message: rule, evidence, story, a question, and a command to paste. */
+/** Formats a failure: rule, evidence, story, a question, and a command to paste. */
 export function failureLines(lab: string, result: ScenarioResult, style: Style): string[] {
   const { firstBad, shrunk } = result;
   const lines = resultLines(result, style);
@@ -121,7 +121,7 @@ const chartOf = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
 /** `412 events → 17, 34 operations and faults → 3; without n5, nothing lost by chance`. */
 export function shrunkWords(shrunk: Shrunk): string {
   const { plan, eventsBefore, eventsAfter, stepsBefore, stepsAfter } = shrunk;
-  // Fewer steps may take longer to fail: what grew did not make the run smaller.
+  // A plan with fewer steps may take more events to fail, so show only the counts that shrank.
   const counts = [
     eventsAfter < eventsBefore ? `${eventsBefore} events → ${eventsAfter}` : '',
     stepsAfter < stepsBefore ? `${stepsBefore} operations and faults → ${stepsAfter}` : '',
@@ -129,7 +129,7 @@ export function shrunkWords(shrunk: Shrunk): string {
   return [counts.filter(Boolean).join(', '), quietWords(plan)].filter(Boolean).join('; ');
 }
 
-/** Why a submission was not run. */
+/** Formats the build problems of a submission. */
 export function problemLines(problems: readonly BuildProblem[], style: Style): string[] {
   const { colours } = style;
   const lines = [`${colours.red('✗')} ${colours.bold('the submission does not build')}`];
@@ -156,14 +156,14 @@ export function summaryLines(report: Report, style: Style): string[] {
       part.verdict === 'blocked' ? `   not run: part ${part.blockedBy} earned nothing yet` : '';
     const title = `Part ${part.id}  ${part.title}`.slice(0, 32).padEnd(33);
     const points = `${part.earned}/${part.points}`.padStart(7);
-    return `${paint(part.verdict, style)(mark)} ${title}${points}${note}`;
+    return `${colourOf(part.verdict, style)(mark)} ${title}${points}${note}`;
   });
   const total = `${report.earned}/${report.points}`.padStart(7);
   lines.push(colours.bold(`  ${'Total'.padEnd(33)}${total}`));
   return lines;
 }
 
-/** The whole of a report at once: what streaming prints, in the order of the lab. */
+/** Formats a whole report: the same lines that streaming prints, in the order of the lab. */
 export function reportLines(report: Report, style: Style): string[] {
   if (report.problems.length > 0) return problemLines(report.problems, style);
   const lines: string[] = [];
@@ -177,7 +177,7 @@ export function reportLines(report: Report, style: Style): string[] {
   return [...lines, '', ...summaryLines(report, style)];
 }
 
-/** Events on as few lines as possible; a line breaks between events when it can. */
+/** Packs events into as few lines as possible, preferring to break between events. */
 function pack(events: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';

@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NAMES_ALLOWED } from '../bundler/names.ts';
 import { collect, LIMITS } from './collect.ts';
-import { readOwn } from './read.ts';
+import { readUntrusted } from './read.ts';
 
 let base: string;
 beforeEach(() => {
@@ -29,7 +29,7 @@ function put(name: string, text = ''): void {
   writeFileSync(inside(name), text);
 }
 const take = () => collect(join(base, 'from'), join(base, 'to'));
-/** What is said of a submission that is refused and leaves nothing behind. */
+/** Returns the problems of a rejected submission, and checks that nothing was copied. */
 function refusal(): string {
   const { problems, files } = take();
   expect([files, readdirSync(join(base, 'to'))]).toEqual([[], []]);
@@ -38,7 +38,7 @@ function refusal(): string {
 
 const leftOut = () => take().leftOut.map(({ name, why }) => `${name}: ${why}`);
 
-test('takes sources and texts, and leaves the rest where it is', () => {
+test('copies sources and documents, and nothing else', () => {
   for (const name of ['log/wal.ts', 'explain.json', 'notes.md']) put(name, name);
   const usual = ['.git/hooks/pre-commit', 'node_modules/faultlab/node.ts', 'package.json'];
   for (const name of [...usual, '__MACOSX/._raft.ts', '.DS_Store', 'Thumbs.db']) put(name);
@@ -65,7 +65,7 @@ test('what no lab can use is left out, and listed', () => {
   ]);
 });
 
-test('limits concern sources: texts take the room that is left', () => {
+test('sources have priority over documents within the limits', () => {
   for (let i = 0; i < LIMITS.files; i++) put(`a${i}.md`);
   const { files, problems } = take();
   expect(problems).toEqual([]);
@@ -88,7 +88,7 @@ test('a link to a file', () => {
   symlinkSync('/etc/passwd', inside('log.ts'));
   expect(refusal()).toBe('log.ts: the submission holds a link');
 });
-test('a link to a folder, and one in a circle', () => {
+test('a link to a folder, and a circular one', () => {
   symlinkSync('/etc', inside('etc'));
   symlinkSync('.', inside('loop'));
   expect(refusal()).toContain('loop: the submission holds a link');
@@ -138,10 +138,12 @@ test('the folder is a link, or lies behind one', () => {
 test('a folder that becomes a link after it was listed', () => {
   put('log/wal.ts', 'mine');
   put('../bob/wal.ts', 'not mine');
-  expect(readOwn(join(base, 'from'), 'log/wal.ts', 100)).toEqual({ contents: Buffer.from('mine') });
+  expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({
+    contents: Buffer.from('mine'),
+  });
   rmSync(inside('log'), { recursive: true });
   symlinkSync(join(base, 'bob'), inside('log'));
-  expect(readOwn(join(base, 'from'), 'log/wal.ts', 100)).toEqual({ unusable: 'a link' });
+  expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({ unusable: 'a link' });
 });
 test('names that differ in case only', () => {
   put('Raft.ts');

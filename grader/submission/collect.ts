@@ -1,8 +1,8 @@
 /**
- * Takes a submission in: copies what a lab can use into a folder of the grader's own, and nothing else.
- * Whoever wrote the folder may have put anything there. What no lab uses stays where it is, and is listed:
- * notes, pictures, a `node_modules`. What could fool the grader, or would be missed, is refused: links, pipes,
- * ten thousand sources. Nothing is ever run from there.
+ * Copies the usable files of an untrusted submission into a folder that the grader owns. Files that
+ * no lab uses, such as notes and pictures, are skipped and listed. Anything that could fool the
+ * grader, or leave it without a source file, rejects the submission: links, pipes, or ten thousand
+ * sources. Nothing is ever run from the original folder.
  */
 import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
@@ -10,24 +10,24 @@ import { basename, dirname, extname, join, resolve } from 'node:path';
 import { isPlainName, NAMES_ALLOWED } from '../bundler/names.ts';
 import { plainLine } from '../results/plain.ts';
 import type { BuildProblem } from '../results/report.ts';
-import { entriesIn, linkIn, readOwn } from './read.ts';
+import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
 
 export const LIMITS = {
   files: 200,
   fileBytes: 1024 * 1024,
   totalBytes: 8 * 1024 * 1024,
   depth: 8,
-  /** Entries of any kind that are looked at before giving up. */
+  /** The number of directory entries to look at before giving up. */
   entries: 50_000,
 } as const;
 
-/** What labs are made of: programs and specifications. The limits above concern these. */
+/** The extensions of programs and specifications. Exceeding a limit with these is an error. */
 const SOURCES = new Set(['.ts', '.tla', '.cfg']);
 export const isSource = (name: string) => SOURCES.has(extname(name));
-/** Texts about the work, which a lab may use: taken along as long as there is room. */
-const TEXTS = new Set(['.json', '.md']);
-/** Part of a project or a system, not of a submission: in nearly every folder, and not worth a word. */
-const USUAL = new Set([
+/** The extensions of documents that a lab may use. They are copied as far as the limits allow. */
+const DOCUMENTS = new Set(['.json', '.md']);
+/** Files of tools and operating systems. Nearly every folder has some, so they are not reported. */
+const IGNORED_NAMES = new Set([
   'node_modules',
   'dist',
   'package.json',
@@ -37,38 +37,38 @@ const USUAL = new Set([
   'Thumbs.db',
   'desktop.ini',
 ]);
-/** Nobody hands these in on purpose. */
-export const isUsual = (name: string) => name.startsWith('.') || USUAL.has(name);
+/** Whether a file is skipped silently, because nobody submits it on purpose. */
+export const isIgnored = (name: string) => name.startsWith('.') || IGNORED_NAMES.has(name);
 
 export interface LeftOut {
-  /** Relative to the submission, safe to be shown. */
+  /** The path relative to the submission, sanitised for display. */
   readonly name: string;
-  /** Comes after the name and a colon. */
+  /** The reason, worded to follow the name and a colon. */
   readonly why: string;
 }
 
-export interface Collected {
-  /** Why nothing was taken; empty when all is well. */
+export interface CollectResult {
+  /** Why the submission was rejected; empty if it was copied. */
   readonly problems: readonly BuildProblem[];
   /** Relative paths of what was copied, sorted. */
   readonly files: readonly string[];
-  /** What was not copied, besides what is {@link isUsual}. */
+  /** The files that were skipped, except those that {@link isIgnored} matches. */
   readonly leftOut: readonly LeftOut[];
-  /** SHA-256 over names and contents of what was copied, hex: two equal submissions are equal here. */
+  /** The hex SHA-256 of the names and contents of the copied files. */
   readonly hash: string;
 }
 
-interface Found {
+interface CollectedFile {
   readonly name: string;
   readonly contents: Buffer;
 }
 
-/** Copies the files of `folder` to `to`, which must be the grader's own and empty. */
-export function collect(folder: string, to: string): Collected {
-  const walk = new Walk(resolve(folder));
-  walk.all();
-  const files = walk.found.sort((a, b) => (a.name < b.name ? -1 : 1));
-  const { problems, leftOut } = walk;
+/** Copies the files of `folder` to `to`, which must be empty and owned by the grader. */
+export function collect(folder: string, to: string): CollectResult {
+  const collector = new Collector(resolve(folder));
+  collector.all();
+  const files = collector.found.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { problems, leftOut } = collector;
   if (problems.length > 0) return { problems, leftOut, files: [], hash: '' };
   const hash = createHash('sha256');
   for (const { name, contents } of files) {
@@ -80,13 +80,13 @@ export function collect(folder: string, to: string): Collected {
   return { problems, leftOut, files: files.map(({ name }) => name), hash: hash.digest('hex') };
 }
 
-class Walk {
-  readonly found: Found[] = [];
+class Collector {
+  readonly found: CollectedFile[] = [];
   readonly problems: BuildProblem[] = [];
   readonly leftOut: LeftOut[] = [];
   readonly #root: string;
   readonly #seen = new Map<string, string>();
-  readonly #texts: string[] = [];
+  readonly #documents: string[] = [];
   #entries = 0;
   #bytes = 0;
 
@@ -95,65 +95,65 @@ class Walk {
   }
 
   all(): void {
-    const link = linkIn(this.#root);
+    const link = firstLinkIn(this.#root);
     if (link !== undefined) {
       this.#refuse(basename(link), 'a link', 'Hand in the folder itself.');
       return;
     }
     this.#enter('', 0);
-    // Sources first: a text must not take their room.
-    for (const name of this.#texts) this.#take(name);
+    // Documents come last, so that they cannot use up the limits that sources need.
+    for (const name of this.#documents) this.#add(name);
   }
 
-  #enter(below: string, depth: number): undefined {
-    const entries = entriesIn(join(this.#root, below));
-    if (entries === undefined) return this.#refuse(below, 'a folder that cannot be read');
+  #enter(subfolder: string, depth: number): undefined {
+    const entries = entriesIn(join(this.#root, subfolder));
+    if (entries === undefined) return this.#refuse(subfolder, 'a folder that cannot be read');
     this.#entries += entries.length;
     if (this.#entries > LIMITS.entries) {
-      return this.#refuse(below, `more than ${LIMITS.entries} files and folders`);
+      return this.#refuse(subfolder, `more than ${LIMITS.entries} files and folders`);
     }
     for (const entry of entries) {
       if (this.problems.length >= 10) return;
-      if (!isUsual(entry.name)) {
-        this.#sort(below === '' ? entry.name : `${below}/${entry.name}`, entry, depth);
+      if (!isIgnored(entry.name)) {
+        this.#classify(subfolder === '' ? entry.name : `${subfolder}/${entry.name}`, entry, depth);
       }
     }
   }
 
-  #sort(name: string, entry: Dirent, depth: number): undefined {
+  #classify(name: string, entry: Dirent, depth: number): undefined {
     if (entry.isSymbolicLink()) return this.#refuse(name, 'a link', 'Hand in the file itself.');
-    const ending = extname(entry.name);
-    const isKnown = SOURCES.has(ending) || TEXTS.has(ending);
-    if (!entry.isDirectory() && !isKnown) return this.#leave(name, 'No lab uses such files.');
-    if (!isPlainName(entry.name)) return this.#leave(name, NAMES_ALLOWED);
+    const extension = extname(entry.name);
+    const isKnown = SOURCES.has(extension) || DOCUMENTS.has(extension);
+    if (!entry.isDirectory() && !isKnown) return this.#skip(name, 'No lab uses such files.');
+    if (!isPlainName(entry.name)) return this.#skip(name, NAMES_ALLOWED);
     if (entry.isDirectory()) return this.#enter(name, depth + 1);
-    if (!SOURCES.has(ending)) this.#texts.push(name);
+    if (!SOURCES.has(extension)) this.#documents.push(name);
     else if (depth > LIMITS.depth) this.#refuse(name, `folders deeper than ${LIMITS.depth}`);
-    else this.#take(name);
+    else this.#add(name);
   }
 
-  #take(name: string): undefined {
-    const without = (what: string) =>
-      isSource(name) ? this.#refuse(name, what) : this.#leave(name, what);
-    const twin = this.#seen.get(name.toLowerCase());
-    if (twin !== undefined) return without(`a name that differs from ${twin} in case only`);
+  #add(name: string): undefined {
+    const reject = (what: string) =>
+      isSource(name) ? this.#refuse(name, what) : this.#skip(name, what);
+    const sameName = this.#seen.get(name.toLowerCase());
+    if (sameName !== undefined) return reject(`a name that differs from ${sameName} in case only`);
     this.#seen.set(name.toLowerCase(), name);
-    if (this.found.length >= LIMITS.files) return without(`more than ${LIMITS.files} files`);
-    const read = readOwn(this.#root, name, LIMITS.fileBytes);
+    if (this.found.length >= LIMITS.files) return reject(`more than ${LIMITS.files} files`);
+    const read = readUntrusted(this.#root, name, LIMITS.fileBytes);
     if ('unusable' in read) {
       const isLink = read.unusable.endsWith('link');
       return isLink
         ? this.#refuse(name, read.unusable, 'Hand in the file itself.')
-        : without(read.unusable);
+        : reject(read.unusable);
     }
     if (this.#bytes + read.contents.length > LIMITS.totalBytes) {
-      return without(`more than ${LIMITS.totalBytes} bytes in all`);
+      return reject(`more than ${LIMITS.totalBytes} bytes in all`);
     }
     this.#bytes += read.contents.length;
     this.found.push({ name, contents: read.contents });
   }
 
-  #leave(name: string, why: string): undefined {
+  #skip(name: string, why: string): undefined {
     this.leftOut.push({ name: plainLine(name), why });
   }
 

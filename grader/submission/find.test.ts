@@ -32,7 +32,7 @@ function put(name: string, text = ''): void {
 const begin = (slug: string, name: string) =>
   cpSync(join(labFolder(slug), 'skeleton'), inside(name), { recursive: true });
 
-/** The files that a student writes, as our solution has them: nothing that the lab gives. */
+/** Copies the reference solution's version of the files that a student writes. */
 function solve(slug: string, name: string): void {
   const skeleton = join(labFolder(slug), 'skeleton');
   const { given } = labOf(slug);
@@ -45,7 +45,7 @@ function solve(slug: string, name: string): void {
   });
 }
 
-/** What is found, in words. */
+/** Summarises the result of a search. */
 function found(wanted?: string): string {
   const search = findSubmissions(join(base, 'ada'), labs, wanted ? labOf(wanted) : undefined);
   if (search.type !== 'found') return JSON.stringify(search);
@@ -53,13 +53,13 @@ function found(wanted?: string): string {
   return search.submissions.map(({ lab, folder }) => `${lab.slug} in ${at(folder)}`).join(', ');
 }
 
-describe('a lab is told by its files, whatever its folder is called', () => {
+describe('a lab is recognised by its files, whatever its folder is called', () => {
   test.each(labs.map(({ slug }) => slug))('%s', (slug) => {
     begin(slug, 'Submission 3/final');
     expect(found()).toBe(`${slug} in Submission 3/final`);
     rmSync(inside('Submission 3'), { recursive: true });
     solve(slug, 'Abgabe/ö');
-    // Written anew from the first line to the last, these two have the same form.
+    // Once they are completely rewritten, these two labs have the same files and exports.
     if (slug === 'postgres-wal-gap' || slug === 'postgres-split-brain') {
       expect(found()).toContain(slug);
     } else expect(found()).toBe(`${slug} in Abgabe/ö`);
@@ -88,7 +88,7 @@ test('of two folders with the same lab, none is chosen', () => {
   expect(found()).toBe('{"type":"twice","lab":"raft","folders":["raft","raft (copy)"]}');
 });
 
-test('a file that several labs have, with nothing of any, stays unclear until the lab is named', () => {
+test('an entry file that several labs share is ambiguous until the lab is named', () => {
   put('final/server.ts', 'export default class {}');
   expect(found()).toContain('{"type":"unclear","folder":"final","labs":["kv-server",');
   expect(found('kv-raft')).toBe('kv-raft in final');
@@ -101,7 +101,7 @@ test('the wanted lab is not taken for another one beside it', () => {
   expect(found('kv-raft')).toBe('kv-raft in work/kv-raft');
 });
 
-test('links are not followed; one in the name of a lab is for the taker to refuse', () => {
+test('links are not followed; one named after a lab is left for collect to reject', () => {
   mkdirSync(join(base, 'ada'));
   cpSync(join(labFolder('raft'), 'skeleton'), join(base, 'bob/work/raft'), { recursive: true });
   symlinkSync(join(base, 'bob/work'), inside('work'));

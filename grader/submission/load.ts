@@ -1,6 +1,6 @@
 /**
- * A submission as it is run: bundled with the given files of its lab, and with the submissions of other
- * labs that it is built on.
+ * Bundles a submission with the given files of its lab, and with the submissions of the labs that
+ * it builds on.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,15 +13,15 @@ import type { BuildProblem } from '../results/report.ts';
 import { readSpecification } from './specification.ts';
 
 export interface LoadChoice {
-  /** The submissions of other labs that this one is built on, when they are not beside it. */
+  /** The folders of the labs that this one builds on, if they are not next to it. */
   readonly uses?: Readonly<Record<string, string>>;
-  /** Replacements applied to the loaded files, for planted bugs. */
+  /** Text edits to apply to the loaded files, for mutants. */
   readonly edits?: readonly {
     readonly file: string;
     readonly find: string;
     readonly replace: string;
   }[];
-  /** Somebody else's code: see {@link LoadOptions.isApart}. */
+  /** Whether the code is untrusted, and must be bundled in isolation. See {@link LoadOptions}. */
   readonly isApart?: boolean;
 }
 
@@ -40,10 +40,10 @@ export async function loadSubmission(
     else absent.push(other);
   }
   if (absent.length > 0) {
-    // The whole list: to name only the rest would lose what is given already.
-    const stoodIn = new Set([...Object.keys(uses), ...absent.map((other) => other.slug)]);
-    const references = (lab.uses ?? []).filter((slug) => stoodIn.has(slug));
-    return { problems: absent.map((other) => missing(lab, other, references)) };
+    // The advice lists the labs that are already substituted too, or following it would drop them.
+    const substituted = new Set([...Object.keys(uses), ...absent.map((other) => other.slug)]);
+    const references = (lab.uses ?? []).filter((slug) => substituted.has(slug));
+    return { problems: absent.map((other) => missingLabProblem(lab, other, references)) };
   }
   const given = givenFiles(lab);
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
@@ -84,14 +84,16 @@ function givenFiles({ slug, given }: Pick<Lab, 'slug' | 'given'>): Record<string
   return Object.fromEntries(given.map((name) => [name, givenFile(slug, name)]));
 }
 
-function missing(lab: Lab, other: Lab, references: readonly string[]): BuildProblem {
+function missingLabProblem(lab: Lab, other: Lab, references: readonly string[]): BuildProblem {
   const first = `Do that lab first (lab start ${other.slug})`;
-  // What students get has no solutions, or few.
-  const hasThem = references.every((slug) => existsSync(solutionFolder(slug)));
+  // The students' copy of the course has few solutions or none.
+  const hasReferences = references.every((slug) => existsSync(solutionFolder(slug)));
   return {
     where: `../${other.slug}/${other.entry}`,
     text: `${lab.slug} is built on your ${other.slug}, which is missing`,
-    advice: hasThem ? `${first}, or give --with-reference ${references.join(',')}.` : `${first}.`,
+    advice: hasReferences
+      ? `${first}, or give --with-reference ${references.join(',')}.`
+      : `${first}.`,
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reads what a student controls. A name may be a link to somebody else's work, a pipe that never ends, or lead
- * to something else than a moment ago: what counts is the file that was opened.
+ * Reads files that a student controls. A path may be a symlink to another student's work or a pipe
+ * that never ends, and may change between two system calls. So all checks apply to the open file.
  */
 import {
   closeSync,
@@ -17,8 +17,8 @@ import { join, resolve, sep } from 'node:path';
 
 export type FileContents = { readonly contents: Buffer } | { readonly unusable: string };
 
-/** The file at `root/name`, when it is a regular one there and no larger than `bytesMax`. */
-export function readOwn(root: string, name: string, bytesMax: number): FileContents {
+/** Reads `root/name` if it is a regular file, not linked, and no larger than `bytesMax`. */
+export function readUntrusted(root: string, name: string, bytesMax: number): FileContents {
   const { O_RDONLY, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
   const path = join(root, name);
   let file: number;
@@ -32,8 +32,9 @@ export function readOwn(root: string, name: string, bytesMax: number): FileConte
     const { size, nlink, ino, dev } = fstatSync(file);
     if (!fstatSync(file).isFile()) return { unusable: 'something that is not a regular file' };
     if (nlink > 1) return { unusable: 'a hard link' };
-    // A folder on the way to it may have become a link since it was listed.
-    const now = linkIn(path) === undefined ? statSync(path, { throwIfNoEntry: false }) : undefined;
+    // A parent folder may have been replaced by a symlink since it was listed.
+    const now =
+      firstLinkIn(path) === undefined ? statSync(path, { throwIfNoEntry: false }) : undefined;
     if (now?.ino !== ino || now.dev !== dev) return { unusable: 'a link' };
     if (size > bytesMax) return { unusable: `${size} bytes; a file may have ${bytesMax}` };
     const contents = Buffer.alloc(size);
@@ -44,7 +45,7 @@ export function readOwn(root: string, name: string, bytesMax: number): FileConte
   }
 }
 
-/** What a folder holds, sorted by name; undefined when it cannot be read. */
+/** The entries of a folder, sorted by name; undefined if it cannot be read. */
 export function entriesIn(folder: string): readonly Dirent[] | undefined {
   try {
     const entries = readdirSync(folder, { withFileTypes: true });
@@ -55,10 +56,10 @@ export function entriesIn(folder: string): readonly Dirent[] | undefined {
 }
 
 /**
- * The first part of a full path that is a link. What lies directly in the root folder is the system's:
- * `/tmp` is a link on some.
+ * The first component of a path that is a symlink. Top-level entries are exempt, because `/tmp` is
+ * a symlink on some systems.
  */
-export function linkIn(path: string): string | undefined {
+export function firstLinkIn(path: string): string | undefined {
   const parts = resolve(path).split(sep);
   const above = parts.map((_, i) => parts.slice(0, i + 1).join(sep)).slice(2);
   return above.find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());

@@ -1,12 +1,12 @@
-/** A submission that is a specification: its files as they are, as there is nothing to bundle. */
+/** Loads a TLA+ submission. Its files are read as they are, since there is nothing to bundle. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { applyEdit, type Loaded, type LoadOptions } from '../bundler/load.ts';
 import { textOf } from '../os/files.ts';
 
-/** Modules have no folders. */
-const ENDINGS = new Set(['.tla', '.cfg']);
+/** The extensions that are read. TLA+ modules have no subfolders, so only the top level counts. */
+const EXTENSIONS = new Set(['.tla', '.cfg']);
 
 export function readSpecification(
   folder: string,
@@ -14,7 +14,7 @@ export function readSpecification(
   edits: NonNullable<LoadOptions['edits']>,
 ): Loaded {
   const own = readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isFile() && ENDINGS.has(extname(entry.name)))
+    .filter((entry) => entry.isFile() && EXTENSIONS.has(extname(entry.name)))
     .map(({ name }) => [name, join(folder, name)] as const);
   const files = Object.entries({ ...Object.fromEntries(own), ...given }).sort();
   const hash = createHash('sha256');

@@ -1,54 +1,55 @@
-/** A submission with the labs that it is built on, copied side by side for as long as it is graded. */
+/** Makes a temporary copy of a submission, next to copies of the labs that it builds on. */
 import { lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../lab/lab.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { collect, type LeftOut } from './collect.ts';
-import { withScratch } from './scratch.ts';
+import { withTempFolder } from './temp-folder.ts';
 
-export interface Taken {
-  /** The copy. */
+export interface SubmissionCopy {
+  /** The folder of the copy. */
   readonly folder: string;
   /** Copies of the submissions that it is built on, by lab. */
   readonly uses: Readonly<Record<string, string>>;
   readonly problems: readonly BuildProblem[];
-  /** What no lab can use, and was not copied. */
+  /** The files that were not copied because no lab can use them. */
   readonly leftOut: readonly LeftOut[];
   /** SHA-256 over all that was copied, hex. */
   readonly hash: string;
 }
 
 /**
- * Calls `use` with a copy of the submission in `folder`, and removes the copy whatever happens. `folder` is
- * a real path, as `findSubmissions` gives it: a link in it is refused.
- * `given` are folders that stand in for labs it is built on, such as our solutions; those are ours
- * and not copied. The others are looked for beside it.
+ * Calls `use` with a copy of the submission in `folder`, and always removes the copy afterwards.
+ *
+ * @param folder a real path, as `findSubmissions` returns it; a symlink in it is rejected
+ * @param references trusted folders, such as reference solutions, that stand in for labs that this
+ * one builds on. They are not copied. Other such labs are looked for next to `folder`.
  */
 export async function withTaken<T>(
   lab: Pick<Lab, 'slug' | 'uses'>,
   folder: string,
-  given: Readonly<Record<string, string>>,
-  use: (taken: Taken) => Promise<T>,
+  references: Readonly<Record<string, string>>,
+  use: (copy: SubmissionCopy) => Promise<T>,
 ): Promise<T> {
-  return withScratch(async (base) => {
+  return withTempFolder(async (base) => {
     const problems: BuildProblem[] = [];
     const leftOut: LeftOut[] = [];
     const hashes: string[] = [];
-    const take = (slug: string, from: string, prefix: string) => {
+    const copyLab = (slug: string, from: string, prefix: string) => {
       const to = join(base, slug);
       mkdirSync(to);
       const collected = collect(from, to);
       problems.push(...collected.problems);
-      leftOut.push(...collected.leftOut.map((one) => ({ ...one, name: prefix + one.name })));
+      leftOut.push(...collected.leftOut.map((file) => ({ ...file, name: prefix + file.name })));
       hashes.push(collected.hash);
       return to;
     };
-    const own = take(lab.slug, folder, '');
-    const uses: Record<string, string> = { ...given };
+    const own = copyLab(lab.slug, folder, '');
+    const uses: Record<string, string> = { ...references };
     for (const slug of lab.uses ?? []) {
       const beside = join(folder, '..', slug);
-      const isThere = lstatSync(beside, { throwIfNoEntry: false }) !== undefined;
-      if (uses[slug] === undefined && isThere) uses[slug] = take(slug, beside, `../${slug}/`);
+      const exists = lstatSync(beside, { throwIfNoEntry: false }) !== undefined;
+      if (uses[slug] === undefined && exists) uses[slug] = copyLab(slug, beside, `../${slug}/`);
     }
     return use({ folder: own, uses, problems, leftOut, hash: hashes.join('') });
   });

@@ -7,24 +7,35 @@ import {
   queue,
   type SetInput,
 } from '../models.ts';
-import { textOf } from '../value.ts';
+import { canonicalJson } from '../value.ts';
 import { HistoryError, type RawOperation } from './events.ts';
-import { frame, type Keyed, type ObjectKind, perKey, required, unknownKind } from './objects.ts';
+import {
+  commonFields,
+  type Keyed,
+  type ModelReader,
+  perKey,
+  required,
+  throwUnknownOperation,
+} from './objects.ts';
 
-/** An element as it is shown: a text without its quotes, unless it would look like something else. */
+/** Formats an element. A string loses its quotes unless it could be mistaken for another type. */
 function elementOf(value: unknown): string {
   const isWord = typeof value === 'string' && /^[a-z_][\w.-]*$/i.test(value);
   return isWord && value !== 'null' && value !== 'true' && value !== 'false'
     ? value
-    : textOf(value);
+    : canonicalJson(value);
 }
 
-/** Sums are exact: whoever counts further than that is refused. */
-export function counterKind(): ObjectKind<number, Keyed<CounterInput>, { readonly value: number }> {
-  let most = 0;
-  const whole = (raw: RawOperation, value: unknown): number => {
+/** Reads a counter. A history whose sum could exceed the safe integers is rejected. */
+export function counterReader(): ModelReader<
+  number,
+  Keyed<CounterInput>,
+  { readonly value: number }
+> {
+  let magnitudeSum = 0;
+  const requireInteger = (raw: RawOperation, value: unknown): number => {
     if (Number.isSafeInteger(value)) return value as number;
-    throw new HistoryError(raw.line, `${raw.f} ${textOf(value)}: expected a whole number`);
+    throw new HistoryError(raw.line, `${raw.f} ${canonicalJson(value)}: expected a whole number`);
   };
   return {
     model: perKey(counter),
@@ -32,23 +43,23 @@ export function counterKind(): ObjectKind<number, Keyed<CounterInput>, { readonl
       const { f, key } = raw;
       if (f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
-        const value = whole(raw, required(raw, 'answered'));
-        return { ...frame(raw), input: { kind: 'read', key }, output: { value } };
+        const value = requireInteger(raw, required(raw, 'answered'));
+        return { ...commonFields(raw), input: { kind: 'read', key }, output: { value } };
       }
-      const isUp = f === 'add' || f === 'increment' || f === 'inc';
-      if (!isUp && f !== 'decrement' && f !== 'dec')
-        return unknownKind(raw, ['read', 'add', 'increment', 'decrement']);
-      const by = whole(raw, f === 'add' ? required(raw, 'asked') : (raw.asked ?? 1));
-      most += Math.abs(by);
-      if (!Number.isSafeInteger(most))
+      const isIncrement = f === 'add' || f === 'increment' || f === 'inc';
+      if (!isIncrement && f !== 'decrement' && f !== 'dec')
+        return throwUnknownOperation(raw, ['read', 'add', 'increment', 'decrement']);
+      const by = requireInteger(raw, f === 'add' ? required(raw, 'asked') : (raw.asked ?? 1));
+      magnitudeSum += Math.abs(by);
+      if (!Number.isSafeInteger(magnitudeSum))
         throw new HistoryError(raw.line, 'the sum is too large to be exact');
-      return { ...frame(raw), input: { kind: 'add', key, by: isUp ? by : -by } };
+      return { ...commonFields(raw), input: { kind: 'add', key, by: isIncrement ? by : -by } };
     },
   };
 }
 
-/** Elements that are added, and reads of all of them, in any order. */
-export const setKind: ObjectKind<
+/** Reads a grow-only set. A read returns all elements, in any order. */
+export const setReader: ModelReader<
   readonly string[],
   Keyed<SetInput>,
   { readonly values: readonly string[] }
@@ -58,20 +69,25 @@ export const setKind: ObjectKind<
     const { f, key } = raw;
     if (f === 'add') {
       const value = elementOf(required(raw, 'asked'));
-      return { ...frame(raw), input: { kind: 'add', key, value } };
+      return { ...commonFields(raw), input: { kind: 'add', key, value } };
     }
-    if (f !== 'read') return unknownKind(raw, ['add', 'read']);
+    if (f !== 'read') return throwUnknownOperation(raw, ['add', 'read']);
     if (raw.outcome !== 'ok') return undefined;
-    const all = required(raw, 'answered') ?? [];
-    if (!Array.isArray(all))
-      throw new HistoryError(raw.line, `a set was read as ${textOf(all)}; expected its elements`);
-    const values = [...new Set(all.map(elementOf))];
-    return { ...frame(raw), input: { kind: 'read', key }, output: { values } };
+    const elements = required(raw, 'answered') ?? [];
+    if (!Array.isArray(elements))
+      throw new HistoryError(
+        raw.line,
+        `a set was read as ${canonicalJson(elements)}; expected its elements`,
+      );
+    const values = [...new Set(elements.map(elementOf))];
+    return { ...commonFields(raw), input: { kind: 'read', key }, output: { values } };
   },
 };
 
-/** First in, first out. A dequeue that failed took nothing; one that is answered with nil found it empty. */
-export const queueKind: ObjectKind<
+/**
+ * Reads a FIFO queue. A failed dequeue took nothing; one that returns nil found the queue empty.
+ */
+export const queueReader: ModelReader<
   readonly string[],
   Keyed<QueueInput>,
   { readonly value: string | null }
@@ -81,10 +97,10 @@ export const queueKind: ObjectKind<
     const { f, key } = raw;
     if (f === 'enqueue') {
       const value = elementOf(required(raw, 'asked'));
-      return { ...frame(raw), input: { kind: 'enqueue', key, value } };
+      return { ...commonFields(raw), input: { kind: 'enqueue', key, value } };
     }
-    if (f !== 'dequeue') return unknownKind(raw, ['enqueue', 'dequeue']);
-    const operation = { ...frame(raw), input: { kind: 'dequeue', key } } as const;
+    if (f !== 'dequeue') return throwUnknownOperation(raw, ['enqueue', 'dequeue']);
+    const operation = { ...commonFields(raw), input: { kind: 'dequeue', key } } as const;
     if (raw.outcome !== 'ok') return operation;
     const answer = required(raw, 'answered');
     return { ...operation, output: { value: answer === null ? null : elementOf(answer) } };

@@ -1,6 +1,6 @@
 /**
- * Files that something has damaged, at random but with fixed seeds: they are refused with the line, or no event of
- * them is lost. Nothing crashes, and nothing hangs.
+ * Fuzzes the readers with fixed seeds. A damaged file is either rejected with a line number or read
+ * without losing an event. No reader crashes or hangs.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -19,7 +19,7 @@ const EVENTS = [
   [1, 'ok', 'read', 3],
 ] as const;
 const edn = (value: unknown) => JSON.stringify(value).replaceAll(',', ' ').replace('null', 'nil');
-const own = (client: string, f: string, at: number) =>
+const nativeLine = (client: string, f: string, at: number) =>
   JSON.stringify({ client, f, asked: 1, answered: 1, outcome: 'ok', callAt: at, returnAt: at + 1 });
 
 const lines = (line: (event: (typeof EVENTS)[number]) => string) => EVENTS.map(line).join('\n');
@@ -31,10 +31,14 @@ const FILES: Readonly<Record<string, string>> = {
     ([p, type, f, v]) =>
       `INFO [10:06:45,022] worker ${p} - jepsen.util ${p}\t:${type}\t:${f}\t${edn(v)}`,
   ),
-  'JSON lines': [own('a', 'write', 1), own('b', 'read', 2), own('a', 'read', 3)].join('\n'),
+  'JSON lines': [
+    nativeLine('a', 'write', 1),
+    nativeLine('b', 'read', 2),
+    nativeLine('a', 'read', 3),
+  ].join('\n'),
 };
 
-/** How many beginnings and ends were understood. Any error but a refusal is thrown on. */
+/** Counts the invocations and completions that were read. Rethrows any error but a HistoryError. */
 function count(bytes: Buffer): number | 'refused' {
   try {
     const operations = readHistory(decodeHistory(bytes));
@@ -48,28 +52,28 @@ function count(bytes: Buffer): number | 'refused' {
 }
 
 const RUNS = { seed: 7, numRuns: 800 };
-/** Evenly spread, unlike random doubles. */
-const place = fc.integer({ min: 0, max: 9999 }).map((part) => part / 10_000);
+/** A fraction that is uniformly distributed, unlike fast-check's doubles. */
+const fraction = fc.integer({ min: 0, max: 9999 }).map((part) => part / 10_000);
 
-test.each(Object.entries(FILES))('%s with another character somewhere', (_, text) => {
+test.each(Object.entries(FILES))('%s with one character inserted or replaced', (_, text) => {
   const all = count(Buffer.from(text)) as number;
   expect(all).toBeGreaterThan(5);
-  // A remark may hide the rest of a line: that is what it is for.
+  // There is no semicolon here, because a comment rightly hides the rest of its line.
   const character = fc.constantFrom(...'{}[]()":,\\ 09-.abkorz\t\n\u0001é');
   fc.assert(
-    fc.property(place, character, fc.nat(1), (where, put, instead) => {
+    fc.property(fraction, character, fc.nat(1), (where, inserted, deleted) => {
       const at = Math.floor(where * text.length);
-      const damaged = text.slice(0, at) + put + text.slice(at + instead);
-      const left = count(Buffer.from(damaged));
-      if (left !== 'refused' && left < all)
-        throw new Error(`${left} events of ${all} are left of\n${damaged}`);
+      const damaged = text.slice(0, at) + inserted + text.slice(at + deleted);
+      const understood = count(Buffer.from(damaged));
+      if (understood !== 'refused' && understood < all)
+        throw new Error(`${understood} events of ${all} are left of\n${damaged}`);
     }),
     RUNS,
   );
 });
 
-test.each(Object.entries(FILES))('%s of any bytes, pieces and lengths', (_, text) => {
-  const piece = fc.tuple(place, place).map(([a, b]) => {
+test.each(Object.entries(FILES))('%s spliced with random bytes', (_, text) => {
+  const piece = fc.tuple(fraction, fraction).map(([a, b]) => {
     const [from, to] = [a, b].sort((x, y) => x - y) as [number, number];
     return Buffer.from(text.slice(from * text.length, to * text.length));
   });

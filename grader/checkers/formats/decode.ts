@@ -1,4 +1,4 @@
-/** The text of a file that holds a history, however it was saved. */
+/** Decodes the bytes of a history file, which may be gzipped and in any common encoding. */
 import { constants } from 'node:buffer';
 import { gunzipSync } from 'node:zlib';
 import iconv from 'iconv-lite';
@@ -8,7 +8,7 @@ import { HistoryError } from './events.ts';
 /** A binary file has a NUL character among this many at its start. */
 const SAMPLE_LENGTH = 4096;
 
-/** @throws {HistoryError} for what is no text */
+/** @throws {HistoryError} if the bytes are not text */
 export function decodeHistory(bytes: Buffer): string {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) return decodeHistory(unpack(bytes));
   if (bytes.length > constants.MAX_STRING_LENGTH) throw tooLarge(bytes.length);

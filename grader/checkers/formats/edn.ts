@@ -1,14 +1,15 @@
 /**
- * A reader of EDN (extensible data notation), as Jepsen writes it. Keywords and symbols become text
- * without the colon, nil becomes null, maps become objects, vectors, lists and sets arrays (a set in the order
- * of its texts, as it has none); integers that a double cannot hold become BigInt; tags are skipped.
+ * A parser for EDN (extensible data notation), as Jepsen writes it. Keywords and symbols become
+ * strings without the colon, nil becomes null, and maps become objects. Vectors, lists and sets
+ * become arrays; sets are sorted by canonical JSON. Integers that a double cannot hold become
+ * BigInt. Tags are skipped.
  */
-import { textOf } from '../value.ts';
-import { DEPTH_MAX, type Form, FormError } from './form.ts';
+import { canonicalJson } from '../value.ts';
+import { DEPTH_MAX, type Form, ParseError } from './form.ts';
 
-const SPACE = /[\s,]/;
+const WHITESPACE = /[\s,]/;
 const ATOM = /[^\s,()[\]{}";]*/y;
-const LETTERS = /[^"\\\n\r]*/y;
+const STRING_CHARS = /[^"\\\n\r]*/y;
 const CLOSING: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
 const ESCAPES: Readonly<Record<string, string>> = {
   n: '\n',
@@ -18,22 +19,22 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\\': '\\',
 };
 
-/** All forms of a text, one after the other. @throws {FormError} */
+/** Parses all top-level forms. @throws {ParseError} */
 export function readEdn(text: string): Form[] {
-  const reader = new Reader(text);
+  const reader = new EdnReader(text);
   const forms: Form[] = [];
   while (reader.skip()) forms.push({ line: reader.line, value: reader.read() });
   return forms;
 }
 
-/** The first form of a text, whatever follows it. @throws {FormError} */
+/** Parses the first form and ignores the rest. @throws {ParseError} */
 export function readEdnForm(text: string): unknown {
-  return new Reader(text).read();
+  return new EdnReader(text).read();
 }
 
-/** As `readEdn`, but of lists and vectors that are not inside of anything, each element. @throws {FormError} */
+/** Like `readEdn`, but flattens top-level lists and vectors. @throws {ParseError} */
 export function readEdnItems(text: string): Form[] {
-  const reader = new Reader(text);
+  const reader = new EdnReader(text);
   const forms: Form[] = [];
   while (reader.skip())
     if (!reader.readEach((form) => forms.push(form)))
@@ -41,7 +42,7 @@ export function readEdnItems(text: string): Form[] {
   return forms;
 }
 
-class Reader {
+class EdnReader {
   readonly #text: string;
   #at = 0;
   #depth = 0;
@@ -51,25 +52,25 @@ class Reader {
     this.#text = text;
   }
 
-  /** Goes on to the next form; false at the end. */
+  /** Skips whitespace and comments. Returns false at the end of the input. */
   skip(): boolean {
     for (; this.#at < this.#text.length; this.#at++) {
       const char = this.#text[this.#at] as string;
-      if (this.#isBreak()) this.line++;
+      if (this.#isLineBreak()) this.line++;
       else if (char === ';') {
-        while (this.#at + 1 < this.#text.length && !this.#isBreak(this.#at + 1)) this.#at++;
-      } else if (!SPACE.test(char)) return true;
+        while (this.#at + 1 < this.#text.length && !this.#isLineBreak(this.#at + 1)) this.#at++;
+      } else if (!WHITESPACE.test(char)) return true;
     }
     return false;
   }
 
   /** A line ends with LF, CRLF or CR. */
-  #isBreak(at = this.#at): boolean {
+  #isLineBreak(at = this.#at): boolean {
     const char = this.#text[at];
     return char === '\n' || (char === '\r' && this.#text[at + 1] !== '\n');
   }
 
-  /** The elements of the list or vector that begins here; false when there is none. */
+  /** Visits the elements of the list or vector that starts here. Returns false if none does. */
   readEach(each: (form: Form) => void): boolean {
     const open = this.#text[this.#at] as string;
     if (open !== '[' && open !== '(') return false;
@@ -79,7 +80,7 @@ class Reader {
 
   read(): unknown {
     if (this.#depth >= DEPTH_MAX)
-      throw new FormError(this.line, `a form is nested ${DEPTH_MAX} deep`);
+      throw new ParseError(this.line, `a form is nested ${DEPTH_MAX} deep`);
     this.#depth++;
     const value = this.#form();
     this.#depth--;
@@ -87,13 +88,13 @@ class Reader {
   }
 
   #form(): unknown {
-    if (!this.skip()) throw new FormError(this.line, 'the text ends inside a form');
+    if (!this.skip()) throw new ParseError(this.line, 'the text ends inside a form');
     const char = this.#text[this.#at] as string;
     if (char === '"') return this.#string();
     if (char in CLOSING) return this.#collection(char);
     if (char === '#') return this.#dispatch();
     if (char === ')' || char === ']' || char === '}') {
-      throw new FormError(this.line, `"${char}" closes nothing`);
+      throw new ParseError(this.line, `"${char}" closes nothing`);
     }
     return this.#atom();
   }
@@ -103,22 +104,22 @@ class Reader {
     const items: unknown[] = [];
     this.#items(open, CLOSING[open] as string, (item) => items.push(item));
     if (open !== '{') return items;
-    if (items.length % 2 === 1) throw new FormError(startLine, 'a map has a key without a value');
+    if (items.length % 2 === 1) throw new ParseError(startLine, 'a map has a key without a value');
     const pairs: [string, unknown][] = [];
     for (let i = 0; i < items.length; i += 2) {
       const key = items[i];
-      pairs.push([typeof key === 'string' ? key : textOf(key), items[i + 1]]);
+      pairs.push([typeof key === 'string' ? key : canonicalJson(key), items[i + 1]]);
     }
     return Object.fromEntries(pairs);
   }
 
-  /** `#{…}` is a set; `#_form` is nothing; `#tag form` is the form. */
+  /** `#{…}` is a set, `#_form` is discarded, and `#tag form` is read as the form. */
   #dispatch(): unknown {
     const next = this.#text[this.#at + 1];
     this.#at++;
     if (next === '{') {
       const items: [text: string, item: unknown][] = [];
-      this.#items('#{', '}', (item) => items.push([textOf(item), item]));
+      this.#items('#{', '}', (item) => items.push([canonicalJson(item), item]));
       return items.sort(([a], [b]) => (a < b ? -1 : 1)).map(([, item]) => item);
     }
     if (next === '_') {
@@ -134,7 +135,7 @@ class Reader {
     const startLine = this.line;
     this.#at++;
     for (;;) {
-      if (!this.skip()) throw new FormError(startLine, `"${open}" is not closed by "${close}"`);
+      if (!this.skip()) throw new ParseError(startLine, `"${open}" is not closed by "${close}"`);
       if (this.#text[this.#at] === close) break;
       // `#_form` may be the last thing in a collection.
       if (this.#text.startsWith('#_', this.#at)) {
@@ -152,20 +153,20 @@ class Reader {
     let value = '';
     const startLine = this.line;
     for (this.#at++; this.#at < this.#text.length; this.#at++) {
-      value += this.#match(LETTERS);
+      value += this.#match(STRING_CHARS);
       const char = this.#text[this.#at];
       if (char === '"') {
         this.#at++;
         return value;
       }
-      if (this.#isBreak()) this.line++;
+      if (this.#isLineBreak()) this.line++;
       if (char === '\\') value += this.#escape();
       else value += char ?? '';
     }
-    throw new FormError(startLine, 'a string is not closed by a quote');
+    throw new ParseError(startLine, 'a string is not closed by a quote');
   }
 
-  /** After a backslash; ends on its last letter. */
+  /** Reads an escape sequence, from the backslash up to its last character. */
   #escape(): string {
     const escaped = this.#text[++this.#at] ?? '';
     const code = this.#text.slice(this.#at + 1, this.#at + 5);
@@ -184,13 +185,14 @@ class Reader {
   #atom(): unknown {
     const start = this.#at;
     const word = this.#match(ATOM);
-    if (word === '') throw new FormError(this.line, `"${this.#text[start]}" does not begin a form`);
+    if (word === '')
+      throw new ParseError(this.line, `"${this.#text[start]}" does not begin a form`);
     if (word === 'nil') return null;
     if (word === 'true' || word === 'false') return word === 'true';
     if (/^[-+]?\d/.test(word)) {
       const number = Number(word.replace(/[MN]$/, ''));
-      const isWhole = /^[-+]?\d+N?$/.test(word);
-      if (isWhole && !Number.isSafeInteger(number)) return BigInt(word.replace(/^\+|N$/g, ''));
+      const isInteger = /^[-+]?\d+N?$/.test(word);
+      if (isInteger && !Number.isSafeInteger(number)) return BigInt(word.replace(/^\+|N$/g, ''));
       if (!Number.isNaN(number)) return number;
     }
     return word.startsWith(':') ? word.slice(1) : word;

@@ -1,44 +1,45 @@
 /**
- * Histories as logs of events, as Jepsen and Porcupine record them: an `invoke`, later an `ok`, `fail`
- * or `info` of the same process. Paired here, whatever object they act on.
+ * Histories as logs of events, as Jepsen and Porcupine record them: an `invoke`, and later an `ok`,
+ * `fail` or `info` of the same process. This module pairs the events into operations, independently
+ * of any model.
  */
 import type { Outcome } from '../history.ts';
 
 export interface LogEvent {
-  /** Its line in the file, counted from 1. */
+  /** The line in the file, counted from 1. */
   readonly line: number;
   readonly type: string;
-  /** Undefined when the file does not say. */
+  /** Undefined if the file names no process. */
   readonly process?: string;
-  /** What is done: `read`, `append`, `txn` … */
+  /** The function, as in Jepsen: `read`, `append`, `txn` … */
   readonly f: string;
   readonly value: unknown;
   readonly key?: unknown;
 }
 
-/** An operation whose values have not been given a meaning yet. */
+/** An operation as it was recorded, before a model interprets its values. */
 export interface RawOperation {
   readonly line: number;
   readonly client: string;
   readonly f: string;
-  /** Of which object: any value. */
+  /** The key of the object. It may be any value. */
   readonly key?: unknown;
-  /** What was asked. */
+  /** The value of the invocation. */
   readonly asked: unknown;
-  /** What came back; meaningful for `ok` only. */
+  /** The value of the completion; meaningful for `ok` only. */
   readonly answered: unknown;
   readonly outcome: Outcome;
   readonly callAt: number;
   readonly returnAt: number;
-  /** Times are those of a clock, not places among the events of the file. */
-  readonly isTimed?: true;
-  /** The file has only ends: `callAt` is the latest time by which it certainly had not begun. */
-  readonly isCallUnknown?: true;
-  /** The file does not say whose it was; `client` is a name for this operation alone. */
-  readonly isClientUnknown?: true;
+  /** The times are clock readings, not indices of events in the file. */
+  readonly hasTimestamps?: true;
+  /** The file has only completions, so `callAt` is just a lower bound of the call time. */
+  readonly lacksInvocation?: true;
+  /** The file names no process, so `client` is a name made up for this operation. */
+  readonly lacksProcess?: true;
 }
 
-/** A history that cannot be read: what, where, and what was expected. */
+/** A history that cannot be read. The message says what was found and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number;
@@ -52,16 +53,18 @@ export class HistoryError extends Error {
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 
 /**
- * Pairs events by process; time is the number of the event. After an `info` the operation stays open
- * for ever, as does one without an end. @throws {HistoryError}
+ * Pairs events by process, using the index of an event as its time. An operation that ends with
+ * `info`, or has no completion, is indeterminate.
+ *
+ * @throws {HistoryError}
  */
 export function pairEvents(events: readonly LogEvent[]): RawOperation[] {
-  const open = new Map<string, Call>();
+  const open = new Map<string, Invocation>();
   const done: RawOperation[] = [];
   for (const { type, line } of events)
     if (!TYPES.includes(type))
       throw new HistoryError(line, `the type is "${type}"; expected ${TYPES.join(', ')}`);
-  if (!events.some(({ type }) => type === 'invoke')) return onlyEnds(events);
+  if (!events.some(({ type }) => type === 'invoke')) return fromCompletionsOnly(events);
   for (const [at, event] of events.entries()) {
     const { type, process = 'p0', line } = event;
     const call = open.get(process);
@@ -74,7 +77,7 @@ export function pairEvents(events: readonly LogEvent[]): RawOperation[] {
       continue;
     }
     if (call === undefined) {
-      if (type === 'info') continue; // a remark of the test itself
+      if (type === 'info') continue; // a log message of the test, not an operation
       throw new HistoryError(
         line,
         `process ${process} ends (${type}) an operation that it never began`,
@@ -91,14 +94,14 @@ export function pairEvents(events: readonly LogEvent[]): RawOperation[] {
   return done.sort((a, b) => a.callAt - b.callAt);
 }
 
-interface Call {
+interface Invocation {
   readonly event: LogEvent;
   readonly client: string;
   readonly callAt: number;
 }
 
 function operationOf(
-  { event, client, callAt }: Call,
+  { event, client, callAt }: Invocation,
   end?: { readonly event: LogEvent; readonly at: number },
 ): RawOperation {
   const type = end?.event.type;
@@ -116,8 +119,11 @@ function operationOf(
   };
 }
 
-/** A process begins only after its last end; if the file names no processes, nothing is known. */
-function onlyEnds(events: readonly LogEvent[]): RawOperation[] {
+/**
+ * Handles a file without invocations. An operation was called after the previous completion of its
+ * process; if the file names no processes, nothing is known about calls.
+ */
+function fromCompletionsOnly(events: readonly LogEvent[]): RawOperation[] {
   const latest = new Map<string, number>();
   return events.map((event, at) => {
     const client = event.process ?? `unnamed ${at + 1}`;
@@ -125,6 +131,6 @@ function onlyEnds(events: readonly LogEvent[]): RawOperation[] {
     latest.set(client, at);
     const operation = operationOf({ event, client, callAt }, { event, at });
     const isNamed = event.process !== undefined;
-    return { ...operation, isCallUnknown: true, ...(isNamed ? {} : { isClientUnknown: true }) };
+    return { ...operation, lacksInvocation: true, ...(isNamed ? {} : { lacksProcess: true }) };
   });
 }

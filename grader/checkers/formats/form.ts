@@ -1,7 +1,7 @@
-/** What the readers of EDN and JSON share. */
+/** Types that the EDN and JSON parsers share. */
 
-/** A text that is not of its format, with its place. */
-export class FormError extends Error {
+/** A syntax error, with its line. */
+export class ParseError extends Error {
   override readonly name = 'FormError';
   readonly line: number;
 
@@ -17,5 +17,5 @@ export interface Form {
   readonly line: number;
 }
 
-/** Deeper than any history: readers of values may be recursive. */
+/** The nesting limit. It exceeds any real history, and keeps recursive code within the stack. */
 export const DEPTH_MAX = 500;

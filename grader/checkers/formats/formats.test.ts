@@ -1,8 +1,8 @@
-/** Each form in which people save histories is read alike, or refused with its line and cause. */
+/** Every supported format yields the same operations. Bad input is rejected with line and cause. */
 import { gzipSync } from 'node:zlib';
 import iconv from 'iconv-lite';
 import { describe, expect, test } from 'vitest';
-import { textOf } from '../value.ts';
+import { canonicalJson } from '../value.ts';
 import { decodeHistory } from './decode.ts';
 import { readEdn } from './edn.ts';
 import { readJsonItems } from './json.ts';
@@ -21,12 +21,12 @@ const EVENTS = [
 ].map(([process, type, f, value]) => ({ process, type, f, value }));
 const LOG = '0\t:invoke\t:write\t1\n1\t:invoke\t:read\tnil\n0\t:ok\t:write\t1\n1\t:ok\t:read\t1\n';
 
-/** Without the lines, which differ by format. */
+/** Reads a history without its line numbers, which differ by format. */
 const read = (text: string) => readHistory(text).map(({ line: _, ...rest }) => rest);
 
 test.each([
   ['a vector', `[${EDN}]`],
-  ['a list with remarks', `; a run\n(${EDN} #_{:type :nonsense})`],
+  ['a list with comments', `; a run\n(${EDN} #_{:type :nonsense})`],
   ['tagged maps', EDN.replaceAll('{', '#jepsen.history.Op{:index 3, ')],
   ['JSON lines', EVENTS.map((event) => JSON.stringify(event)).join('\n')],
   ['JSON in a list', JSON.stringify(EVENTS)],
@@ -43,29 +43,29 @@ test.each([
   ],
   ['the nemesis among clients', `${LOG}:nemesis\t:info\t:start\tnil\n`],
   ['an error after a value', LOG.replace(':read\t1', ':read\t1\t"no [" :x')],
-])('%s says the same as maps on lines', (_, text) => {
+])('%s yields the same operations as EDN maps', (_, text) => {
   expect(read(text)).toEqual(read(EDN));
 });
 
 test.each([
   ['with a byte-order mark', Buffer.from(`\ufeff${EDN}`)],
   ['in UTF-16', iconv.encode(EDN, 'utf-16le', { addBOM: true })],
-  ['in UTF-16, big end first', iconv.encode(EDN, 'utf-16be', { addBOM: true })],
-  ['in UTF-16 without a mark', iconv.encode(EDN, 'utf-16le', { addBOM: false })],
-  ['packed', gzipSync(EDN)],
-  ['with the line ends of Windows', Buffer.from(EDN.replaceAll('\n', '\r\n'))],
-  ['with those of old Macs', Buffer.from(EDN.replaceAll('\n', '\r'))],
+  ['in big-endian UTF-16', iconv.encode(EDN, 'utf-16be', { addBOM: true })],
+  ['in UTF-16 without a byte-order mark', iconv.encode(EDN, 'utf-16le', { addBOM: false })],
+  ['compressed with gzip', gzipSync(EDN)],
+  ['with CRLF line ends', Buffer.from(EDN.replaceAll('\n', '\r\n'))],
+  ['with CR line ends', Buffer.from(EDN.replaceAll('\n', '\r'))],
 ])('a file %s is read', (_, bytes) => {
   expect(readHistory(decodeHistory(bytes))).toEqual(readHistory(EDN));
 });
 
-test('what is no text is refused', () => {
+test('binary files are rejected', () => {
   expect(() => decodeHistory(Buffer.from('PK\u0003\u0004\0\0\0\u0001'))).toThrow('zip archive');
   expect(() => decodeHistory(Buffer.from([0x1f, 0x8b, 1]))).toThrow('cannot be unpacked');
   expect(() => decodeHistory(Buffer.from([1, 2, 3, 0, 9, 9, 9, 9]))).toThrow('not a text file');
 });
 
-test('lines are those of the file', () => {
+test('line numbers refer to the file', () => {
   const lines = (text: string) => readHistory(text).map(({ line }) => line);
   expect(lines(JSON.stringify(EVENTS, null, 2))).toEqual([2, 8]);
   expect(lines(`[\n\n${EDN}]`)).toEqual([3, 4]);
@@ -73,9 +73,9 @@ test('lines are those of the file', () => {
 
 describe('keys inside of values', () => {
   const events = (...all: string[]) =>
-    all.map((one, i) => `${i >> 1}\t:${i % 2 === 0 ? 'invoke' : 'ok'}\t${one}`).join('\n');
+    all.map((first, i) => `${i >> 1}\t:${i % 2 === 0 ? 'invoke' : 'ok'}\t${first}`).join('\n');
 
-  test('are taken out', () => {
+  test('are extracted', () => {
     const text = events(':write\t[7 1]', ':write\t[7 1]', ':read\t[8 nil]', ':read\t[8 [2 3]]');
     expect(readHistory(text).map(({ key, asked, answered }) => [key, asked, answered])).toEqual([
       [7, 1, 1],
@@ -83,7 +83,7 @@ describe('keys inside of values', () => {
     ]);
   });
 
-  test('are not seen where a register holds pairs, or is compared and set', () => {
+  test('are not confused with pair values or the arguments of a cas', () => {
     const pairs = events(':write\t[7 1]', ':write\t[7 1]', ':read\tnil', ':read\t[7 1]');
     const cas = events(':cas\t[7 1]', ':cas\t[7 1]');
     for (const text of [pairs, cas])
@@ -101,7 +101,7 @@ describe('keys inside of values', () => {
   });
 });
 
-test('only ends: an operation began after the last end of its process', () => {
+test('without invocations, a call follows the last completion of its process', () => {
   const ends = '0 :ok :write 1\n1 :ok :write 2\n0 :ok :write 3';
   expect(readHistory(ends).map(({ callAt, returnAt }) => [callAt, returnAt])).toEqual([
     [-1, 0],
@@ -124,14 +124,14 @@ test('integers are exact at any size, in EDN and in JSON', () => {
   const text = '[9007199254740993 -9007199254740993 "9007199254740993" 0.5 12]';
   const json = text.replaceAll(' ', ',');
   const [edn] = readEdn(text);
-  expect(textOf(edn?.value)).toBe(json);
-  expect(textOf(readJsonItems(`{"a":${json}}`)[0]?.value)).toBe(`{"a":${json}}`);
+  expect(canonicalJson(edn?.value)).toBe(json);
+  expect(canonicalJson(readJsonItems(`{"a":${json}}`)[0]?.value)).toBe(`{"a":${json}}`);
 });
 
 test('maps and sets have no order, and keys may have any name', () => {
-  const [one, two] = readEdn('{:b #{1 2}, :__proto__ 3} {"__proto__" 3, :b #{2 1}}');
-  expect(textOf(one?.value)).toBe('{"__proto__":3,"b":[1,2]}');
-  expect(textOf(two?.value)).toBe(textOf(one?.value));
+  const [first, second] = readEdn('{:b #{1 2}, :__proto__ 3} {"__proto__" 3, :b #{2 1}}');
+  expect(canonicalJson(first?.value)).toBe('{"__proto__":3,"b":[1,2]}');
+  expect(canonicalJson(second?.value)).toBe(canonicalJson(first?.value));
 });
 
 test.each([
@@ -139,10 +139,10 @@ test.each([
   ['a map of JSON that is cut off', JSON.stringify(EVENTS).slice(0, -20)],
   ['a vector that is cut off', `[${EDN}`],
   ['an event of a log that is not understood', `${LOG}p4 :ok :read 1 2`],
-  ['forms without end', `{:type ${'['.repeat(1e5)}`],
-  ['JSON without end', `{"type":${'['.repeat(1e5)}`],
-  ['an end of something else', EDN.replace(':ok, :f :write', ':ok, :f :read')],
-  ['a value of a log that is no EDN', '0 :invoke :read ]'],
+  ['EDN that is nested too deeply', `{:type ${'['.repeat(1e5)}`],
+  ['JSON that is nested too deeply', `{"type":${'['.repeat(1e5)}`],
+  ['a completion of another function', EDN.replace(':ok, :f :write', ':ok, :f :read')],
+  ['a value of a log that is not EDN', '0 :invoke :read ]'],
 ])('%s is refused', (_, text) => {
   expect(() => readHistory(text)).toThrowErrorMatchingSnapshot();
 });

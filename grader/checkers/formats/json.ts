@@ -1,12 +1,14 @@
-/** A reader of JSON that knows the line of each item, and keeps integers exact at any size. */
-import { DEPTH_MAX, type Form, FormError } from './form.ts';
+/** A JSON parser that reports the line of each item and keeps integers of any size exact. */
+import { DEPTH_MAX, type Form, ParseError } from './form.ts';
 
 const [NEWLINE, RETURN, QUOTE, BACKSLASH, COMMA] = [10, 13, 34, 92, 44];
 const [OPEN_LIST, CLOSE_LIST, OPEN_MAP, CLOSE_MAP] = [91, 93, 123, 125];
 
 /**
- * The items of a text: values one after the other, on a line each or on several, or the elements of lists
- * that are not inside of anything. @throws {FormError}
+ * Parses a sequence of top-level values, each on one or more lines. Top-level arrays are flattened
+ * into their elements.
+ *
+ * @throws {ParseError}
  */
 export function readJsonItems(text: string): Form[] {
   const items: Form[] = [];
@@ -25,7 +27,7 @@ export function readJsonItems(text: string): Form[] {
     if (depth === 0 && (char <= 32 || char === COMMA || char === CLOSE_LIST)) {
       finish(at);
       if (char === CLOSE_LIST) {
-        if (listLine === 0) throw new FormError(line, '"]" closes nothing');
+        if (listLine === 0) throw new ParseError(line, '"]" closes nothing');
         listLine = 0;
       }
     } else if (depth === 0 && start === -1 && char === OPEN_LIST && listLine === 0) {
@@ -35,17 +37,17 @@ export function readJsonItems(text: string): Form[] {
     if (isBreak) line++;
     if (char === QUOTE) {
       at = endOfString(text, at);
-      if (at === -1) throw new FormError(line, `${cut(text.slice(start))} is not JSON`);
+      if (at === -1) throw new ParseError(line, `${truncate(text.slice(start))} is not JSON`);
     } else if (start !== -1 && (char === OPEN_LIST || char === OPEN_MAP)) {
-      if (++depth > DEPTH_MAX) throw new FormError(line, `a value is nested ${depth} deep`);
+      if (++depth > DEPTH_MAX) throw new ParseError(line, `a value is nested ${depth} deep`);
     } else if (depth > 0 && (char === CLOSE_LIST || char === CLOSE_MAP)) {
       if (--depth === 0) finish(at + 1);
     }
   }
-  if (depth > 0) throw new FormError(startLine, `${cut(text.slice(start))} is not JSON`);
+  if (depth > 0) throw new ParseError(startLine, `${truncate(text.slice(start))} is not JSON`);
   finish(text.length);
   if (listLine > 0)
-    throw new FormError(listLine, 'the list is not closed by "]": is the file whole?');
+    throw new ParseError(listLine, 'the list is not closed by "]": is the file whole?');
   return items;
 }
 
@@ -63,23 +65,25 @@ function parse(part: string, line: number): unknown {
   try {
     return /\d{16}/.test(part) ? parseExactly(part) : JSON.parse(part);
   } catch {
-    throw new FormError(line, `${cut(part)} is not JSON`);
+    throw new ParseError(line, `${truncate(part)} is not JSON`);
   }
 }
 
-const BIG = '\u0000integer ';
+const BIGINT_MARKER = '\u0000integer ';
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g;
 
 /** Integers that a double cannot hold become BigInt. */
 function parseExactly(part: string): unknown {
   const marked = part.replace(TOKEN, (token) =>
     /^-?[1-9]\d*$/.test(token) && !Number.isSafeInteger(Number(token))
-      ? JSON.stringify(BIG + token)
+      ? JSON.stringify(BIGINT_MARKER + token)
       : token,
   );
   return JSON.parse(marked, (_, value: unknown) =>
-    typeof value === 'string' && value.startsWith(BIG) ? BigInt(value.slice(BIG.length)) : value,
+    typeof value === 'string' && value.startsWith(BIGINT_MARKER)
+      ? BigInt(value.slice(BIGINT_MARKER.length))
+      : value,
   );
 }
 
-const cut = (text: string) => (text.length > 60 ? `${text.slice(0, 59)}…` : text);
+const truncate = (text: string) => (text.length > 60 ? `${text.slice(0, 59)}…` : text);

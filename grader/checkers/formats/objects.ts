@@ -1,7 +1,7 @@
 /**
- * From recorded operations to those of a model: what `:f :cas :value [1 2]` means, and what a `:fail`
- * says. In most logs a failed operation did not happen; a failed compare-and-set in the etcd logs is
- * an observation: the register held something else.
+ * Converts recorded operations into operations of a model: it defines what `:f :cas :value [1 2]`
+ * and `:fail` mean. In most logs a failed operation did not happen. In Jepsen's etcd logs, a failed
+ * compare-and-set is an observation that the register held another value.
  */
 import type { Operation } from '../history.ts';
 import {
@@ -16,46 +16,46 @@ import {
   mutex,
   type RegisterInput,
 } from '../models.ts';
-import { textOf, Values } from '../value.ts';
+import { canonicalJson, ValueInterner } from '../value.ts';
 import { HistoryError, type RawOperation } from './events.ts';
 import { KeyNames } from './keys.ts';
 
-/** A model, and how recorded operations are read as operations of it. */
-export interface ObjectKind<State, Input, Output> {
+/** A model, with the conversion of recorded operations into its inputs and outputs. */
+export interface ModelReader<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
-  /** Undefined for an operation that says nothing. @throws {HistoryError} */
+  /** Returns undefined for an operation that constrains nothing. @throws {HistoryError} */
   read(raw: ObjectOperation): Operation<Input, Output> | undefined;
 }
 
-/** An operation on the object with this name; '' when there is only one. */
+/** A recorded operation with the name of its object, which is '' if there is only one. */
 export type ObjectOperation = RawOperation & { readonly key: string };
 
 /** The input of an operation on one of many objects. */
 export type Keyed<Input> = Input & { readonly key: string };
 
-/** Many objects instead of one, each judged by itself. */
+/** Lifts a model of one object to independent objects, one for each key. */
 export function perKey<State, Input, Output>(
   model: Model<State, Input, Output>,
 ): Model<State, Keyed<Input>, Output> {
   return { ...model, key: ({ key }) => key };
 }
 
-export function unknownKind(raw: RawOperation, known: readonly string[]): never {
+export function throwUnknownOperation(raw: RawOperation, known: readonly string[]): never {
   throw new HistoryError(raw.line, `the operation is "${raw.f}"; expected ${known.join(', ')}`);
 }
 
-export function frame(raw: RawOperation) {
+export function commonFields(raw: RawOperation) {
   const { client, outcome, callAt, returnAt, line } = raw;
   return { client, outcome, callAt, returnAt, line };
 }
 
 function pairOf(raw: RawOperation): [unknown, unknown] {
   if (Array.isArray(raw.asked) && raw.asked.length === 2) return [raw.asked[0], raw.asked[1]];
-  const shown = textOf(raw.asked);
-  throw new HistoryError(raw.line, `the value of a cas is ${shown}; expected [from, to]`);
+  const formatted = canonicalJson(raw.asked);
+  throw new HistoryError(raw.line, `the value of a cas is ${formatted}; expected [from, to]`);
 }
 
-/** What was written, or read: an operation without it would be taken for one of nil. */
+/** The value that was written or read. A missing value is an error, not nil. */
 export function required(raw: RawOperation, field: 'asked' | 'answered'): unknown {
   const value = raw[field];
   if (value !== undefined) return value;
@@ -64,19 +64,19 @@ export function required(raw: RawOperation, field: 'asked' | 'answered'): unknow
 
 type RegisterOutput = { readonly value: unknown } | { readonly done: boolean };
 
-/** Read, write and cas on one register. `failedCasSeen`: a failed cas saw another value. */
-export function registerKind({
+/** Reads `read`, `write` and `cas` on registers. */
+export function registerReader({
   initial,
-  failedCasSeen,
+  isFailedCasObserved,
 }: {
   readonly initial: unknown;
-  readonly failedCasSeen: boolean;
-}): ObjectKind<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput> {
-  const values = new Values();
+  readonly isFailedCasObserved: boolean;
+}): ModelReader<unknown, Keyed<RegisterInput<unknown>>, RegisterOutput> {
+  const values = new ValueInterner();
   return {
     model: perKey(casRegister<unknown>(values.of(initial))),
     read(raw) {
-      const base = frame(raw);
+      const base = commonFields(raw);
       const { key } = raw;
       if (raw.f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
@@ -87,10 +87,10 @@ export function registerKind({
         const value = values.of(required(raw, 'asked'));
         return { ...base, input: { kind: 'write', key, value }, output: { done: true } };
       }
-      if (raw.f !== 'cas') return unknownKind(raw, ['read', 'write', 'cas']);
+      if (raw.f !== 'cas') return throwUnknownOperation(raw, ['read', 'write', 'cas']);
       const [from, to] = pairOf(raw).map((value) => values.of(value));
       const input = { kind: 'cas', key, from, to } as const;
-      if (raw.outcome === 'fail' && failedCasSeen) {
+      if (raw.outcome === 'fail' && isFailedCasObserved) {
         return { ...base, outcome: 'ok', input, output: { done: false } };
       }
       return { ...base, input, output: { done: true } };
@@ -98,49 +98,50 @@ export function registerKind({
   };
 }
 
-/** Of a store of texts: what was never written is ''. */
-const textIn = (value: unknown): string =>
-  typeof value === 'string' ? value : value === null ? '' : textOf(value);
+/** A value of the `kv` model, in which a key that was never written holds ''. */
+const asString = (value: unknown): string =>
+  typeof value === 'string' ? value : value === null ? '' : canonicalJson(value);
 
-/** Get, put, append and cas on keys; `read` and `write`, as Maelstrom has it, are get and put. */
-export function kvKindFrom(initial: unknown): ObjectKind<string, KvInput, KvOutput> {
+/** Reads `get`, `put`, `append` and `cas`. Maelstrom's `read` and `write` mean get and put. */
+export function kvReaderFor(initial: unknown): ModelReader<string, KvInput, KvOutput> {
   return {
-    model: { ...kv, initial: textIn(initial) },
+    model: { ...kv, initial: asString(initial) },
     read(raw) {
-      const base = frame(raw);
+      const base = commonFields(raw);
       const { key, f } = raw;
       if (f === 'get' || f === 'read') {
         if (raw.outcome !== 'ok') return undefined;
-        const value = textIn(required(raw, 'answered'));
+        const value = asString(required(raw, 'answered'));
         return { ...base, input: { kind: 'get', key }, output: { value } };
       }
       if (f === 'put' || f === 'write' || f === 'append') {
-        const value = textIn(required(raw, 'asked'));
+        const value = asString(required(raw, 'asked'));
         return { ...base, input: { kind: f === 'append' ? f : 'put', key, value }, output: {} };
       }
-      if (f !== 'cas') return unknownKind(raw, ['get', 'put', 'append', 'cas']);
-      const [from, to] = pairOf(raw).map(textIn) as [string, string];
+      if (f !== 'cas') return throwUnknownOperation(raw, ['get', 'put', 'append', 'cas']);
+      const [from, to] = pairOf(raw).map(asString) as [string, string];
       return { ...base, input: { kind: 'cas', key, from, to }, output: { done: true } };
     },
   };
 }
 
-export const kvKind = kvKindFrom(null);
+export const kvReader = kvReaderFor(null);
 
-/** Acquire and release of locks without owners. */
-export const mutexKind: ObjectKind<string | null, Keyed<LockInput>, unknown> = {
+/** Reads `acquire` and `release` on locks without owners. */
+export const mutexReader: ModelReader<string | null, Keyed<LockInput>, unknown> = {
   model: perKey(mutex),
   read(raw) {
     const { f, key } = raw;
-    if (f !== 'acquire' && f !== 'release') return unknownKind(raw, ['acquire', 'release']);
-    return { ...frame(raw), input: { kind: f, key, owner: 'somebody' } };
+    if (f !== 'acquire' && f !== 'release')
+      return throwUnknownOperation(raw, ['acquire', 'release']);
+    return { ...commonFields(raw), input: { kind: f, key, owner: 'somebody' } };
   },
 };
 
-/** Transactions `[[:read :x 1] [:write :y 2]]` on registers that begin at `initial`. */
-export function multiRegisterKind(
+/** Reads transactions such as `[[:read :x 1] [:write :y 2]]`. The registers start at `initial`. */
+export function multiRegisterReader(
   initial: Readonly<Record<string, unknown>>,
-): ObjectKind<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly unknown[]> {
+): ModelReader<Readonly<Record<string, unknown>>, MultiRegisterInput, readonly unknown[]> {
   return {
     model: multiRegister(initial),
     read(raw) {
@@ -150,7 +151,7 @@ export function multiRegisterKind(
         unknown,
       ][];
       return {
-        ...frame(raw),
+        ...commonFields(raw),
         input: parts.map(([kind, key, value]) =>
           kind === 'read' ? { kind, key } : { kind: 'write', key, value },
         ),
@@ -160,11 +161,13 @@ export function multiRegisterKind(
   };
 }
 
-/** The operations of a recorded history. @throws {HistoryError} */
+/** Converts a recorded history into operations of the reader's model. @throws {HistoryError} */
 export function readOperations<State, Input, Output>(
-  kind: ObjectKind<State, Input, Output>,
+  reader: ModelReader<State, Input, Output>,
   raw: readonly RawOperation[],
 ): Operation<Input, Output>[] {
   const names = new KeyNames();
-  return raw.flatMap((one) => kind.read({ ...one, key: names.of(one.key) }) ?? []);
+  return raw.flatMap(
+    (operation) => reader.read({ ...operation, key: names.of(operation.key) }) ?? [],
+  );
 }

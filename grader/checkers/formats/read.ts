@@ -1,12 +1,13 @@
 /**
- * Reads a recorded history, whoever recorded it: Jepsen's EDN or JSON (a vector, or one map after the other),
- * its logs, and our own JSON lines. The beginning of the text tells the format. What is understood only in part
- * is refused: a verdict on half a history would be wrong.
+ * Reads a recorded history in any supported format: Jepsen's EDN or JSON (a vector, or a sequence
+ * of maps), Jepsen's logs, or Faultlab's JSON lines. The format is detected from the start of the
+ * text. A file that is only partly understood is rejected, because a verdict on half a history
+ * would be wrong.
  */
-import { textOf } from '../value.ts';
+import { canonicalJson } from '../value.ts';
 import { readEdnItems } from './edn.ts';
 import { HistoryError, type LogEvent, pairEvents, type RawOperation } from './events.ts';
-import { FormError } from './form.ts';
+import { ParseError } from './form.ts';
 import { readJsonItems } from './json.ts';
 import { separateKeys } from './keys.ts';
 import { isLog, readLog } from './log.ts';
@@ -22,9 +23,10 @@ function readOperations(text: string): readonly RawOperation[] {
     .replace(/^(?:[\s,]+|;.*)+/, '')
     .slice(0, 200);
   if (start === '') throw new HistoryError(1, 'the file is empty; expected one operation per line');
-  const isList = /^[[(][\s,]*[\])]/.test(start);
+  const isEmptyList = /^[[(][\s,]*[\])]/.test(start);
   if (/^\[?\s*\{\s*"[^"]*"\s*:/.test(start)) return readJson(text);
-  if (isList || /^[[(]?\s*(#[\w./-]+\s*)?\{/.test(start)) return pairEvents(readJepsenEdn(text));
+  if (isEmptyList || /^[[(]?\s*(#[\w./-]+\s*)?\{/.test(start))
+    return pairEvents(readJepsenEdn(text));
   if (isLog(text)) return pairEvents(readLog(text));
   const line = (start.split('\n')[0] ?? '').slice(0, 60);
   throw new HistoryError(
@@ -37,24 +39,24 @@ function readJepsenEdn(text: string): LogEvent[] {
   return itemsOf(readEdnItems, text).flatMap(({ value, line }) => eventOf(value, line));
 }
 
-/** The items of a text; its reader's errors become ours. */
+/** Runs a parser, and converts its ParseError into a HistoryError. */
 function itemsOf<Item>(read: (text: string) => Item[], text: string): Item[] {
   try {
     return read(text);
   } catch (error) {
-    if (error instanceof FormError) throw new HistoryError(error.line, error.message);
+    if (error instanceof ParseError) throw new HistoryError(error.line, error.message);
     throw error;
   }
 }
 
-/** No event for what no client did, such as the nemesis. */
+/** Converts a map into an event. Maps of the nemesis yield none. */
 function eventOf(map: unknown, line: number): LogEvent[] {
   if (typeof map !== 'object' || map === null || Array.isArray(map)) {
-    throw new HistoryError(line, `${show(map)} is not a map with :type, :f and :value`);
+    throw new HistoryError(line, `${formatValue(map)} is not a map with :type, :f and :value`);
   }
   const { type, process, f = 'txn', value = null, key } = map as Record<string, unknown>;
   if (process === 'nemesis' || process === ':nemesis') return [];
-  if (typeof type !== 'string') throw new HistoryError(line, `${show(map)} has no :type`);
+  if (typeof type !== 'string') throw new HistoryError(line, `${formatValue(map)} has no :type`);
   return [
     {
       line,
@@ -71,41 +73,41 @@ function readJson(text: string): readonly RawOperation[] {
   const items = itemsOf(readJsonItems, text);
   const first = items[0]?.value;
   if (typeof first === 'object' && first !== null && 'callAt' in first) {
-    const since = typeof first.callAt === 'bigint' ? first.callAt : undefined;
-    return items.map(({ value, line }) => ownOperation(value, { line, since }));
+    const epoch = typeof first.callAt === 'bigint' ? first.callAt : undefined;
+    return items.map(({ value, line }) => nativeOperationOf(value, { line, epoch }));
   }
   return pairEvents(items.flatMap(({ value, line }) => eventOf(value, line)));
 }
 
 /**
- * Our JSON lines, one operation per line: `client`, `f`, `key` (if any), `asked`, `answered`, `outcome`
- * (`ok`, `fail` or `unknown`), `callAt`, `returnAt` (null while unknown). Times that a double cannot hold, such
- * as nanoseconds since 1970, are counted from `since`, the first of them.
+ * Converts one of Faultlab's JSON lines: `client`, `f`, `key` (optional), `asked`, `answered`,
+ * `outcome` (`ok`, `fail` or `unknown`), `callAt`, and `returnAt` (null if unknown). Times that a
+ * double cannot hold, such as nanoseconds since 1970, become relative to `epoch`, the first one.
  */
-function ownOperation(
+function nativeOperationOf(
   map: unknown,
-  { line, since }: { readonly line: number; readonly since: bigint | undefined },
+  { line, epoch }: { readonly line: number; readonly epoch: bigint | undefined },
 ): RawOperation {
   const fields = (map ?? {}) as Record<string, unknown>;
   const { client, f, key, asked, answered, outcome } = fields;
   const time = (value: unknown) =>
-    since !== undefined && (typeof value === 'bigint' || Number.isSafeInteger(value))
-      ? Number(BigInt(value as bigint | number) - since)
+    epoch !== undefined && (typeof value === 'bigint' || Number.isSafeInteger(value))
+      ? Number(BigInt(value as bigint | number) - epoch)
       : value;
   const [callAt, returnAt] = [time(fields.callAt), time(fields.returnAt)];
-  const demand = (holds: boolean, name: string, value: unknown, expected: string) => {
-    if (holds) return;
-    throw new HistoryError(line, `"${name}" is ${show(value)}; expected ${expected}`);
+  const expectField = (isValid: boolean, name: string, value: unknown, expected: string) => {
+    if (isValid) return;
+    throw new HistoryError(line, `"${name}" is ${formatValue(value)}; expected ${expected}`);
   };
-  demand(typeof client === 'string', 'client', client, 'a string');
-  demand(typeof f === 'string', 'f', f, 'what was done, such as "get"');
+  expectField(typeof client === 'string', 'client', client, 'a string');
+  expectField(typeof f === 'string', 'f', f, 'what was done, such as "get"');
   const outcomes = ['ok', 'fail', 'unknown'];
-  demand(outcomes.includes(outcome as string), 'outcome', outcome, outcomes.join(', '));
-  demand(typeof callAt === 'number', 'callAt', callAt, 'a number');
-  const isOpen = outcome === 'unknown';
-  demand(isOpen || typeof returnAt === 'number', 'returnAt', returnAt, 'a number');
-  demand(
-    isOpen || (returnAt as number) >= (callAt as number),
+  expectField(outcomes.includes(outcome as string), 'outcome', outcome, outcomes.join(', '));
+  expectField(typeof callAt === 'number', 'callAt', callAt, 'a number');
+  const isIndeterminate = outcome === 'unknown';
+  expectField(isIndeterminate || typeof returnAt === 'number', 'returnAt', returnAt, 'a number');
+  expectField(
+    isIndeterminate || (returnAt as number) >= (callAt as number),
     'returnAt',
     returnAt,
     `a number of at least callAt, ${callAt}`,
@@ -119,12 +121,12 @@ function ownOperation(
     answered,
     outcome: outcome as RawOperation['outcome'],
     callAt: callAt as number,
-    returnAt: isOpen ? Number.POSITIVE_INFINITY : (returnAt as number),
-    isTimed: true,
+    returnAt: isIndeterminate ? Number.POSITIVE_INFINITY : (returnAt as number),
+    hasTimestamps: true,
   };
 }
 
-function show(value: unknown): string {
-  const text = typeof value === 'string' ? value : textOf(value);
+function formatValue(value: unknown): string {
+  const text = typeof value === 'string' ? value : canonicalJson(value);
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }

@@ -1,12 +1,12 @@
 /**
- * From recorded operations to transactions: Jepsen's `[[:append 3 1] [:r 4 nil]]`, and single reads and
- * writes of keys, which are transactions of one micro-operation.
+ * Converts recorded operations into transactions such as Jepsen's `[[:append 3 1] [:r 4 nil]]`. A
+ * single read or write of a key becomes a transaction of one micro-operation.
  */
 import type { MicroOperation, Transaction, TransactionHistory } from '../transactions/columns.ts';
-import { isPlain, textOf, Values } from '../value.ts';
+import { canonicalJson, isPrimitive, ValueInterner } from '../value.ts';
 import { HistoryError, type RawOperation } from './events.ts';
 
-/** How histories spell a micro-operation. */
+/** Maps the names that histories use for micro-operations to ours. */
 const NAMES: Readonly<Record<string, string>> = {
   r: 'r',
   read: 'r',
@@ -17,13 +17,16 @@ const NAMES: Readonly<Record<string, string>> = {
   append: 'append',
 };
 
-/** @param values makes keys and values comparable, also with those from elsewhere. @throws {HistoryError} */
+/**
+ * @param values interns keys and values; pass one to compare them with values from elsewhere
+ * @throws {HistoryError}
+ */
 export function readTransactions(
   history: readonly RawOperation[],
-  values = new Values(),
+  values = new ValueInterner(),
 ): TransactionHistory {
-  const raw = history.map((one) => (isNamedOtherwise(one) ? { ...one, f: 'txn' } : one));
-  const reader = new Reader(values, isOfLists(raw));
+  const raw = history.map((op) => (isUnlabelledTransaction(op) ? { ...op, f: 'txn' } : op));
+  const reader = new TransactionReader(values, isListAppend(raw));
   return raw.map((operation) => {
     const { client, outcome, callAt, returnAt, line } = operation;
     const input = reader.transaction(operation, operation.asked);
@@ -33,16 +36,16 @@ export function readTransactions(
   });
 }
 
-/** `:read [[:r 0 nil] [:r 1 nil]]`: some workloads, such as long-fork, name a transaction after what it does. */
-function isNamedOtherwise({ f, key, asked }: RawOperation): boolean {
+/** Some workloads, such as long-fork, label a transaction `:read` or `:write` instead of `:txn`. */
+function isUnlabelledTransaction({ f, key, asked }: RawOperation): boolean {
   if (!Object.hasOwn(NAMES, f) || key !== undefined || !Array.isArray(asked)) return false;
-  const isMicro = (one: unknown) =>
-    Array.isArray(one) && one.length === 3 && Object.hasOwn(NAMES, String(one[0]));
+  const isMicro = (value: unknown) =>
+    Array.isArray(value) && value.length === 3 && Object.hasOwn(NAMES, String(value[0]));
   return asked.length > 0 && asked.every(isMicro);
 }
 
-/** Whether a read returns a list of what was appended. Otherwise, a list is a value like others. */
-function isOfLists(raw: readonly RawOperation[]): boolean {
+/** Whether reads return lists of appended elements. Otherwise a list is an ordinary value. */
+function isListAppend(raw: readonly RawOperation[]): boolean {
   for (const { f, asked } of raw) {
     const names = f === 'txn' && Array.isArray(asked) ? asked.map((micro) => micro?.[0]) : [f];
     for (const name of names) {
@@ -53,32 +56,35 @@ function isOfLists(raw: readonly RawOperation[]): boolean {
   return true;
 }
 
-class Reader {
-  readonly #values: Values;
-  readonly #isOfLists: boolean;
+class TransactionReader {
+  readonly #values: ValueInterner;
+  readonly #isListAppend: boolean;
 
-  constructor(values: Values, isOfLists: boolean) {
+  constructor(values: ValueInterner, isListAppend: boolean) {
     this.#values = values;
-    this.#isOfLists = isOfLists;
+    this.#isListAppend = isListAppend;
   }
 
   transaction({ f, key, line }: RawOperation, value: unknown): Transaction {
     if (f !== 'txn') return [this.#micro(nameOf(f, line), key ?? 'register', value)];
     if (!Array.isArray(value)) {
-      const shown = value === undefined ? 'missing' : textOf(value);
-      throw new HistoryError(line, `a transaction is ${shown}; expected [[:r x nil] [:w x 1] …]`);
+      const formatted = value === undefined ? 'missing' : canonicalJson(value);
+      throw new HistoryError(
+        line,
+        `a transaction is ${formatted}; expected [[:r x nil] [:w x 1] …]`,
+      );
     }
     return value.map((micro) => {
       const isMicro = Array.isArray(micro) && micro.length >= 2 && micro.length <= 3;
       if (isMicro) return this.#micro(nameOf(String(micro[0]), line), micro[1], micro[2]);
       throw new HistoryError(
         line,
-        `a micro-operation is ${textOf(micro)}; expected [:r x nil] or [:w x 1]`,
+        `a micro-operation is ${canonicalJson(micro)}; expected [:r x nil] or [:w x 1]`,
       );
     });
   }
 
-  /** A write is answered by nothing, or by itself. */
+  /** The output of a transaction. A single write needs no value in its completion. */
   answer(operation: RawOperation, input: Transaction): Transaction {
     const { f, answered, line } = operation;
     if (f === 'txn') return this.transaction(operation, answered);
@@ -88,12 +94,12 @@ class Reader {
   }
 
   #micro(f: string, key: unknown, value: unknown): MicroOperation {
-    const scalar = (one: unknown) => this.#values.scalar(one);
+    const scalar = (item: unknown) => this.#values.scalar(item);
     const name = scalar(key);
-    if (!this.#isOfLists) return [f, name, this.#values.of(value)];
+    if (!this.#isListAppend) return [f, name, this.#values.of(value)];
     if (f === 'append') return [f, name, scalar(value)];
-    const isReady = !Array.isArray(value) || value.every(isPlain);
-    return [f, name, isReady ? (value ?? null) : value.map(scalar)];
+    const isComparable = !Array.isArray(value) || value.every(isPrimitive);
+    return [f, name, isComparable ? (value ?? null) : value.map(scalar)];
   }
 }
 

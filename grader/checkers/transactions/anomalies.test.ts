@@ -169,17 +169,21 @@ test('blind writes that no search can order are undecided, with advice', () => {
 });
 
 describe('malformed histories are refused, with the line and what was expected', () => {
-  const one = (output: unknown, input: unknown = output) =>
+  const singleTransaction = (output: unknown, input: unknown = output) =>
     [{ client: 'a', input, output, outcome: 'ok', callAt: 1, returnAt: 2, line: 12 }] as never;
   test.each([
-    ['no list of micro-operations', checkListAppend, one(7)],
-    ['a micro-operation of another kind', checkListAppend, one([['w', 'x', 1]])],
-    ['an append of nothing', checkListAppend, one([['append', 'x', null]])],
-    ['a read of no list', checkListAppend, one([['r', 'x', 3]])],
-    ['an answer to another question', checkListAppend, one([['r', 'x', []]], [['r', 'y', null]])],
+    ['a transaction that is not a list', checkListAppend, singleTransaction(7)],
+    ['a micro-operation of another kind', checkListAppend, singleTransaction([['w', 'x', 1]])],
+    ['an append of null', checkListAppend, singleTransaction([['append', 'x', null]])],
+    ['a read that returns no list', checkListAppend, singleTransaction([['r', 'x', 3]])],
+    [
+      'an output that does not match its input',
+      checkListAppend,
+      singleTransaction([['r', 'x', []]], [['r', 'y', null]]),
+    ],
     ['a value appended twice', checkListAppend, parse('a append x 1\nb append x 1', true)],
     ['a value written twice', checkRwRegister, parse('a w x 1\nb w x 1', false)],
-    ['a read of a list as a register', checkRwRegister, one([['r', 'x', [1]]])],
+    ['a read of a list as a register', checkRwRegister, singleTransaction([['r', 'x', [1]]])],
   ])('%s', (_, check, history) => {
     expect(() => check(history)).toThrowErrorMatchingSnapshot();
   });

@@ -1,24 +1,25 @@
 /**
- * Checks histories of transactions against the isolation levels of `levels.ts`. One pass finds every
- * level that is ruled out, and which of the others hold for certain and which are undecided.
+ * Checks transaction histories against the isolation levels of `levels.ts`. One pass determines
+ * which levels are ruled out, which are proven to hold, and which are undecided.
  */
-import { columnsOf, MalformedHistory, type TransactionHistory } from './columns.ts';
-import { keepsSnapshots, withListsOrdered, withRegistersOrdered } from './completion.ts';
-import { findCycles } from './cycles.ts';
+
 import {
   type Anomaly,
+  type AnomalyInstance,
+  AnomalyLog,
   type Dependencies,
-  Findings,
-  type Name,
-  type Occurrence,
-} from './findings.ts';
+  type NameOf,
+} from './anomaly-log.ts';
+import { addClientOrder } from './client-order.ts';
+import { columnsOf, MalformedHistory, type TransactionHistory } from './columns.ts';
+import { findCycles } from './cycles.ts';
 import { Edges, graphOf, REALTIME, SESSION } from './graph.ts';
 import {
+  anomaliesForbiddenBy,
   type ClientOrder,
-  forbidden,
-  included,
   LEVELS,
   type Level,
+  levelsImpliedBy,
   ORDERS,
   strongest,
   suffixed,
@@ -26,18 +27,22 @@ import {
   weakestForbidding,
 } from './levels.ts';
 import { type ListDependencies, listDependencies } from './list-append.ts';
-import { addClientOrder } from './order.ts';
 import { registerDependencies } from './rw-register.ts';
 import { hasSerialOrder, SERIAL_STEPS_MAX } from './serial.ts';
+import {
+  satisfiesSnapshotIsolation,
+  withListsOrdered,
+  withRegistersOrdered,
+} from './version-order.ts';
 
 export { LEVELS, type Level, MalformedHistory, type TransactionHistory };
 
 export interface TransactionOptions {
   /** The level that the system claims. Default: strict-serializable. */
   readonly level?: Level;
-  /** Edges to visit in search of short cycles to tell; no verdict depends on it. Default: 5,000,000. */
+  /** The edges to visit in search of short cycles. No verdict depends on it. Default: 5,000,000. */
   readonly stepsMax?: number;
-  /** Steps in search of an order of blind writes, before they stay undecided. Default: 50,000. */
+  /** The step limit of the search for an order of blind writes. Default: 50,000. */
   readonly orderStepsMax?: number;
   /** What a register holds before any write; no transaction may write it. Default: null. */
   readonly initial?: unknown;
@@ -45,23 +50,23 @@ export interface TransactionOptions {
 
 /**
  * - `ok`: there is an order of the transactions that `level` allows.
- * - `violated`: there is none; `anomalies` prove it.
- * - `undecided`: nothing was found against it, but not all that matters was observed; never a pass.
+ * - `violated`: there is none, as `anomalies` prove.
+ * - `undecided`: no anomaly was found, but too little was observed for a proof. Never a pass.
  */
 export type TransactionVerdict = 'ok' | 'violated' | 'undecided';
 
 export interface TransactionResult {
   readonly verdict: TransactionVerdict;
   readonly level: Level;
-  /** Transactions that took effect. */
+  /** The number of transactions that took effect. */
   readonly transactions: number;
   /** The weakest levels ruled out. */
   readonly ruledOut: readonly Level[];
   /** The strongest levels that hold for certain. */
   readonly holds: readonly Level[];
-  /** Levels that are neither, weakest first, and why. */
+  /** The levels that are neither ruled out nor proven, weakest first, and the reason. */
   readonly undecided: { readonly levels: readonly Level[]; readonly why: string };
-  /** Worst first: those that rule out the weakest levels. */
+  /** The anomalies, beginning with those that rule out the weakest levels. */
   readonly anomalies: readonly Anomaly[];
   readonly history: TransactionHistory;
 }
@@ -69,9 +74,10 @@ export interface TransactionResult {
 const STEPS_MAX = 5_000_000;
 
 /**
- * Transactions of `['append', key, value]` and `['r', key, list]`, each value appended to a key once.
- * Linear in the history, real time included. Exact for every level when at most one append to each
- * key was never read; otherwise snapshot isolation may be undecided.
+ * Checks transactions of `['append', key, value]` and `['r', key, list]`, where no value is
+ * appended to a key twice. Takes linear time, including real-time edges. The result is exact for
+ * every level if each key has at most one unread append; otherwise snapshot isolation may be
+ * undecided.
  *
  * @throws MalformedHistory naming the line
  */
@@ -80,33 +86,33 @@ export function checkListAppend(
   options: TransactionOptions = {},
 ): TransactionResult {
   const columns = columnsOf(history, 'append');
-  const findings = new Findings();
+  const anomalyLog = new AnomalyLog();
   const edges = new Edges(columns.count);
-  const lists = listDependencies(columns, edges, findings);
-  addClientOrder(edges, history, lists.counts);
-  search({ history, edges, dependencies: lists, findings, options });
-  const certain = (level: Level) => isCertain(level, lists, edges, findings);
+  const lists = listDependencies(columns, edges, anomalyLog);
+  addClientOrder(edges, history, lists.tookEffect);
+  addCycleAnomalies({ history, edges, dependencies: lists, anomalyLog, options });
+  const isProven = (level: Level) => holdsInSomeAppendOrder(level, lists, edges, anomalyLog);
   const why = `the order of appends that no read shows, such as those to ${[
     ...lists.unordered.keys(),
   ]
     .slice(0, 3)
     .map((k) => JSON.stringify(columns.keys[k]))
     .join(', ')}, is unknown; read every key once more at the end`;
-  return resultOf({ history, dependencies: lists, findings, options, certain, why });
+  return resultOf({ history, dependencies: lists, anomalyLog, options, isProven, why });
 }
 
-interface Checking {
+interface CheckContext {
   readonly history: TransactionHistory;
   readonly dependencies: Dependencies;
-  readonly findings: Findings;
+  readonly anomalyLog: AnomalyLog;
   readonly options: TransactionOptions;
 }
 
 /**
- * Transactions of `['w', key, value]` and `['r', key, value]`, each value written to a key once.
- * Exact for every level, and linear, real time included, when each
- * transaction reads a key before it writes it. Blind writes leave the order of versions open: a
- * bounded search may settle it; what it does not settle is undecided.
+ * Checks transactions of `['w', key, value]` and `['r', key, value]`, where no value is written to
+ * a key twice. If every transaction reads a key before it writes it, this is exact for every level
+ * and takes linear time, including real-time edges. Blind writes leave the version order unknown. A
+ * bounded search then tries to find one, and what it cannot settle is undecided.
  *
  * @throws MalformedHistory naming the line
  */
@@ -115,36 +121,43 @@ export function checkRwRegister(
   options: TransactionOptions = {},
 ): TransactionResult {
   const columns = columnsOf(history, 'w', options.initial);
-  const findings = new Findings();
+  const anomalyLog = new AnomalyLog();
   const edges = new Edges(columns.count);
-  const registers = registerDependencies(columns, edges, findings);
-  addClientOrder(edges, history, registers.counts);
-  search({ history, edges, dependencies: registers, findings, options });
+  const registers = registerDependencies(columns, edges, anomalyLog);
+  addClientOrder(edges, history, registers.tookEffect);
+  addCycleAnomalies({ history, edges, dependencies: registers, anomalyLog, options });
   const serial = new Map<ClientOrder, boolean>();
   const stepsMax = options.orderStepsMax ?? SERIAL_STEPS_MAX;
   if (registers.trees.size > 0)
     for (const order of ORDERS) {
-      if (isRuledOut(SERIAL[order], findings)) break;
-      const explained = hasSerialOrder(columns, registers.counts, order, stepsMax);
-      if (explained === 'no') findings.add(noOrder(order, history.length));
+      if (isRuledOut(SERIALIZABLE_LEVEL[order], anomalyLog)) break;
+      const explained = hasSerialOrder(columns, registers.tookEffect, order, stepsMax);
+      if (explained === 'no') anomalyLog.add(noOrder(order, history.length));
       serial.set(order, explained === 'yes');
     }
-  const certain = (level: Level): boolean => {
-    if (registers.trees.size === 0 || included('read-committed').includes(level)) return true;
-    if (ORDERS.some((o) => serial.get(o) && included(SERIAL[o]).includes(level))) return true;
-    if (level === 'repeatable-read' || level === SERIAL[orderOf(level)]) return false;
+  const isProven = (level: Level): boolean => {
+    if (registers.trees.size === 0 || levelsImpliedBy('read-committed').includes(level))
+      return true;
+    if (
+      ORDERS.some((op) => serial.get(op) && levelsImpliedBy(SERIALIZABLE_LEVEL[op]).includes(level))
+    )
+      return true;
+    if (level === 'repeatable-read' || level === SERIALIZABLE_LEVEL[orderOf(level)]) return false;
     const order = orderOf(level);
-    return keepsSnapshots(withRegistersOrdered(columns, registers, edges, order), order);
+    return satisfiesSnapshotIsolation(
+      withRegistersOrdered(columns, registers, edges, order),
+      order,
+    );
   };
   const open = [...registers.trees.keys()].slice(0, 3).map((k) => JSON.stringify(columns.keys[k]));
   const why =
     `the order of blind writes, such as those to ${open.join(', ')}, is unknown; ` +
     'let each transaction read a key before it writes it';
-  return resultOf({ history, dependencies: registers, findings, options, certain, why });
+  return resultOf({ history, dependencies: registers, anomalyLog, options, isProven, why });
 }
 
-function noOrder(order: ClientOrder, count: number): Occurrence {
-  const kept = {
+function noOrder(order: ClientOrder, count: number): AnomalyInstance {
+  const constraints = {
     none: '',
     session: ' that keep the order of each client',
     realtime: ' that keep the order of real time',
@@ -153,13 +166,19 @@ function noOrder(order: ClientOrder, count: number): Occurrence {
     name: suffixed('no-order', order),
     transactions: [],
     argument: () => [
-      `All orders of the ${count} transactions${kept[order]} were tried; none explains every read.`,
+      `All orders of the ${count} transactions${constraints[order]} were tried; none explains every read.`,
     ],
   };
 }
 
-function search({ history, edges, dependencies, findings, options }: Checking & { edges: Edges }) {
-  const explain = (from: number, to: number, kind: number, name: Name): string => {
+function addCycleAnomalies({
+  history,
+  edges,
+  dependencies,
+  anomalyLog,
+  options,
+}: CheckContext & { edges: Edges }) {
+  const explain = (from: number, to: number, kind: number, name: NameOf): string => {
     if (kind === SESSION) return `client ${history[from]!.client} ran ${name(to)} after it`;
     if (kind === REALTIME)
       return `it returned at ${history[from]!.returnAt}, before ${name(to)} was called at ${history[to]!.callAt}`;
@@ -169,64 +188,74 @@ function search({ history, edges, dependencies, findings, options }: Checking & 
     graph: graphOf(edges),
     transactions: history.length,
     dependencies,
-    findings,
+    anomalyLog,
     stepsMax: options.stepsMax ?? STEPS_MAX,
     explain,
   });
 }
 
 /**
- * Whether `level`, against which nothing was found, also holds in some order of the unread appends.
- * Without cycles any topological order of all edges will do. Read atomic and below forbid no cycles
- * with rw edges, so a topological order of the other edges will do. For the rest one order is tried.
+ * Whether `level`, which no anomaly rules out, holds for some order of the unread appends. In an
+ * acyclic graph any topological order works. Read atomic and weaker levels forbid no cycles with rw
+ * edges, so a topological order of the other edges works. For the rest, one order is tried.
  */
-function isCertain(level: Level, lists: ListDependencies, edges: Edges, findings: Findings) {
-  if (lists.unordered.size === 0 || included('read-atomic').includes(level)) return true;
+function holdsInSomeAppendOrder(
+  level: Level,
+  lists: ListDependencies,
+  edges: Edges,
+  anomalyLog: AnomalyLog,
+) {
+  if (lists.unordered.size === 0 || levelsImpliedBy('read-atomic').includes(level)) return true;
   const order = orderOf(level);
-  if (!isRuledOut(SERIAL[order], findings)) return true;
+  if (!isRuledOut(SERIALIZABLE_LEVEL[order], anomalyLog)) return true;
   return (
-    level !== 'repeatable-read' && keepsSnapshots(withListsOrdered(lists, edges, order), order)
+    level !== 'repeatable-read' &&
+    satisfiesSnapshotIsolation(withListsOrdered(lists, edges, order), order)
   );
 }
 
-const SERIAL = {
+const SERIALIZABLE_LEVEL = {
   none: 'serializable',
   session: 'strong-session-serializable',
   realtime: 'strict-serializable',
 } as const;
 
 function orderOf(level: Level): ClientOrder {
-  if (forbidden(level).includes('G0-realtime')) return 'realtime';
-  return forbidden(level).includes('G0-process') ? 'session' : 'none';
+  if (anomaliesForbiddenBy(level).includes('G0-realtime')) return 'realtime';
+  return anomaliesForbiddenBy(level).includes('G0-process') ? 'session' : 'none';
 }
 
-function isRuledOut(level: Level, findings: Findings): boolean {
-  return forbidden(level).some((name) => findings.has(name));
+function isRuledOut(level: Level, anomalyLog: AnomalyLog): boolean {
+  return anomaliesForbiddenBy(level).some((name) => anomalyLog.has(name));
 }
 
 function resultOf({
   history,
   dependencies,
-  findings,
+  anomalyLog,
   options,
-  certain,
+  isProven,
   why,
-}: Checking & { certain: (level: Level) => boolean; why: string }): TransactionResult {
+}: CheckContext & { isProven: (level: Level) => boolean; why: string }): TransactionResult {
   const level = options.level ?? 'strict-serializable';
-  const out = LEVELS.filter((l) => isRuledOut(l, findings));
-  const open = LEVELS.filter((l) => !out.includes(l));
-  const sure = open.filter(certain);
-  const verdict = out.includes(level) ? 'violated' : sure.includes(level) ? 'ok' : 'undecided';
+  const excluded = LEVELS.filter((l) => isRuledOut(l, anomalyLog));
+  const open = LEVELS.filter((l) => !excluded.includes(l));
+  const proven = open.filter(isProven);
+  const verdict = excluded.includes(level)
+    ? 'violated'
+    : proven.includes(level)
+      ? 'ok'
+      : 'undecided';
   const rank = ({ name }: Anomaly) =>
     Math.min(...weakestForbidding(name).map((l) => LEVELS.indexOf(l)));
   return {
     verdict,
     level,
-    transactions: dependencies.counts.reduce((sum, one) => sum + one, 0),
-    ruledOut: weakest(out),
-    holds: strongest(sure),
-    undecided: { levels: open.filter((l) => !sure.includes(l)), why },
-    anomalies: findings.all().toSorted((a, b) => rank(a) - rank(b)),
+    transactions: dependencies.tookEffect.reduce((sum, flag) => sum + flag, 0),
+    ruledOut: weakest(excluded),
+    holds: strongest(proven),
+    undecided: { levels: open.filter((l) => !proven.includes(l)), why },
+    anomalies: anomalyLog.all().toSorted((a, b) => rank(a) - rank(b)),
     history,
   };
 }

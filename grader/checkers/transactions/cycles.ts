@@ -1,19 +1,18 @@
 /**
- * Cycles among transactions: each says that some must come before themselves.
+ * Finds cycles in the dependency graph of the transactions (Adya's serialization graph).
  *
- * Whether a cycle of a kind exists is decided by strongly connected components alone, in linear
- * time, even for snapshot isolation (see `withoutAdjacentRw`). Only the search for a *short* one to
- * tell is bounded by a number of steps: when they are used up, the shortest found so far is told.
- * No verdict depends on it.
+ * Strongly connected components alone decide whether a forbidden cycle exists, in linear time, even
+ * for snapshot isolation (see `withoutAdjacentRw`). Only the search for a short example has a step
+ * limit. When it is reached, the shortest cycle so far is reported. No verdict depends on it.
  */
-import type { Dependencies, Findings, Name } from './findings.ts';
+import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
 import {
   type Components,
   components,
-  cyclicPart,
+  cyclicSubgraph,
   type Graph,
   LINK,
-  Paths,
+  PathFinder,
   REALTIME,
   RW,
   SESSION,
@@ -24,57 +23,57 @@ import {
 } from './graph.ts';
 import {
   type AnomalyName,
+  anomaliesForbiddenBy,
   type ClientOrder,
   CYCLES,
   type CycleName,
-  forbidden,
   LEVELS,
   ORDERS,
   suffixed,
 } from './levels.ts';
 
-/** Which edges between clients' transactions each order adds. Strict serializability keeps sessions, too. */
+/** The edge kinds that each client order adds. Strict serializability includes session order. */
 export const CLIENT_EDGES = { none: 0, session: SESSION, realtime: SESSION | REALTIME } as const;
 export const DATA = WW | WR | RW | LINK;
 
-/** One transaction of a cycle, and why it is before the next. */
+/** One transaction of a cycle, and the kind of its edge to the next. */
 export interface CycleEdge {
   readonly from: number;
   readonly kind: number;
 }
 
-interface Input {
+interface CycleSearchInput {
   readonly graph: Graph;
   readonly transactions: number;
   readonly dependencies: Dependencies;
-  readonly findings: Findings;
-  /** Edges to visit in search of short cycles. */
+  readonly anomalyLog: AnomalyLog;
+  /** How many edges to visit in search of short cycles. */
   readonly stepsMax: number;
-  /** Says why one is before the next, whatever the kind of edge. */
-  readonly explain: (from: number, to: number, kind: number, name: Name) => string;
+  /** Describes an edge of any kind. */
+  readonly explain: (from: number, to: number, kind: number, name: NameOf) => string;
 }
 
-/** Adds to `findings` one cycle of each kind that says more than those found before. */
-export function findCycles(input: Input): void {
+/** Logs cycles of each kind that rules out more than the anomalies found before. */
+export function findCycles(input: CycleSearchInput): void {
   const whole = components(input.graph, DATA | SESSION | REALTIME);
   if (whole.cyclic === 0) return;
-  const search = new CycleSearch(input, cyclicPart({ graph: input.graph, parts: whole }));
+  const search = new CycleSearch(input, cyclicSubgraph({ graph: input.graph, sccs: whole }));
   for (const order of ORDERS) search.run(order);
 }
 
 class CycleSearch {
-  readonly #input: Input;
+  readonly #input: CycleSearchInput;
   readonly #graph: Graph;
   readonly #original: Int32Array;
-  readonly #paths: Paths;
-  /** Steps of searches in other graphs. */
+  readonly #paths: PathFinder;
+  /** The steps spent in product graphs. */
   #otherSteps = 0;
 
-  constructor(input: Input, { graph, original }: Subgraph) {
+  constructor(input: CycleSearchInput, { graph, original }: Subgraph) {
     this.#input = input;
     this.#graph = graph;
     this.#original = original;
-    this.#paths = new Paths(graph);
+    this.#paths = new PathFinder(graph);
   }
 
   run(order: ClientOrder): void {
@@ -82,19 +81,20 @@ class CycleSearch {
     const all = components(this.#graph, DATA | client);
     if (all.cyclic === 0) return;
     if (order === 'none') this.#inspect(all);
-    if (this.#worthwhile('G0', order)) this.#simple(WW, WW | client);
-    if (this.#worthwhile('G1c', order)) this.#simple(WR, WW | WR | client);
-    const forbiddenBySi = this.#snapshot(order, all);
-    if (this.#worthwhile('G2-item', order)) this.#skews(all, forbiddenBySi, DATA | client);
+    if (this.#isWorthSearching('G0', order)) this.#findG0OrG1c(WW, WW | client);
+    if (this.#isWorthSearching('G1c', order)) this.#findG0OrG1c(WR, WW | WR | client);
+    const forbiddenBySi = this.#findSnapshotCycles(order, all);
+    if (this.#isWorthSearching('G2-item', order))
+      this.#findG2Item(all, forbiddenBySi, DATA | client);
   }
 
   /** A client order matters only while a level that requires it may still hold. */
-  #worthwhile(name: CycleName, order: ClientOrder): boolean {
+  #isWorthSearching(name: CycleName, order: ClientOrder): boolean {
     if (order === 'none') return true;
     const wanted: AnomalyName = suffixed(name, order);
-    const found = this.#input.findings.all();
+    const found = this.#input.anomalyLog.all();
     return LEVELS.some((level) => {
-      const bad = forbidden(level);
+      const bad = anomaliesForbiddenBy(level);
       return bad.includes(wanted) && !found.some((anomaly) => bad.includes(anomaly.name));
     });
   }
@@ -103,89 +103,92 @@ class CycleSearch {
     for (let v = 0; v < this.#graph.nodes; v++) {
       const t = this.#original[v]!;
       if (all.size[all.of[v]!]! > 1 && t < this.#input.transactions)
-        this.#input.dependencies.inspect(t, this.#input.findings);
+        this.#input.dependencies.inspect(t, this.#input.anomalyLog);
     }
   }
 
-  /** Cycles of the kinds in `mask` with at least one edge of kind `closing`: G0 and G1c. */
-  #simple(closing: number, mask: number): void {
-    const parts = components(this.#graph, mask);
-    if (parts.cyclic === 0) return;
-    const groups = groupsOf(this.#graph, closing, parts);
+  /** Finds cycles of edges in `mask` that have at least one edge of kind `closing`. */
+  #findG0OrG1c(closing: number, mask: number): void {
+    const sccs = components(this.#graph, mask);
+    if (sccs.cyclic === 0) return;
+    const groups = edgesByComponent(this.#graph, closing, sccs);
     for (const edges of groups.values()) {
-      const path = this.#shortest(this.#paths, edges, mask, parts);
-      if (path) this.#add(this.#steps(path, closing, mask));
+      const path = this.#shortest(this.#paths, edges, mask, sccs);
+      if (path) this.#add(this.#toCycle(path, closing, mask));
     }
   }
 
   /**
-   * Cycles with rw edges no two of which are adjacent. Returns, for each node, whether it lies on
-   * one of them (or on one without any rw edge).
+   * Finds G-single and G-nonadjacent: cycles with rw edges of which no two are adjacent. Returns a
+   * flag for each node that lies on such a cycle, or on one without rw edges.
    */
-  #snapshot(order: ClientOrder, all: Components): Uint8Array {
+  #findSnapshotCycles(order: ClientOrder, all: Components): Uint8Array {
     const mask = DATA | CLIENT_EDGES[order];
     const product = withoutAdjacentRw(this.#graph, mask);
-    const parts = components(product, mask);
+    const sccs = components(product, mask);
     const onCycle = new Uint8Array(this.#graph.nodes);
-    for (let p = 0; p < product.nodes; p++) if (parts.size[parts.of[p]!]! > 1) onCycle[p >> 1] = 1;
-    if (parts.cyclic === 0 || !this.#worthwhile('G-nonadjacent', order)) return onCycle;
+    for (let p = 0; p < product.nodes; p++) if (sccs.size[sccs.of[p]!]! > 1) onCycle[p >> 1] = 1;
+    if (sccs.cyclic === 0 || !this.#isWorthSearching('G-nonadjacent', order)) return onCycle;
 
-    const paths = new Paths(product);
-    for (const edges of groupsOf(product, RW, parts).values()) {
-      // In the graph itself, the way back has no rw edge at all: one rw edge in the whole cycle.
+    const paths = new PathFinder(product);
+    for (const edges of edgesByComponent(product, RW, sccs).values()) {
+      // G-single has exactly one rw edge, so look for a way back without any, in the original
+      // graph.
       const inGraph = edges.map(([u, v]): Pair => [u >> 1, v >> 1]);
       const single = this.#shortest(this.#paths, inGraph, mask & ~RW, all, 'may be none');
       if (single) {
-        this.#add(this.#steps(single, RW, mask & ~RW));
+        this.#add(this.#toCycle(single, RW, mask & ~RW));
         continue;
       }
       const stepsBefore = paths.steps;
-      const walk = this.#shortest(paths, edges, mask, parts);
+      const walk = this.#shortest(paths, edges, mask, sccs);
       this.#otherSteps += paths.steps - stepsBefore;
-      if (walk) this.#add(withoutDetours(this.#productSteps(walk, mask)));
+      if (walk) this.#add(toSimpleCycle(this.#productToCycle(walk, mask)));
     }
     return onCycle;
   }
 
-  /** Components where every cycle has two rw edges in a row: write skew and the like. */
-  #skews(all: Components, worse: Uint8Array, mask: number): void {
-    const tainted = new Set<number>();
-    for (let v = 0; v < this.#graph.nodes; v++) if (worse[v] === 1) tainted.add(all.of[v]!);
-    for (const [component, edges] of groupsOf(this.#graph, RW, all)) {
-      if (tainted.has(component)) continue;
+  /** Reports the components in which every cycle has two adjacent rw edges, as in write skew. */
+  #findG2Item(all: Components, onSnapshotCycle: Uint8Array, mask: number): void {
+    const alreadyReported = new Set<number>();
+    for (let v = 0; v < this.#graph.nodes; v++)
+      if (onSnapshotCycle[v] === 1) alreadyReported.add(all.of[v]!);
+    for (const [component, edges] of edgesByComponent(this.#graph, RW, all)) {
+      if (alreadyReported.has(component)) continue;
       const path = this.#shortest(this.#paths, edges, mask, all);
-      if (path) this.#add(this.#steps(path, RW, mask));
+      if (path) this.#add(this.#toCycle(path, RW, mask));
     }
   }
 
   /**
-   * The shortest cycle that closes one of `edges` (u → v) by a path v → u. The first path is searched
-   * for at any cost, unless there may be none; all further ones only while steps are left.
+   * The shortest cycle that closes one of `edges` (u → v) with a path v → u. If such a path is
+   * known to exist, the first is found regardless of the step limit. All other searches respect the
+   * limit.
    */
   #shortest(
-    paths: Paths,
+    paths: PathFinder,
     edges: readonly Pair[],
     mask: number,
-    parts: Components,
+    sccs: Components,
     certainty?: 'may be none',
   ): readonly number[] | undefined {
     let best: readonly number[] | undefined;
-    let below = Number.POSITIVE_INFINITY;
+    let lengthLimit = Number.POSITIVE_INFINITY;
     for (const [u, v] of edges) {
       const spent =
         this.#paths.steps + this.#otherSteps + (paths === this.#paths ? 0 : paths.steps);
       if (spent > this.#input.stepsMax && (best !== undefined || certainty !== undefined)) break;
-      const path = paths.shortest({ from: v, to: u, mask, parts, below });
+      const path = paths.shortest({ from: v, to: u, mask, sccs, lengthLimit });
       if (path === undefined) continue;
       best = [u, ...path];
-      below = this.#lengthOf(paths === this.#paths ? path : path.map((p) => p >> 1));
+      lengthLimit = this.#lengthOf(paths === this.#paths ? path : path.map((p) => p >> 1));
       // The way back takes at least one step.
-      if (below <= 1) break;
+      if (lengthLimit <= 1) break;
     }
     return best;
   }
 
-  /** In steps from transaction to transaction; helpers do not count. */
+  /** The length of a path in edges between transactions. Auxiliary nodes do not count. */
   #lengthOf(path: readonly number[]): number {
     let steps = 0;
     for (let i = 1; i < path.length; i++)
@@ -193,30 +196,30 @@ class CycleSearch {
     return steps;
   }
 
-  /** The nodes u, v, …, u as steps of transactions. */
-  #steps(cycle: readonly number[], closing: number, mask: number): CycleEdge[] {
-    return this.#toSteps(cycle, (i) => (i === 0 ? closing : mask));
+  /** Converts the nodes u, v, …, u into edges between transactions. */
+  #toCycle(cycle: readonly number[], closing: number, mask: number): CycleEdge[] {
+    return this.#toCycleEdges(cycle, (i) => (i === 0 ? closing : mask));
   }
 
-  #productSteps(cycle: readonly number[], mask: number): CycleEdge[] {
-    return this.#toSteps(
+  #productToCycle(cycle: readonly number[], mask: number): CycleEdge[] {
+    return this.#toCycleEdges(
       cycle.map((p) => p >> 1),
       (i) => ((cycle[i + 1]! & 1) === 1 ? RW : mask & ~RW),
     );
   }
 
-  #toSteps(cycle: readonly number[], maskOf: (i: number) => number): CycleEdge[] {
+  #toCycleEdges(cycle: readonly number[], maskOf: (i: number) => number): CycleEdge[] {
     const steps: CycleEdge[] = [];
     for (let i = 0; i + 1 < cycle.length; i++) {
       const from = this.#original[cycle[i]!]!;
       if (from >= this.#input.transactions) continue;
-      steps.push({ from, kind: this.#kind(cycle[i]!, cycle[i + 1]!, maskOf(i)) });
+      steps.push({ from, kind: this.#strongestKind(cycle[i]!, cycle[i + 1]!, maskOf(i)) });
     }
     return steps;
   }
 
-  /** Of several reasons for the same order, the strongest: the one that says most about the data. */
-  #kind(from: number, to: number, mask: number): number {
+  /** Among parallel edges, picks the kind that says most about the data. */
+  #strongestKind(from: number, to: number, mask: number): number {
     const { offset, to: heads, kind } = this.#graph;
     let kinds = 0;
     for (let e = offset[from]!; e < offset[from + 1]!; e++)
@@ -225,9 +228,9 @@ class CycleSearch {
   }
 
   #add(cycle: readonly CycleEdge[]): void {
-    const { explain, findings } = this.#input;
+    const { explain, anomalyLog } = this.#input;
     const next = (i: number) => cycle[(i + 1) % cycle.length]!.from;
-    findings.add({
+    anomalyLog.add({
       name: classify(cycle),
       transactions: cycle.map((step) => step.from),
       argument: (name) => cycle.map(({ from, kind }, i) => explain(from, next(i), kind, name)),
@@ -238,12 +241,16 @@ class CycleSearch {
 type Pair = readonly [from: number, to: number];
 
 /** component → the edges of `kind` within it */
-function groupsOf(graph: Graph, kind: number, parts: Components): ReadonlyMap<number, Pair[]> {
+function edgesByComponent(
+  graph: Graph,
+  kind: number,
+  sccs: Components,
+): ReadonlyMap<number, Pair[]> {
   const groups = new Map<number, Pair[]>();
   for (let v = 0; v < graph.nodes; v++)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++) {
-      const component = parts.of[v]!;
-      if (graph.kind[e] !== kind || parts.of[graph.to[e]!] !== component) continue;
+      const component = sccs.of[v]!;
+      if (graph.kind[e] !== kind || sccs.of[graph.to[e]!] !== component) continue;
       const group = groups.get(component);
       if (group === undefined) groups.set(component, [[v, graph.to[e]!]]);
       else group.push([v, graph.to[e]!]);
@@ -266,18 +273,19 @@ function hasAdjacentRw(cycle: readonly CycleEdge[]): boolean {
 }
 
 /**
- * A closed walk that meets a transaction twice is two cycles, one of which has no adjacent rw edges
- * either: where the walk passes the transaction, at most one way in and one way out is rw.
+ * Reduces a closed walk without adjacent rw edges to a simple cycle with the same property. A walk
+ * that visits a transaction twice splits there into two cycles. On each visit at most one of the
+ * two edges is rw, so at least one of the cycles has no adjacent rw edges.
  */
-function withoutDetours(walk: readonly CycleEdge[]): readonly CycleEdge[] {
-  const met = new Map<number, number>();
+function toSimpleCycle(walk: readonly CycleEdge[]): readonly CycleEdge[] {
+  const firstIndex = new Map<number, number>();
   for (const [i, { from }] of walk.entries()) {
-    const before = met.get(from);
-    met.set(from, i);
+    const before = firstIndex.get(from);
+    firstIndex.set(from, i);
     if (before === undefined) continue;
     const inner = walk.slice(before, i);
     const outer = [...walk.slice(i), ...walk.slice(0, before)];
-    return withoutDetours(hasAdjacentRw(inner) ? outer : inner);
+    return toSimpleCycle(hasAdjacentRw(inner) ? outer : inner);
   }
   return walk;
 }

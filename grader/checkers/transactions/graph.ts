@@ -1,59 +1,59 @@
 /**
- * Graphs of millions of edges: compressed rows, strongly connected components (Tarjan 1972, without
- * recursion), shortest paths. An edge has one kind, a bit; every search takes a mask of the kinds it
- * may use, so that one graph serves every anomaly.
+ * Graphs with millions of edges: compressed sparse rows, strongly connected components (Tarjan
+ * 1972, iterative), and shortest paths. The kind of an edge is one bit. Every search takes a mask
+ * of the kinds that it may follow, so one graph serves all anomalies.
  */
 
-/** Why one transaction is before another. */
+/** Adya's dependencies: write-write, write-read, and read-write (anti-dependency). */
 export const WW = 1;
 export const WR = 2;
 export const RW = 4;
-/** The same client's next transaction. */
+/** Session order, which Elle calls process order: the same client's next transaction. */
 export const SESSION = 8;
-/** The one returned before the other was called. */
+/** Real-time order: one transaction returned before the other was called. */
 export const REALTIME = 16;
 /**
- * The rest of an edge that leads through a helper node, of the same kind as the part that entered it:
- * "all these are before all those" in linear space. It does not count as a step of its own.
+ * Continues an edge through an auxiliary node, and inherits the kind of the edge that entered it.
+ * Auxiliary nodes express "all of these precede all of those" in linear space. A link has length 0.
  */
 export const LINK = 32;
 export const ALL = 63;
 
-/** Edges as they are found. Nodes from `first` up are helpers, not transactions. */
+/** A growing edge list. Nodes from `transactionCount` on are auxiliary. */
 export class Edges {
-  readonly first: number;
+  readonly transactionCount: number;
   nodes: number;
   length = 0;
   from: Int32Array;
   to: Int32Array;
   kind: Uint8Array;
 
-  constructor(first: number) {
-    this.first = first;
-    this.nodes = first;
-    const room = Math.max(64, first * 4);
-    this.from = new Int32Array(room);
-    this.to = new Int32Array(room);
-    this.kind = new Uint8Array(room);
+  constructor(transactionCount: number) {
+    this.transactionCount = transactionCount;
+    this.nodes = transactionCount;
+    const capacity = Math.max(64, transactionCount * 4);
+    this.from = new Int32Array(capacity);
+    this.to = new Int32Array(capacity);
+    this.kind = new Uint8Array(capacity);
   }
 
   copy(): Edges {
-    const copy = new Edges(this.first);
+    const copy = new Edges(this.transactionCount);
     copy.nodes = this.nodes;
     for (let e = 0; e < this.length; e++) copy.add(this.from[e]!, this.to[e]!, this.kind[e]!);
     return copy;
   }
 
-  helper(): number {
+  auxiliary(): number {
     return this.nodes++;
   }
 
   add(from: number, to: number, kind: number): void {
     if (this.length === this.from.length) {
-      const room = this.length * 2;
-      this.from = grown(this.from, new Int32Array(room));
-      this.to = grown(this.to, new Int32Array(room));
-      this.kind = grown(this.kind, new Uint8Array(room));
+      const capacity = this.length * 2;
+      this.from = grown(this.from, new Int32Array(capacity));
+      this.to = grown(this.to, new Int32Array(capacity));
+      this.kind = grown(this.kind, new Uint8Array(capacity));
     }
     this.from[this.length] = from;
     this.to[this.length] = to;
@@ -67,18 +67,22 @@ function grown<A extends Int32Array | Uint8Array>(old: A, bigger: A): A {
 }
 
 /**
- * Edges "reader before every one of `writers` but itself", in linear space: two chains of helpers.
- * A reader that is not a writer enters the first at its start; writer i enters the one just after
- * itself and the other just before itself.
+ * Returns a function that adds rw edges from a reader to all `writers` except itself. Two chains of
+ * auxiliary nodes, one ascending and one descending, keep the space linear. A reader that is not a
+ * writer enters the ascending chain at its start. Writer i enters it at i + 1, and the descending
+ * chain at i - 1.
  */
-export function precede(edges: Edges, writers: readonly number[]): (reader: number) => void {
+export function antiDependencyAdder(
+  edges: Edges,
+  writers: readonly number[],
+): (reader: number) => void {
   if (writers.length === 1)
     return (reader) => {
       if (reader !== writers[0]) edges.add(reader, writers[0]!, RW);
     };
   const index = new Map(writers.map((t, i) => [t, i]));
-  const up = writers.map(() => edges.helper());
-  const down = writers.map(() => edges.helper());
+  const up = writers.map(() => edges.auxiliary());
+  const down = writers.map(() => edges.auxiliary());
   for (let i = 0; i < writers.length; i++) {
     edges.add(up[i]!, writers[i]!, LINK);
     edges.add(down[i]!, writers[i]!, LINK);
@@ -124,40 +128,40 @@ export interface Components {
   readonly of: Int32Array;
   /** component → how many nodes */
   readonly size: Int32Array;
-  /** Components with a cycle in them. Nothing here has an edge to itself. */
+  /** The number of components that contain a cycle. These graphs have no self-loops. */
   readonly cyclic: number;
 }
 
 export function components({ nodes, offset, to, kind }: Graph, mask: number): Components {
   const of = new Int32Array(nodes).fill(-1);
-  /** 0 = not seen */
-  const seenAt = new Int32Array(nodes);
-  const low = new Int32Array(nodes);
-  const open = new Int32Array(nodes);
+  /** node → its index in depth-first order; 0 until it is visited */
+  const preorder = new Int32Array(nodes);
+  const lowLink = new Int32Array(nodes);
+  const stack = new Int32Array(nodes);
   const path = new Int32Array(nodes);
   const edge = new Int32Array(nodes);
   const size = new Int32Array(nodes);
-  let clock = 0;
-  let openCount = 0;
+  let counter = 0;
+  let stackSize = 0;
   let count = 0;
   let cyclic = 0;
   for (let root = 0; root < nodes; root++) {
-    if (seenAt[root] !== 0) continue;
+    if (preorder[root] !== 0) continue;
     let depth = 0;
     let v = root;
-    seenAt[v] = low[v] = ++clock;
-    open[openCount++] = v;
+    preorder[v] = lowLink[v] = ++counter;
+    stack[stackSize++] = v;
     path[0] = v;
     edge[0] = offset[v]!;
     for (;;) {
       const end = offset[v + 1]!;
-      let lowest = low[v]!;
+      let lowest = lowLink[v]!;
       let e = edge[depth]!;
       let child = -1;
       for (; e < end; e++) {
         if ((kind[e]! & mask) === 0) continue;
         const w = to[e]!;
-        const at = seenAt[w]!;
+        const at = preorder[w]!;
         if (at === 0) {
           child = w;
           e++;
@@ -165,20 +169,20 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
         }
         if (at < lowest && of[w] === -1) lowest = at;
       }
-      low[v] = lowest;
+      lowLink[v] = lowest;
       if (child >= 0) {
         edge[depth++] = e;
         v = child;
-        seenAt[v] = low[v] = ++clock;
-        open[openCount++] = v;
+        preorder[v] = lowLink[v] = ++counter;
+        stack[stackSize++] = v;
         path[depth] = v;
         edge[depth] = offset[v]!;
         continue;
       }
-      if (lowest === seenAt[v]) {
+      if (lowest === preorder[v]) {
         let w: number;
         do {
-          w = open[--openCount]!;
+          w = stack[--stackSize]!;
           of[w] = count;
           size[count]!++;
         } while (w !== v);
@@ -187,7 +191,7 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
       }
       if (depth === 0) break;
       v = path[--depth]!;
-      if (lowest < low[v]!) low[v] = lowest;
+      if (lowest < lowLink[v]!) lowLink[v] = lowest;
     }
   }
   return { count, of, size, cyclic };
@@ -195,29 +199,29 @@ export function components({ nodes, offset, to, kind }: Graph, mask: number): Co
 
 export interface Subgraph {
   readonly graph: Graph;
-  /** node of the part → node of the whole */
+  /** node of the subgraph → node of the whole graph */
   readonly original: Int32Array;
 }
 
-/** The nodes that lie on cycles, and the edges within their components: what is left to explain. */
-export function cyclicPart({ graph, parts }: { graph: Graph; parts: Components }): Subgraph {
+/** The subgraph of the nodes that lie on cycles, with the edges inside their components. */
+export function cyclicSubgraph({ graph, sccs }: { graph: Graph; sccs: Components }): Subgraph {
   const number = new Int32Array(graph.nodes).fill(-1);
   const original: number[] = [];
   for (let v = 0; v < graph.nodes; v++)
-    if (parts.size[parts.of[v]!]! > 1) number[v] = original.push(v) - 1;
+    if (sccs.size[sccs.of[v]!]! > 1) number[v] = original.push(v) - 1;
   const edges = new Edges(original.length);
   for (const v of original)
     for (let e = graph.offset[v]!; e < graph.offset[v + 1]!; e++)
-      if (parts.of[graph.to[e]!] === parts.of[v])
+      if (sccs.of[graph.to[e]!] === sccs.of[v])
         edges.add(number[v]!, number[graph.to[e]!]!, graph.kind[e]!);
   return { graph: graphOf(edges), original: Int32Array.from(original) };
 }
 
 /**
- * Node v of the graph becomes 2v + 1 (reached by an rw edge) and 2v (reached otherwise), and no rw edge
- * leaves the former. The cycles that remain are those without two adjacent rw edges: the ones that
- * snapshot isolation forbids (Cerone and Gotsman 2016, Analysing Snapshot Isolation, Theorem 9). So one
- * pass of `components` decides snapshot isolation.
+ * Builds a product graph in which node v becomes 2v + 1 (entered by an rw edge) and 2v (entered
+ * otherwise), and no rw edge leaves 2v + 1. Its cycles are those without two adjacent rw edges,
+ * which are the ones that snapshot isolation forbids (Cerone and Gotsman 2016, Analysing Snapshot
+ * Isolation, Theorem 9). So one call of `components` decides snapshot isolation.
  */
 export function withoutAdjacentRw({ nodes, offset, to, kind }: Graph, mask: number): Graph {
   const edges = new Edges(nodes * 2);
@@ -242,19 +246,21 @@ export interface PathQuery {
   readonly to: number;
   readonly mask: number;
   /** The path stays in one component. */
-  readonly parts: Components;
-  /** Only paths of fewer steps are of interest. */
-  readonly below: number;
+  readonly sccs: Components;
+  /** Only paths shorter than this are of interest. */
+  readonly lengthLimit: number;
 }
 
-/** Shortest paths in one graph, many times, without clearing anything in between. */
-export class Paths {
+/**
+ * Finds many shortest paths in one graph. A round stamp avoids clearing arrays between searches.
+ */
+export class PathFinder {
   readonly #graph: Graph;
   readonly #distance: Int32Array;
   readonly #stamp: Int32Array;
   readonly #parent: Int32Array;
   #round = 0;
-  /** Edges visited so far, the measure of all budgets. */
+  /** The number of edges visited so far. All budgets are measured in this unit. */
   steps = 0;
 
   constructor(graph: Graph) {
@@ -264,14 +270,14 @@ export class Paths {
     this.#parent = new Int32Array(graph.nodes);
   }
 
-  /** Breadth first; a LINK costs nothing. The nodes from `from` to `to`, or undefined. */
-  shortest({ from, to, mask, parts, below }: PathQuery): number[] | undefined {
+  /** Breadth-first search in which a LINK costs nothing. Returns the nodes of the path, if any. */
+  shortest({ from, to, mask, sccs, lengthLimit }: PathQuery): number[] | undefined {
     const { offset, to: heads, kind } = this.#graph;
     const distance = this.#distance;
     const stamp = this.#stamp;
     const parent = this.#parent;
     const round = ++this.#round;
-    const home = parts.of[from];
+    const component = sccs.of[from];
     stamp[from] = round;
     distance[from] = 0;
     parent[from] = -1;
@@ -280,20 +286,20 @@ export class Paths {
       const next: number[] = [];
       for (let i = 0; i < level.length; i++) {
         const v = level[i]!;
-        // It has been reached again since, through a LINK, on a shorter path.
+        // Skip a node that has since been reached on a shorter path, through a LINK.
         if (distance[v] !== steps) continue;
         if (v === to) return this.#walkBack(to);
         for (let e = offset[v]!; e < offset[v + 1]!; e++) {
           this.steps++;
           if ((kind[e]! & mask) === 0) continue;
           const w = heads[e]!;
-          if (parts.of[w] !== home) continue;
+          if (sccs.of[w] !== component) continue;
           const free = kind[e] === LINK;
-          const there = free ? steps : steps + 1;
-          if (there >= below) continue;
-          if (stamp[w] === round && distance[w]! <= there) continue;
+          const newDistance = free ? steps : steps + 1;
+          if (newDistance >= lengthLimit) continue;
+          if (stamp[w] === round && distance[w]! <= newDistance) continue;
           stamp[w] = round;
-          distance[w] = there;
+          distance[w] = newDistance;
           parent[w] = v;
           (free ? level : next).push(w);
         }

@@ -1,19 +1,19 @@
 /**
- * The isolation levels, weakest first, and what each forbids: what the levels that it includes
- * forbid, and anomalies of its own. Sources: Adya 1999 (Weak Consistency, the PL levels and G0…G2),
+ * The isolation levels, weakest first, and the anomalies that each forbids: its own, and those of
+ * the levels that it implies. Sources: Adya 1999 (Weak Consistency, the PL levels and G0…G2),
  * Bailis 2014 (Read Atomic), Daudjee and Salem 2006 (strong session SI), Cerone and Gotsman 2016.
- * Histories of reads and writes of items have no predicates: repeatable read and serializable then
- * forbid the same cycles, and differ in name only.
+ * These histories have no predicate reads, so repeatable read and serializable forbid the same
+ * cycles and differ only in name.
  */
 
-/** Which order of the clients' calls a cycle needs: none, that of sessions, or that of real time. */
+/** The client order that a cycle depends on: none, session order, or real-time order. */
 export const ORDERS = ['none', 'session', 'realtime'] as const;
 export type ClientOrder = (typeof ORDERS)[number];
 
 /** Cycles by the kinds of their edges, worst first. */
 export const CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'] as const;
 export type CycleName = (typeof CYCLES)[number];
-type Suffixed<Name extends string> = Name | `${Name}-process` | `${Name}-realtime`;
+type Suffixed<NameOf extends string> = NameOf | `${NameOf}-process` | `${NameOf}-realtime`;
 
 /** Names as in the literature and in Elle. */
 export type AnomalyName =
@@ -31,14 +31,16 @@ export type AnomalyName =
   | 'lost-update';
 
 const SUFFIX = { none: '', session: '-process', realtime: '-realtime' } as const;
-export const suffixed = <Name extends string>(name: Name, order: ClientOrder): Suffixed<Name> =>
-  `${name}${SUFFIX[order]}` as Suffixed<Name>;
+export const suffixed = <NameOf extends string>(
+  name: NameOf,
+  order: ClientOrder,
+): Suffixed<NameOf> => `${name}${SUFFIX[order]}` as Suffixed<NameOf>;
 
 const SI_CYCLES = ['G0', 'G1c', 'G-single', 'G-nonadjacent'] as const;
-const across = (names: readonly CycleName[], order: ClientOrder) =>
+const withSuffix = (names: readonly CycleName[], order: ClientOrder) =>
   names.map((name) => suffixed(name, order));
 
-interface Row {
+interface LevelSpec {
   readonly includes: readonly Level[];
   readonly forbids: readonly AnomalyName[];
 }
@@ -58,7 +60,7 @@ export const LEVELS = [
 ] as const;
 export type Level = (typeof LEVELS)[number];
 
-const TABLE: Readonly<Record<Level, Row>> = {
+const LEVEL_SPECS: Readonly<Record<Level, LevelSpec>> = {
   'read-uncommitted': { includes: [], forbids: ['G0', 'duplicate-elements'] },
   'read-committed': {
     includes: ['read-uncommitted'],
@@ -85,7 +87,7 @@ const TABLE: Readonly<Record<Level, Row>> = {
   serializable: { includes: ['snapshot-isolation', 'repeatable-read'], forbids: [] },
   'strong-session-snapshot-isolation': {
     includes: ['snapshot-isolation'],
-    forbids: across(SI_CYCLES, 'session'),
+    forbids: withSuffix(SI_CYCLES, 'session'),
   },
   'strong-session-serializable': {
     includes: ['strong-session-snapshot-isolation', 'serializable'],
@@ -93,7 +95,7 @@ const TABLE: Readonly<Record<Level, Row>> = {
   },
   'strong-snapshot-isolation': {
     includes: ['strong-session-snapshot-isolation'],
-    forbids: across(SI_CYCLES, 'realtime'),
+    forbids: withSuffix(SI_CYCLES, 'realtime'),
   },
   'strict-serializable': {
     includes: ['strong-snapshot-isolation', 'strong-session-serializable'],
@@ -101,45 +103,49 @@ const TABLE: Readonly<Record<Level, Row>> = {
   },
 };
 
-/** Computed once, in this order: a level comes after all that it includes. */
+/** Computed in the order of LEVELS, in which a level comes after all that it implies. */
 const INCLUDED = new Map<Level, readonly Level[]>();
 const FORBIDDEN = new Map<Level, readonly AnomalyName[]>();
 for (const level of LEVELS) {
-  const { includes } = TABLE[level];
+  const { includes } = LEVEL_SPECS[level];
   const below = LEVELS.filter((weaker) => includes.some((l) => INCLUDED.get(l)?.includes(weaker)));
   INCLUDED.set(level, [...below, level]);
   FORBIDDEN.set(
     level,
-    [...below, level].flatMap((l) => TABLE[l].forbids),
+    [...below, level].flatMap((l) => LEVEL_SPECS[l].forbids),
   );
 }
 
 /** Every level that `level` is at least as strong as, including itself. */
-export function included(level: Level): readonly Level[] {
+export function levelsImpliedBy(level: Level): readonly Level[] {
   return INCLUDED.get(level) as readonly Level[];
 }
 
 /** Everything that `level` forbids. */
-export function forbidden(level: Level): readonly AnomalyName[] {
+export function anomaliesForbiddenBy(level: Level): readonly AnomalyName[] {
   return FORBIDDEN.get(level) as readonly AnomalyName[];
 }
 
 /** The weakest levels that forbid `name`. */
 export function weakestForbidding(name: AnomalyName): readonly Level[] {
-  return weakest(LEVELS.filter((level) => forbidden(level).includes(name)));
+  return weakest(LEVELS.filter((level) => anomaliesForbiddenBy(level).includes(name)));
 }
 
-/** Those that include no other among them. */
+/** The minimal levels: those that imply no other in the list. */
 export function weakest(levels: readonly Level[]): readonly Level[] {
-  return levels.filter((l) => !levels.some((other) => other !== l && included(l).includes(other)));
+  return levels.filter(
+    (l) => !levels.some((other) => other !== l && levelsImpliedBy(l).includes(other)),
+  );
 }
 
-/** Those that no other among them includes. */
+/** The maximal levels: those that no other in the list implies. */
 export function strongest(levels: readonly Level[]): readonly Level[] {
-  return levels.filter((l) => !levels.some((other) => other !== l && included(other).includes(l)));
+  return levels.filter(
+    (l) => !levels.some((other) => other !== l && levelsImpliedBy(other).includes(l)),
+  );
 }
 
 /** A level as it is written in a sentence. */
-export function title(level: Level): string {
+export function formatLevel(level: Level): string {
   return level.replaceAll('-', ' ').replace(/serializable$/, 'serializability');
 }

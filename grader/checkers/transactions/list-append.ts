@@ -1,72 +1,73 @@
 /**
- * What a history of appends and reads of lists says about the order of its transactions. The last
- * element of a read names the transaction it read from (wr), neighbours in a list are writers in
- * order (ww), and a transaction that read a list without the next element comes before the one that
+ * Infers the dependencies of a list-append history, as in Elle (Kingsbury and Alvaro 2020). The
+ * last element of a read identifies the transaction that it read from (wr). Adjacent elements order
+ * their writers (ww). A transaction that read a list without its next element precedes the one that
  * appended that element (rw).
  *
- * Appends that were never read are not lost to us: they come after all that were read, in an unknown
- * order among themselves. Source of the method: Kingsbury and Alvaro 2020, Elle.
+ * Appends that were never read still give edges: they follow all appends that were read, in an
+ * unknown order among themselves.
  */
-import { type Columns, show } from './columns.ts';
-import type { Dependencies, Findings, Name } from './findings.ts';
-import { type Edges, precede, RW, WR, WW } from './graph.ts';
+
+import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
+import { type Columns, formatValue } from './columns.ts';
+import { antiDependencyAdder, type Edges, RW, WR, WW } from './graph.ts';
 import { type ListVersions, listOf, listVersions } from './list-versions.ts';
 
 export interface ListDependencies extends Dependencies {
   /**
-   * key number → the transactions whose appends to it were never read, when there are several: no
-   * client ever saw their order.
+   * key number → the transactions with unread appends to it, if there are several. No client
+   * observed their order.
    */
   readonly unordered: ReadonlyMap<number, readonly number[]>;
 }
 
-/** Adds the edges of `columns` to `edges`, and what is wrong without any cycle to `findings`. */
+/** Adds the dependencies to `edges`, and the anomalies that need no cycle to `anomalyLog`. */
 export function listDependencies(
   columns: Columns,
   edges: Edges,
-  findings: Findings,
+  anomalyLog: AnomalyLog,
 ): ListDependencies {
-  const versions = listVersions(columns, findings);
-  const lists = new Lists(columns, versions);
+  const versions = listVersions(columns, anomalyLog);
+  const lists = new ListAnalysis(columns, versions);
   lists.addOrder(edges);
-  lists.addReads(edges, findings);
+  lists.addReads(edges, anomalyLog);
   return lists;
 }
 
-class Lists implements ListDependencies {
+class ListAnalysis implements ListDependencies {
   readonly #columns: Columns;
   readonly #versions: ListVersions;
-  /** index in `order` → the transaction that took effect and appended there or next after; or -1 */
-  readonly #next: Int32Array;
-  /** index in `order` → the last one that appended before it; or -1 */
-  readonly #last: Int32Array;
+  /** index in `order` → the first writer at or after it that took effect, or -1 */
+  readonly #nextWriter: Int32Array;
+  /** index in `order` → the last writer before it that took effect, or -1 */
+  readonly #previousWriter: Int32Array;
   readonly #unread = new Map<number, number[]>();
   readonly unordered = new Map<number, readonly number[]>();
 
   constructor(columns: Columns, versions: ListVersions) {
     this.#columns = columns;
     this.#versions = versions;
-    const { order, start, counts, position } = versions;
+    const { order, start, tookEffect, position } = versions;
     const { owner, writes, key, keys } = columns;
-    // One more than there are versions: a read may have seen them all.
-    this.#next = new Int32Array(order.length + keys.length).fill(-1);
-    this.#last = new Int32Array(order.length + keys.length).fill(-1);
+    // Each key has one extra entry, for a read that saw all of its versions.
+    this.#nextWriter = new Int32Array(order.length + keys.length).fill(-1);
+    this.#previousWriter = new Int32Array(order.length + keys.length).fill(-1);
     for (let k = 0; k < keys.length; k++) {
-      let near = -1;
+      let nearest = -1;
       for (let i = start[k]!; i < start[k + 1]!; i++) {
-        this.#last[i + k] = near;
-        near = this.#effective(order[i]!, near);
+        this.#previousWriter[i + k] = nearest;
+        nearest = this.#writerOr(order[i]!, nearest);
       }
-      this.#last[start[k + 1]! + k] = near;
-      near = -1;
+      this.#previousWriter[start[k + 1]! + k] = nearest;
+      nearest = -1;
       for (let i = start[k + 1]! - 1; i >= start[k]!; i--) {
-        near = this.#effective(order[i]!, near);
-        this.#next[i + k] = near;
+        nearest = this.#writerOr(order[i]!, nearest);
+        this.#nextWriter[i + k] = nearest;
       }
     }
     for (let row = 0; row < owner.length; row++) {
       const t = owner[row]!;
-      if (writes[row] === 0 || counts[t] === 0 || position[row] !== -1) continue;
+      if (writes[row] === 0 || tookEffect[t] === 0 || position[row] !== -1) continue;
       const list = this.#unread.get(key[row]!);
       if (list === undefined) this.#unread.set(key[row]!, [t]);
       else if (list.at(-1) !== t) list.push(t);
@@ -74,56 +75,56 @@ class Lists implements ListDependencies {
     for (const [k, list] of this.#unread) if (list.length > 1) this.unordered.set(k, list);
   }
 
-  get counts(): Uint8Array {
-    return this.#versions.counts;
+  get tookEffect(): Uint8Array {
+    return this.#versions.tookEffect;
   }
 
-  #effective(row: number, otherwise: number): number {
-    if (row === -1) return otherwise;
+  #writerOr(row: number, fallback: number): number {
+    if (row === -1) return fallback;
     const t = this.#columns.owner[row]!;
-    return this.#versions.counts[t] === 1 ? t : otherwise;
+    return this.#versions.tookEffect[t] === 1 ? t : fallback;
   }
 
   addOrder(edges: Edges): void {
     const { order, start } = this.#versions;
     for (let k = 0; k < this.#columns.keys.length; k++) {
       for (let i = start[k]! + 1; i < start[k + 1]!; i++) {
-        const t = this.#effective(order[i]!, -1);
-        const previous = this.#last[i + k]!;
+        const t = this.#writerOr(order[i]!, -1);
+        const previous = this.#previousWriter[i + k]!;
         if (t !== -1 && previous !== -1 && t !== previous) edges.add(previous, t, WW);
       }
-      const last = this.#last[start[k + 1]! + k]!;
+      const last = this.#previousWriter[start[k + 1]! + k]!;
       if (last === -1) continue;
       for (const t of this.#unread.get(k) ?? []) if (t !== last) edges.add(last, t, WW);
     }
   }
 
-  /** wr and rw edges, and what is wrong inside one transaction. */
-  addReads(edges: Edges, findings: Findings): void {
-    const { owner, writes, key, value, before } = this.#columns;
+  /** Adds the wr and rw edges, and logs the anomalies within a single transaction. */
+  addReads(edges: Edges, anomalyLog: AnomalyLog): void {
+    const { owner, writes, key, value, previousRow } = this.#columns;
     const { seen, start } = this.#versions;
     const beforeUnread = new Map<number, (reader: number) => void>();
     for (let row = 0; row < owner.length; row++) {
       if (writes[row] === 1) {
-        this.#checkFuture(row, findings);
+        this.#checkFuture(row, anomalyLog);
         continue;
       }
-      this.#checkInternal(row, findings);
+      this.#checkInternal(row, anomalyLog);
       const k = key[row]!;
       const t = owner[row]!;
       const end = seen[row]!;
       if (end === -1) {
-        this.#addIncompatibleRead(row, edges, findings);
+        this.#addIncompatibleRead(row, edges, anomalyLog);
         continue;
       }
-      const earlier = before[row]!;
+      const earlier = previousRow[row]!;
       if (earlier >= 0 && seen[earlier] === end) continue;
-      if (end > start[k]!) this.#checkIntermediate(row, this.#versions.order[end - 1]!, findings);
-      const last = this.#last[end + k]!;
-      // Its own append is in the chain of ww edges, which says all that this read could.
+      if (end > start[k]!) this.#checkIntermediate(row, this.#versions.order[end - 1]!, anomalyLog);
+      const last = this.#previousWriter[end + k]!;
+      // The read ends with its own append, so the ww edges already imply its dependencies.
       if (last === t && listOf(value[row]).length > 0) continue;
       if (last !== -1) edges.add(last, t, WR);
-      const next = end < start[k + 1]! ? this.#next[end + k]! : -1;
+      const next = end < start[k + 1]! ? this.#nextWriter[end + k]! : -1;
       if (next !== -1) {
         if (next !== t) edges.add(t, next, RW);
         continue;
@@ -132,51 +133,51 @@ class Lists implements ListDependencies {
       if (unread === undefined) continue;
       let add = beforeUnread.get(k);
       if (add === undefined) {
-        add = precede(edges, unread);
+        add = antiDependencyAdder(edges, unread);
         beforeUnread.set(k, add);
       }
       add(t);
     }
   }
 
-  #addIncompatibleRead(row: number, edges: Edges, findings: Findings): void {
+  #addIncompatibleRead(row: number, edges: Edges, anomalyLog: AnomalyLog): void {
     const { key, value, owner } = this.#columns;
     const append = this.#versions.find(key[row]!, listOf(value[row]).at(-1));
     if (append === undefined) return;
-    this.#checkIntermediate(row, append, findings);
-    const writer = this.#effective(append, -1);
+    this.#checkIntermediate(row, append, anomalyLog);
+    const writer = this.#writerOr(append, -1);
     if (writer !== -1 && writer !== owner[row]) edges.add(writer, owner[row]!, WR);
   }
 
-  #checkIntermediate(row: number, append: number, findings: Findings): void {
+  #checkIntermediate(row: number, append: number, anomalyLog: AnomalyLog): void {
     if (append === -1 || this.#versions.intermediate[append] === 0) return;
     const { owner, key, keys, value } = this.#columns;
     const [from, to] = [owner[append]!, owner[row]!];
     if (from === to) return;
-    findings.add({
+    anomalyLog.add({
       name: 'G1b',
       transactions: [from, to],
       argument: (name) => [
-        `${name(to)} read ${show(keys[key[row]!])} up to ${show(value[append])}, ` +
+        `${name(to)} read ${formatValue(keys[key[row]!])} up to ${formatValue(value[append])}, ` +
           `in the middle of ${name(from)}, which then appended more to it.`,
       ],
     });
   }
 
-  /** A read that saw what its own transaction only appended later. */
-  #checkFuture(append: number, findings: Findings): void {
-    const { before, writes, owner, key, keys, value } = this.#columns;
+  /** Logs a read that saw an element that its own transaction appended later. */
+  #checkFuture(append: number, anomalyLog: AnomalyLog): void {
+    const { previousRow, writes, owner, key, keys, value } = this.#columns;
     const { seen, position } = this.#versions;
     if (position[append] === -1) return;
-    for (let row = before[append]!; row >= 0; row = before[row]!) {
+    for (let row = previousRow[append]!; row >= 0; row = previousRow[row]!) {
       if (writes[row] === 1) continue;
       if (seen[row]! > position[append]!) {
         const t = owner[row]!;
-        findings.add({
+        anomalyLog.add({
           name: 'future-read',
           transactions: [t],
           argument: (name) => [
-            `${name(t)} read ${show(value[append])} in ${show(keys[key[row]!])} ` +
+            `${name(t)} read ${formatValue(value[append])} in ${formatValue(keys[key[row]!])} ` +
               'and appended it only afterwards.',
           ],
         });
@@ -185,83 +186,86 @@ class Lists implements ListDependencies {
     }
   }
 
-  /** A read must return what its transaction read before, and what it has appended since. */
-  #checkInternal(row: number, findings: Findings): void {
-    const { before, writes, owner, key, keys, value } = this.#columns;
-    let previous = before[row]!;
+  /**
+   * A read must return what its transaction read before, followed by its own appends since then.
+   */
+  #checkInternal(row: number, anomalyLog: AnomalyLog): void {
+    const { previousRow, writes, owner, key, keys, value } = this.#columns;
+    let previous = previousRow[row]!;
     if (previous === -1) return;
     const list = listOf(value[row]);
     let left = list.length;
-    let right = true;
-    while (right && previous >= 0 && writes[previous] === 1) {
-      right = left > 0 && list[--left] === value[previous];
-      previous = before[previous]!;
+    let isConsistent = true;
+    while (isConsistent && previous >= 0 && writes[previous] === 1) {
+      isConsistent = left > 0 && list[--left] === value[previous];
+      previous = previousRow[previous]!;
     }
-    if (right && previous >= 0) {
+    if (isConsistent && previous >= 0) {
       const read = listOf(value[previous]);
-      right = read.length === left && read.every((element, i) => element === list[i]);
+      isConsistent = read.length === left && read.every((element, i) => element === list[i]);
     }
-    if (right) return;
+    if (isConsistent) return;
     const t = owner[row]!;
     const expected: string[] = [];
-    let at = before[row]!;
-    for (; at >= 0 && writes[at] === 1; at = before[at]!) expected.unshift(show(value[at]));
-    const base = at >= 0 ? `it had read ${show(listOf(value[at]))}` : '';
+    let at = previousRow[row]!;
+    for (; at >= 0 && writes[at] === 1; at = previousRow[at]!)
+      expected.unshift(formatValue(value[at]));
+    const base = at >= 0 ? `it had read ${formatValue(listOf(value[at]))}` : '';
     const own = expected.length > 0 ? `it had appended ${expected.join(', ')} itself` : '';
-    findings.add({
+    anomalyLog.add({
       name: 'internal',
       transactions: [t],
       argument: (name) => [
-        `${name(t)} read ${show(keys[key[row]!])} as ${show(list)}, ` +
+        `${name(t)} read ${formatValue(keys[key[row]!])} as ${formatValue(list)}, ` +
           `although ${[base, own].filter(Boolean).join(' and ')}.`,
       ],
     });
   }
 
-  explain(from: number, to: number, kind: number, name: Name): string {
+  explain(from: number, to: number, kind: number, name: NameOf): string {
     const { start: rows, key, keys, value, writes, owner } = this.#columns;
     const { position, seen, start, order } = this.#versions;
-    const mine = kind === WR ? to : from;
-    for (let row = rows[mine]!; row < rows[mine + 1]!; row++) {
+    const reader = kind === WR ? to : from;
+    for (let row = rows[reader]!; row < rows[reader + 1]!; row++) {
       const k = key[row]!;
-      const list = show(keys[k]);
+      const list = formatValue(keys[k]);
       if (kind === WW && writes[row] === 1) {
         const at = position[row]!;
         if (at === -1) continue;
         let i = at + 1;
-        while (i < start[k + 1]! && this.#effective(order[i]!, -1) === -1) i++;
+        while (i < start[k + 1]! && this.#writerOr(order[i]!, -1) === -1) i++;
         if (i < start[k + 1]!) {
           if (owner[order[i]!] !== to) continue;
-          return `${name(to)} appended ${show(value[order[i]!])} to ${list} after ${name(from)}'s ${show(value[row])}`;
+          return `${name(to)} appended ${formatValue(value[order[i]!])} to ${list} after ${name(from)}'s ${formatValue(value[row])}`;
         }
         const unread = this.#unreadAppend(to, k);
         if (unread === -1) continue;
-        return `${name(to)} appended ${show(value[unread])} to ${list}, where all reads still end with ${name(from)}'s ${show(value[row])}`;
+        return `${name(to)} appended ${formatValue(value[unread])} to ${list}, where all reads still end with ${name(from)}'s ${formatValue(value[row])}`;
       }
       if (writes[row] === 1) continue;
       const end = seen[row]!;
       if (kind === WR) {
         const last =
           end === -1
-            ? this.#effective(this.#versions.find(k, listOf(value[row]).at(-1)) ?? -1, -1)
-            : this.#last[end + k]!;
+            ? this.#writerOr(this.#versions.find(k, listOf(value[row]).at(-1)) ?? -1, -1)
+            : this.#previousWriter[end + k]!;
         if (last !== from) continue;
         let i = end - 1;
-        while (end !== -1 && this.#effective(order[i]!, -1) === -1) i--;
+        while (end !== -1 && this.#writerOr(order[i]!, -1) === -1) i--;
         const element = end === -1 ? listOf(value[row]).at(-1) : value[order[i]!];
-        return `${name(to)} read ${name(from)}'s append of ${show(element)} to ${list}`;
+        return `${name(to)} read ${name(from)}'s append of ${formatValue(element)} to ${list}`;
       }
       if (end === -1) continue;
-      const next = end < start[k + 1]! ? this.#next[end + k]! : -1;
+      const next = end < start[k + 1]! ? this.#nextWriter[end + k]! : -1;
       let append = -1;
       if (next === -1) append = this.#unreadAppend(to, k);
       else if (next === to) {
         let i = end;
-        while (this.#effective(order[i]!, -1) === -1) i++;
+        while (this.#writerOr(order[i]!, -1) === -1) i++;
         append = order[i]!;
       }
       if (append === -1) continue;
-      return `${name(from)} read ${list} as ${shortList(value[row])}, without ${name(to)}'s append of ${show(value[append])}`;
+      return `${name(from)} read ${list} as ${formatList(value[row])}, without ${name(to)}'s append of ${formatValue(value[append])}`;
     }
     return `${name(from)} comes before ${name(to)}`;
   }
@@ -273,41 +277,41 @@ class Lists implements ListDependencies {
     return -1;
   }
 
-  inspect(t: number, findings: Findings): void {
+  inspect(t: number, anomalyLog: AnomalyLog): void {
     const { start, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
-      if (writes[row] === 1) this.#checkLostUpdate(row, findings);
-      else this.#checkFractured(row, findings);
+      if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
+      else this.#checkFractured(row, anomalyLog);
   }
 
-  /** It appended to what it had read, but another append had come in between. */
-  #checkLostUpdate(append: number, findings: Findings): void {
-    const { before, writes, owner, key, keys, value } = this.#columns;
+  /** Logs a lost update: another append came between a transaction's read and its append. */
+  #checkLostUpdate(append: number, anomalyLog: AnomalyLog): void {
+    const { previousRow, writes, owner, key, keys, value } = this.#columns;
     const { seen, position, start } = this.#versions;
-    const read = before[append]!;
+    const read = previousRow[append]!;
     // Of several appends, only the first follows the read.
     if (read === -1 || writes[read] === 1 || seen[read] === -1) return;
     const k = key[append]!;
     const t = owner[append]!;
     let other = -1;
     if (seen[read]! < start[k + 1]!) {
-      const next = this.#next[seen[read]! + k]!;
+      const next = this.#nextWriter[seen[read]! + k]!;
       if (next !== t) other = next;
     }
     if (other === -1 && position[append] === -1)
       other = (this.#unread.get(k) ?? []).find((u) => u !== t && this.#readAll(u, k)) ?? -1;
     if (other === -1) return;
-    findings.add({
+    anomalyLog.add({
       name: 'lost-update',
       transactions: [t, other],
       argument: (name) => [
-        `${name(t)} read ${show(keys[k])} as ${shortList(value[read])} and appended ` +
-          `${show(value[append])} to it; ${name(other)} also appended to it, unseen, in between.`,
+        `${name(t)} read ${formatValue(keys[k])} as ${formatList(value[read])} and appended ` +
+          `${formatValue(value[append])} to it; ${name(other)} also appended to it, unseen, in between.`,
       ],
     });
   }
 
-  /** Whether `t` read all of key k that was ever read, before it appended to it. */
+  /** Whether `t` read the longest observed version of key k before it appended to it. */
   #readAll(t: number, k: number): boolean {
     const { start, key, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
@@ -316,25 +320,25 @@ class Lists implements ListDependencies {
     return false;
   }
 
-  /** It saw one append of a transaction, but read another list without that transaction's append. */
-  #checkFractured(read: number, findings: Findings): void {
+  /** Logs a fractured read: the reader saw one append of a transaction but missed another. */
+  #checkFractured(read: number, anomalyLog: AnomalyLog): void {
     const { start: rows, writes, owner, key, keys, value } = this.#columns;
     const { seen, position } = this.#versions;
     const t = owner[read]!;
     if (seen[read] === -1) return;
-    const writer = this.#last[seen[read]! + key[read]!]!;
+    const writer = this.#previousWriter[seen[read]! + key[read]!]!;
     if (writer === -1 || writer === t) return;
     for (let append = rows[writer]!; append < rows[writer + 1]!; append++) {
       if (writes[append] === 0) continue;
       for (let row = rows[t]!; row < rows[t + 1]!; row++) {
         if (key[row] !== key[append] || writes[row] === 1 || seen[row] === -1) continue;
         if (position[append] !== -1 && position[append]! < seen[row]!) continue;
-        findings.add({
+        anomalyLog.add({
           name: 'fractured-read',
           transactions: [writer, t],
           argument: (name) => [
-            `${name(t)} saw only part of ${name(writer)}: its append to ${show(keys[key[read]!])}, ` +
-              `but not that of ${show(value[append])} to ${show(keys[key[append]!])}.`,
+            `${name(t)} saw only part of ${name(writer)}: its append to ${formatValue(keys[key[read]!])}, ` +
+              `but not that of ${formatValue(value[append])} to ${formatValue(keys[key[append]!])}.`,
           ],
         });
         return;
@@ -343,8 +347,8 @@ class Lists implements ListDependencies {
   }
 }
 
-/** As much of a list as a line allows: its end matters most. */
-function shortList(value: unknown): string {
+/** Formats a list. A long one is cut at the front, because its end matters most. */
+function formatList(value: unknown): string {
   const list = listOf(value);
-  return list.length <= 8 ? show(list) : `[…,${list.slice(-6).map(show).join(',')}]`;
+  return list.length <= 8 ? formatValue(list) : `[…,${list.slice(-6).map(formatValue).join(',')}]`;
 }

@@ -1,16 +1,24 @@
 /**
- * The order of the versions of each list, as reads show it. Appended values differ, so a list shows
- * its whole past: every read must be a prefix of the longest one, and the longest one is the order.
+ * Recovers the version order of each list from the reads. Appended values are unique, so a list
+ * shows its whole past: every read must be a prefix of the longest one, which gives the order.
  */
-import { type Columns, isScalar, MalformedHistory, placeOf, type Scalar, show } from './columns.ts';
-import type { Findings } from './findings.ts';
+
+import type { AnomalyLog } from './anomaly-log.ts';
+import {
+  type Columns,
+  formatValue,
+  isScalar,
+  locationOf,
+  MalformedHistory,
+  type Scalar,
+} from './columns.ts';
 
 export interface ListVersions {
-  /** transaction → 1 when it took effect: acknowledged, or unknown but its append was read */
-  readonly counts: Uint8Array;
+  /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
+  readonly tookEffect: Uint8Array;
   /** The versions of key k are order[start[k]] … order[start[k + 1] - 1]. */
   readonly start: Int32Array;
-  /** The row of the append, or -1 for a value that was never appended, or that is there again. */
+  /** version → the row of its append, or -1 for a garbage or duplicate element */
   readonly order: Int32Array;
   /** row of an append → its index in `order`, or -1 when no read shows it */
   readonly position: Int32Array;
@@ -22,11 +30,11 @@ export interface ListVersions {
   find(key: number, value: unknown): number | undefined;
 }
 
-export function listVersions(columns: Columns, findings: Findings): ListVersions {
-  const { history, count, key, keys, owner, writes, value, before } = columns;
+export function listVersions(columns: Columns, anomalyLog: AnomalyLog): ListVersions {
+  const { history, count, key, keys, owner, writes, value, previousRow } = columns;
   const rows = value.length;
-  const counts = new Uint8Array(count);
-  for (let t = 0; t < count; t++) counts[t] = history[t]!.outcome === 'ok' ? 1 : 0;
+  const tookEffect = new Uint8Array(count);
+  for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
 
   const appends: Map<unknown, number>[] = keys.map(() => new Map());
   const intermediate = new Uint8Array(rows);
@@ -37,8 +45,8 @@ export function listVersions(columns: Columns, findings: Findings): ListVersions
       const known = appends[k]!.get(value[row]);
       if (known !== undefined) throw appendedTwice(columns, known, row);
       appends[k]!.set(value[row], row);
-      let previous = before[row]!;
-      while (previous >= 0 && writes[previous] === 0) previous = before[previous]!;
+      let previous = previousRow[row]!;
+      while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
       if (previous >= 0) intermediate[previous] = 1;
     } else {
       requireList(columns, row);
@@ -68,11 +76,11 @@ export function listVersions(columns: Columns, findings: Findings): ListVersions
       if (history[t]!.outcome === 'fail') {
         if (aborted[k] === -1) aborted[k] = at;
       } else {
-        counts[t] = 1;
-        if (aborted[k] !== -1) addDirtyUpdate(columns, order[aborted[k]!]!, row, findings);
+        tookEffect[t] = 1;
+        if (aborted[k] !== -1) addDirtyUpdate(columns, order[aborted[k]!]!, row, anomalyLog);
       }
     }
-    addImpossible(columns, longest[k]!, appends[k]!, findings);
+    addDuplicatesAndGarbage(columns, longest[k]!, appends[k]!, anomalyLog);
   }
 
   const seen = new Int32Array(rows).fill(-1);
@@ -83,24 +91,26 @@ export function listVersions(columns: Columns, findings: Findings): ListVersions
       const end = start[k]! + lengthOf(value[row]);
       seen[row] = end;
       if (aborted[k] !== -1 && aborted[k]! < end)
-        addAbortedRead(columns, order[aborted[k]!]!, row, findings);
+        addAbortedRead(columns, order[aborted[k]!]!, row, anomalyLog);
       continue;
     }
-    addIncompatible(columns, row, longest[k]!, findings);
-    addImpossible(columns, row, appends[k]!, findings);
+    addIncompatible(columns, row, longest[k]!, anomalyLog);
+    addDuplicatesAndGarbage(columns, row, appends[k]!, anomalyLog);
     for (const element of listOf(value[row])) {
       const append = appends[k]!.get(element);
       if (append === undefined) continue;
       const t = owner[append]!;
-      if (history[t]!.outcome === 'fail') addAbortedRead(columns, append, row, findings);
-      else counts[t] = 1;
+      if (history[t]!.outcome === 'fail') addAbortedRead(columns, append, row, anomalyLog);
+      else tookEffect[t] = 1;
     }
   }
   const find = (k: number, element: unknown) => appends[k]!.get(element);
-  return { counts, start, order, position, seen, intermediate, find };
+  return { tookEffect, start, order, position, seen, intermediate, find };
 }
 
-/** What a read saw. A key that was never written reads as null or as an empty list. */
+/**
+ * The list that a read returned. A key that was never written reads as null or as an empty list.
+ */
 export function listOf(value: unknown): readonly Scalar[] {
   return (value ?? []) as readonly Scalar[];
 }
@@ -122,82 +132,86 @@ function requireList({ history, owner, key, keys, value }: Columns, row: number)
   if (list === null || list === undefined) return;
   if (Array.isArray(list) && list.every(isScalar)) return;
   throw new MalformedHistory(
-    `${placeOf(history, owner[row]!)}: a read of ${show(keys[key[row]!])} returned ${show(list)}; ` +
+    `${locationOf(history, owner[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(list)}; ` +
       'expected the list of what was appended (numbers or strings), or null for none',
   );
 }
 
-function appendedTwice({ history, owner, key, keys, value }: Columns, one: number, two: number) {
+function appendedTwice(
+  { history, owner, key, keys, value }: Columns,
+  first: number,
+  second: number,
+) {
   return new MalformedHistory(
-    `${show(value[two])} is appended to ${show(keys[key[two]!])} twice, ` +
-      `in ${placeOf(history, owner[one]!)} and in ${placeOf(history, owner[two]!)}; ` +
+    `${formatValue(value[second])} is appended to ${formatValue(keys[key[second]!])} twice, ` +
+      `in ${locationOf(history, owner[first]!)} and in ${locationOf(history, owner[second]!)}; ` +
       'each value may be appended to a key only once, or it is unknown which of the two a read saw',
   );
 }
 
-function addDirtyUpdate(columns: Columns, aborted: number, row: number, findings: Findings) {
+function addDirtyUpdate(columns: Columns, aborted: number, row: number, anomalyLog: AnomalyLog) {
   const { owner, key, keys, value } = columns;
   const [from, to] = [owner[aborted]!, owner[row]!];
-  findings.add({
+  anomalyLog.add({
     name: 'dirty-update',
     transactions: [from, to],
     argument: (name) => [
-      `${name(from)} failed, yet its append of ${show(value[aborted])} to ` +
-        `${show(keys[key[row]!])} stayed, and ${name(to)}'s append of ${show(value[row])} follows it.`,
+      `${name(from)} failed, yet its append of ${formatValue(value[aborted])} to ` +
+        `${formatValue(keys[key[row]!])} stayed, and ${name(to)}'s append of ${formatValue(value[row])} follows it.`,
     ],
   });
 }
 
-function addAbortedRead(columns: Columns, aborted: number, row: number, findings: Findings) {
+function addAbortedRead(columns: Columns, aborted: number, row: number, anomalyLog: AnomalyLog) {
   const { owner, key, keys, value } = columns;
   const [from, to] = [owner[aborted]!, owner[row]!];
-  findings.add({
+  anomalyLog.add({
     name: 'G1a',
     transactions: [from, to],
     argument: (name) => [
-      `${name(to)} read ${show(value[aborted])} in ${show(keys[key[row]!])}, ` +
+      `${name(to)} read ${formatValue(value[aborted])} in ${formatValue(keys[key[row]!])}, ` +
         `which ${name(from)} appended; but ${name(from)} failed.`,
     ],
   });
 }
 
-function addIncompatible(columns: Columns, row: number, longest: number, findings: Findings) {
+function addIncompatible(columns: Columns, row: number, longest: number, anomalyLog: AnomalyLog) {
   const { owner, key, keys, value } = columns;
-  const [one, two] = [owner[row]!, owner[longest]!];
+  const [first, second] = [owner[row]!, owner[longest]!];
   const list = listOf(value[row]);
   const other = listOf(value[longest]);
   const at = list.findIndex((element, i) => element !== other[i]);
-  findings.add({
+  anomalyLog.add({
     name: 'incompatible-order',
-    transactions: one === two ? [one] : [one, two],
+    transactions: first === second ? [first] : [first, second],
     argument: (name) => [
-      `${name(one)} read ${show(keys[key[row]!])} as ${show(list)}, ` +
-        `${name(two)} as ${show(other)}.`,
+      `${name(first)} read ${formatValue(keys[key[row]!])} as ${formatValue(list)}, ` +
+        `${name(second)} as ${formatValue(other)}.`,
       `Element ${at + 1} differs: neither can have grown from the other by appends.`,
     ],
   });
 }
 
-/** Elements that a read has twice, or that were never appended. */
-function addImpossible(
+/** Logs the elements of a read that occur twice or were never appended. */
+function addDuplicatesAndGarbage(
   { owner, key, keys, value }: Columns,
   row: number,
   appends: ReadonlyMap<unknown, number>,
-  findings: Findings,
+  anomalyLog: AnomalyLog,
 ) {
   const t = owner[row]!;
-  const met = new Set<unknown>();
+  const elementsSeen = new Set<unknown>();
   for (const element of listOf(value[row])) {
-    const what = `${show(element)} in ${show(keys[key[row]!])}`;
-    if (met.has(element))
-      findings.add({
+    const what = `${formatValue(element)} in ${formatValue(keys[key[row]!])}`;
+    if (elementsSeen.has(element))
+      anomalyLog.add({
         name: 'duplicate-elements',
         transactions: [t],
         argument: (name) => [`${name(t)} read ${what} twice; it was appended only once.`],
       });
-    met.add(element);
+    elementsSeen.add(element);
     if (!appends.has(element))
-      findings.add({
+      anomalyLog.add({
         name: 'garbage-read',
         transactions: [t],
         argument: (name) => [`${name(t)} read ${what}, which was never appended.`],

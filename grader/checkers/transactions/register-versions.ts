@@ -1,35 +1,37 @@
 /**
- * What is known of the order of the versions of each register. Written values differ, so a read names
- * the write that it saw. A transaction that reads a version and then writes the key replaces just that
- * version; so the versions of a key form trees: one grows from the initial value, and one from each
- * blind write (by a transaction that had not read the key). Where all read before they write, a key is
- * one chain, and its order is known exactly (mini-transactions: Huang et al. 2025).
+ * Recovers what can be known of the version order of each register. Written values are unique, so a
+ * read identifies the write that it saw. A transaction that reads a version and then writes the key
+ * replaces exactly that version. The versions of a key therefore form trees: one rooted at the
+ * initial value, and one at each blind write (a write whose transaction had not read the key).
+ * Without blind writes a key is a single chain, and its order is known exactly (mini-transactions:
+ * Huang et al. 2025).
  */
-import { type Columns, isScalar, MalformedHistory, placeOf, show } from './columns.ts';
-import type { Findings } from './findings.ts';
+
+import type { AnomalyLog } from './anomaly-log.ts';
+import { type Columns, formatValue, isScalar, locationOf, MalformedHistory } from './columns.ts';
 
 /** The version that a key has before any write. It reads as `columns.initial`. */
 export const INITIAL = -1;
-/** A read that says nothing about versions: its value is impossible, or its own transaction's. */
-export const NOTHING = -2;
+/** Marks a read that identifies no version: it saw garbage, or its own transaction's write. */
+export const NO_VERSION = -2;
 
 export interface RegisterVersions {
-  /** transaction → 1 when it took effect: acknowledged, or unknown but its write was read */
-  readonly counts: Uint8Array;
-  /** row of a read → row of the write that it saw, or INITIAL, or NOTHING */
+  /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
+  readonly tookEffect: Uint8Array;
+  /** row of a read → row of the write that it saw, or INITIAL, or NO_VERSION */
   readonly source: Int32Array;
-  /** row of a write → the row of the write that it replaced, or INITIAL; NOTHING when it was blind */
+  /** row of a write → row of the write that it replaced, or INITIAL; NO_VERSION if it was blind */
   readonly replaced: Int32Array;
   /** row of a write → 1 when its transaction wrote the same key again */
   readonly intermediate: Uint8Array;
 }
 
 /** @throws MalformedHistory naming the line */
-export function registerVersions(columns: Columns, findings: Findings): RegisterVersions {
-  const { history, count, key, keys, owner, writes, value, before } = columns;
+export function registerVersions(columns: Columns, anomalyLog: AnomalyLog): RegisterVersions {
+  const { history, count, key, keys, owner, writes, value, previousRow } = columns;
   const rows = value.length;
-  const counts = new Uint8Array(count);
-  for (let t = 0; t < count; t++) counts[t] = history[t]!.outcome === 'ok' ? 1 : 0;
+  const tookEffect = new Uint8Array(count);
+  for (let t = 0; t < count; t++) tookEffect[t] = history[t]!.outcome === 'ok' ? 1 : 0;
 
   const written: Map<unknown, number>[] = keys.map(() => new Map());
   const intermediate = new Uint8Array(rows);
@@ -39,35 +41,35 @@ export function registerVersions(columns: Columns, findings: Findings): Register
     const known = written[k]!.get(value[row]);
     if (known !== undefined) throw writtenTwice(columns, known, row);
     written[k]!.set(value[row], row);
-    let previous = before[row]!;
-    while (previous >= 0 && writes[previous] === 0) previous = before[previous]!;
+    let previous = previousRow[row]!;
+    while (previous >= 0 && writes[previous] === 0) previous = previousRow[previous]!;
     if (previous >= 0) intermediate[previous] = 1;
   }
 
-  const source = new Int32Array(rows).fill(NOTHING);
+  const source = new Int32Array(rows).fill(NO_VERSION);
   for (let row = 0; row < rows; row++) {
     if (writes[row] === 1) continue;
     requireValue(columns, row);
     const read = value[row] ?? null;
     const write = read === columns.initial ? INITIAL : written[key[row]!]!.get(read);
-    if (write === undefined) addGarbage(columns, row, findings);
+    if (write === undefined) addGarbage(columns, row, anomalyLog);
     else if (write === INITIAL) source[row] = INITIAL;
     else if (owner[write] !== owner[row]) source[row] = write;
     if (write === undefined || write === INITIAL) continue;
     const writer = owner[write]!;
-    if (history[writer]!.outcome === 'fail') addAbortedRead(columns, write, row, findings);
-    else counts[writer] = 1;
+    if (history[writer]!.outcome === 'fail') addAbortedRead(columns, write, row, anomalyLog);
+    else tookEffect[writer] = 1;
   }
-  return { counts, source, replaced: replacedBy(columns, source), intermediate };
+  return { tookEffect, source, replaced: replacedBy(columns, source), intermediate };
 }
 
-function replacedBy({ writes, before }: Columns, source: Int32Array): Int32Array {
-  const replaced = new Int32Array(source.length).fill(NOTHING);
+function replacedBy({ writes, previousRow }: Columns, source: Int32Array): Int32Array {
+  const replaced = new Int32Array(source.length).fill(NO_VERSION);
   for (let row = 0; row < source.length; row++) {
     if (writes[row] === 0) continue;
     // A transaction's first read of the key decides, whatever it wrote in between.
     let first = row;
-    while (before[first]! >= 0) first = before[first]!;
+    while (previousRow[first]! >= 0) first = previousRow[first]!;
     if (writes[first] === 0) replaced[row] = source[first]!;
   }
   return replaced;
@@ -77,38 +79,42 @@ function requireValue({ history, owner, key, keys, value }: Columns, row: number
   const read = value[row];
   if (read === null || read === undefined || isScalar(read)) return;
   throw new MalformedHistory(
-    `${placeOf(history, owner[row]!)}: a read of ${show(keys[key[row]!])} returned ${show(read)}; ` +
+    `${locationOf(history, owner[row]!)}: a read of ${formatValue(keys[key[row]!])} returned ${formatValue(read)}; ` +
       'expected what was written (a number or a string), or the value before any write',
   );
 }
 
-function writtenTwice({ history, owner, key, keys, value }: Columns, one: number, two: number) {
+function writtenTwice(
+  { history, owner, key, keys, value }: Columns,
+  first: number,
+  second: number,
+) {
   return new MalformedHistory(
-    `${show(value[two])} is written to ${show(keys[key[two]!])} twice, ` +
-      `in ${placeOf(history, owner[one]!)} and in ${placeOf(history, owner[two]!)}; ` +
+    `${formatValue(value[second])} is written to ${formatValue(keys[key[second]!])} twice, ` +
+      `in ${locationOf(history, owner[first]!)} and in ${locationOf(history, owner[second]!)}; ` +
       'each value may be written to a key only once, or it is unknown which of the two a read saw',
   );
 }
 
-function addGarbage({ owner, key, keys, value }: Columns, row: number, findings: Findings) {
+function addGarbage({ owner, key, keys, value }: Columns, row: number, anomalyLog: AnomalyLog) {
   const t = owner[row]!;
-  findings.add({
+  anomalyLog.add({
     name: 'garbage-read',
     transactions: [t],
     argument: (name) => [
-      `${name(t)} read ${show(keys[key[row]!])} as ${show(value[row])}, which was never written.`,
+      `${name(t)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row])}, which was never written.`,
     ],
   });
 }
 
-function addAbortedRead(columns: Columns, write: number, row: number, findings: Findings) {
+function addAbortedRead(columns: Columns, write: number, row: number, anomalyLog: AnomalyLog) {
   const { owner, key, keys, value } = columns;
   const [from, to] = [owner[write]!, owner[row]!];
-  findings.add({
+  anomalyLog.add({
     name: 'G1a',
     transactions: [from, to],
     argument: (name) => [
-      `${name(to)} read ${show(keys[key[row]!])} as ${show(value[row])}, ` +
+      `${name(to)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row])}, ` +
         `which ${name(from)} wrote; but ${name(from)} failed.`,
     ],
   });

@@ -1,68 +1,74 @@
 /**
- * What a history of reads and writes of registers says about the order of its transactions: a read
- * comes after the write that it saw (wr), and before every write that replaced what it saw (rw). The
- * writers themselves are ordered by what they read, so no ww edges are needed: each goes with a wr.
+ * Infers the dependencies of a history of read-write registers. A read follows the write that it
+ * saw (wr), and precedes every write that replaced that version (rw). Writers are ordered by what
+ * they read, so every ww edge would parallel a wr edge and is omitted.
  *
- * Blind writes leave the order of versions open. What is known is still true then, and what is not
- * known is `undecided`, unless a search settles it (see `serial.ts`).
+ * Blind writes leave the version order partly unknown. The inferred edges still hold, and the rest
+ * is `undecided` unless a search settles it (see `serial.ts`).
  */
-import { type Columns, show } from './columns.ts';
-import type { Dependencies, Findings, Name } from './findings.ts';
-import { type Edges, precede, WR } from './graph.ts';
-import { INITIAL, NOTHING, type RegisterVersions, registerVersions } from './register-versions.ts';
+
+import type { AnomalyLog, Dependencies, NameOf } from './anomaly-log.ts';
+import { type Columns, formatValue } from './columns.ts';
+import { antiDependencyAdder, type Edges, WR } from './graph.ts';
+import {
+  INITIAL,
+  NO_VERSION,
+  type RegisterVersions,
+  registerVersions,
+} from './register-versions.ts';
 
 export interface RegisterDependencies extends Dependencies {
   /**
-   * key number → its trees of versions (rows of writes, parents first), for each key with versions that
-   * no read puts in order
+   * key number → its version trees (rows of writes, parents first). Only keys whose versions are
+   * not totally ordered have an entry.
    */
   readonly trees: ReadonlyMap<number, readonly (readonly number[])[]>;
-  /** Who read which version: [reader, row of the write or INITIAL] of key number k. */
+  /** The reads of key number k, as pairs of reader and version (the row of a write, or INITIAL). */
   readersOf(k: number): readonly (readonly [number, number])[];
 }
 
-/** Adds the edges of `columns` to `edges`, and what is wrong without any cycle to `findings`. */
+/** Adds the dependencies to `edges`, and the anomalies that need no cycle to `anomalyLog`. */
 export function registerDependencies(
   columns: Columns,
   edges: Edges,
-  findings: Findings,
+  anomalyLog: AnomalyLog,
 ): RegisterDependencies {
-  const registers = new Registers(columns, registerVersions(columns, findings));
-  registers.addReads(edges, findings);
+  const registers = new RegisterAnalysis(columns, registerVersions(columns, anomalyLog));
+  registers.addReads(edges, anomalyLog);
   return registers;
 }
 
-class Registers implements RegisterDependencies {
+class RegisterAnalysis implements RegisterDependencies {
   readonly #columns: Columns;
   readonly #versions: RegisterVersions;
-  /** row of a write → who replaced its version */
-  readonly #after = new Map<number, number[]>();
-  /** key number → who wrote it without having read a version that was written */
-  readonly #first: number[][];
+  /** row of a write → the transactions that replaced its version */
+  readonly #overwriters = new Map<number, number[]>();
+  /** key number → the transactions that wrote it without having read a written version */
+  readonly #initialOverwriters: number[][];
   readonly trees = new Map<number, readonly (readonly number[])[]>();
 
   constructor(columns: Columns, versions: RegisterVersions) {
     this.#columns = columns;
     this.#versions = versions;
     const { owner, writes, key, keys } = columns;
-    const { counts, replaced, intermediate } = versions;
-    this.#first = keys.map(() => []);
+    const { tookEffect, replaced, intermediate } = versions;
+    this.#initialOverwriters = keys.map(() => []);
     const roots: number[][] = keys.map(() => []);
     const branches = new Uint8Array(keys.length);
     const final = (row: number) =>
-      writes[row] === 1 && counts[owner[row]!] === 1 && intermediate[row] === 0;
+      writes[row] === 1 && tookEffect[owner[row]!] === 1 && intermediate[row] === 0;
     for (let row = 0; row < owner.length; row++) {
       if (!final(row)) continue;
       const k = key[row]!;
       const from = replaced[row]!;
       if (from < 0 || !final(from)) {
-        // A write that replaced a failed or an intermediate one hangs in the air like a blind write.
-        this.#first[k]!.push(owner[row]!);
+        // A write that replaced an aborted or intermediate version is a root, like a blind write.
+        this.#initialOverwriters[k]!.push(owner[row]!);
         roots[k]!.push(row);
         continue;
       }
-      const list = this.#after.get(from);
-      if (list === undefined) this.#after.set(from, [owner[row]!]);
+      const list = this.#overwriters.get(from);
+      if (list === undefined) this.#overwriters.set(from, [owner[row]!]);
       else {
         list.push(owner[row]!);
         branches[k] = 1;
@@ -76,154 +82,161 @@ class Registers implements RegisterDependencies {
         );
   }
 
-  get counts(): Uint8Array {
-    return this.#versions.counts;
+  get tookEffect(): Uint8Array {
+    return this.#versions.tookEffect;
   }
 
   readersOf(k: number): readonly (readonly [number, number])[] {
     const { owner, key, writes } = this.#columns;
     const found: [number, number][] = [];
     for (let row = 0; row < owner.length; row++)
-      if (key[row] === k && writes[row] === 0 && this.#versions.source[row] !== NOTHING)
+      if (key[row] === k && writes[row] === 0 && this.#versions.source[row] !== NO_VERSION)
         found.push([owner[row]!, this.#versions.source[row]!]);
     return found;
   }
 
-  /** The versions that grew from `root`, each after its parent. */
+  /** The versions that descend from `root`, each after its parent. */
   #tree(root: number): readonly number[] {
     const rows = new Set([root]);
     for (const row of rows)
-      for (const t of this.#after.get(row) ?? []) rows.add(this.#lastWrite(t, row));
+      for (const t of this.#overwriters.get(row) ?? []) rows.add(this.#lastWrite(t, row));
     return [...rows];
   }
 
-  /** The row with which transaction `t` wrote the key of `like`. */
-  #lastWrite(t: number, like: number): number {
+  /** The last row in which transaction `t` wrote the key of `sameKeyRow`. */
+  #lastWrite(t: number, sameKeyRow: number): number {
     const { start, key, writes } = this.#columns;
     for (let row = start[t + 1]! - 1; row >= start[t]!; row--)
-      if (writes[row] === 1 && key[row] === key[like]) return row;
-    throw new Error(`transaction ${t} does not write key number ${key[like]}`);
+      if (writes[row] === 1 && key[row] === key[sameKeyRow]) return row;
+    throw new Error(`transaction ${t} does not write key number ${key[sameKeyRow]}`);
   }
 
-  addReads(edges: Edges, findings: Findings): void {
-    const { owner, writes, key, before } = this.#columns;
-    const { source, counts, intermediate } = this.#versions;
-    /** version (or ~key for the initial one) → adds its readers */
+  addReads(edges: Edges, anomalyLog: AnomalyLog): void {
+    const { owner, writes, key, previousRow } = this.#columns;
+    const { source, tookEffect, intermediate } = this.#versions;
+    /** version (or ~key for the initial one) → the function that adds rw edges for its readers */
     const beforeNext = new Map<number, (reader: number) => void>();
     for (let row = 0; row < owner.length; row++) {
       if (writes[row] === 1) continue;
-      this.#checkInternal(row, findings);
+      this.#checkInternal(row, anomalyLog);
       const from = source[row]!;
-      const earlier = before[row]!;
-      if (from === NOTHING || (earlier >= 0 && source[earlier] === from)) continue;
+      const earlier = previousRow[row]!;
+      if (from === NO_VERSION || (earlier >= 0 && source[earlier] === from)) continue;
       const t = owner[row]!;
       if (from !== INITIAL) {
-        if (intermediate[from] === 1) this.#addIntermediate(from, row, findings);
-        if (counts[owner[from]!] === 1) edges.add(owner[from]!, t, WR);
+        if (intermediate[from] === 1) this.#addIntermediate(from, row, anomalyLog);
+        if (tookEffect[owner[from]!] === 1) edges.add(owner[from]!, t, WR);
       }
-      const next = from === INITIAL ? this.#first[key[row]!]! : (this.#after.get(from) ?? []);
+      const next =
+        from === INITIAL
+          ? this.#initialOverwriters[key[row]!]!
+          : (this.#overwriters.get(from) ?? []);
       if (next.length === 0) continue;
       const version = from === INITIAL ? ~key[row]! : from;
       let add = beforeNext.get(version);
       if (add === undefined) {
-        add = precede(edges, next);
+        add = antiDependencyAdder(edges, next);
         beforeNext.set(version, add);
       }
       add(t);
     }
   }
 
-  #addIntermediate(write: number, read: number, findings: Findings): void {
+  #addIntermediate(write: number, read: number, anomalyLog: AnomalyLog): void {
     const { owner, key, keys, value } = this.#columns;
     const [from, to] = [owner[write]!, owner[read]!];
-    findings.add({
+    anomalyLog.add({
       name: 'G1b',
       transactions: [from, to],
       argument: (name) => [
-        `${name(to)} read ${show(keys[key[read]!])} as ${show(value[write])}, ` +
+        `${name(to)} read ${formatValue(keys[key[read]!])} as ${formatValue(value[write])}, ` +
           `which ${name(from)} wrote and then overwrote itself.`,
       ],
     });
   }
 
   /** A read must return what its transaction wrote or read last, and nothing it has yet to write. */
-  #checkInternal(row: number, findings: Findings): void {
-    const { start, before, writes, owner, key, keys, value } = this.#columns;
+  #checkInternal(row: number, anomalyLog: AnomalyLog): void {
+    const { start, previousRow, writes, owner, key, keys, value } = this.#columns;
     const t = owner[row]!;
-    const previous = before[row]!;
+    const previous = previousRow[row]!;
     const read = value[row] ?? null;
-    const what = `${show(keys[key[row]!])} as ${show(read)}`;
+    const what = `${formatValue(keys[key[row]!])} as ${formatValue(read)}`;
     if (previous >= 0 && (value[previous] ?? null) !== read) {
       const done = writes[previous] === 1 ? 'had written' : 'had read';
-      findings.add({
+      anomalyLog.add({
         name: 'internal',
         transactions: [t],
         argument: (name) => [
-          `${name(t)} read ${what}, although it ${done} ${show(value[previous] ?? null)} before.`,
+          `${name(t)} read ${what}, although it ${done} ${formatValue(value[previous] ?? null)} before.`,
         ],
       });
     }
     for (let later = row + 1; later < start[t + 1]!; later++)
       if (writes[later] === 1 && key[later] === key[row] && value[later] === read)
-        findings.add({
+        anomalyLog.add({
           name: 'future-read',
           transactions: [t],
           argument: (name) => [`${name(t)} read ${what} and wrote that only afterwards.`],
         });
   }
 
-  explain(from: number, to: number, kind: number, name: Name): string {
+  explain(from: number, to: number, kind: number, name: NameOf): string {
     const { start, key, keys, value, writes, owner } = this.#columns;
     const { source } = this.#versions;
-    const mine = kind === WR ? to : from;
-    for (let row = start[mine]!; row < start[mine + 1]!; row++) {
-      if (writes[row] === 1 || source[row] === NOTHING) continue;
-      const what = show(keys[key[row]!]);
+    const reader = kind === WR ? to : from;
+    for (let row = start[reader]!; row < start[reader + 1]!; row++) {
+      if (writes[row] === 1 || source[row] === NO_VERSION) continue;
+      const what = formatValue(keys[key[row]!]);
       const seen = source[row]!;
       if (kind === WR) {
         if (seen === INITIAL || owner[seen] !== from) continue;
-        return `${name(to)} read ${what} as ${name(from)}'s ${show(value[seen])}`;
+        return `${name(to)} read ${what} as ${name(from)}'s ${formatValue(value[seen])}`;
       }
-      const next = seen === INITIAL ? this.#first[key[row]!]! : (this.#after.get(seen) ?? []);
+      const next =
+        seen === INITIAL
+          ? this.#initialOverwriters[key[row]!]!
+          : (this.#overwriters.get(seen) ?? []);
       if (!next.includes(to)) continue;
       const write = this.#lastWrite(to, row);
-      const as = seen === INITIAL ? 'before any write to it' : `as ${show(value[seen])}`;
-      return `${name(from)} read ${what} ${as}, and ${name(to)} wrote ${show(value[write])} over that`;
+      const as = seen === INITIAL ? 'before any write to it' : `as ${formatValue(value[seen])}`;
+      return `${name(from)} read ${what} ${as}, and ${name(to)} wrote ${formatValue(value[write])} over that`;
     }
     return `${name(from)} comes before ${name(to)}`;
   }
 
-  inspect(t: number, findings: Findings): void {
+  inspect(t: number, anomalyLog: AnomalyLog): void {
     const { start, writes } = this.#columns;
     for (let row = start[t]!; row < start[t + 1]!; row++)
-      if (writes[row] === 1) this.#checkLostUpdate(row, findings);
-      else this.#checkFractured(row, findings);
+      if (writes[row] === 1) this.#checkLostUpdate(row, anomalyLog);
+      else this.#checkFractured(row, anomalyLog);
   }
 
-  /** Two transactions replaced the same version: neither saw the other. */
-  #checkLostUpdate(write: number, findings: Findings): void {
+  /** Logs a lost update: two transactions replaced the same version. */
+  #checkLostUpdate(write: number, anomalyLog: AnomalyLog): void {
     const { owner, key, keys, value } = this.#columns;
     const { replaced, intermediate } = this.#versions;
     const from = replaced[write]!;
-    if (from === NOTHING || intermediate[write] === 1) return;
+    if (from === NO_VERSION || intermediate[write] === 1) return;
     const t = owner[write]!;
     const k = key[write]!;
-    const next = from === INITIAL ? this.#first[k]! : (this.#after.get(from) ?? []);
+    const next =
+      from === INITIAL ? this.#initialOverwriters[k]! : (this.#overwriters.get(from) ?? []);
     const other = next.find((u) => u !== t && replaced[this.#lastWrite(u, write)] === from);
     if (other === undefined) return;
     const as = from === INITIAL ? null : value[from];
-    findings.add({
+    anomalyLog.add({
       name: 'lost-update',
       transactions: [t, other],
       argument: (name) => [
-        `${name(t)} and ${name(other)} both read ${show(keys[k])} as ${show(as)} and overwrote it, ` +
-          `with ${show(value[write])} and ${show(value[this.#lastWrite(other, write)])}: one of the two is lost.`,
+        `${name(t)} and ${name(other)} both read ${formatValue(keys[k])} as ${formatValue(as)} and overwrote it, ` +
+          `with ${formatValue(value[write])} and ${formatValue(value[this.#lastWrite(other, write)])}: one of the two is lost.`,
       ],
     });
   }
 
-  /** It saw one write of a transaction, but another register in a version older than its write. */
-  #checkFractured(read: number, findings: Findings): void {
+  /** Logs a fractured read: the reader saw one write of a transaction but missed another. */
+  #checkFractured(read: number, anomalyLog: AnomalyLog): void {
     const { start, writes, owner, key, keys } = this.#columns;
     const { source } = this.#versions;
     const t = owner[read]!;
@@ -233,14 +246,14 @@ class Registers implements RegisterDependencies {
     for (let write = start[writer]!; write < start[writer + 1]!; write++) {
       if (writes[write] === 0) continue;
       for (let row = start[t]!; row < start[t + 1]!; row++) {
-        if (key[row] !== key[write] || writes[row] === 1 || source[row] === NOTHING) continue;
+        if (key[row] !== key[write] || writes[row] === 1 || source[row] === NO_VERSION) continue;
         if (!this.#isOlder(source[row]!, write)) continue;
-        findings.add({
+        anomalyLog.add({
           name: 'fractured-read',
           transactions: [writer, t],
           argument: (name) => [
-            `${name(t)} saw only part of ${name(writer)}: its write to ${show(keys[key[read]!])}, ` +
-              `but an older version of ${show(keys[key[write]!])} than it wrote.`,
+            `${name(t)} saw only part of ${name(writer)}: its write to ${formatValue(keys[key[read]!])}, ` +
+              `but an older version of ${formatValue(keys[key[write]!])} than it wrote.`,
           ],
         });
         return;
@@ -248,16 +261,16 @@ class Registers implements RegisterDependencies {
     }
   }
 
-  /** Whether the version `one` is known to come before `two`. */
-  #isOlder(one: number, two: number): boolean {
+  /** Whether the version `first` is known to precede `second`. */
+  #isOlder(first: number, second: number): boolean {
     const { owner } = this.#columns;
-    if (one === INITIAL) return true;
-    const met = new Set<number>();
-    let at = two;
-    while (at >= 0 && !met.has(at)) {
-      met.add(at);
+    if (first === INITIAL) return true;
+    const visited = new Set<number>();
+    let at = second;
+    while (at >= 0 && !visited.has(at)) {
+      visited.add(at);
       at = this.#versions.replaced[at]!;
-      if (at === one) return owner[one] !== owner[two];
+      if (at === first) return owner[first] !== owner[second];
     }
     return false;
   }

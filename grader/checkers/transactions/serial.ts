@@ -1,53 +1,53 @@
 /**
- * Whether some order of the transactions, run one by one, explains every read: decided by the searches
- * for linearizability and sequential consistency, with all registers together as the object. For
- * histories whose versions no read puts in order; exponential at worst, so it may give up.
+ * Searches for a serial order of the transactions that explains every read. It treats all registers
+ * as one object and uses the checkers for linearizability and sequential consistency. This is for
+ * histories whose reads leave the version order open. It is exponential at worst, and may give up.
  */
 import type { Operation } from '../history.ts';
-import { checkLinearizability } from '../linearizability.ts';
+import { checkLinearizability } from '../linearizability/check.ts';
 import { type MultiRegisterInput, multiRegister } from '../models.ts';
-import { checkSequential } from '../sequential.ts';
+import { checkSequential } from '../sequential/check.ts';
 import type { Columns } from './columns.ts';
 import type { ClientOrder } from './levels.ts';
 
 const TRANSACTIONS_MAX = 2_000;
-/** Of each search. */
+/** The default step limit of each search. */
 export const SERIAL_STEPS_MAX = 50_000;
 
 type MultiRegisterOperation = Operation<MultiRegisterInput, readonly unknown[]>;
 
-/** @param counts transaction → 1 when it took effect */
+/** @param tookEffect transaction → 1 if it took effect */
 export function hasSerialOrder(
   columns: Columns,
-  counts: Uint8Array,
+  tookEffect: Uint8Array,
   order: ClientOrder,
   stepsMax: number,
 ): 'yes' | 'no' | 'unknown' {
   if (columns.count > TRANSACTIONS_MAX) return 'unknown';
   const initial = Object.fromEntries(columns.keys.map((_, k) => [k, columns.initial]));
   const model = multiRegister(initial);
-  const operations = operationsOf(columns, counts);
+  const operations = operationsOf(columns, tookEffect);
   const limits = { stepsMax };
   if (order === 'realtime') {
     const result = checkLinearizability(model, operations, limits);
     if (result.verdict !== 'ok') return result.verdict === 'violated' ? 'no' : 'unknown';
     return [...result.orders.values()].every(keepsSessions) ? 'yes' : 'unknown';
   }
-  const alone = (operation: MultiRegisterOperation, i: number) => ({
+  const inOwnSession = (operation: MultiRegisterOperation, i: number) => ({
     ...operation,
     client: `${i}`,
   });
-  const asked = order === 'none' ? operations.map(alone) : operations;
-  const result = checkSequential(model, asked, limits);
+  const sessions = order === 'none' ? operations.map(inOwnSession) : operations;
+  const result = checkSequential(model, sessions, limits);
   if (result.verdict !== 'ok') return result.verdict === 'violated' ? 'no' : 'unknown';
   return keepsSessions(result.order) ? 'yes' : 'unknown';
 }
 
-function operationsOf(columns: Columns, counts: Uint8Array): MultiRegisterOperation[] {
+function operationsOf(columns: Columns, tookEffect: Uint8Array): MultiRegisterOperation[] {
   const { history, count, start, writes, key, value } = columns;
   const operations: MultiRegisterOperation[] = [];
   for (let t = 0; t < count; t++) {
-    if (counts[t] === 0) continue;
+    if (tookEffect[t] === 0) continue;
     const input: MultiRegisterInput[number][] = [];
     const output: unknown[] = [];
     for (let row = start[t]!; row < start[t + 1]!; row++) {
@@ -65,8 +65,9 @@ function operationsOf(columns: Columns, counts: Uint8Array): MultiRegisterOperat
 }
 
 /**
- * Neither search keeps all of the order of sessions: to one, calls and returns at the same instant are
- * concurrent; to the other, whatever has no answer. `line` is the index of the transaction here.
+ * Whether an order respects sessions, which neither search fully guarantees: one treats a call and
+ * a return at the same time as concurrent, and the other lets indeterminate operations float. Here
+ * `line` is the index of the transaction.
  */
 function keepsSessions(order: readonly MultiRegisterOperation[]): boolean {
   const latest = new Map<string, MultiRegisterOperation>();

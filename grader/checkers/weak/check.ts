@@ -1,16 +1,26 @@
 /**
- * Checks a history against a weak model. A write that must be visible to a read, but is not the one that
- * it returned, must be older than that one: each such pair is an edge of the arbitration order, beside
- * those from reads and sessions. An order exists if and only if there is no cycle, so the verdict is
- * never a guess; a short cycle is the proof. Linear, except in the number of sessions.
+ * Checks a history against a weak consistency model. If a write must be visible to a read but is
+ * not the one that the read returned, it must be older than that one. Each such pair is an edge of
+ * the arbitration order, in addition to the wr and session edges. An order exists if and only if
+ * the graph is acyclic, so the verdict is exact and a short cycle is the proof. The time is linear,
+ * except in the number of sessions.
  */
-import { placeOf, show, type TransactionHistory } from '../transactions/columns.ts';
-import { ALL, components, Edges, graphOf, Paths, SESSION, WR, WW } from '../transactions/graph.ts';
-import { WEAK_MODELS, type WeakModel, type WeakRow } from './models.ts';
-import { INITIAL, type Read, type Reads, readsOf } from './reads.ts';
+import { formatValue, locationOf, type TransactionHistory } from '../transactions/columns.ts';
+import {
+  ALL,
+  components,
+  Edges,
+  graphOf,
+  PathFinder,
+  SESSION,
+  WR,
+  WW,
+} from '../transactions/graph.ts';
+import { WEAK_MODELS, type WeakModel, type WeakModelSpec } from './models.ts';
+import { INITIAL, type Read, type ReadsFrom, readsFromOf } from './reads-from.ts';
 import { Sessions } from './sessions.ts';
 
-/** Edges to visit in search of a short cycle to tell; no verdict depends on it. */
+/** How many edges to visit in search of a short cycle. No verdict depends on it. */
 const STEPS_MAX = 1_000_000;
 
 export type { WeakModel } from './models.ts';
@@ -26,21 +36,21 @@ export interface WeakOptions {
 export interface WeakResult {
   readonly verdict: 'ok' | 'violated';
   readonly model: WeakModel;
-  /** Transactions that took effect. */
+  /** The number of transactions that took effect. */
   readonly transactions: number;
-  /** Why it is violated: sentences that a reader can check by hand. Empty when it is not. */
+  /** The proof of a violation, in sentences that a reader can check by hand; otherwise empty. */
   readonly story: readonly string[];
   /** Indices into the history, in the order of the story. */
   readonly involved: readonly number[];
 }
 
-/** One transaction must be older than another, because a read returned the other's version. */
+/** The read and the visibility rule that give rise to an inferred edge. */
 interface Reason {
   readonly read: Read;
-  readonly visible: WeakRow['visible'][number];
+  readonly visible: WeakModelSpec['visible'][number];
 }
 
-/** One transaction after the other in a cycle; between them, `via` may be a helper node. */
+/** An edge of a cycle. `via` is the last node before `to`, and may be auxiliary. */
 interface Step {
   readonly from: number;
   readonly via: number;
@@ -52,21 +62,21 @@ export function checkWeak(
   history: TransactionHistory,
   { model, write, initial }: WeakOptions,
 ): WeakResult {
-  const reads = readsOf(history, write, initial);
-  const transactions = reads.counts.reduce((sum, one) => sum + one, 0);
+  const reads = readsFromOf(history, write, initial);
+  const transactions = reads.tookEffect.reduce((sum, flag) => sum + flag, 0);
   const result = (story: readonly string[], involved: readonly number[]): WeakResult => {
     const verdict = involved.length === 0 ? 'ok' : 'violated';
     return { verdict, model, transactions, story, involved };
   };
-  const row: WeakRow = WEAK_MODELS[model];
-  const inside = reads.inside.find(({ fault }) => row.forbids?.includes(fault));
-  const wrong = reads.impossible[0] ?? inside;
+  const spec: WeakModelSpec = WEAK_MODELS[model];
+  const internal = reads.internal.find(({ kind }) => spec.forbids?.includes(kind));
+  const anomaly = reads.impossible[0] ?? internal;
   const name = (t: number) => nameOf(history, t);
-  if (wrong !== undefined) return result(wrong.argument(name), wrong.transactions);
-  const order = new Arbitration(history, reads, row);
+  if (anomaly !== undefined) return result(anomaly.argument(name), anomaly.transactions);
+  const order = new Arbitration(history, reads, spec);
   return order.missed === undefined
-    ? result(...order.contradiction())
-    : result(order.tellMissed(order.missed), [
+    ? result(...order.findCycle())
+    : result(order.describeMissedWrite(order.missed), [
         order.missed.writer,
         order.missed.reason.read.reader,
       ]);
@@ -74,16 +84,16 @@ export function checkWeak(
 
 class Arbitration {
   readonly #history: TransactionHistory;
-  readonly #reads: Reads;
+  readonly #reads: ReadsFrom;
   readonly #edges: Edges;
-  /** The last node of a step and where it leads → why. */
+  /** "via to" → the reason for that inferred edge */
   readonly #reasons = new Map<string, Reason>();
-  /** The same for writes that follow what their session had read. */
+  /** The "via to" keys of the writes-follow-reads edges. */
   readonly #follows = new Set<string>();
   /** A read returned the initial version, although a write had to be visible to it. */
   missed: { readonly writer: number; readonly reason: Reason } | undefined;
 
-  constructor(history: TransactionHistory, reads: Reads, row: WeakRow) {
+  constructor(history: TransactionHistory, reads: ReadsFrom, spec: WeakModelSpec) {
     this.#history = history;
     this.#reads = reads;
     const edges = new Edges(reads.columns.count);
@@ -91,73 +101,73 @@ class Arbitration {
     for (const [t, list] of reads.of.entries())
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
     const sessions = new Sessions(history, reads);
-    if (row.keepsSessions !== 'no')
-      sessions.addOrder(edges, { writesOnly: row.keepsSessions === 'writes' });
-    if (row.writesFollowReads)
+    if (spec.keepsSessions !== 'no')
+      sessions.addOrder(edges, { writesOnly: spec.keepsSessions === 'writes' });
+    if (spec.writesFollowReads)
       sessions.addWritesFollowReads(edges, (from, to) => this.#follows.add(`${from} ${to}`));
     reads.addOrder(edges);
-    for (const visible of row.visible) {
-      const because = (from: number, read: Read) => {
+    for (const visible of spec.visible) {
+      const recordReason = (from: number, read: Read) => {
         const edge = `${from} ${read.from}`;
         if (!this.#reasons.has(edge)) this.#reasons.set(edge, { read, visible });
       };
-      const miss = (writer: number | undefined, read: Read) => {
+      const recordMissedWrite = (writer: number | undefined, read: Read) => {
         if (writer !== undefined) this.missed ??= { writer, reason: { read, visible } };
       };
       sessions.forEach(visible, {
-        one: (writer, read) => {
+        visitWriter: (writer, read) => {
           if (writer === read.from || writer === read.reader) return;
-          if (read.from === INITIAL) miss(writer, read);
+          if (read.from === INITIAL) recordMissedWrite(writer, read);
           else if (!this.#reasons.has(`${writer} ${read.from}`)) {
-            because(writer, read);
+            recordReason(writer, read);
             edges.add(writer, read.from, WW);
           }
         },
-        all: (run, count, read) => {
+        visitPrefix: (sessionOrder, count, read) => {
           const { from: target, reader } = read;
-          if (target === INITIAL) return miss(run.first(count, reader), read);
+          if (target === INITIAL) return recordMissedWrite(sessionOrder.first(count, reader), read);
           const part = { count, target, except: [target, reader], kind: WW };
-          run.precede(edges, part, (from) => because(from, read));
+          sessionOrder.precede(edges, part, (from) => recordReason(from, read));
         },
       });
     }
   }
 
-  /** A short cycle in words, and its transactions; nothing when there is none. */
-  contradiction(): [story: string[], involved: number[]] {
+  /** Describes a short cycle and lists its transactions. Both lists are empty if there is none. */
+  findCycle(): [story: string[], involved: number[]] {
     const graph = graphOf(this.#edges);
-    const parts = components(graph, ALL);
-    if (parts.cyclic === 0) return [[], []];
-    const paths = new Paths(graph);
-    const { first, from: tails, to: heads, length } = this.#edges;
+    const sccs = components(graph, ALL);
+    if (sccs.cyclic === 0) return [[], []];
+    const paths = new PathFinder(graph);
+    const { transactionCount, from: tails, to: heads, length } = this.#edges;
     let best: Step[] | undefined;
     for (let e = 0; e < length && paths.steps < STEPS_MAX; e++) {
       const [from, to] = [tails[e]!, heads[e]!];
-      if (from >= first || parts.of[from] !== parts.of[to]) continue;
-      const below = best === undefined ? Number.POSITIVE_INFINITY : best.length - 1;
-      const path = paths.shortest({ from: to, to: from, mask: ALL, parts, below });
-      if (path !== undefined) best = stepsOf(path, first);
+      if (from >= transactionCount || sccs.of[from] !== sccs.of[to]) continue;
+      const lengthLimit = best === undefined ? Number.POSITIVE_INFINITY : best.length - 1;
+      const path = paths.shortest({ from: to, to: from, mask: ALL, sccs, lengthLimit });
+      if (path !== undefined) best = stepsOf(path, transactionCount);
     }
     const cycle = best ?? [];
-    return [cycle.map((step, i) => this.#tell(step, i)), cycle.map(({ from }) => from)];
+    return [cycle.map((step, i) => this.#describeStep(step, i)), cycle.map(({ from }) => from)];
   }
 
-  tellMissed({ writer, reason }: { writer: number; reason: Reason }): string[] {
+  describeMissedWrite({ writer, reason }: { writer: number; reason: Reason }): string[] {
     const { read, visible } = reason;
     return [
       `${this.#name(read.reader)} read ${this.#key(read)} as nothing, although ` +
-        `${this.#name(writer)} had written it: ${this.#why(writer, read, visible)}.`,
+        `${this.#name(writer)} had written it: ${this.#describeVisibility(writer, read, visible)}.`,
     ];
   }
 
-  #tell({ from, via, to }: Step, place: number): string {
-    const lead = place === 0 ? '' : 'But ';
+  #describeStep({ from, via, to }: Step, index: number): string {
+    const lead = index === 0 ? '' : 'But ';
     const reason = this.#reasons.get(`${via} ${to}`);
     if (reason !== undefined) {
       const { read, visible } = reason;
       return (
         `${lead}${this.#name(read.reader)} read ${this.#key(read)} from ${this.#name(to)}, ` +
-        `so ${this.#name(from)} must be older: ${this.#why(from, read, visible)}.`
+        `so ${this.#name(from)} must be older: ${this.#describeVisibility(from, read, visible)}.`
       );
     }
     const { kind, from: heads, to: tails, length } = this.#edges;
@@ -172,10 +182,10 @@ class Arbitration {
     return `${lead}reads show what ${this.#name(from)} wrote before what ${this.#name(to)} wrote.`;
   }
 
-  #why(writer: number, { reader }: Read, visible: Reason['visible']): string {
+  #describeVisibility(writer: number, { reader }: Read, visible: Reason['visible']): string {
     const client = this.#history[reader]!.client;
     const session = this.#history[writer]!.client;
-    const texts: Readonly<Record<Reason['visible'], string>> = {
+    const descriptions: Readonly<Record<Reason['visible'], string>> = {
       'own writes': `it is client ${client}'s own`,
       'earlier reads': `client ${client} had read it before`,
       'read in order': 'the same transaction had read from it before',
@@ -184,7 +194,7 @@ class Arbitration {
       sources: 'its reader wrote something that the same transaction reads',
       'causal past': 'it is in the causal past of that read',
     };
-    return texts[visible];
+    return descriptions[visible];
   }
 
   #name(t: number): string {
@@ -192,19 +202,19 @@ class Arbitration {
   }
 
   #key({ key }: Read): string {
-    return show(this.#reads.columns.keys[key]);
+    return formatValue(this.#reads.columns.keys[key]);
   }
 }
 
-/** The steps of a cycle between transactions, whose nodes from `first` up are helpers. */
-function stepsOf(cycle: readonly number[], first: number): Step[] {
-  const start = cycle.findIndex((node) => node < first);
+/** Converts a cycle of nodes into edges between transactions, skipping auxiliary nodes. */
+function stepsOf(cycle: readonly number[], transactionCount: number): Step[] {
+  const start = cycle.findIndex((node) => node < transactionCount);
   const nodes = [...cycle.slice(start), ...cycle.slice(0, start)];
   const steps: Step[] = [];
   let from = nodes[0]!;
   for (const [i, via] of nodes.entries()) {
     const to = nodes[(i + 1) % nodes.length]!;
-    if (to >= first) continue;
+    if (to >= transactionCount) continue;
     steps.push({ from, via, to });
     from = to;
   }
@@ -212,5 +222,5 @@ function stepsOf(cycle: readonly number[], first: number): Step[] {
 }
 
 function nameOf(history: TransactionHistory, t: number): string {
-  return `${history[t]!.client}'s ${placeOf(history, t)}`;
+  return `${history[t]!.client}'s ${locationOf(history, t)}`;
 }

@@ -1,35 +1,35 @@
 /**
- * Whether replicas come to agree, and on the right thing. Eventual convergence: once nothing is in flight
- * any more, all have the same state. Strong convergence (Shapiro et al. 2011): at every moment, two that
- * have delivered the same operations, in whatever order, have the same state. And what a set or a map of
- * keys must neither lose nor bring back.
+ * Convergence checks for replicas. Eventual convergence: once no message is in flight, all replicas
+ * have the same state. Strong convergence (Shapiro et al. 2011): at any time, two replicas that
+ * have delivered the same operations, in any order, have the same state. This module also finds
+ * lost and resurrected elements of a set.
  */
 import type { History } from '../history.ts';
-import { show } from '../transactions/columns.ts';
+import { formatValue } from '../transactions/columns.ts';
 
-/** The replicas' states once all is quiet. @returns a sentence for the first two that differ */
+/** Compares the final states of replicas. @returns a sentence about the first two that differ */
 export function whyNotConverged(states: ReadonlyMap<string, unknown>): string | undefined {
   const [first, ...others] = [...states];
   if (first === undefined) return undefined;
   const [name, state] = first;
   for (const [other, theirs] of others)
     if (canonical(theirs) !== canonical(state))
-      return `everything is delivered, but ${name} has ${show(state)} and ${other} has ${show(theirs)}`;
+      return `everything is delivered, but ${name} has ${formatValue(state)} and ${other} has ${formatValue(theirs)}`;
   return undefined;
 }
 
 /**
- * Watches replicas at every step. Sets of operations are identified by the sum of their hashes, so that a
- * step costs the same however much has been delivered.
+ * Checks strong convergence at every delivery. A set of operations is identified by the sum of
+ * their hashes, so a check costs the same however many have been delivered.
  */
 export class StrongConvergence {
   readonly #delivered = new Map<string, { ids: Set<string>; sum: bigint }>();
   readonly #states = new Map<bigint, { replica: string; state: unknown; text: string }>();
 
   /**
-   * `replica` has delivered operation `id`, for the first time or again, and now has `state`.
+   * Records that `replica` has delivered operation `id`, perhaps again, and now has `state`.
    *
-   * @returns what is wrong: a sentence that names the other replica, and the two states
+   * @returns on a violation, a sentence that names the other replica and both states
    */
   deliver(replica: string, id: string, state: unknown): string | undefined {
     const known = this.#delivered.get(replica) ?? { ids: new Set(), sum: 0n };
@@ -47,11 +47,11 @@ export class StrongConvergence {
     if (other.text === text) return undefined;
     return (
       `${replica} and ${other.replica} have delivered the same ${known.ids.size} operations, ` +
-      `but ${replica} has ${show(state)} and ${other.replica} has ${show(other.state)}`
+      `but ${replica} has ${formatValue(state)} and ${other.replica} has ${formatValue(other.state)}`
     );
   }
 
-  /** The replica restarts with nothing, or with what `like` has. */
+  /** Records that the replica restarts empty, or with the operations that replica `like` has. */
   reset(replica: string, like?: string): void {
     const from = like === undefined ? undefined : this.#delivered.get(like);
     this.#delivered.set(replica, { ids: new Set(from?.ids), sum: from?.sum ?? 0n });
@@ -63,18 +63,18 @@ export interface SetUpdate {
   readonly element: string | number;
 }
 
-export interface SetFaults {
+export interface SetAnomalies {
   /** Elements that are gone, although an acknowledged add began when all removes were over. */
   readonly lost: readonly (string | number)[];
   /** Elements that are there, although an acknowledged remove began when all adds were over. */
   readonly resurrected: readonly (string | number)[];
 }
 
-/** What is wrong with the final elements of a set, judged only by what is certain. */
+/** Finds the elements of a final set that are certainly lost or resurrected. */
 export function setAnomalies(
   history: History<SetUpdate, unknown>,
   final: ReadonlySet<string | number>,
-): SetFaults {
+): SetAnomalies {
   const lost: (string | number)[] = [];
   const resurrected: (string | number)[] = [];
   const elements = new Map<string | number, { add: Operations; remove: Operations }>();
@@ -95,7 +95,7 @@ export function setAnomalies(
 
 type Operations = { outcome: string; callAt: number; returnAt: number }[];
 
-/** One of `these` was acknowledged and began only when all of `those` were certainly over. */
+/** Whether one of `these` was acknowledged and was called after all of `those` had returned. */
 function isLast(these: Operations, those: Operations): boolean {
   const over = Math.max(Number.NEGATIVE_INFINITY, ...those.map(({ returnAt }) => returnAt));
   return these.some(({ outcome, callAt }) => outcome === 'ok' && callAt > over);

@@ -1,89 +1,91 @@
 /**
- * Consistency models below those of `transactions/levels.ts`, by what a read must not miss. All of
- * them require one order of the transactions (the arbitration) in which a read returns the newest of
- * what is visible to it; they differ in what must be visible, and in what the order must keep.
+ * Consistency models weaker than those of `transactions/levels.ts`, defined by what a read must
+ * see. Each requires one order of the transactions (the arbitration order) in which every read
+ * returns the newest write that is visible to it. They differ in which writes must be visible, and
+ * in what the order must respect.
  *
- * Sources: Terry et al. 1994 (session guarantees); Viotti and Vukolić 2016 (their formal statement);
- * Biswas and Enea 2019 (read committed, read atomic and causal as axioms on one commit order);
- * Møldrup and Pavlogiannis 2025 (AWDIT: that these are decided by inferred edges and a cycle search).
+ * Sources: Terry et al. 1994 (session guarantees); Viotti and Vukolić 2016 (their formal
+ * statement); Biswas and Enea 2019 (read committed, read atomic and causal as axioms on one commit
+ * order); Møldrup and Pavlogiannis 2025 (AWDIT: deciding these by inferred edges and a cycle
+ * search).
  */
-import type { WrongRead } from './inside.ts';
+import type { InternalAnomalyKind } from './internal.ts';
 
-/** What must be visible to a read of a key. */
-export type Visible =
-  /** what its session wrote before */
+/** A rule that says which writes of a key must be visible to a read of it. */
+export type VisibilityRule =
+  /** Earlier writes of the reader's session. */
   | 'own writes'
-  /** what its session had read before */
+  /** Writes that the reader's session has read before. */
   | 'earlier reads'
-  /** what was written by a transaction from which its own transaction has already read */
+  /** Writes of transactions that the reader has already read from. */
   | 'read in order'
-  /** what was written by a transaction from which its own transaction reads anything at all */
+  /** Writes of transactions that the reader reads from at any point. */
   | 'read together'
-  /** what had been written before in the session of a transaction that its own one reads from */
+  /** Earlier writes in the session of a transaction that the reader reads from. */
   | 'prefix'
-  /** what had been read before in the session of a transaction that its own one reads from */
+  /** Writes read earlier in the session of a transaction that the reader reads from. */
   | 'sources'
-  /** all that is before it by sessions and reads, however many steps away */
+  /** Writes that precede the reader in the transitive closure of session order and wr edges. */
   | 'causal past';
 
-export interface WeakRow {
-  /** How much of each session's own order the arbitration keeps. */
+export interface WeakModelSpec {
+  /** Which part of session order the arbitration order must respect. */
   readonly keepsSessions: 'all' | 'writes' | 'no';
-  /** The order puts what a session read before what it wrote later. */
+  /** Whether the writes that a session has read must precede its later writes. */
   readonly writesFollowReads?: boolean;
-  readonly visible: readonly Visible[];
-  /** What no read may show of its own transaction, or of the middle of another. */
-  readonly forbids?: readonly WrongRead[];
+  readonly visible: readonly VisibilityRule[];
+  /** The internal anomalies that the model forbids. */
+  readonly forbids?: readonly InternalAnomalyKind[];
   /** What a session can rely on, for messages. */
-  readonly promise: string;
+  readonly guarantee: string;
 }
 
-/** Transactions are seen as a whole, and see what they did themselves. */
-const WHOLE = ['missed', 'replaced', 'intermediate'] as const;
+/** The anomalies that break atomic visibility, or hide a transaction's own writes from it. */
+const ATOMICITY_ANOMALIES = ['missed', 'replaced', 'intermediate'] as const;
 
 export const WEAK_MODELS = {
   'read-your-writes': {
     keepsSessions: 'no',
     visible: ['own writes'],
     forbids: ['missed'],
-    promise: 'a session sees its own writes',
+    guarantee: 'a session sees its own writes',
   },
   'monotonic-reads': {
     keepsSessions: 'no',
     visible: ['earlier reads'],
     forbids: ['receded'],
-    promise: 'a session never sees less than it has seen before',
+    guarantee: 'a session never sees less than it has seen before',
   },
   'monotonic-writes': {
     keepsSessions: 'writes',
     visible: ['prefix'],
-    promise: 'the writes of a session take effect in order',
+    guarantee: 'the writes of a session take effect in order',
   },
   'writes-follow-reads': {
     keepsSessions: 'no',
     writesFollowReads: true,
     visible: ['sources'],
-    promise: 'whoever sees a write also sees what its writer had read',
+    guarantee: 'whoever sees a write also sees what its writer had read',
   },
   'monotonic-read-committed': {
     keepsSessions: 'all',
     visible: ['read in order'],
-    forbids: WHOLE,
-    promise: 'a transaction reads only committed data, and never goes backwards',
+    forbids: ATOMICITY_ANOMALIES,
+    guarantee: 'a transaction reads only committed data, and never goes backwards',
   },
   'session-read-atomic': {
     keepsSessions: 'all',
     visible: ['own writes', 'read together'],
-    forbids: WHOLE,
-    promise: 'a transaction sees all of another, or nothing of it',
+    forbids: ATOMICITY_ANOMALIES,
+    guarantee: 'a transaction sees all of another, or nothing of it',
   },
   causal: {
     keepsSessions: 'all',
     visible: ['causal past'],
-    forbids: WHOLE,
-    promise: 'whoever sees a write also sees everything that could have caused it',
+    forbids: ATOMICITY_ANOMALIES,
+    guarantee: 'whoever sees a write also sees everything that could have caused it',
   },
-} as const satisfies Record<string, WeakRow>;
+} as const satisfies Record<string, WeakModelSpec>;
 
 export type WeakModel = keyof typeof WEAK_MODELS;
 

@@ -1,40 +1,42 @@
-/** The sessions of a history, and what each read of a transaction must not miss, for each rule of a model. */
+/**
+ * The sessions of a history, and the writes that each visibility rule makes visible to each read.
+ */
 import { byCall } from '../history.ts';
 import type { TransactionHistory } from '../transactions/columns.ts';
 import { components, Edges, graphOf, SESSION, WR } from '../transactions/graph.ts';
-import type { Visible } from './models.ts';
-import { INITIAL, type Read, type Reads } from './reads.ts';
-import { SessionOrder } from './runs.ts';
+import type { VisibilityRule } from './models.ts';
+import { INITIAL, type Read, type ReadsFrom } from './reads-from.ts';
+import { SessionOrder } from './session-order.ts';
 
-/** Is told what must be visible to a read. */
+/** Receives the writers that must be visible to a read. */
 export interface Visitor {
-  one(writer: number, read: Read): void;
-  /** The first `count` of a run. */
-  all(run: SessionOrder, count: number, read: Read): void;
+  visitWriter(writer: number, read: Read): void;
+  /** Receives the leading `count` transactions of `order` at once. */
+  visitPrefix(order: SessionOrder, count: number, read: Read): void;
 }
 
-type Each = Visitor['one'];
+type VisitWriter = Visitor['visitWriter'];
 
 /**
- * A session is what a client does, in the order of its calls. A transaction without an answer comes after
- * what its session did before, but nothing comes after it, since it may take effect at any time.
+ * A session is the transactions of one client, in call order. An indeterminate transaction follows
+ * the earlier ones of its session but precedes none, since it may take effect at any time.
  */
 export class Sessions {
-  readonly #reads: Reads;
-  /** transaction → its session, and its place there */
+  readonly #reads: ReadsFrom;
+  /** transaction → its session, and its position in that session */
   readonly #session: Int32Array;
-  readonly #place: Int32Array;
+  readonly #positions: Int32Array;
   /** session → its transactions that took effect, in order */
   readonly #lists: number[][] = [];
   readonly #isOk: (t: number) => boolean;
 
-  constructor(history: TransactionHistory, reads: Reads) {
+  constructor(history: TransactionHistory, reads: ReadsFrom) {
     this.#reads = reads;
     this.#isOk = (t) => history[t]!.outcome === 'ok';
     this.#session = new Int32Array(history.length);
-    this.#place = new Int32Array(history.length);
+    this.#positions = new Int32Array(history.length);
     const numbers = new Map<string, number>();
-    const all = history.map((_, t) => t).filter((t) => reads.counts[t] === 1);
+    const all = history.map((_, t) => t).filter((t) => reads.tookEffect[t] === 1);
     all.sort((a, b) => byCall(history[a]!, history[b]!) || a - b);
     for (const t of all) {
       const { client } = history[t]!;
@@ -44,7 +46,7 @@ export class Sessions {
         numbers.set(client, session);
       }
       this.#session[t] = session;
-      this.#place[t] = this.#lists[session]!.push(t) - 1;
+      this.#positions[t] = this.#lists[session]!.push(t) - 1;
     }
   }
 
@@ -59,162 +61,172 @@ export class Sessions {
     }
   }
 
-  /** What a session read comes before what it wrote later. */
+  /** Adds edges from the writes that a session has read to its later writes. */
   addWritesFollowReads(edges: Edges, onEdge: (from: number, to: number) => void): void {
     for (const list of this.#lists) {
       const seen = new SessionOrder();
-      for (const [place, t] of list.entries()) {
+      for (const [position, t] of list.entries()) {
         if (this.#reads.writes[t]!.size > 0) {
-          const part = { count: seen.countBelow(place), target: t, except: [t], kind: SESSION };
+          const part = { count: seen.countBelow(position), target: t, except: [t], kind: SESSION };
           seen.precede(edges, part, (from) => onEdge(from, t));
         }
         if (this.#isOk(t))
-          for (const { from } of this.#reads.of[t]!) if (from !== INITIAL) seen.add(from, place);
+          for (const { from } of this.#reads.of[t]!) if (from !== INITIAL) seen.add(from, position);
       }
     }
   }
 
-  /** Tells the visitor, for each read, which transactions that wrote its key must be visible to it. */
-  forEach(visible: Visible, visitor: Visitor): void {
-    if (visible === 'causal past') this.#causalPast(visitor.one);
+  /** Visits, for each read, the writers of its key that the rule makes visible to it. */
+  forEach(visible: VisibilityRule, visitor: Visitor): void {
+    if (visible === 'causal past') this.#causalPast(visitor.visitWriter);
     else if (visible === 'own writes' || visible === 'earlier reads')
       this.#alongSessions(visible, visitor);
     else this.#withinTransactions(visible, visitor);
   }
 
-  /** session → key → who wrote it there, or wrote what was read there */
-  #runs(what: 'writers' | 'sources'): ReadonlyMap<number, SessionOrder>[] {
+  /** session → key → the session's writers of the key, or the writers that it read the key from */
+  #ordersByKey(what: 'writers' | 'sources'): ReadonlyMap<number, SessionOrder>[] {
     const { of, writes } = this.#reads;
     return this.#lists.map((list) => {
-      const runs = new Map<number, SessionOrder>();
-      const add = (key: number, t: number, place: number) => {
-        const run = runs.get(key) ?? new SessionOrder();
-        runs.set(key, run);
-        run.add(t, place);
+      const orders = new Map<number, SessionOrder>();
+      const add = (key: number, t: number, position: number) => {
+        const order = orders.get(key) ?? new SessionOrder();
+        orders.set(key, order);
+        order.add(t, position);
       };
-      for (const [place, t] of list.entries()) {
+      for (const [position, t] of list.entries()) {
         if (!this.#isOk(t)) continue;
-        if (what === 'writers') for (const key of writes[t]!) add(key, t, place);
-        else for (const { key, from } of of[t]!) if (from !== INITIAL) add(key, from, place);
+        if (what === 'writers') for (const key of writes[t]!) add(key, t, position);
+        else for (const { key, from } of of[t]!) if (from !== INITIAL) add(key, from, position);
       }
-      return runs;
+      return orders;
     });
   }
 
-  #alongSessions(visible: 'own writes' | 'earlier reads', { one, all }: Visitor): void {
-    const runs = this.#runs(visible === 'own writes' ? 'writers' : 'sources');
+  #alongSessions(
+    visible: 'own writes' | 'earlier reads',
+    { visitWriter, visitPrefix }: Visitor,
+  ): void {
+    const orders = this.#ordersByKey(visible === 'own writes' ? 'writers' : 'sources');
     for (const [t, list] of this.#reads.of.entries()) {
-      /** key → what this transaction itself has read of it */
+      /** key → the writer that this transaction last read it from */
       const latest = new Map<number, number>();
       for (const read of list) {
-        const run = runs[this.#session[t]!]?.get(read.key);
-        if (run !== undefined) all(run, run.countBelow(this.#place[t]!), read);
+        const order = orders[this.#session[t]!]?.get(read.key);
+        if (order !== undefined) visitPrefix(order, order.countBelow(this.#positions[t]!), read);
         if (visible === 'own writes') continue;
         const earlier = latest.get(read.key);
-        if (earlier !== undefined) one(earlier, read);
+        if (earlier !== undefined) visitWriter(earlier, read);
         if (read.from !== INITIAL) latest.set(read.key, read.from);
       }
     }
   }
 
-  /** By what the same transaction reads: all of it, only what it read before, or what came before that. */
-  #withinTransactions(visible: Visible, { one, all }: Visitor): void {
+  /** Applies the rules that depend on the other reads of the same transaction. */
+  #withinTransactions(visible: VisibilityRule, { visitWriter, visitPrefix }: Visitor): void {
     const { of, writes } = this.#reads;
-    const isWhole = visible === 'read in order' || visible === 'read together';
-    const runs = isWhole ? [] : this.#runs(visible === 'prefix' ? 'writers' : 'sources');
+    const usesOwnReadsOnly = visible === 'read in order' || visible === 'read together';
+    const orders = usesOwnReadsOnly
+      ? []
+      : this.#ordersByKey(visible === 'prefix' ? 'writers' : 'sources');
     for (const list of of) {
       for (const [i, read] of list.entries()) {
         const others = visible === 'read in order' ? list.slice(0, i) : list;
         for (const { from } of others) {
           if (from === INITIAL) continue;
-          if (isWhole) {
-            if (writes[from]!.has(read.key)) one(from, read);
+          if (usesOwnReadsOnly) {
+            if (writes[from]!.has(read.key)) visitWriter(from, read);
             continue;
           }
-          const run = runs[this.#session[from]!]?.get(read.key);
-          // What a writer had read itself counts, too.
-          const end = this.#place[from]! + (visible === 'sources' ? 1 : 0);
-          if (run !== undefined) all(run, run.countBelow(end), read);
+          const order = orders[this.#session[from]!]?.get(read.key);
+          // For `sources`, the writer's own reads count too.
+          const end = this.#positions[from]! + (visible === 'sources' ? 1 : 0);
+          if (order !== undefined) visitPrefix(order, order.countBelow(end), read);
         }
       }
     }
   }
 
-  /** From each session, the latest writer of the key in the causal past: older ones come before it. */
-  #causalPast(each: Each): void {
-    const { of, writes, counts } = this.#reads;
-    const edges = new Edges(counts.length);
+  /**
+   * Computes causal pasts with vector clocks. Visits only the latest writer of the key in each
+   * chain, because the earlier ones precede it.
+   */
+  #causalPast(visit: VisitWriter): void {
+    const { of, writes, tookEffect } = this.#reads;
+    const edges = new Edges(tookEffect.length);
     this.addOrder(edges, { writesOnly: false });
     for (const [t, list] of of.entries())
       for (const { from } of list) if (from !== INITIAL && from !== t) edges.add(from, t, WR);
     const { of: component } = components(graphOf(edges), SESSION | WR);
-    const ordered = [...counts.keys()].filter((t) => counts[t] === 1);
+    const ordered = [...tookEffect.keys()].filter((t) => tookEffect[t] === 1);
     // An edge leads to a component with a lower number.
     ordered.sort((a, b) => component[b]! - component[a]!);
 
-    const { lanes, lane, place } = this.#lanes();
-    /** transaction → lane → how many of its transactions are in the causal past, itself included */
+    const { chains, chainOf, position } = this.#chains();
+    /** transaction → its vector clock, which has one entry for each chain and counts itself */
     const clock = new Map<number, Int32Array>();
-    /** key → lane → places of its writers there */
+    /** key → chain → the positions of the key's writers in that chain */
     const writers = new Map<number, number[][]>();
-    for (const [l, list] of lanes.entries())
+    for (const [chain, list] of chains.entries())
       for (const [at, t] of list.entries())
         for (const key of writes[t]!) {
-          const places = writers.get(key) ?? lanes.map(() => []);
-          writers.set(key, places);
-          places[l]!.push(at);
+          const positions = writers.get(key) ?? chains.map(() => []);
+          writers.set(key, positions);
+          positions[chain]!.push(at);
         }
     for (const t of ordered) {
-      const past = new Int32Array(lanes.length);
+      const past = new Int32Array(chains.length);
       const join = (other: number) => {
         const theirs = clock.get(other);
-        if (theirs) for (let l = 0; l < past.length; l++) past[l] = Math.max(past[l]!, theirs[l]!);
+        if (theirs)
+          for (let chain = 0; chain < past.length; chain++)
+            past[chain] = Math.max(past[chain]!, theirs[chain]!);
       };
       const previous = this.#previous(t);
       if (previous !== undefined) join(previous);
       for (const { from } of of[t]!) if (from !== INITIAL) join(from);
       for (const read of of[t]!)
-        for (const [l, places] of (writers.get(read.key) ?? []).entries()) {
-          const at = lastBelow(places, past[l]!);
-          if (at !== undefined) each(lanes[l]![at]!, read);
+        for (const [chain, positions] of (writers.get(read.key) ?? []).entries()) {
+          const at = lastBelow(positions, past[chain]!);
+          if (at !== undefined) visit(chains[chain]![at]!, read);
         }
-      past[lane[t]!] = place[t]! + 1;
+      past[chainOf[t]!] = position[t]! + 1;
       clock.set(t, past);
     }
   }
 
-  /** In a lane, each is in the past of the next: a session, but each without an answer in its own lane. */
-  #lanes() {
-    const lanes: number[][] = [];
-    const lane = new Int32Array(this.#session.length);
-    const place = new Int32Array(this.#session.length);
-    const put = (t: number, l: number) => {
-      lane[t] = l;
-      place[t] = lanes[l]!.push(t) - 1;
+  /** Forms causal chains: one for each session, and one for each indeterminate transaction. */
+  #chains() {
+    const chains: number[][] = [];
+    const chainOf = new Int32Array(this.#session.length);
+    const position = new Int32Array(this.#session.length);
+    const put = (t: number, chain: number) => {
+      chainOf[t] = chain;
+      position[t] = chains[chain]!.push(t) - 1;
     };
     for (const list of this.#lists) {
-      const own = lanes.push([]) - 1;
-      for (const t of list) put(t, this.#isOk(t) ? own : lanes.push([]) - 1);
+      const own = chains.push([]) - 1;
+      for (const t of list) put(t, this.#isOk(t) ? own : chains.push([]) - 1);
     }
-    return { lanes, lane, place };
+    return { chains, chainOf, position };
   }
 
   #previous(t: number): number | undefined {
     const list = this.#lists[this.#session[t]!]!;
-    let at = this.#place[t]! - 1;
+    let at = this.#positions[t]! - 1;
     while (at >= 0 && !this.#isOk(list[at]!)) at--;
     return list[at];
   }
 }
 
-/** The greatest of the ascending `places` below `limit`. */
-function lastBelow(places: readonly number[], limit: number): number | undefined {
+/** The greatest of the ascending `positions` that is below `limit`. */
+function lastBelow(positions: readonly number[], limit: number): number | undefined {
   let low = 0;
-  let high = places.length;
+  let high = positions.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (places[middle]! < limit) low = middle + 1;
+    if (positions[middle]! < limit) low = middle + 1;
     else high = middle;
   }
-  return low > 0 ? places[low - 1] : undefined;
+  return low > 0 ? positions[low - 1] : undefined;
 }

@@ -1,24 +1,24 @@
 /**
- * How stale the values are that reads of registers return: how many newer ones had been acknowledged when
- * the read began, and for how long. "Newer" is only what is certain to be: written by a transaction that
- * began after the writer of the returned value had been answered. A lost acknowledged write shows as a
- * stale read once nothing changes any more.
+ * Measures how stale reads of registers are: how many newer values had been acknowledged when a
+ * read began, and for how long. A value counts as newer only if its writer was called after the
+ * writer of the returned value had returned. A lost acknowledged write shows up as a stale read
+ * once the writes stop.
  */
 import type { TransactionHistory } from '../transactions/columns.ts';
-import { INITIAL, readsOf } from './reads.ts';
+import { INITIAL, readsFromOf } from './reads-from.ts';
 
 export interface StaleRead {
   /** Index into the history. */
   readonly reader: number;
   readonly key: string | number;
-  /** Newer values that had been acknowledged before it began. */
+  /** The number of newer values that had been acknowledged before the read began. */
   readonly versions: number;
   /** For how long the first of them had been acknowledged, in the history's unit of time. */
   readonly time: number;
 }
 
 export interface Staleness {
-  /** Reads of what other transactions wrote, or of the initial value. */
+  /** The number of reads of other transactions' writes or of the initial value. */
   readonly reads: number;
   readonly stale: readonly StaleRead[];
   /** How far behind the worst reads were. */
@@ -28,7 +28,7 @@ export interface Staleness {
 
 /** @throws MalformedHistory naming the line */
 export function stalenessOf(history: TransactionHistory, initial?: unknown): Staleness {
-  const { columns, of, writes } = readsOf(history, 'w', initial);
+  const { columns, of, writes } = readsFromOf(history, 'w', initial);
   /** key → its acknowledged writers, by the time of the acknowledgement */
   const writers: number[][] = columns.keys.map(() => []);
   for (const [t, keys] of writes.entries())
@@ -45,7 +45,7 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
       let versions = 0;
       let first = Number.POSITIVE_INFINITY;
       const list = writers[key]!;
-      // What began later was also acknowledged later.
+      // A write that was called after `since` also returned after it, so skip the earlier ones.
       const start = firstAfter(since, list.length, (i) => history[list[i]!]!.returnAt);
       for (let i = start; i < list.length; i++) {
         const writer = list[i]!;
@@ -57,14 +57,14 @@ export function stalenessOf(history: TransactionHistory, initial?: unknown): Sta
       }
       if (versions === 0) continue;
       const name = columns.keys[key]!;
-      const shown = typeof name === 'number' ? name : String(name);
-      stale.push({ reader, key: shown, versions, time: callAt - first });
+      const keyName = typeof name === 'number' ? name : String(name);
+      stale.push({ reader, key: keyName, versions, time: callAt - first });
     }
   return {
     reads,
     stale,
-    versionsMax: stale.reduce((most, { versions }) => Math.max(most, versions), 0),
-    timeMax: stale.reduce((most, { time }) => Math.max(most, time), 0),
+    versionsMax: stale.reduce((max, { versions }) => Math.max(max, versions), 0),
+    timeMax: stale.reduce((max, { time }) => Math.max(max, time), 0),
   };
 }
 

@@ -1,12 +1,13 @@
 /**
- * Classroom 50's `result.json` (schema classroom50/result/v1). Scores are whole numbers. The runner says in
- * its environment whose work it is, and writes the owner, the kind of assignment and the time of handing in
- * over whatever stands here; a result without class, assignment or tag would land in nobody's gradebook.
+ * Classroom 50's `result.json` (schema classroom50/result/v1). Scores are integers. The runner
+ * identifies the submission through environment variables, and overwrites the owner, assignment
+ * type and submission time in this file. A result without a class, assignment or tag would reach no
+ * gradebook.
  */
 import { type About, type Format, json, MissingFact, nameOf, rowsOf, sumOf } from './format.ts';
 
-/** Names in the environment, with what older runners set instead. */
-const FACTS = {
+/** The environment variables of each field. Later names are fallbacks for older runners. */
+const ENV_FIELDS = {
   classroom: ['CLASSROOM'],
   assignment: ['ASSIGNMENT'],
   assignment_type: ['ASSIGNMENT_TYPE'],
@@ -17,14 +18,14 @@ const FACTS = {
   review: ['REVIEW_URL', 'COMMIT_URL'],
 } as const;
 
-function factsOf(about: About): Record<string, string> {
+function platformFieldsOf(about: About): Record<string, string> {
   const { platform = {} } = about;
-  const facts = Object.entries(FACTS).map(([key, names]) => {
+  const facts = Object.entries(ENV_FIELDS).map(([key, names]) => {
     const value = names.map((name) => platform[name]).find(Boolean);
     return [key, value ?? (key === 'assignment_type' ? 'individual' : '')] as const;
   });
   const missing = facts.flatMap(([key, value]) =>
-    value === '' ? FACTS[key as keyof typeof FACTS][0] : [],
+    value === '' ? ENV_FIELDS[key as keyof typeof ENV_FIELDS][0] : [],
   );
   if (missing.length > 0) {
     throw new MissingFact(`a Classroom 50 result needs ${missing.join(', ')} in the environment`);
@@ -33,7 +34,7 @@ function factsOf(about: About): Record<string, string> {
   return { ...Object.fromEntries(facts), ...(datetime === undefined ? {} : { datetime }) };
 }
 
-/** When the work was handed in, so that a regrade cannot make it late: the tag has it, if nobody says it. */
+/** The submission time, by default taken from the tag, so that a regrade cannot make work late. */
 function submittedAt({ submittedAt, platform = {} }: About): string | undefined {
   const tag = /^submit\/(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\dZ)-/.exec(
     platform.SUBMISSION_TAG ?? '',
@@ -50,7 +51,7 @@ export const classroom50: Format = {
   write(reports, about) {
     return json({
       schema: 'classroom50/result/v1',
-      ...factsOf(about),
+      ...platformFieldsOf(about),
       score: sumOf(reports, 'earned'),
       'max-score': sumOf(reports, 'points'),
       tests: rowsOf(reports, about).map((row) => ({

@@ -1,20 +1,20 @@
-/** Tables for spreadsheets (RFC 4180), and one line per scenario as a report. */
+/** CSV tables (RFC 4180), and the report format with one row for each scenario. */
 import { stringify } from 'csv-stringify/sync';
 import { plainLine } from '../../results/plain.ts';
 import { type Format, rowsOf } from './format.ts';
 
 /**
- * What a spreadsheet would take for a formula gets an apostrophe in front: names and messages come from
- * students. Excel takes a file for UTF-8 only with a byte-order mark; one of ASCII alone needs none, and is
- * easier on programs that do not expect it.
+ * Formats rows for a spreadsheet. Cells that look like formulas get a leading apostrophe, because
+ * names and messages come from students. Excel recognises UTF-8 only by a byte-order mark. Pure
+ * ASCII gets none, which suits programs that do not expect it.
  */
-export function table(rows: readonly (readonly (string | number)[])[]): string {
-  const text = bareTable(rows);
+export function formatCsv(rows: readonly (readonly (string | number)[])[]): string {
+  const text = formatCsvWithoutBom(rows);
   return /[^\0-\x7f]/.test(text) ? `\ufeff${text}` : text;
 }
 
-/** The same for programs, which may take a byte-order mark for a part of the first name. */
-export const bareTable = (rows: readonly (readonly (string | number)[])[]) =>
+/** Formats rows for programs, which may take a byte-order mark for part of the first header. */
+export const formatCsvWithoutBom = (rows: readonly (readonly (string | number)[])[]) =>
   stringify(
     rows.map((row) => row.map((cell) => (typeof cell === 'string' ? plainLine(cell) : cell))),
     { escape_formulas: true },
@@ -34,6 +34,6 @@ export const csv: Format = {
       const student = about.student ?? '';
       return [student, report.lab, part, id, title, verdict, earned, points, ...seeds, rule];
     });
-    return table([HEAD.split(' '), ...rows]);
+    return formatCsv([HEAD.split(' '), ...rows]);
   },
 };

@@ -1,6 +1,6 @@
 /**
- * One Report in the words of one platform: a pure function from the Report to the text of a file.
- * Nothing here reads a clock: the same submission, graded twice, gives the same bytes.
+ * What all report formats share. A format is a pure function from reports to the text of a file.
+ * Nothing here reads a clock, so grading the same submission twice gives the same bytes.
  */
 import { createColors } from 'picocolors';
 import { plain } from '../../results/plain.ts';
@@ -8,17 +8,17 @@ import type { PartResult, Report, ScenarioResult } from '../../results/report.ts
 import { explanationLines } from '../explanation.ts';
 import { failureLines, problemLines, type Style } from '../terminal.ts';
 
-/** What a platform wants to know and a Report does not say. All of it may be absent. */
+/** Metadata that platforms need and a Report does not contain. */
 export interface About {
-  /** Of this grader. */
+  /** The version of this grader. */
   readonly version: string;
   /** How students call the command: `npx lab`. */
   readonly command: string;
-  /** Whose work it is. */
+  /** The student's name. */
   readonly student?: string;
-  /** When it was handed in (a commit's time, say): ISO 8601. */
+  /** The submission time in ISO 8601, such as the time of a commit. */
   readonly submittedAt?: string;
-  /** Facts of the platform, by its own names: CLASSROOM, OWNER, COMMIT_URL … */
+  /** The platform's environment variables: CLASSROOM, OWNER, COMMIT_URL … */
   readonly platform?: Readonly<Record<string, string | undefined>>;
   /** Folder of the submission below the root of its repository, for annotations. */
   readonly folder?: string;
@@ -28,20 +28,20 @@ export interface Format {
   readonly name: string;
   /** The file that the platform looks for. */
   readonly file: string;
-  /** Who reads it, for docs/courses.md. */
+  /** The intended readers, for the table in the documentation. */
   readonly readers: string;
-  /** The platform takes points from the file alone, and any exit code but 0 for a fault of the grader. */
+  /** The platform reads points only from the file, and takes a non-zero exit for a grader error. */
   readonly tellsOutcome?: true;
-  /** @throws {MissingFact} when the platform needs a fact that `about` lacks */
+  /** @throws {MissingMetadataError} if the platform needs metadata that `about` lacks */
   write(reports: readonly Report[], about: About): string;
 }
 
-/** A platform needs something that is not known. */
+/** A platform requires metadata that is not available. */
 export class MissingFact extends Error {
   override readonly name = 'MissingFact';
 }
 
-/** Every scenario with its report and part, blocked ones too, in the order of the labs. */
+/** One row of a report: a scenario, a blocked part, or a failed build. */
 export interface ScenarioRow {
   readonly report: Report;
   readonly part: string;
@@ -51,11 +51,11 @@ export interface ScenarioRow {
   readonly earned: number;
   readonly verdict: 'passed' | 'failed' | 'undecided' | 'blocked';
   readonly result?: ScenarioResult;
-  /** Why it did not pass, as the terminal has it, without colour; empty when it passed. */
+  /** The failure message as on the terminal, without colour; empty if the scenario passed. */
   readonly text: string;
 }
 
-/** A part that was not run, or a submission that does not build, is a single row. */
+/** Flattens reports into rows. A blocked part or a failed build is a single row. */
 export function rowsOf(reports: readonly Report[], { command }: About): ScenarioRow[] {
   const style = { colours: createColors(false), command };
   return reports.flatMap((report): ScenarioRow[] => {
@@ -83,7 +83,7 @@ export function rowsOf(reports: readonly Report[], { command }: About): Scenario
   });
 }
 
-/** The questions of a part, as if they were one more scenario. */
+/** Presents the questions of a part as one more scenario. */
 function explainRow(
   report: Report,
   part: string,
@@ -105,7 +105,7 @@ function explainRow(
   };
 }
 
-/** What people read beside the rows: how each failure came about, and what a student explained. */
+/** A block of text after the table: a failure message, or a student's answers or write-up. */
 export interface Section {
   readonly title: string;
   readonly text: string;

@@ -1,4 +1,4 @@
-/** Every format against the rules of its platform, with a submission that prints what it should not. */
+/** Checks every format against its platform's rules, with a submission that prints hostile text. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -119,13 +119,13 @@ const about: About = {
   },
 };
 const reports = [report, unbuilt];
-const written = (name: string) =>
+const render = (name: string) =>
   formats.find((format) => format.name === name)?.write(reports, about) ?? '';
-const parsed = (name: string) => JSON.parse(written(name));
+const parsed = (name: string) => JSON.parse(render(name));
 
 describe('all formats', () => {
   for (const { name, write } of formats) {
-    test(`${name}: nothing that a terminal obeys or a reader stumbles over`, () => {
+    test(`${name}: has no control characters, and is deterministic`, () => {
       const text = name === 'json' ? '' : write(reports, about);
       expect(text).not.toMatch(/(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}/u);
       expect(write(reports, about)).toBe(write(structuredClone(reports), about));
@@ -136,16 +136,16 @@ describe('all formats', () => {
 test('json: by its published schema, which is the one in docs', () => {
   const schema = JSON.parse(readFileSync(join(ROOT, 'docs', 'report.schema.json'), 'utf8'));
   const validate = new Ajv2020({ strict: false }).compile(schema);
-  for (const one of [report, unbuilt, withDetail(report, 'rule')]) {
-    expect([validate(JSON.parse(JSON.stringify(one))), validate.errors]).toEqual([true, null]);
+  for (const item of [report, unbuilt, withDetail(report, 'rule')]) {
+    expect([validate(JSON.parse(JSON.stringify(item))), validate.errors]).toEqual([true, null]);
   }
   expect(validate({ ...report, score: 1 })).toBe(false);
   expect(reportSchema.safeParse(report).success).toBe(true);
 });
 
 test('junit: well-formed; failures, errors and skips are counted; nothing closes CDATA or a tag', () => {
-  expect(XMLValidator.validate(written('junit'))).toBe(true);
-  const { testsuites } = new XMLParser({ ignoreAttributes: false }).parse(written('junit'));
+  expect(XMLValidator.validate(render('junit'))).toBe(true);
+  const { testsuites } = new XMLParser({ ignoreAttributes: false }).parse(render('junit'));
   const [raft, kv] = testsuites.testsuite;
   expect([testsuites['@_tests'], testsuites['@_failures']]).toEqual(['5', '2']);
   expect([raft['@_errors'], raft['@_skipped'], kv['@_failures']]).toEqual(['1', '1', '1']);
@@ -155,10 +155,10 @@ test('junit: well-formed; failures, errors and skips are counted; nothing closes
 test('gradescope: finite scores, none above its maximum, text only', () => {
   const result = parsed('gradescope');
   expect(result.score).toBe(40);
-  for (const one of result.tests) {
-    expect(one.score).toBeLessThanOrEqual(one.max_score);
-    expect([one.output_format, one.name_format]).toEqual(['text', 'text']);
-    expect(['passed', 'failed']).toContain(one.status);
+  for (const item of result.tests) {
+    expect(item.score).toBeLessThanOrEqual(item.max_score);
+    expect([item.output_format, item.name_format]).toEqual(['text', 'text']);
+    expect(['passed', 'failed']).toContain(item.status);
   }
   expect(result.output).toContain('1 of 5 tests could not be decided');
 });
@@ -175,13 +175,13 @@ test('classroom50: whole scores, the time of handing in, and a clear refusal wit
 test('classroom50: its runner sets no SUBMITTED_AT; the tag of the submission has the time', () => {
   const format = formats.find(({ name }) => name === 'classroom50');
   const { submittedAt: _, ...rest } = about;
-  const written = (SUBMISSION_TAG: string) => {
+  const render = (SUBMISSION_TAG: string) => {
     const platform = { ...about.platform, SUBMISSION_TAG };
     return JSON.parse(format?.write(reports, { ...rest, platform }) ?? '');
   };
-  const result = written('submit/2026-11-26T10-00-07Z-0a1b2c3');
+  const result = render('submit/2026-11-26T10-00-07Z-0a1b2c3');
   expect(result).toMatchObject({ datetime: '2026-11-26T10:00:07Z', owner: 'ada' });
-  expect(written('submit/final')).not.toHaveProperty('datetime');
+  expect(render('submit/final')).not.toHaveProperty('datetime');
 });
 
 test('ctrf: by the schema of its own library', () => {
@@ -191,7 +191,7 @@ test('ctrf: by the schema of its own library', () => {
 });
 
 test('csv: formulas are text', () => {
-  const rows = parseCsv(written('csv'), { columns: true }) as Record<string, string>[];
+  const rows = parseCsv(render('csv'), { columns: true }) as Record<string, string>[];
   expect(rows).toHaveLength(5);
   expect(rows.flatMap(Object.values).filter((cell) => /^[=+@-]./.test(cell))).toEqual([]);
   expect(rows[1]).toMatchObject({ scenario: 'A2', verdict: 'failed', earned: '0', points: '40' });
@@ -199,7 +199,7 @@ test('csv: formulas are text', () => {
 
 test('markdown and summary: no HTML, no end of a fence', () => {
   expect(inline('<b>|`')).toBe('\\<b\\>\\|\\`');
-  const outsideFences = written('markdown').replace(/^(`{3,})text\n[\s\S]*?\n\1$/gm, '');
+  const outsideFences = render('markdown').replace(/^(`{3,})text\n[\s\S]*?\n\1$/gm, '');
   expect(outsideFences).not.toContain('script>alert');
   const long = { ...firstBad, finding: { ...firstBad.finding, evidence: 'x'.repeat(20_000) } };
   const scenarios = Array.from({ length: 90 }, () => ({ ...failed, firstBad: long }));
@@ -220,8 +220,8 @@ test('github: annotations on one line each, the first failure of each lab first'
 });
 
 test('html: escaped, and forbids scripts', () => {
-  expect(written('html')).not.toMatch(/<script/i);
-  expect(written('html')).toContain("default-src 'none'");
+  expect(render('html')).not.toMatch(/<script/i);
+  expect(render('html')).toContain("default-src 'none'");
 });
 
 test.each(['markdown', 'html'])('%s: what was explained, and the write-up for people', (name) => {
@@ -236,7 +236,7 @@ test.each(['markdown', 'html'])('%s: what was explained, and the write-up for pe
   const account = `n1 wins. ${HOSTILE}`;
   const writeUp = { run: 'A1', claims: [], open: [], missing: [], text: account };
   const explain = { runs: [run], questions: [question], writeUp };
-  const format = formats.find((one) => one.name === name);
+  const format = formats.find((item) => item.name === name);
   const text = format?.write([{ ...report, explain }], about) ?? '';
   expect(text).toContain('1 of 1 question right, 1 at the first try');
   expect(text).toContain('raft the write-up of A1');
@@ -245,22 +245,22 @@ test.each(['markdown', 'html'])('%s: what was explained, and the write-up for pe
 });
 
 describe('detail', () => {
-  const told = (detail: 'full' | 'rule' | 'none') => JSON.stringify(withDetail(report, detail));
-  test('full tells all', () => expect(told('full')).toContain('4711'));
-  test('rule tells the rule, and neither evidence nor seed', () => {
-    expect(told('rule')).toContain('Election safety');
-    expect(told('rule')).not.toMatch(/4711|n1 said/);
+  const redacted = (detail: 'full' | 'rule' | 'none') => JSON.stringify(withDetail(report, detail));
+  test('full shows everything', () => expect(redacted('full')).toContain('4711'));
+  test('rule shows the rule, and neither evidence nor seed', () => {
+    expect(redacted('rule')).toContain('Election safety');
+    expect(redacted('rule')).not.toMatch(/4711|n1 said/);
   });
-  test('no level tells more of a hidden scenario than the kind', () => {
+  test('no level shows more of a hidden scenario than the kind', () => {
     const [first] = report.parts;
-    const scenarios = first?.scenarios.map((one) => ({ ...one, hidden: true as const })) ?? [];
+    const scenarios = first?.scenarios.map((item) => ({ ...item, hidden: true as const })) ?? [];
     const hidden = { ...report, parts: [{ ...(first as Report['parts'][number]), scenarios }] };
     const text = JSON.stringify(withDetail(hidden, 'full'));
     expect(text).toContain('leaders, ever');
     expect(text).not.toMatch(/4711|Election/);
   });
-  test('none tells the kind', () => {
-    expect(told('none')).not.toMatch(/4711|Election/);
+  test('none shows only the kind', () => {
+    expect(redacted('none')).not.toMatch(/4711|Election/);
     const style = { colours: pc.createColors(false), command: 'lab' };
     const [part] = withDetail(report, 'none').parts;
     expect(

@@ -1,7 +1,7 @@
 /**
- * GitHub Actions: workflow commands that annotate the first failure of each lab, and the step summary.
- * A runner takes commands from any line that is printed, so nothing here repeats a line of a submission
- * unescaped, and `guarded` wraps what must be printed.
+ * GitHub Actions: the step summary, and workflow commands that annotate failures. A runner executes
+ * commands from any printed line, so text from a submission is always escaped or printed with
+ * commands turned off.
  */
 import { plainLine } from '../../results/plain.ts';
 import type { Report } from '../../results/report.ts';
@@ -10,14 +10,15 @@ import { markdown } from './markdown.ts';
 
 /** The runner discards larger summaries whole (1 MiB). */
 export const SUMMARY_BYTES_MAX = 900 * 1024;
-/** Per kind and step; GitHub drops any more. */
+/** GitHub drops annotations beyond this number for each kind and step. */
 const ANNOTATIONS_MAX = 10;
 
-const data = (text: string) =>
+const escapeData = (text: string) =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-const property = (text: string) => data(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+const escapeProperty = (text: string) =>
+  escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** `::error file=…,title=…::…`, at most ten: the first that failed of each lab before the others. */
+/** `::error file=…,title=…::…`, at most ten, with the first failure of each lab first. */
 export function annotations(reports: readonly Report[], about: About): string[] {
   const bad = rowsOf(reports, about).filter(({ verdict }) => verdict !== 'passed');
   const isFirst = (row: (typeof bad)[number]) => bad.find((o) => o.report === row.report) === row;
@@ -29,15 +30,15 @@ export function annotations(reports: readonly Report[], about: About): string[] 
     const file =
       at === null
         ? ''
-        : `file=${property([about.folder, at[1]].filter(Boolean).join('/'))},line=${at[2]},col=${at[3]},`;
+        : `file=${escapeProperty([about.folder, at[1]].filter(Boolean).join('/'))},line=${at[2]},col=${at[3]},`;
     const why = problem?.text ?? result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text;
     const kind = verdict === 'failed' ? 'error' : 'warning';
     const name = id === '-' ? report.lab : `${report.lab} ${id} ${title}`;
-    return `::${kind} ${file}title=${property(plainLine(name))}::${data(plainLine(why))}`;
+    return `::${kind} ${file}title=${escapeProperty(plainLine(name))}::${escapeData(plainLine(why))}`;
   });
 }
 
-/** Lines that the runner must not obey, between a pair of commands with a token that nobody can guess. */
+/** Wraps lines in `stop-commands`, so the runner ignores them. `token` must be unguessable. */
 export const guarded = (lines: readonly string[], token: string) => [
   `::stop-commands::${token}`,
   ...lines,

@@ -1,6 +1,7 @@
 /**
- * Gradescope's `results.json` (autograder specification, "Output format"). Plain `text` everywhere:
- * what a submission printed must not become HTML. Tests that pass say nothing.
+ * Gradescope's `results.json` (autograder specification, "Output format"). All output has the
+ * format `text`, so that nothing a submission printed is rendered as HTML. Passing tests have no
+ * output.
  */
 import { type Format, json, nameOf, rowsOf, sumOf } from './format.ts';
 

@@ -1,6 +1,6 @@
 /**
- * A Report as one HTML page without a script: table, failures, what was explained. For one student, or
- * for a folder of them.
+ * A report as one HTML page without scripts: the table of scenarios, the failures, and the
+ * student's answers. A batch uses the same page frame for its index.
  */
 import { plainLine } from '../../results/plain.ts';
 import { type Format, rowsOf, sectionsOf, sumOf } from './format.ts';
@@ -29,7 +29,7 @@ const MARK = {
   blocked: '– blocked',
 };
 
-/** A page around a body that is HTML already. Nothing on it may load or run anything. */
+/** Wraps HTML in a page whose content security policy forbids loading or running anything. */
 export function htmlPage(title: string, body: readonly string[]): string {
   const policy = "default-src 'none'; style-src 'unsafe-inline'";
   return [

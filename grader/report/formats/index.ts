@@ -10,7 +10,7 @@ import { junit } from './junit.ts';
 import { markdown } from './markdown.ts';
 
 /** The Report itself; its JSON Schema is `docs/report.schema.json`. */
-const own: Format = {
+const nativeJson: Format = {
   name: 'json',
   file: 'report.json',
   readers: 'programs; the schema is [report.schema.json](report.schema.json)',
@@ -18,7 +18,7 @@ const own: Format = {
 };
 
 export const formats: readonly Format[] = [
-  own,
+  nativeJson,
   junit,
   gradescope,
   classroom50,

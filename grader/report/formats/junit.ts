@@ -6,18 +6,18 @@ import { plain, plainLine } from '../../results/plain.ts';
 import type { Format, ScenarioRow } from './format.ts';
 import { rowsOf } from './format.ts';
 
-const attribute = (text: string) =>
+const escapeAttribute = (text: string) =>
   plainLine(text)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')
     .replaceAll('"', '&quot;');
 
-const content = (text: string) =>
+const escapeContent = (text: string) =>
   plain(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 const property = (name: string, value: string | number) =>
-  `        <property name="${name}" value="${attribute(String(value))}"/>`;
+  `        <property name="${name}" value="${escapeAttribute(String(value))}"/>`;
 
 function testcase(row: ScenarioRow): string[] {
   const { report, part, id, title, verdict, result, text, points, earned } = row;
@@ -26,15 +26,15 @@ function testcase(row: ScenarioRow): string[] {
   const outcome = {
     passed: [],
     failed: [
-      `      <failure message="${attribute(message ?? '')}" type="${type}">${content(text)}</failure>`,
+      `      <failure message="${escapeAttribute(message ?? '')}" type="${type}">${escapeContent(text)}</failure>`,
     ],
     undecided: [
-      `      <error message="undecided: no fault of the submission" type="undecided">${content(text)}</error>`,
+      `      <error message="undecided: no fault of the submission" type="undecided">${escapeContent(text)}</error>`,
     ],
-    blocked: [`      <skipped message="${attribute(text)}"/>`],
+    blocked: [`      <skipped message="${escapeAttribute(text)}"/>`],
   }[verdict];
   return [
-    `    <testcase classname="${report.lab}.${part}" name="${attribute(`${id} ${title}`)}" time="0">`,
+    `    <testcase classname="${report.lab}.${part}" name="${escapeAttribute(`${id} ${title}`)}" time="0">`,
     '      <properties>',
     property('points', points),
     property('earned', earned),
@@ -51,10 +51,10 @@ export const junit: Format = {
   readers: 'GitLab, Jenkins, most CI',
   write(reports, about) {
     const rows = rowsOf(reports, about);
-    const counts = (some: readonly ScenarioRow[]) => {
+    const counts = (subset: readonly ScenarioRow[]) => {
       const count = (verdict: ScenarioRow['verdict']) =>
-        some.filter((r) => r.verdict === verdict).length;
-      return `tests="${some.length}" failures="${count('failed')}" errors="${count('undecided')}" skipped="${count('blocked')}"`;
+        subset.filter((r) => r.verdict === verdict).length;
+      return `tests="${subset.length}" failures="${count('failed')}" errors="${count('undecided')}" skipped="${count('blocked')}"`;
     };
     const suites = reports.flatMap((report) => {
       const own = rows.filter((row) => row.report === report);

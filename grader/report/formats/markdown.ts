@@ -1,14 +1,16 @@
-/** A Report as Markdown: a table of the scenarios, each failure as on the terminal, what was explained. */
+/** A report as Markdown: a table of scenarios, each failure as on the terminal, and the answers. */
 import { plainLine } from '../../results/plain.ts';
 import { type Format, rowsOf, sectionsOf, sumOf } from './format.ts';
 
 const MARK = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as const;
 
-/** Text in a cell or a heading: no Markdown, no HTML, no end of the cell. */
+/**
+ * Escapes text for a cell or heading, so that it cannot inject Markdown or HTML or end the cell.
+ */
 export const inline = (text: string) =>
   plainLine(text).replace(/[\\`*_{}[\]<>#|!~$&]/g, (sign) => `\\${sign}`);
 
-/** A block that its own text cannot end. */
+/** A code block whose fence is longer than any run of backticks in the text. */
 export function fenced(text: string): string {
   const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);

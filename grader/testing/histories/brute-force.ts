@@ -1,7 +1,7 @@
 /**
- * For tests: small random histories, and what a database that may do anything legal could have
- * answered, found by trying everything. Written from the levels' operational meaning, with nothing in
- * common with the checker.
+ * Generates small random transaction histories, and decides their isolation levels by trying every
+ * execution. This oracle follows the operational definitions of the levels, and shares no code with
+ * the checker.
  */
 import type {
   MicroOperation,
@@ -14,7 +14,7 @@ export type Write = 'append' | 'w';
 type State = ReadonlyMap<Scalar, readonly unknown[]>;
 
 /** A stream of random choices from a seed (mulberry32). `below(3)` is 0, 1 or 2. */
-export function chances(seed: number) {
+export function randomSource(seed: number) {
   let a = seed >>> 0;
   const next = () => {
     a = (a + 0x6d2b79f5) >>> 0;
@@ -28,12 +28,12 @@ export function chances(seed: number) {
   };
 }
 
-/** A value is the history of its writes; a register shows the last, a list all. */
+/** The value that a read returns: the last version of a register, or all versions of a list. */
 function visible(write: Write, versions: readonly unknown[] = []): unknown {
   return write === 'append' ? versions : (versions.at(-1) ?? null);
 }
 
-interface Running {
+interface RunningTransaction {
   readonly at: number;
   snapshot: Map<Scalar, unknown[]>;
   readonly own: Map<Scalar, unknown[]>;
@@ -43,12 +43,13 @@ interface Running {
 }
 
 /**
- * Two to five transactions on two or three keys, run concurrently by a sloppy database: each history
- * keeps serializability, or snapshots with or without checks, or only committed data; some
- * snapshots are old, some transactions fail or stay unknown, some reads are plainly wrong.
+ * Runs two to five concurrent transactions on two or three keys against a sloppy database. It is
+ * serial, or takes snapshots with or without conflict checks, or reads committed or uncommitted
+ * data. Some snapshots are old, some transactions fail or are indeterminate, and some reads are
+ * simply wrong.
  */
 export function randomHistory(seed: number, write: Write): TransactionHistory {
-  const { below, happens } = chances(seed);
+  const { below, happens } = randomSource(seed);
   const count = 2 + below(4);
   const keys = ['x', 'y', 'z'].slice(0, 2 + below(2));
   const clients = 1 + below(count);
@@ -56,18 +57,18 @@ export function randomHistory(seed: number, write: Write): TransactionHistory {
   const stale = happens(0.3) ? 0.4 : 0;
   const wrong = happens(0.3) ? 0.15 : 0;
   const readFirst = happens(0.5);
-  let fresh = 0;
+  let lastValue = 0;
   const plans = Array.from({ length: count }, () =>
     Array.from({ length: 1 + below(3) }, (): MicroOperation[] => {
       const key = keys[below(keys.length)]!;
       if (happens(0.5)) return [['r', key, null]];
-      const one: MicroOperation = [write, key, ++fresh];
-      return readFirst ? [['r', key, null], one] : [one];
+      const micro: MicroOperation = [write, key, ++lastValue];
+      return readFirst ? [['r', key, null], micro] : [micro];
     }).flat(),
   );
   let store = new Map<Scalar, unknown[]>();
   const past = [store];
-  const running = new Map<string, Running>();
+  const running = new Map<string, RunningTransaction>();
   const history: TransactionHistory[number][] = [];
   let started = 0;
   let clock = 0;
@@ -151,18 +152,18 @@ function put(store: State, own: State): Map<Scalar, unknown[]> {
   return next;
 }
 
-/** A configuration of the search, to be visited only once. */
-function textOf(done: ReadonlySet<number>, store: State): string {
+/** Identifies a configuration of the search, so that it is visited only once. */
+function configurationKey(done: ReadonlySet<number>, store: State): string {
   const keys = [...store].map(([key, versions]) => `${key}=${versions.join(',')}`);
   return `${[...done].sort().join(',')} ${keys.sort().join(' ')}`;
 }
 
 export type Verdicts = Readonly<Partial<Record<Level, boolean>>>;
 
-/** At which levels some legal run explains the history, found by trying all runs. */
+/** For each level, whether some execution that it allows explains the history. */
 export function bruteForce(history: TransactionHistory, write: Write): Verdicts {
   const candidates = history.filter((operation) => operation.outcome !== 'fail');
-  const must = (i: number) => candidates[i]!.outcome === 'ok';
+  const isRequired = (i: number) => candidates[i]!.outcome === 'ok';
   const before = (order: ClientOrder, i: number, j: number): boolean => {
     const [a, b] = [candidates[i]!, candidates[j]!];
     if (i === j || order === 'none' || a.outcome !== 'ok') return false;
@@ -171,7 +172,7 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
     return order === 'realtime' && a.returnAt < b.callAt;
   };
 
-  /** The writes of transaction i when run on `store`, or undefined if its reads say otherwise. */
+  /** Runs transaction i on `store`. Returns its writes, or undefined if its reads do not match. */
   const run = (i: number, store: State): { own: State } | undefined => {
     const { outcome, input, output } = candidates[i]!;
     const own = new Map<Scalar, unknown[]>();
@@ -186,63 +187,63 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
   };
 
   const serial = (order: ClientOrder): boolean => {
-    const dead = new Set<string>();
-    const place = (done: ReadonlySet<number>, store: State): boolean => {
-      if (candidates.every((_, i) => done.has(i) || !must(i))) return true;
-      const here = textOf(done, store);
-      if (dead.has(here)) return false;
-      dead.add(here);
+    const visited = new Set<string>();
+    const search = (done: ReadonlySet<number>, store: State): boolean => {
+      if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
+      const here = configurationKey(done, store);
+      if (visited.has(here)) return false;
+      visited.add(here);
       return candidates.some((_, i) => {
         if (done.has(i)) return false;
         if (candidates.some((_, j) => before(order, j, i) && !done.has(j))) return false;
         const ran = run(i, store);
-        return ran !== undefined && place(new Set([...done, i]), put(store, ran.own));
+        return ran !== undefined && search(new Set([...done, i]), put(store, ran.own));
       });
     };
-    return place(new Set(), new Map());
+    return search(new Set(), new Map());
   };
 
   const snapshot = (order: ClientOrder): boolean => {
-    const dead = new Set<string>();
-    interface Open {
+    const visited = new Set<string>();
+    interface OpenTransaction {
       readonly own: State;
       readonly overwritten: ReadonlySet<Scalar>;
     }
-    const place = (
+    const search = (
       done: ReadonlySet<number>,
-      open: ReadonlyMap<number, Open>,
+      open: ReadonlyMap<number, OpenTransaction>,
       store: State,
     ): boolean => {
-      if (candidates.every((_, i) => done.has(i) || !must(i))) return true;
-      const opened = [...open].map(([i, o]) => `${i}:${[...o.overwritten].sort().join('')}`);
-      const here = `${textOf(done, store)} ${opened.sort().join(' ')}`;
-      if (dead.has(here)) return false;
-      dead.add(here);
+      if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
+      const opened = [...open].map(([i, op]) => `${i}:${[...op.overwritten].sort().join('')}`);
+      const here = `${configurationKey(done, store)} ${opened.sort().join(' ')}`;
+      if (visited.has(here)) return false;
+      visited.add(here);
       for (const [i, { own, overwritten }] of open) {
         if ([...own.keys()].some((key) => overwritten.has(key))) continue;
         const others = new Map(
           [...open]
             .filter(([j]) => j !== i)
-            .map(([j, o]) => [
+            .map(([j, op]) => [
               j,
-              { ...o, overwritten: new Set([...o.overwritten, ...own.keys()]) },
+              { ...op, overwritten: new Set([...op.overwritten, ...own.keys()]) },
             ]),
         );
-        if (place(new Set([...done, i]), others, put(store, own))) return true;
+        if (search(new Set([...done, i]), others, put(store, own))) return true;
       }
       return candidates.some((_, i) => {
         if (done.has(i) || open.has(i)) return false;
         if (candidates.some((_, j) => before(order, j, i) && !done.has(j))) return false;
         const ran = run(i, store);
         if (ran === undefined) return false;
-        return place(
+        return search(
           done,
           new Map([...open, [i, { own: ran.own, overwritten: new Set() }]]),
           store,
         );
       });
     };
-    return place(new Set(), new Map(), new Map());
+    return search(new Set(), new Map(), new Map());
   };
 
   const strict = serial('realtime');

@@ -1,74 +1,74 @@
-/** Long histories of overlapping operations on one object, from a store that makes one mistake near the end. */
+/** Generates long concurrent histories of one object, from a store with one bug near the end. */
 import type { Operation } from '../../checkers/history.ts';
 import * as models from '../../checkers/models.ts';
 import { Stream } from '../../sim/prng.ts';
 
-/** What clients ask, and what a store that is right answers. */
+/** The inputs that clients send, and the outputs of a correct store. */
 export interface Workload<State, Input, Output> {
   readonly model: models.Model<State, Input, Output>;
-  /** As many as a search can bear. */
+  /** The number of clients, as high as the search can handle for this model. */
   readonly clients: number;
   input(i: number, state: State, draw: Stream): Input;
   answer(state: State, input: Input): Output;
 }
 
 /**
- * - `lost`: a change is acknowledged, and has no effect.
- * - `doubled`: an old change takes effect once more.
- * - `swapped`: two changes take effect in the wrong order.
- * - `stale`, `early`: an answer comes from a state of long ago, or of much later.
- * - `forked`: an answer comes from a replica that has swapped two changes.
+ * - `lost`: a write is acknowledged but has no effect.
+ * - `doubled`: an old write takes effect again.
+ * - `swapped`: two writes take effect in the wrong order.
+ * - `stale`, `early`: a read sees a much earlier or a much later state.
+ * - `forked`: a read goes to a replica that has swapped two writes.
  */
-export const MISTAKES = ['lost', 'doubled', 'swapped', 'stale', 'early', 'forked'] as const;
+export const BUGS = ['lost', 'doubled', 'swapped', 'stale', 'early', 'forked'] as const;
 
-export interface Shape {
+export interface HistoryOptions {
   readonly length: number;
-  readonly mistake?: (typeof MISTAKES)[number];
+  readonly bug?: (typeof BUGS)[number];
   readonly seed?: number;
 }
 
-/** Operation `i` takes effect at time `i`. A mistake can stay unseen, or look like what is allowed. */
+/** Operation `i` takes effect at time `i`. The history may be linearizable despite the bug. */
 export function faultyHistory<State, Input, Output>(
   { model, clients, input: inputOf, answer }: Workload<State, Input, Output>,
-  { length, mistake, seed = 1 }: Shape,
+  { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
   const draw = new Stream(seed);
   const after = (state: State, input: Input) =>
     model.step(state, input, answer(state, input)) ?? state;
   const inputs: Input[] = [];
-  const right = [model.initial];
+  const correctStates = [model.initial];
   for (let i = 0; i < length; i++) {
-    inputs.push(inputOf(i, right[i] as State, draw));
-    right.push(after(right[i] as State, inputs[i] as Input));
+    inputs.push(inputOf(i, correctStates[i] as State, draw));
+    correctStates.push(after(correctStates[i] as State, inputs[i] as Input));
   }
-  const isChange = (i: number) => right[i] !== right[i + 1];
-  const firstFrom = (start: number, is: (i: number) => boolean) =>
-    inputs.findIndex((_, i) => i >= start && is(i));
+  const isChange = (i: number) => correctStates[i] !== correctStates[i + 1];
+  const firstFrom = (start: number, predicate: (i: number) => boolean) =>
+    inputs.findIndex((_, i) => i >= start && predicate(i));
   const old = firstFrom(length - 4 * clients - draw.int(4, 12), isChange);
-  const wrong = firstFrom(old + (mistake === 'forked' ? 1 : clients), isChange);
+  const wrong = firstFrom(old + (bug === 'forked' ? 1 : clients), isChange);
   const read = firstFrom(wrong + 1, (i) => !isChange(i));
   const swapped = inputs.with(old, inputs[wrong] as Input).with(wrong, inputs[old] as Input);
-  const elsewhere = {
-    stale: () => right[old],
-    early: () => right[length],
-    forked: () => swapped.slice(old, read).reduce(after, right[old] as State),
+  const wrongStates = {
+    stale: () => correctStates[old],
+    early: () => correctStates[length],
+    forked: () => swapped.slice(old, read).reduce(after, correctStates[old] as State),
   };
 
   let state = model.initial;
   const margin = () => (draw.int(0, 999) / 1000) * (clients / 2);
   return inputs.map((input, i) => {
-    const isOff = i === read && mistake !== undefined && mistake in elsewhere;
-    const seen = isOff ? (elsewhere[mistake as keyof typeof elsewhere]() as State) : state;
+    const isWrongRead = i === read && bug !== undefined && bug in wrongStates;
+    const seen = isWrongRead ? (wrongStates[bug as keyof typeof wrongStates]() as State) : state;
     const output = answer(seen, input);
-    if (mistake === 'doubled' && i === wrong) state = after(state, inputs[old] as Input);
-    if (mistake !== 'lost' || i !== wrong)
-      state = after(state, mistake === 'swapped' ? (swapped[i] as Input) : input);
+    if (bug === 'doubled' && i === wrong) state = after(state, inputs[old] as Input);
+    if (bug !== 'lost' || i !== wrong)
+      state = after(state, bug === 'swapped' ? (swapped[i] as Input) : input);
     const times = { callAt: i - margin(), returnAt: i + margin() };
     return { client: `c${i % clients}`, input, output, outcome: 'ok', ...times };
   });
 }
 
-/** Every so many operations, a put begins the value anew. */
+/** A workload of appends and gets, in which every `putEvery`-th operation is a put. */
 export const appends = (
   putEvery = Number.POSITIVE_INFINITY,
 ): Workload<string, models.KvInput, models.KvOutput> => ({
@@ -82,16 +82,16 @@ export const appends = (
 });
 
 // biome-ignore lint/suspicious/noExplicitAny: workloads of all models in one list
-type Any = Workload<any, any, any>;
+type AnyWorkload = Workload<any, any, any>;
 
-const register = (clients: number, input: Any['input']): Any => ({
+const register = (clients: number, input: AnyWorkload['input']): AnyWorkload => ({
   model: models.casRegister(0),
   clients,
   input,
   answer: (value, { kind, from }) => (kind === 'cas' ? { done: value === from } : { value }),
 });
 
-export const WORKLOADS: Readonly<Record<string, Any>> = {
+export const WORKLOADS: Readonly<Record<string, AnyWorkload>> = {
   appends: appends(),
   'appends and puts': appends(200),
   register: register(10, (i) => (i % 2 === 0 ? { kind: 'write', value: i + 1 } : { kind: 'read' })),

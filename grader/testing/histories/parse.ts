@@ -1,10 +1,10 @@
-/** For tests: small histories as text. */
+/** A compact notation for small transaction histories in tests. */
 import type { MicroOperation, TransactionHistory } from '../../checkers/transactions/columns.ts';
 
 /**
- * "c1 r x 1, w y 2" is a transaction of client c1. Each line begins after the one before has ended, or,
- * led by "|", together with it. "c1!" is a transaction that failed, "c1?" one without an answer, "c1~" a
- * slow one; lists are written 1.2.3.
+ * "c1 r x 1, w y 2" is a transaction of client c1. Each line starts after the previous one has
+ * returned; a line that begins with "|" is concurrent with it. "c1!" marks a failed transaction,
+ * "c1?" an indeterminate one, and "c1~" a slow one. Lists are written 1.2.3.
  */
 export function parse(text: string, isList: boolean): TransactionHistory {
   let now = 0;

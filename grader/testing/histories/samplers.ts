@@ -1,13 +1,13 @@
-/** For the checkers' tests: what random operations on each model look like. */
+/** Random inputs and outputs for each model, for the checkers' tests. */
 
 import * as models from '../../checkers/models.ts';
 import type { Stream } from '../../sim/prng.ts';
 import type { Sampler } from './random.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: samplers of all models in one list
-type Any = Sampler<any, any, any>;
+type AnySampler = Sampler<any, any, any>;
 
-const few = (draw: Stream) => `v${draw.int(1, 3)}`;
+const drawValue = (draw: Stream) => `v${draw.int(1, 3)}`;
 
 const register: Sampler<
   number,
@@ -40,30 +40,30 @@ const kv: Sampler<string, models.KvInput, models.KvOutput> = {
     input.kind === 'get' ? { value: draw.pick(['', 'a.', 'b.', 'a.b.', 'b.a.']) } : {},
 };
 
-const TEXTS = ['', 'a', 'b', 'ab', 'aa', 'ba'];
+const STRINGS = ['', 'a', 'b', 'ab', 'aa', 'ba'];
 
-/** With cas, and with texts that are parts of each other. */
-const tangled: typeof kv = {
+/** A variant with cas, and with values that are substrings of each other. */
+const overlappingKv: typeof kv = {
   model: { ...models.kv, name: 'kv, tangled' },
   input(draw) {
     const kind = draw.pick(['get', 'append', 'append', 'put', 'cas'] as const);
     if (kind === 'get') return { kind, key: 'a' };
-    if (kind === 'cas') return { kind, key: 'a', from: draw.pick(TEXTS), to: draw.pick(TEXTS) };
-    return { kind, key: 'a', value: draw.pick(TEXTS) };
+    if (kind === 'cas') return { kind, key: 'a', from: draw.pick(STRINGS), to: draw.pick(STRINGS) };
+    return { kind, key: 'a', value: draw.pick(STRINGS) };
   },
   answer: (state, input) =>
     input.kind === 'cas' ? { done: state === input.from } : kv.answer(state, input),
   guess(draw, { kind }) {
     if (kind === 'cas') return { done: draw.chance(0.5) };
-    return kind === 'get' ? { value: draw.pick(TEXTS) } : {};
+    return kind === 'get' ? { value: draw.pick(STRINGS) } : {};
   },
 };
 
-const versioned: Any = {
+const versioned: AnySampler = {
   model: models.versionedKv,
   input(draw) {
     if (draw.chance(0.5)) return { kind: 'get', key: 'a' };
-    return { kind: 'put', key: 'a', value: few(draw), version: draw.int(0, 2) };
+    return { kind: 'put', key: 'a', value: drawValue(draw), version: draw.int(0, 2) };
   },
   answer(state, input) {
     if (input.kind === 'get') {
@@ -78,48 +78,49 @@ const versioned: Any = {
       : {
           ok: true,
           version: draw.int(1, 3),
-          ...(input.kind === 'get' ? { value: few(draw) } : {}),
+          ...(input.kind === 'get' ? { value: drawValue(draw) } : {}),
         },
 };
 
-const mutex: Any = {
+const mutex: AnySampler = {
   model: models.mutex,
   input: (draw) => ({ kind: draw.pick(['acquire', 'release']), owner: draw.pick(['c1', 'c2']) }),
   answer: () => undefined,
   guess: () => undefined,
 };
 
-const fenced: Any = {
+const fenced: AnySampler = {
   model: models.fencedLock,
   input: (draw) => ({ kind: draw.pick(['acquire', 'release']), owner: draw.pick(['c1', 'c2']) }),
   answer: (state) => ({ token: state.token + 1 }),
   guess: (draw) => ({ token: draw.int(1, 3) }),
 };
 
-const queue: Any = {
+const queue: AnySampler = {
   model: models.queue,
-  input: (draw) => (draw.chance(0.5) ? { kind: 'enqueue', value: few(draw) } : { kind: 'dequeue' }),
+  input: (draw) =>
+    draw.chance(0.5) ? { kind: 'enqueue', value: drawValue(draw) } : { kind: 'dequeue' },
   answer: (state, input) => (input.kind === 'dequeue' ? { value: state[0] ?? null } : undefined),
   guess: (draw, input) =>
     input.kind === 'dequeue' ? { value: draw.pick(['v1', 'v2', 'v3', null]) } : undefined,
 };
 
-const counter: Any = {
+const counter: AnySampler = {
   model: models.counter,
   input: (draw) => (draw.chance(0.5) ? { kind: 'add', by: draw.int(-1, 2) } : { kind: 'read' }),
   answer: (state, input) => (input.kind === 'read' ? { value: state } : undefined),
   guess: (draw, input) => (input.kind === 'read' ? { value: draw.int(-1, 4) } : undefined),
 };
 
-const set: Any = {
+const set: AnySampler = {
   model: models.growOnlySet,
-  input: (draw) => (draw.chance(0.5) ? { kind: 'add', value: few(draw) } : { kind: 'read' }),
+  input: (draw) => (draw.chance(0.5) ? { kind: 'add', value: drawValue(draw) } : { kind: 'read' }),
   answer: (state, input) => (input.kind === 'read' ? { values: [...state] } : undefined),
   guess: (draw, input) =>
     input.kind === 'read' ? { values: draw.pick([[], ['v1'], ['v2', 'v1'], ['v3']]) } : undefined,
 };
 
-const several: Any = {
+const multiRegister: AnySampler = {
   model: models.multiRegister({ x: 0, y: 0 }),
   input: (draw) =>
     Array.from({ length: draw.int(1, 2) }, () =>
@@ -128,24 +129,24 @@ const several: Any = {
         : { kind: 'write', key: draw.pick(['x', 'y']), value: draw.int(0, 2) },
     ),
   answer(state, input) {
-    let now = state;
+    let current = state;
     return input.map((part: { kind: string; key: string; value: number }) => {
-      if (part.kind === 'write') now = { ...now, [part.key]: part.value };
-      return part.kind === 'write' ? null : now[part.key];
+      if (part.kind === 'write') current = { ...current, [part.key]: part.value };
+      return part.kind === 'write' ? null : current[part.key];
     });
   },
   guess: (draw, input) => input.map(() => draw.int(0, 2)),
 };
 
-export const samplers: readonly Any[] = [
+export const samplers: readonly AnySampler[] = [
   register,
   kv,
-  tangled,
+  overlappingKv,
   versioned,
   mutex,
   fenced,
   queue,
   counter,
   set,
-  several,
+  multiRegister,
 ];

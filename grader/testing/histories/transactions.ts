@@ -1,4 +1,6 @@
-/** Long histories of transactions: 20 clients, up to four micro-operations, 32 writes to a key. */
+/**
+ * Generates long transaction histories: 20 clients, up to four reads or writes, 32 writes per key.
+ */
 import type { TransactionHistory } from '../../checkers/transactions/check.ts';
 import type { MicroOperation } from '../../checkers/transactions/columns.ts';
 
@@ -6,8 +8,8 @@ const CLIENTS = 20;
 const WRITES_PER_KEY = 32;
 const KEYS_OPEN = 8;
 
-/** Strictly serializable, except for the share of its reads that are stale. */
-export function transactionsOf(
+/** The history is strictly serializable, except that a fraction `staleShare` of reads is stale. */
+export function generateTransactions(
   count: number,
   write: 'append' | 'w',
   staleShare: number,
@@ -28,8 +30,12 @@ export function transactionsOf(
       const list = lists.get(key) ?? [];
       lists.set(key, list);
       const isStale = below(1e6) < staleShare * 1e6;
-      const met = micros.some(([, k]) => k === key);
-      const read: MicroOperation = ['r', key, visible(isStale && !met ? list.slice(0, -2) : list)];
+      const isKeyUsed = micros.some(([, k]) => k === key);
+      const read: MicroOperation = [
+        'r',
+        key,
+        visible(isStale && !isKeyUsed ? list.slice(0, -2) : list),
+      ];
       if (below(2) === 0) micros.push(read);
       else {
         // Registers are read before they are written.

@@ -1,0 +1,260 @@
+/** Names the anomaly in a core: the first known pattern that matches gives the sentence. */
+import { plural } from '../../results/text.ts';
+import { type Operation, precedes } from '../history.ts';
+import { checkLinearizability } from '../linearizability/check.ts';
+import type { Model } from '../models.ts';
+import { AppendIndex, appendedBy, hasAppends } from './appends.ts';
+import type { BudgetedChecker } from './budgeted-checker.ts';
+import { asUnconstrained, type Core } from './core.ts';
+
+/** A timeline shows at most this many operations, the last ones of the core. */
+export const OPERATIONS_DRAWN_MAX = 9;
+
+export interface PatternContext<State, Input, Output> {
+  readonly model: Model<State, Input, Output>;
+  readonly history: readonly Operation<Input, Output>[];
+  readonly core: Core<Input, Output>;
+  readonly formatTime: (time: number) => string;
+  readonly checker: BudgetedChecker<State, Input, Output>;
+}
+
+interface PatternMatch {
+  readonly pattern: string;
+  readonly sentence: string;
+  /** The operations that contradict the culprit, if the sentence depends on no others. */
+  readonly witnesses?: readonly Operation[];
+}
+
+export const truncateStart = (text: string) => (text.length > 44 ? `…${text.slice(-43)}` : text);
+
+/** Formats an operation as in `c1's get x → 3 at 1.204 s`. */
+export function describeOperation<S, I, O>(
+  { model, formatTime }: PatternContext<S, I, O>,
+  operation: Operation<I, O>,
+): string {
+  const { client, input, output, outcome, returnAt, callAt } = operation;
+  const description = model.describe(input, outcome === 'ok' ? output : undefined);
+  return `${client}'s ${truncateStart(description)} at ${formatTime(Number.isFinite(returnAt) ? returnAt : callAt)}`;
+}
+
+const seenBy = <S, I, O>({ model }: PatternContext<S, I, O>, op: Operation<I, O>) =>
+  op.outcome === 'ok' ? model.seen?.(op.input, op.output) : undefined;
+
+const writersOf = <S, I, O>({ model, history }: PatternContext<S, I, O>, value: string) =>
+  history.filter(({ input }) => model.written?.(input) === value);
+
+export function matchPattern<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
+  return (
+    neverWritten(context) ??
+    futureRead(context) ??
+    missingOrDuplicateAppend(context) ??
+    resurrection(context) ??
+    staleRead(context) ??
+    lostWrite(context) ??
+    splitBrain(context) ??
+    misplacedAppend(context) ??
+    noOrder(context)
+  );
+}
+
+/** No operation wrote this value, and it is not the initial one. */
+function neverWritten<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { model, core, history, checker } = context;
+  const value = seenBy(context, core.culprit);
+  if (value === undefined || hasAppends(history) || writersOf(context, value).length > 0) {
+    return undefined;
+  }
+  const isLegalAlone = checkLinearizability(model, [core.culprit]).verdict === 'ok';
+  const others = history.filter((op) => model.isRead?.(op.input, op.output) !== true);
+  // If every write names its value, no search is needed.
+  const isUnreachable = () =>
+    others.every(({ input }) => model.written?.(input) !== undefined) ||
+    checker.verdict([...others.map(asUnconstrained), core.culprit]) === 'violated';
+  if (isLegalAlone || !isUnreachable()) return undefined;
+  const sentence = `${describeOperation(context, core.culprit)} saw a value that was never written.`;
+  return { pattern: 'never-written', sentence, witnesses: [] };
+}
+
+/** The value was written only after it had been read. */
+function futureRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { core, formatTime } = context;
+  const value = seenBy(context, core.culprit);
+  if (value === undefined) return undefined;
+  const writers = writersOf(context, value);
+  if (writers.length === 0 || writers.some(({ callAt }) => callAt <= core.culprit.returnAt)) {
+    return undefined;
+  }
+  const first = writers.reduce((a, b) => (a.callAt < b.callAt ? a : b));
+  return {
+    pattern: 'read-from-the-future',
+    witnesses: [],
+    sentence: `${describeOperation(context, core.culprit)} saw a value that ${first.client} only began to write at ${formatTime(first.callAt)}.`,
+  };
+}
+
+/** Newer values had been written and acknowledged before the read began. */
+function staleRead<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { model, core, history, formatTime } = context;
+  const { culprit } = core;
+  const value = seenBy(context, culprit);
+  if (value === undefined || hasAppends(history)) return undefined;
+  const writers = writersOf(context, value).filter(({ callAt }) => callAt <= culprit.returnAt);
+  // Without a writer this is the initial value, which is older than all writes.
+  const lastWriteReturnAt = writers.reduce(
+    (latest, { returnAt }) => Math.max(latest, returnAt),
+    -Infinity,
+  );
+  const newer = history.filter((op) => {
+    const isWrite = op.outcome === 'ok' && model.isRead?.(op.input, op.output) !== true;
+    return isWrite && op.callAt > lastWriteReturnAt && precedes(op, culprit);
+  });
+  if (newer.length === 0) return undefined;
+  const first = newer.reduce((a, b) => (a.returnAt < b.returnAt ? a : b));
+  const overwritten = `${describeOperation(context, first)} had been acknowledged before it began, at ${formatTime(culprit.callAt)}`;
+  const more = newer.length > 1 ? ` (${plural(newer.length, 'newer write')} in all)` : '';
+  return {
+    pattern: 'stale-read',
+    sentence: `${describeOperation(context, culprit)} is stale: ${overwritten}${more}.`,
+  };
+}
+
+/** The read returns a value that another read had already seen replaced. */
+function resurrection<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { core, history } = context;
+  const { culprit } = core;
+  const value = seenBy(context, culprit);
+  if (value === undefined || hasAppends(history)) return undefined;
+  const lastWriteReturnAt = writersOf(context, value).reduce(
+    (latest, { returnAt }) => Math.max(latest, returnAt),
+    Number.NEGATIVE_INFINITY,
+  );
+  const other = history.find((op) => {
+    const seen = seenBy(context, op);
+    const isOther = seen !== undefined && seen !== value;
+    return isOther && op.callAt > lastWriteReturnAt && precedes(op, culprit);
+  });
+  if (other === undefined || !Number.isFinite(lastWriteReturnAt)) return undefined;
+  return {
+    pattern: 'resurrection',
+    sentence: `${describeOperation(context, culprit)} brings back a value that was gone: ${describeOperation(context, other)} had seen another value after every write of ${value} was over.`,
+  };
+}
+
+/** The culprit's output contradicts a single acknowledged write. */
+function lostWrite<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { model, core } = context;
+  // The core of a window always includes its start, even if the violation does not depend on it.
+  const [write, ...others] = core.operations.filter(
+    (op) => op !== core.culprit && op !== core.start,
+  );
+  if (write === undefined || others.length > 0 || !precedes(write, core.culprit)) return undefined;
+  if (core.start !== undefined && model.isRead?.(write.input, write.output)) return undefined;
+  return {
+    pattern: 'lost-write',
+    witnesses: [write],
+    sentence: `${describeOperation(context, core.culprit)} does not show ${describeOperation(context, write)}, which had been acknowledged before it began.`,
+  };
+}
+
+/** The read contains an append too often, or lacks one. */
+function missingOrDuplicateAppend<S, I, O>(
+  context: PatternContext<S, I, O>,
+): PatternMatch | undefined {
+  const { model, core, history } = context;
+  const { culprit } = core;
+  const value = seenBy(context, culprit);
+  if (value === undefined || !hasAppends(history)) return undefined;
+  const anomaly = new AppendIndex(model, history).anomalyOf(culprit, value);
+  if (anomaly?.kind === 'duplicate') {
+    const { piece, times, appends } = anomaly;
+    const timesAppended = appends.length === 1 ? 'once' : `${appends.length} times`;
+    return {
+      pattern: 'duplicate-append',
+      witnesses: appends,
+      sentence: `${describeOperation(context, culprit)} has ${JSON.stringify(piece)} ${times === 2 ? 'twice' : `${times} times`}, though it was appended ${timesAppended}: was a retry executed again?`,
+    };
+  }
+  if (anomaly?.kind === 'lost') {
+    const [first, ...others] = anomaly.appends;
+    const more = others.length > 0 ? ` (and ${plural(others.length, 'other append')})` : '';
+    return {
+      pattern: 'lost-append',
+      witnesses: [first],
+      sentence: `${describeOperation(context, culprit)} lacks ${JSON.stringify(appendedBy(first))}${more}: ${describeOperation(context, first)} had been acknowledged before it began.`,
+    };
+  }
+  const mayBeOverwritten = overwriteTest(context);
+  const ahead = history.find((op) => {
+    const seen = seenBy(context, op);
+    const isLonger = seen !== undefined && seen.length > value.length && seen.startsWith(value);
+    return isLonger && precedes(op, culprit) && !mayBeOverwritten(op);
+  });
+  if (ahead === undefined) return undefined;
+  return {
+    pattern: 'stale-read',
+    sentence: `${describeOperation(context, culprit)} is stale: ${describeOperation(context, ahead)} had already seen more.`,
+    witnesses: [ahead],
+  };
+}
+
+/** The read contains an append too early, or two in the wrong order. */
+function misplacedAppend<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { model, core, history, formatTime } = context;
+  const value = seenBy(context, core.culprit);
+  if (value === undefined || !hasAppends(history)) return undefined;
+  const anomaly = new AppendIndex(model, history).anomalyOf(core.culprit, value);
+  if (anomaly?.kind !== 'early' && anomaly?.kind !== 'swapped') return undefined;
+  const [append, later] = anomaly.appends;
+  const piece = (op: Operation) => JSON.stringify(appendedBy(op));
+  const has = `${describeOperation(context, core.culprit)} has ${piece(append)}`;
+  return {
+    witnesses: anomaly.appends,
+    pattern: later === undefined ? 'read-from-the-future' : 'swapped-appends',
+    sentence:
+      later === undefined
+        ? `${has}, which ${append.client} only began to append at ${formatTime(append.callAt)}.`
+        : `${has} behind ${piece(later)}, though ${describeOperation(context, append)} had been acknowledged before ${later.client} began, at ${formatTime(later.callAt)}.`,
+  };
+}
+
+/** Returns a test of whether a put may have taken effect between an operation and the culprit. */
+function overwriteTest<S, I, O>({ model, history, core: { culprit } }: PatternContext<S, I, O>) {
+  const lastWrittenAt = new AppendIndex(model, history).lastOverwriteBefore(culprit);
+  return (op: Operation<I, O>) => lastWrittenAt >= op.callAt;
+}
+
+/** Two reads have diverged: neither value is a prefix of the other. */
+function splitBrain<S, I, O>(context: PatternContext<S, I, O>): PatternMatch | undefined {
+  const { core, history } = context;
+  const value = seenBy(context, core.culprit);
+  if (value === undefined || !hasAppends(history)) return undefined;
+  const mayBeOverwritten = overwriteTest(context);
+  const other = core.operations.find((op) => {
+    const seen = mayBeOverwritten(op) ? undefined : seenBy(context, op);
+    return seen !== undefined && !seen.startsWith(value) && !value.startsWith(seen);
+  });
+  if (other === undefined) return undefined;
+  return {
+    pattern: 'split-brain',
+    witnesses: [other],
+    sentence: `${describeOperation(context, core.culprit)} and ${describeOperation(context, other)} saw two histories, neither of which continues the other.`,
+  };
+}
+
+function noOrder<S, I, O>(context: PatternContext<S, I, O>): PatternMatch {
+  const { core } = context;
+  const others = core.operations.filter((op) => op !== core.culprit);
+  const hidden = others.length >= OPERATIONS_DRAWN_MAX ? ' (the last of them are drawn)' : '';
+  if (core.start !== undefined && others.length === 1) {
+    const sentence = `${describeOperation(context, core.culprit)} cannot follow ${describeOperation(context, core.start)}, whatever took effect between them.`;
+    return { pattern: 'no-order', sentence };
+  }
+  const rest =
+    others.length === 0
+      ? ', whatever else happened'
+      : ` together with ${plural(others.length, 'other operation')}${hidden}`;
+  return {
+    pattern: 'no-order',
+    sentence: `${describeOperation(context, core.culprit)} fits into no order${rest}.`,
+  };
+}

@@ -1,0 +1,120 @@
+/**
+ * Linearizability (Herlihy and Wing, 1990): is there an order of the operations that respects real
+ * time and is legal for the model? Keys are checked independently (P-compositionality, as in
+ * Porcupine). A key whose operations never overlap has only one order, and needs no search.
+ *
+ * Limits count steps, not time, so that the verdict is the same on every machine.
+ */
+import { byCall, type History, type Operation, precedes } from '../history.ts';
+import type { Model } from '../models.ts';
+import { Search, type SearchLimits } from './search.ts';
+
+/** The default limit on search steps, for all keys together. */
+export const STEPS_MAX = 2_000_000;
+
+/** On easy histories, looking ahead costs more than it saves. */
+const LOOK_AHEAD_AFTER_STEPS = 100;
+
+/** What a failed search hands to the explainer. */
+export interface Refutation<Input, Output> {
+  /** The operations of the key that has no linearization. */
+  readonly operations: History<Input, Output>;
+  /**
+   * No linearization gets past this operation's return, given the results of those pending then.
+   */
+  readonly stuck: Operation<Input, Output>;
+  readonly steps: number;
+}
+
+export type LinearizabilityResult<Input = unknown, Output = unknown> =
+  | {
+      readonly verdict: 'ok';
+      /** The witness: for each key, the operations that took effect, in linearization order. */
+      readonly orders: ReadonlyMap<string, History<Input, Output>>;
+      readonly steps: number;
+    }
+  | ({ readonly verdict: 'violated'; readonly key: string } & Refutation<Input, Output>)
+  | {
+      readonly verdict: 'undecided';
+      readonly key: string;
+      readonly operations: number;
+      /** The largest number of operations that were pending at the same time. */
+      readonly concurrency: number;
+      readonly steps: number;
+    };
+
+/** Groups operations by key, keeping their order. Failed operations are dropped. */
+export function partition<Input, Output>(
+  model: { key?(input: Input): string },
+  history: History<Input, Output>,
+): Map<string, Operation<Input, Output>[]> {
+  const parts = new Map<string, Operation<Input, Output>[]>();
+  for (const operation of history) {
+    if (operation.outcome === 'fail') continue;
+    const key = model.key?.(operation.input) ?? '';
+    const part = parts.get(key);
+    if (part) part.push(operation);
+    else parts.set(key, [operation]);
+  }
+  return parts;
+}
+
+/** Decides whether a history is linearizable. Checks small keys first, and stops at a violation. */
+export function checkLinearizability<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  history: History<Input, Output>,
+  { stepsMax = STEPS_MAX, lookAheadAfterSteps = LOOK_AHEAD_AFTER_STEPS }: SearchLimits = {},
+): LinearizabilityResult<Input, Output> {
+  const parts = [...partition(model, history)];
+  parts.sort((a, b) => a[1].length - b[1].length);
+  const orders = new Map<string, History<Input, Output>>();
+  let undecided: LinearizabilityResult<Input, Output> | undefined;
+  let steps = 0;
+  for (const [key, operations] of parts) {
+    const order = onlyOrderOf(operations);
+    if (order !== undefined) {
+      const stuck = firstIllegal(model, order);
+      if (stuck !== undefined) return { verdict: 'violated', key, operations, stuck, steps };
+      orders.set(key, order);
+      continue;
+    }
+    const search = new Search(model, operations);
+    const result = search.run({ stepsMax: Math.max(1, stepsMax - steps), lookAheadAfterSteps });
+    steps += search.steps;
+    if (result === 'violated')
+      return { verdict: 'violated', key, operations, stuck: search.stuck!, steps };
+    if (result === 'undecided') {
+      const { concurrency } = search;
+      undecided ??= {
+        verdict: 'undecided',
+        key,
+        operations: operations.length,
+        concurrency,
+        steps,
+      };
+    } else orders.set(key, result);
+  }
+  return undecided ?? { verdict: 'ok', orders, steps };
+}
+
+/** The operations in call order if no two overlap, since that is then the only possible order. */
+function onlyOrderOf<Input, Output>(
+  operations: readonly Operation<Input, Output>[],
+): readonly Operation<Input, Output>[] | undefined {
+  if (operations.some(({ outcome }) => outcome !== 'ok')) return undefined;
+  const order = [...operations].sort(byCall);
+  const overlaps = order.some((op, i) => i > 0 && !precedes(order[i - 1] as Operation, op));
+  return overlaps ? undefined : order;
+}
+
+function firstIllegal<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  order: readonly Operation<Input, Output>[],
+): Operation<Input, Output> | undefined {
+  let state: State | undefined = model.initial;
+  for (const operation of order) {
+    state = model.step(state, operation.input, operation.output);
+    if (state === undefined) return operation;
+  }
+  return undefined;
+}

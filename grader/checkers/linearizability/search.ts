@@ -1,0 +1,347 @@
+/**
+ * The search for a linearization of the operations on one object.
+ *
+ * This is the algorithm of Wing and Gong (1993) with the cache of Lowe (2017): linearize any
+ * operation that may come next, backtrack at a dead end, and never visit a configuration (the set
+ * of linearized operations, and the state) twice. It adds these optimisations:
+ *
+ * - **States are integers**, and steps of the model are cached (`transitions.ts`).
+ * - **The cache is exact and small.** Every operation that returned before the first remaining
+ *   return is linearized, and none that was called after it. So the set of linearized operations
+ *   is the rank of that return plus one bit for each operation pending there. Interval colouring
+ *   assigns the bits, so there are few. No set is stored, and no hash can collide.
+ * - **Reads are linearized greedily.** They change nothing, so postponing one cannot help.
+ * - **Symmetry reduction.** Among operations with equal input and output, only the one that
+ *   returns first is tried.
+ * - **Indeterminate operations are linearized lazily**: only where that enables the very next
+ *   operation or changes its result. Anywhere else they can be omitted.
+ * - **An unreachable state ends a branch** if a remaining operation requires it (`state-demand.ts`).
+ * - **Equivalent states are merged**, if the model defines `representative`.
+ * - **Look-ahead**, if the model defines it, prunes states from which the rest cannot follow.
+ */
+
+import { byCall, type History, type Operation } from '../history.ts';
+import type { LookAhead, Model } from '../models.ts';
+import { EventList, isCall, operationAt } from './event-list.ts';
+import { StateDemand } from './state-demand.ts';
+import { IMPOSSIBLE, Transitions } from './transitions.ts';
+import { VisitedSet } from './visited-set.ts';
+
+/** The limits of a search. With several keys, they apply to all keys together. */
+export interface SearchLimits {
+  /** After this many steps the verdict is `undecided`. */
+  readonly stepsMax?: number;
+  /** Look-ahead starts after this many steps. Infinity turns off all pruning by later operations. */
+  readonly lookAheadAfterSteps?: number;
+}
+
+const NONE = -1;
+/** Each time the search gets this many returns further, it is allowed `lookAheadAfterSteps` more. */
+const RETURNS_PER_ALLOWANCE = 5;
+
+/** One choice of the search, with what is needed to backtrack from it. */
+interface Frame {
+  readonly chosen: number;
+  /** Where the enumeration of candidates stood: in the event list, then among the indeterminate. */
+  readonly entry: number;
+  readonly indeterminateIndex: number;
+  /** The configuration before the choice. */
+  readonly orderLength: number;
+  readonly state: number;
+  readonly rank: number;
+  readonly mask: Int32Array;
+}
+
+/** One search. Call `run` once, then read `steps`, `stuck` and `concurrency`. */
+export class Search<State, Input, Output> {
+  steps = 0;
+  /** After `violated`: a return that no linearization gets past. Without look-ahead, the first. */
+  stuck: Operation<Input, Output> | undefined;
+
+  readonly #model: Model<State, Input, Output>;
+  /** In call order. Everywhere else an operation is its index in this list. */
+  readonly #operations: History<Input, Output>;
+  readonly #events: EventList;
+  readonly #transitions: Transitions<State, Input, Output>;
+  readonly #demand: StateDemand<State, Input, Output>;
+  readonly #isRead: Uint8Array;
+  /** The indeterminate operations that are not blind writes. */
+  readonly #stateDependent: readonly number[];
+  /** operation → the same client's operation that returned at the time of its call, or NONE */
+  readonly #predecessor: Int32Array;
+  /** operation → 1 if it is the predecessor of another */
+  readonly #hasSuccessor: Uint8Array;
+
+  /** The linearization so far. */
+  readonly #order: number[] = [];
+  readonly #isLinearized: Uint8Array;
+  /** class → a number of its first operations that are all linearized */
+  readonly #linearizedInClass: Int32Array;
+  /** One bit for each slot, set if the operation pending in that slot is linearized. */
+  #mask: Int32Array;
+
+  constructor(model: Model<State, Input, Output>, history: History<Input, Output>) {
+    // A read without a result constrains nothing.
+    const operations = history
+      .filter(({ outcome, input }) => outcome === 'ok' || !model.isRead?.(input, undefined))
+      .sort(byCall);
+    const events = new EventList(operations);
+    const byReturn = [...events.byRank, ...events.indeterminate];
+    const transitions = new Transitions(model, operations, byReturn);
+    const isRead = new Uint8Array(operations.length);
+    for (const [i, { outcome, input, output }] of operations.entries()) {
+      if (outcome === 'ok' && model.isRead?.(input, output)) isRead[i] = 1;
+    }
+    const idOf = (state: State) => transitions.idOf(state);
+
+    this.#model = model;
+    this.#operations = operations;
+    this.#events = events;
+    this.#transitions = transitions;
+    this.#demand = new StateDemand(model, operations, { isRead, byReturn, idOf });
+    this.#isRead = isRead;
+    this.#stateDependent = events.indeterminate.filter(
+      (i) => !model.isBlind?.(operations[i]!.input),
+    );
+    this.#predecessor = new Int32Array(operations.length).fill(NONE);
+    this.#hasSuccessor = new Uint8Array(operations.length);
+    this.#linkSessions();
+    this.#isLinearized = new Uint8Array(operations.length);
+    this.#linearizedInClass = new Int32Array(transitions.classes.length);
+    this.#mask = new Int32Array(Math.max(1, Math.ceil(events.concurrency / 32)));
+  }
+
+  /** The largest number of operations that were pending at the same time. */
+  get concurrency(): number {
+    return this.#events.concurrency;
+  }
+
+  /** Returns a linearization, `violated` if there is none, or `undecided` after `stepsMax` steps. */
+  run({
+    stepsMax,
+    lookAheadAfterSteps,
+  }: Required<SearchLimits>): History<Input, Output> | 'violated' | 'undecided' {
+    const events = this.#events;
+    const transitions = this.#transitions;
+    const demand = this.#demand;
+    const mayPrune = lookAheadAfterSteps < Number.POSITIVE_INFINITY;
+
+    let state = transitions.idOf(this.#model.initial);
+    this.#linearizeReads(state);
+    const unreachable = [...demand.consumers.keys()].filter(
+      (id) => id !== state && demand.isUnreachable(id),
+    );
+    if (mayPrune && unreachable.length > 0) {
+      return this.#violatedAt(
+        unreachable.reduce((rank, id) => Math.min(rank, this.#firstRankRequiring(id)), Infinity),
+      );
+    }
+    let firstReturn = events.firstReturn();
+    let rank = events.rankAt(firstReturn);
+    this.#updateMask(0, 0, rank);
+    /** The furthest return that any branch has reached. */
+    let furthestRank = rank;
+    /** No pruned branch would have got past this return. */
+    let prunedRank = 0;
+
+    // Look-ahead is prepared only once the search advances slowly: for most histories, never.
+    let lookAhead: LookAhead<State> | undefined;
+    let isPrepared = false;
+    const isLinearized = (i: number) => this.#isLinearized[i] === 1;
+    const passesLookAhead = (id: number): boolean => {
+      if (this.steps < lookAheadAfterSteps * (1 + furthestRank / RETURNS_PER_ALLOWANCE))
+        return true;
+      if (!isPrepared) lookAhead = this.#model.lookAhead?.(this.#operations);
+      isPrepared = true;
+      let blamedRank = events.byRank.length - 1;
+      const blame = (i: number) => {
+        blamedRank = events.rank[i]!;
+      };
+      if (lookAhead?.(transitions.stateOf(id), isLinearized, blame) ?? true) return true;
+      prunedRank = Math.max(prunedRank, blamedRank);
+      return false;
+    };
+
+    const visited = new VisitedSet(this.#mask.length + 2);
+    const stack: Frame[] = [];
+    // The candidates are the calls before the first return, then the indeterminate operations.
+    let entry = events.next[0]!;
+    let indeterminateIndex = 0;
+    while (firstReturn !== 0) {
+      const isCompleted = isCall(entry);
+      const i = isCompleted ? operationAt(entry) : events.indeterminate[indeterminateIndex];
+      if (i === undefined || !(isCompleted || events.isCalledBefore(i, firstReturn))) {
+        // No candidate is left, so an earlier choice was wrong.
+        const frame = stack.pop();
+        if (frame === undefined) return this.#violatedAt(Math.max(furthestRank, prunedRank));
+        this.#backtrack(frame);
+        ({ state, rank, entry, indeterminateIndex } = frame);
+        firstReturn = events.firstReturn();
+      } else {
+        const isCandidate =
+          this.#isRead[i] === 0 && this.#isLinearized[i] === 0 && this.#isNextInSession(i);
+        const to = isCandidate ? transitions.step(state, i) : IMPOSSIBLE;
+        const isWorthTrying =
+          to !== IMPOSSIBLE &&
+          !this.#hasEarlierEquivalent(i, firstReturn) &&
+          (isCompleted || this.#isObservable(state, to, firstReturn)) &&
+          !this.#makesRedundant(stack.at(-1), i, to);
+        if (isWorthTrying) {
+          if (++this.steps > stepsMax) return 'undecided';
+          const orderLength = this.#order.length;
+          const mask = this.#mask.slice();
+          const frame = { chosen: i, entry, indeterminateIndex, orderLength, state, rank, mask };
+          this.#linearize(i);
+          this.#linearizeReads(to);
+          const nextReturn = events.firstReturn();
+          const nextRank = events.rankAt(nextReturn);
+          this.#updateMask(orderLength, rank, nextRank);
+          const isDeadEnd = mayPrune && to !== state && demand.isUnreachable(state);
+          if (isDeadEnd) prunedRank = Math.max(prunedRank, this.#firstRankRequiring(state));
+          if (!isDeadEnd && passesLookAhead(to) && visited.add(nextRank, to, this.#mask)) {
+            stack.push(frame);
+            state = to;
+            rank = nextRank;
+            furthestRank = Math.max(furthestRank, rank);
+            firstReturn = nextReturn;
+            entry = events.next[0]!;
+            indeterminateIndex = 0;
+            continue;
+          }
+          this.#backtrack(frame);
+        }
+      }
+      if (isCall(entry)) entry = events.next[entry]!;
+      else indeterminateIndex++;
+    }
+    return this.#order.map((i) => this.#operations[i]!);
+  }
+
+  #violatedAt(rank: number): 'violated' {
+    const { byRank } = this.#events;
+    this.stuck = this.#operations[byRank[Math.min(rank, byRank.length - 1)]!];
+    return 'violated';
+  }
+
+  /** The rank of the first remaining operation that requires this state. */
+  #firstRankRequiring(state: number): number {
+    const first = this.#demand.consumers.get(state)?.find((i) => this.#isLinearized[i] === 0);
+    return this.#events.rank[first!]!;
+  }
+
+  /** A return and a call at the same time are concurrent, unless they are the same client's. */
+  #linkSessions(): void {
+    const latest = new Map<string, number>();
+    for (const [i, { client, callAt, outcome }] of this.#operations.entries()) {
+      const previous = latest.get(client);
+      if (previous !== undefined && this.#operations[previous]!.returnAt === callAt) {
+        this.#predecessor[i] = previous;
+        this.#hasSuccessor[previous] = 1;
+      }
+      if (outcome === 'ok') latest.set(client, i);
+    }
+  }
+
+  #isNextInSession(i: number): boolean {
+    const predecessor = this.#predecessor[i]!;
+    return predecessor === NONE || this.#isLinearized[predecessor] === 1;
+  }
+
+  #linearize(i: number): void {
+    if (this.#operations[i]!.outcome === 'ok') this.#events.lift(i);
+    this.#demand.count(i, -1);
+    this.#isLinearized[i] = 1;
+    this.#order.push(i);
+  }
+
+  #backtrack({ orderLength, mask }: Frame): void {
+    const { classOf, indexInClass } = this.#transitions;
+    while (this.#order.length > orderLength) {
+      const i = this.#order.pop()!;
+      if (this.#operations[i]!.outcome === 'ok') this.#events.unlift(i);
+      const id = classOf[i]!;
+      this.#linearizedInClass[id] = Math.min(this.#linearizedInClass[id]!, indexInClass[i]!);
+      this.#demand.count(i, 1);
+      this.#isLinearized[i] = 0;
+    }
+    this.#mask = mask;
+  }
+
+  /** Linearizes every read that is legal now, including those that this makes eligible. */
+  #linearizeReads(state: number): void {
+    const { next, previous } = this.#events;
+    for (let entry = next[0]!; isCall(entry); ) {
+      const i = operationAt(entry);
+      const following = next[entry]!;
+      if (
+        this.#isRead[i] === 1 &&
+        this.#isNextInSession(i) &&
+        this.#transitions.step(state, i) === state
+      ) {
+        this.#linearize(i);
+        // The following entry may be the read's own return, which has just been lifted.
+        entry = following === entry + 1 ? next[previous[entry]!]! : following;
+      } else entry = following;
+    }
+  }
+
+  /**
+   * Updates the mask after the order has grown beyond `orderLength` and the first return has moved
+   * from `fromRank` to `toRank`. The operations in between give up their slots.
+   */
+  #updateMask(orderLength: number, fromRank: number, toRank: number): void {
+    const { slot, rank, byRank } = this.#events;
+    const mask = this.#mask;
+    for (let passed = fromRank; passed < toRank; passed++) {
+      const bit = slot[byRank[passed]!]!;
+      mask[bit >> 5]! &= ~(1 << (bit & 31));
+    }
+    for (let at = orderLength; at < this.#order.length; at++) {
+      const i = this.#order[at]!;
+      if (rank[i]! < toRank) continue;
+      const bit = slot[i]!;
+      mask[bit >> 5]! |= 1 << (bit & 31);
+    }
+  }
+
+  /** Whether an operation of the same class that returns earlier could be linearized instead. */
+  #hasEarlierEquivalent(i: number, firstReturn: number): boolean {
+    const id = this.#transitions.classOf[i]!;
+    const members = this.#transitions.classes[id]!;
+    let at = this.#linearizedInClass[id]!;
+    while (this.#isLinearized[members[at]!] === 1) at++;
+    this.#linearizedInClass[id] = at;
+    for (; members[at] !== i; at++) {
+      const other = members[at]!;
+      if (this.#isLinearized[other] === 1 || !this.#events.isCalledBefore(other, firstReturn))
+        continue;
+      if (!this.#isNextInSession(other)) continue;
+      // If both return together, swapping them could move `i` behind its own successor.
+      const returnTogether = this.#operations[i]!.returnAt === this.#operations[other]!.returnAt;
+      if (this.#hasSuccessor[i] === 0 || !returnTogether) return true;
+    }
+    return false;
+  }
+
+  /** Whether going from `state` to `to` enables some next operation, or changes its result. */
+  #isObservable(state: number, to: number, firstReturn: number): boolean {
+    if (to === state) return false;
+    const events = this.#events;
+    const transitions = this.#transitions;
+    const differs = (i: number) => transitions.step(to, i) !== transitions.step(state, i);
+    for (let entry = events.next[0]!; isCall(entry); entry = events.next[entry]!) {
+      const i = operationAt(entry);
+      if (this.#isRead[i] === 1 ? transitions.step(to, i) === to : differs(i)) return true;
+    }
+    return this.#stateDependent.some(
+      (i) => this.#isLinearized[i] === 0 && events.isCalledBefore(i, firstReturn) && differs(i),
+    );
+  }
+
+  /** Whether the last choice was an indeterminate operation that makes no difference to `i`. */
+  #makesRedundant(last: Frame | undefined, i: number, to: number): boolean {
+    if (last === undefined || this.#order.length > last.orderLength + 1) return false;
+    const isIndeterminate = this.#operations[last.chosen]!.outcome !== 'ok';
+    return isIndeterminate && this.#transitions.step(last.state, i) === to;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * A model's step function on integers. Operations with the same input, output and outcome form a
+ * class, and the model's own code runs only once for each pair of a state and a class.
+ */
+import { type History, knownOutput } from '../history.ts';
+import type { Model } from '../models.ts';
+import { StateTable } from '../state-table.ts';
+import { TransitionCache } from './transition-cache.ts';
+
+/** The result of an operation that the model does not allow in a state. */
+export const IMPOSSIBLE = -1;
+
+export class Transitions<State, Input, Output> {
+  /** operation → its class */
+  readonly classOf: Int32Array;
+  /** class → its operations, in return order */
+  readonly classes: number[][] = [];
+  /** operation → its index in its class */
+  readonly indexInClass: Int32Array;
+
+  readonly #model: Model<State, Input, Output>;
+  readonly #operations: History<Input, Output>;
+  readonly #representative: ((state: State) => State) | undefined;
+  readonly #states = new StateTable<State>();
+  readonly #cache = new TransitionCache();
+
+  /** @param byReturn the indices of all operations, in return order */
+  constructor(
+    model: Model<State, Input, Output>,
+    operations: History<Input, Output>,
+    byReturn: readonly number[],
+  ) {
+    this.#model = model;
+    this.#operations = operations;
+    this.#representative = model.representative?.(operations);
+    this.classOf = new Int32Array(operations.length);
+    this.indexInClass = new Int32Array(operations.length);
+    const classIds = new Map<string, number>();
+    for (const i of byReturn) {
+      const operation = operations[i]!;
+      const { outcome, input } = operation;
+      const key = `${outcome} ${JSON.stringify(input)} ${JSON.stringify(knownOutput(operation))}`;
+      let id = classIds.get(key);
+      if (id === undefined) {
+        id = this.classes.push([]) - 1;
+        classIds.set(key, id);
+      }
+      this.classOf[i] = id;
+      this.indexInClass[i] = this.classes[id]!.push(i) - 1;
+    }
+  }
+
+  /** States that the model declares equivalent get the same id. */
+  idOf(state: State): number {
+    return this.#states.idOf(this.#representative ? this.#representative(state) : state);
+  }
+
+  stateOf(id: number): State {
+    return this.#states.stateOf(id);
+  }
+
+  /** The state after operation `i`, or IMPOSSIBLE. */
+  step(state: number, i: number): number {
+    const operationClass = this.classOf[i]!;
+    let to = this.#cache.get(state, operationClass);
+    if (to === undefined) {
+      const operation = this.#operations[i]!;
+      const next = this.#model.step(this.stateOf(state), operation.input, knownOutput(operation));
+      to = next === undefined ? IMPOSSIBLE : this.idOf(next);
+      this.#cache.set(state, operationClass, to);
+    }
+    return to;
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * Merges several orders into one that respects them all, by topological sort. Returns undefined if
+ * they contradict each other. No order may contain an item twice.
+ */
+export function mergeOrders<Item>(orders: Iterable<readonly Item[]>): Item[] | undefined {
+  const successors = new Map<Item, Item[]>();
+  const inDegree = new Map<Item, number>();
+  for (const order of orders)
+    for (const [i, item] of order.entries()) {
+      if (!inDegree.has(item)) inDegree.set(item, 0);
+      if (i === 0) continue;
+      const before = order[i - 1] as Item;
+      const after = successors.get(before);
+      if (after) after.push(item);
+      else successors.set(before, [item]);
+      inDegree.set(item, (inDegree.get(item) as number) + 1);
+    }
+  const merged = [...inDegree.keys()].filter((item) => inDegree.get(item) === 0);
+  for (const item of merged)
+    for (const after of successors.get(item) ?? []) {
+      const remaining = (inDegree.get(after) as number) - 1;
+      inDegree.set(after, remaining);
+      if (remaining === 0) merged.push(after);
+    }
+  return merged.length === inDegree.size ? merged : undefined;
+}

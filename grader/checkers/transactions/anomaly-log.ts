@@ -1,0 +1,56 @@
+/**
+ * Collects the anomalies of a history, with one entry for each kind. A broken system shows the same
+ * anomaly thousands of times, so one instance is kept as the example and the rest are counted.
+ */
+import type { AnomalyName } from './levels.ts';
+
+/** Names a transaction, such as "T2". Each explanation has its own numbering. */
+export type NameOf = (transaction: number) => string;
+
+export interface AnomalyInstance {
+  readonly name: AnomalyName;
+  /**
+   * Indices into the history. In a cycle, each precedes the next, and the last precedes the first.
+   */
+  readonly transactions: readonly number[];
+  /** One sentence for each step of the argument. */
+  readonly argument: (name: NameOf) => readonly string[];
+}
+
+export interface Anomaly extends AnomalyInstance {
+  /** The number of instances. Cycles count once for each strongly connected component. */
+  readonly times: number;
+}
+
+export class AnomalyLog {
+  readonly #byName = new Map<AnomalyName, Anomaly>();
+
+  /** Keeps the instance with the fewest transactions, and the first among equals. */
+  add(finding: AnomalyInstance): void {
+    const known = this.#byName.get(finding.name);
+    const times = (known?.times ?? 0) + 1;
+    const better = known === undefined || finding.transactions.length < known.transactions.length;
+    this.#byName.set(finding.name, { ...(better ? finding : known), times });
+  }
+
+  has(name: AnomalyName): boolean {
+    return this.#byName.has(name);
+  }
+
+  all(): readonly Anomaly[] {
+    return [...this.#byName.values()];
+  }
+}
+
+/** The dependencies between transactions that a workload (lists or registers) reveals. */
+export interface Dependencies {
+  /** transaction → 1 if it took effect: it committed, or it is indeterminate and was observed */
+  readonly tookEffect: Uint8Array;
+  /** Describes the edge of `kind` (WW, WR or RW) from `from` to `to`. */
+  explain(from: number, to: number, kind: number, name: NameOf): string;
+  /**
+   * Logs the lost updates and fractured reads of a transaction. Both also show as cycles, so this
+   * is called only for transactions on a cycle.
+   */
+  inspect(transaction: number, anomalyLog: AnomalyLog): void;
+}

@@ -1,0 +1,131 @@
+/**
+ * Finds reads that are wrong in every order of the transactions: those that contradict their own
+ * transaction (Elle's internal anomalies), and those that see an intermediate write of another.
+ */
+
+import type { AnomalyInstance } from '../transactions/anomaly-log.ts';
+import { type Columns, formatValue } from '../transactions/columns.ts';
+import { listOf } from '../transactions/list-versions.ts';
+
+export type InternalAnomalyKind =
+  /** The read follows a write of its own transaction, but returns an older version. */
+  | 'missed'
+  /** The read follows a write of its own transaction, but returns another transaction's write. */
+  | 'replaced'
+  /** The read returns less than an earlier read of its own transaction. */
+  | 'receded'
+  /** The read returns a version that its writer then overwrote or appended to. */
+  | 'intermediate';
+
+export interface InternalAnomaly extends Pick<AnomalyInstance, 'transactions' | 'argument'> {
+  readonly kind: InternalAnomalyKind;
+}
+
+/** The rows before a read with the same transaction and key, latest first. */
+interface EarlierRows {
+  readonly writes: readonly number[];
+  readonly reads: readonly number[];
+}
+
+/**
+ * Lists the anomalies of a read. `write` is the row of another transaction's write, if involved.
+ */
+type ReadCheck = (
+  row: number,
+  previousRow: EarlierRows,
+) => readonly { kind: InternalAnomalyKind; write?: number }[];
+
+export function findInternalAnomalies(columns: Columns, check: ReadCheck): InternalAnomaly[] {
+  const { owner, writes, previousRow } = columns;
+  const anomalies: InternalAnomaly[] = [];
+  for (let row = 0; row < owner.length; row++) {
+    if (writes[row] === 1) continue;
+    const own: EarlierRows & { writes: number[]; reads: number[] } = { writes: [], reads: [] };
+    for (let at = previousRow[row]!; at >= 0; at = previousRow[at]!)
+      own[writes[at] === 1 ? 'writes' : 'reads'].push(at);
+    for (const found of check(row, own)) {
+      const [reader, writer] = [owner[row]!, owner[found.write ?? row]!];
+      anomalies.push({
+        kind: found.kind,
+        transactions: reader === writer ? [reader] : [writer, reader],
+        argument: (name) => [describeAnomaly(columns, row, { ...found, own, name })],
+      });
+    }
+  }
+  return anomalies;
+}
+
+function describeAnomaly(
+  { owner, key, keys, value }: Columns,
+  row: number,
+  {
+    kind,
+    write,
+    own,
+    name,
+  }: {
+    readonly kind: InternalAnomalyKind;
+    readonly write?: number;
+    readonly own: EarlierRows;
+    readonly name: (t: number) => string;
+  },
+): string {
+  const read = `${name(owner[row]!)} read ${formatValue(keys[key[row]!])} as ${formatValue(value[row] ?? null)}`;
+  if (write !== undefined)
+    return `${read}: ${formatValue(value[write])} is from the middle of ${name(owner[write]!)}, which then wrote more to it.`;
+  const done = kind === 'receded' ? 'read' : 'written';
+  const earlier = kind === 'receded' ? own.reads[0] : own.writes[0];
+  return `${read}, although it had ${done} ${formatValue(value[earlier!])} before.`;
+}
+
+/** `source` and `intermediate` as in `registerVersions`. */
+export function registerReadCheck(
+  { value, initial }: Columns,
+  { source, intermediate }: { readonly source: Int32Array; readonly intermediate: Uint8Array },
+): ReadCheck {
+  return (row, { writes, reads }) => {
+    const seen = value[row] ?? null;
+    const anomalies: { kind: InternalAnomalyKind; write?: number }[] = [];
+    const [last] = writes;
+    if (last !== undefined && value[last] !== seen) {
+      const isOlder = seen === initial || writes.some((write) => value[write] === seen);
+      anomalies.push({ kind: isOlder ? 'missed' : 'replaced' });
+    }
+    if (seen === initial && reads.some((read) => (value[read] ?? null) !== initial))
+      anomalies.push({ kind: 'receded' });
+    const write = source[row]!;
+    if (write >= 0 && intermediate[write] === 1) anomalies.push({ kind: 'intermediate', write });
+    return anomalies;
+  };
+}
+
+/** `find` and `intermediate` as in `listVersions`. */
+export function listReadCheck(
+  { owner, key, value }: Columns,
+  {
+    find,
+    intermediate,
+  }: {
+    readonly find: (key: number, value: unknown) => number | undefined;
+    readonly intermediate: Uint8Array;
+  },
+): ReadCheck {
+  return (row, { writes, reads }) => {
+    const seen = listOf(value[row]);
+    const anomalies: { kind: InternalAnomalyKind; write?: number }[] = [];
+    const endsWithOwnWrites = writes.every(
+      (write, i) => seen[seen.length - 1 - i] === value[write],
+    );
+    if (!endsWithOwnWrites) {
+      const hasOwnWrites = writes.every((write) => seen.includes(value[write] as never));
+      anomalies.push({ kind: hasOwnWrites ? 'replaced' : 'missed' });
+    }
+    const earlier = listOf(value[reads[0] ?? row]).at(-1);
+    if (earlier !== undefined && !seen.includes(earlier)) anomalies.push({ kind: 'receded' });
+    const others = seen[seen.length - 1 - (endsWithOwnWrites ? writes.length : 0)];
+    const write = others === undefined ? undefined : find(key[row]!, others);
+    if (write !== undefined && intermediate[write] === 1 && owner[write] !== owner[row])
+      anomalies.push({ kind: 'intermediate', write });
+    return anomalies;
+  };
+}

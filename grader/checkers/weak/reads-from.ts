@@ -1,0 +1,135 @@
+/**
+ * Reduces a history of registers or lists to its reads-from relation: which keys each transaction
+ * wrote, and whose write each read returned.
+ */
+
+import { type Anomaly, AnomalyLog } from '../transactions/anomaly-log.ts';
+import { type Columns, columnsOf, type TransactionHistory } from '../transactions/columns.ts';
+import { type Edges, WW } from '../transactions/graph.ts';
+import { listOf, listVersions } from '../transactions/list-versions.ts';
+import { registerVersions } from '../transactions/register-versions.ts';
+import {
+  findInternalAnomalies,
+  type InternalAnomaly,
+  listReadCheck,
+  registerReadCheck,
+} from './internal.ts';
+
+/** The version before any write. */
+export const INITIAL = -1;
+
+export interface Read {
+  readonly reader: number;
+  readonly key: number;
+  /** The transaction that wrote the value, or INITIAL. */
+  readonly from: number;
+}
+
+export interface ReadsFrom {
+  readonly columns: Columns;
+  /** transaction → 1 when it took effect */
+  readonly tookEffect: Uint8Array;
+  /** transaction → its reads of what others wrote, in its own order */
+  readonly of: readonly (readonly Read[])[];
+  /** transaction → keys that it wrote */
+  readonly writes: readonly ReadonlySet<number>[];
+  /** Garbage reads, aborted reads and the like, which violate every model. */
+  readonly impossible: readonly Anomaly[];
+  /** Anomalies that violate some models in every order of the transactions. */
+  readonly internal: readonly InternalAnomaly[];
+  /** Adds the ww edges that reads reveal. Only lists reveal any. */
+  addOrder(edges: Edges): void;
+}
+
+/** @throws MalformedHistory naming the line */
+export function readsFromOf(
+  history: TransactionHistory,
+  write: 'append' | 'w',
+  initial?: unknown,
+): ReadsFrom {
+  const columns = columnsOf(history, write, initial);
+  return write === 'w' ? registers(columns) : lists(columns);
+}
+
+function registers(columns: Columns): ReadsFrom {
+  const anomalyLog = new AnomalyLog();
+  const versions = registerVersions(columns, anomalyLog);
+  const { tookEffect, source } = versions;
+  const internal = findInternalAnomalies(columns, registerReadCheck(columns, versions));
+  const { owner } = columns;
+  const from = (row: number) => {
+    const write = source[row]!;
+    if (write === INITIAL) return INITIAL;
+    return write >= 0 && tookEffect[owner[write]!] === 1 ? owner[write]! : undefined;
+  };
+  return {
+    ...collect(columns, tookEffect, from),
+    impossible: anomalyLog.all(),
+    internal,
+    addOrder: () => {},
+  };
+}
+
+function lists(columns: Columns): ReadsFrom {
+  const anomalyLog = new AnomalyLog();
+  const versions = listVersions(columns, anomalyLog);
+  const { tookEffect, order, start, position, find } = versions;
+  const internal = findInternalAnomalies(columns, listReadCheck(columns, versions));
+  const { owner, key, keys, value, writes } = columns;
+  const from = (row: number) => {
+    const last = listOf(value[row]).at(-1);
+    if (last === undefined) return INITIAL;
+    const append = find(key[row]!, last);
+    if (append === undefined || tookEffect[owner[append]!] === 0) return undefined;
+    return owner[append] === owner[row] ? undefined : owner[append]!;
+  };
+  const addOrder = (edges: Edges) => {
+    const last = new Int32Array(keys.length).fill(-1);
+    const link = (k: number, t: number) => {
+      if (last[k] !== -1 && last[k] !== t) edges.add(last[k]!, t, WW);
+    };
+    for (let k = 0; k < keys.length; k++)
+      for (let i = start[k]!; i < start[k + 1]!; i++) {
+        if (order[i] === -1 || tookEffect[owner[order[i]!]!] === 0) continue;
+        link(k, owner[order[i]!]!);
+        last[k] = owner[order[i]!]!;
+      }
+    // Appends that no read shows come after all those that reads show.
+    for (let row = 0; row < owner.length; row++)
+      if (writes[row] === 1 && position[row] === -1 && tookEffect[owner[row]!] === 1)
+        link(key[row]!, owner[row]!);
+  };
+  return {
+    ...collect(columns, tookEffect, from),
+    impossible: anomalyLog.all(),
+    internal,
+    addOrder,
+  };
+}
+
+function collect(
+  columns: Columns,
+  tookEffect: Uint8Array,
+  from: (row: number) => number | undefined,
+): Omit<ReadsFrom, 'impossible' | 'internal' | 'addOrder'> {
+  const { count, start, key, writes } = columns;
+  const of: Read[][] = [];
+  const written: Set<number>[] = [];
+  for (let t = 0; t < count; t++) {
+    const reads: Read[] = [];
+    const keys = new Set<number>();
+    for (let row = start[t]!; row < start[t + 1]!; row++) {
+      const k = key[row]!;
+      if (writes[row] === 1) {
+        keys.add(k);
+        continue;
+      }
+      // A read that follows its own transaction's write says nothing about other transactions.
+      const source = keys.has(k) ? undefined : from(row);
+      if (source !== undefined) reads.push({ reader: t, key: k, from: source });
+    }
+    of.push(reads);
+    written.push(keys);
+  }
+  return { columns, tookEffect, of, writes: written };
+}

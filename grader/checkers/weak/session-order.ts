@@ -1,0 +1,98 @@
+/**
+ * Adds edges from a whole prefix of a session to one transaction. An edge for each pair would be
+ * quadratic, so a segment tree of auxiliary nodes covers any range with a few edges.
+ */
+import { type Edges, LINK } from '../transactions/graph.ts';
+
+/** Transactions in the order of a session, each only once. */
+export class SessionOrder {
+  readonly #transactions: number[] = [];
+  readonly #positions: number[] = [];
+  readonly #indices = new Map<number, number>();
+  /** level and index of a block → its auxiliary node */
+  readonly #auxiliaries = new Map<string, number>();
+
+  /** Positions must ascend. If a transaction is added again, its first position counts. */
+  add(transaction: number, position: number): void {
+    if (this.#indices.has(transaction)) return;
+    this.#indices.set(transaction, this.#transactions.length);
+    this.#transactions.push(transaction);
+    this.#positions.push(position);
+  }
+
+  /** Counts the transactions before `position`. `first` and `precede` take this count. */
+  countBelow(position: number): number {
+    let low = 0;
+    let high = this.#positions.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#positions[middle]! < position) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** The first of the leading `count` transactions that is not `except`. */
+  first(count: number, except: number): number | undefined {
+    const at = this.#transactions[0] === except ? 1 : 0;
+    return at < count ? this.#transactions[at] : undefined;
+  }
+
+  /**
+   * Adds edges of `kind` to `target` from the leading `count` transactions, other than `except`.
+   * `onEdge` gets the last node before the target, which may be auxiliary.
+   */
+  precede(
+    edges: Edges,
+    {
+      count,
+      target,
+      except,
+      kind,
+    }: {
+      readonly count: number;
+      readonly target: number;
+      readonly except: readonly number[];
+      readonly kind: number;
+    },
+    onEdge: (from: number) => void,
+  ): void {
+    const gaps = except
+      .map((t) => this.#indices.get(t) ?? count)
+      .filter((at) => at < count)
+      .sort((a, b) => a - b);
+    let start = 0;
+    for (const end of [...gaps, count]) {
+      while (start < end) {
+        let level = 0;
+        while (start % (2 << level) === 0 && start + (2 << level) <= end) level++;
+        const from = this.#block(edges, { level, index: start >> level, kind });
+        edges.add(from, target, level === 0 ? kind : LINK);
+        onEdge(from);
+        start += 1 << level;
+      }
+      start = end + 1;
+    }
+  }
+
+  #block(
+    edges: Edges,
+    {
+      level,
+      index,
+      kind,
+    }: { readonly level: number; readonly index: number; readonly kind: number },
+  ): number {
+    if (level === 0) return this.#transactions[index]!;
+    const name = `${level} ${index}`;
+    const known = this.#auxiliaries.get(name);
+    if (known !== undefined) return known;
+    const auxiliary = edges.auxiliary();
+    this.#auxiliaries.set(name, auxiliary);
+    for (const half of [2 * index, 2 * index + 1]) {
+      const from = this.#block(edges, { level: level - 1, index: half, kind });
+      edges.add(from, auxiliary, level === 1 ? kind : LINK);
+    }
+    return auxiliary;
+  }
+}

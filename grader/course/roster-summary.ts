@@ -1,0 +1,110 @@
+/** Summarises how a roster was read, so that the instructor can check it before grading. */
+
+import { relative } from 'node:path';
+import { platformOf } from './columns.ts';
+import type { Deadline } from './deadline.ts';
+import type { DecodedText } from './decode.ts';
+import type { RosterEntries } from './entries.ts';
+import type { FolderMatches } from './folders.ts';
+import { daysLate } from './late.ts';
+import type { Student } from './student.ts';
+import { separatorName, type Table } from './table.ts';
+
+/** `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30; Europe/Berlin']` */
+export type SummaryLine = readonly [about: string, text: string];
+
+const NAMES_MAX = 6;
+
+/** `a, b and 3 more` */
+function abbreviateList(names: readonly string[]): string {
+  if (names.length <= NAMES_MAX) return names.join(', ');
+  return `${names.slice(0, NAMES_MAX - 1).join(', ')} and ${names.length - NAMES_MAX + 1} more`;
+}
+
+const withoutEmpty = (lines: readonly SummaryLine[]) => lines.filter(([, text]) => text !== '');
+
+const quoted = (headers: readonly string[]) => headers.map((name) => `"${name}"`).join(', ');
+
+export function describeFile(
+  name: string,
+  {
+    table,
+    decoded,
+    found,
+    students,
+  }: {
+    readonly table: Table;
+    readonly decoded: DecodedText;
+    readonly found: RosterEntries;
+    readonly students: number;
+  },
+): readonly SummaryLine[] {
+  const platform = platformOf(table.header);
+  const { encoding, ambiguousWord } = decoded;
+  const guess = ambiguousWord
+    ? ` – a guess: if "${ambiguousWord}" is wrong, give the right one with --encoding`
+    : '';
+  const what = `${platform ? `${platform}, ` : ''}separated by ${separatorName(table.separator)}`;
+  const copied = table.header.filter(
+    (item) => ![...found.identifiers, ...found.used].includes(item),
+  );
+  const used = found.used.length > 0 ? `; used: ${quoted(found.used)}` : '';
+  const rest = copied.length > 0 ? `; only copied: ${quoted(copied)}` : '';
+  const leftOut = [
+    ...table.above.map(({ line, cells }) => `line ${line}: “${cells.find(Boolean)}” is a title`),
+    ...found.leftOut.map(({ line, why }) => `line ${line}: ${why}`),
+  ];
+  return withoutEmpty([
+    ['Roster', `${name}: ${what}, in ${encoding}${guess}`],
+    ['Students', `${students}, called by ${quoted(found.identifiers)}`],
+    ['Columns', `${used}${rest}`.replace(/^; /, '')],
+    ['Left out', abbreviateList(leftOut)],
+  ]);
+}
+
+export function describeDeadline(
+  deadline: Deadline | undefined,
+  students: readonly Student[],
+  possibleTimeColumns: readonly string[] = [],
+): readonly SummaryLine[] {
+  if (deadline === undefined) return [];
+  const { graceHours, iso } = deadline;
+  const timed = students.filter(({ submittedAt }) => submittedAt !== undefined);
+  const late = timed.filter(({ submittedAt = '', extensionDays }) => {
+    const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(iso) };
+    return daysLate({ ...times, extensionDays, graceHours }) > 0;
+  });
+  const hint =
+    possibleTimeColumns.length > 0
+      ? `. If ${quoted(possibleTimeColumns)} has them, call that column submitted_at`
+      : '';
+  const identifiers =
+    timed.length === 0
+      ? `nobody counts as late, as there is no time of any hand-in${hint}`
+      : `${late.length} of ${timed.length} handed in late${late.length > 0 ? `: ${abbreviateList(late.map(({ name }) => name))}` : ''}`;
+  const grace = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
+  return [['Deadline', `${deadline.times.description}${grace}; ${identifiers}`]];
+}
+
+/** Describes where the folders are, which students have none, and which folders match nobody. */
+export function describeFolders(
+  students: readonly Student[],
+  matches: FolderMatches,
+  from: string,
+): readonly SummaryLine[] {
+  const searched = students.filter(({ isFolderExplicit }) => !isFolderExplicit);
+  const without = searched.filter(({ name, unclear }) => !matches.folders.has(name) && !unclear);
+  const unclear = searched.flatMap((item) => (item.unclear ? `${item.name}: ${item.unclear}` : []));
+  const base = relative(from, matches.base) || 'the folder of the roster';
+  return withoutEmpty([
+    [
+      'Folders',
+      searched.length === 0
+        ? 'those that the roster names'
+        : `${matches.folders.size} of ${searched.length} found in ${base}`,
+    ],
+    ['None for', abbreviateList(without.map(({ name }) => name))],
+    ['Unclear', abbreviateList(unclear)],
+    ['Nobody’s', matches.folders.size > 0 ? abbreviateList(matches.unclaimed) : ''],
+  ]);
+}
