@@ -1,15 +1,16 @@
-/** What all commands declare, in the order of `lab --help`. */
+/** The declarations of all commands, in the order of `lab --help`. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Declaration } from './command.ts';
 import { commands } from './commands/index.ts';
 
 type Declarations = Readonly<Record<string, Declaration>>;
 
-/** Beside the compiled form, so that no command is loaded for them; scripts/build.mjs writes it. */
-const STORED = new URL('./declarations.json', import.meta.url);
+/** `scripts/build.mjs` writes this file, so that parsing the arguments loads no command. */
+const STORED_DECLARATIONS = new URL('./declarations.json', import.meta.url);
 
-export async function storedOrCollected(): Promise<Declarations> {
-  if (existsSync(STORED)) return JSON.parse(readFileSync(STORED, 'utf8')) as Declarations;
+export async function loadDeclarations(): Promise<Declarations> {
+  if (existsSync(STORED_DECLARATIONS))
+    return JSON.parse(readFileSync(STORED_DECLARATIONS, 'utf8')) as Declarations;
   return collectDeclarations();
 }
 

@@ -40,7 +40,7 @@ it('gives commands as they have to be typed', async () => {
   vi.unstubAllEnvs();
 });
 
-it('prints help when asked in words, too', async () => {
+it('prints the same help for `lab help <command>`', async () => {
   expect((await lab('help', 'test')).out).toBe((await lab('test', '--help')).out);
   expect((await lab('help', 'tset')).err).toContain('"tset"; did you mean test?');
 });

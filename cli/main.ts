@@ -1,14 +1,14 @@
 /**
- * The `lab` command. It knows the commands by what they declare, and loads the one that runs, so that
- * `lab --help` costs little more than starting Node.
+ * The `lab` command. It builds its parser from the declarations of the commands and loads only the
+ * one that runs, so `lab --help` costs little more than starting Node.
  */
 import { CommanderError, Command as Parser } from 'commander';
 import { LabProblem } from '../grader/lab/problem.ts';
 import type { AnyCommand, Argument, Declaration, Option } from './command.ts';
 import { commands } from './commands/index.ts';
-import { storedOrCollected } from './declarations.ts';
+import { loadDeclarations } from './declarations.ts';
 import { commandName } from './terminal/command-name.ts';
-import { duration, nearest, UsageError, wholeNumber } from './terminal/errors.ts';
+import { durationParser, nearest, UsageError, wholeNumberParser } from './terminal/errors.ts';
 import { VERSION } from './version.ts';
 
 export { collectDeclarations } from './declarations.ts';
@@ -22,10 +22,13 @@ export async function main(
   },
 ): Promise<number> {
   let code = 0;
-  const program = buildProgram(await storedOrCollected(), async (name, given) => {
+  const program = buildProgram(await loadDeclarations(), async (name, args) => {
     const load: () => Promise<{ command: AnyCommand }> = commands[name as keyof typeof commands];
-    const [{ command }, { makeUi }] = await Promise.all([load(), import('./terminal/ui.ts')]);
-    code = await command.run(makeUi(), given);
+    const [{ command }, { createUi: makeUi }] = await Promise.all([
+      load(),
+      import('./terminal/ui.ts'),
+    ]);
+    code = await command.run(makeUi(), args);
   });
   program.configureOutput({
     writeOut: write.out,
@@ -38,22 +41,25 @@ export async function main(
   } catch (error) {
     if (error instanceof CommanderError) {
       if (error.exitCode === 0) return 0;
-      write.err(`lab: ${pasteable(explain(error, program, argv).message, program)}\n`);
+      write.err(`lab: ${withCommandName(toUsageError(error, program, argv).message, program)}\n`);
       return 2;
     }
     if (!(error instanceof UsageError || error instanceof LabProblem)) throw error;
-    write.err(`lab: ${pasteable(error.message, program)}\n`);
+    write.err(`lab: ${withCommandName(error.message, program)}\n`);
     return 2;
   }
   return code;
 }
 
-/** As everything else that is printed. */
+/** The help has the same width as all other output. */
 const HELP_COLUMNS = 80;
 
-type Run = (name: string, given: never) => Promise<void>;
+type RunCommand = (name: string, args: never) => Promise<void>;
 
-function buildProgram(declared: Readonly<Record<string, Declaration>>, run: Run): Parser {
+function buildProgram(
+  declarations: Readonly<Record<string, Declaration>>,
+  run: RunCommand,
+): Parser {
   const program = new Parser('lab')
     .description('Distributed systems, learned by building them and watching them break.')
     .version(VERSION, '-V, --version', 'print the version')
@@ -65,27 +71,28 @@ function buildProgram(declared: Readonly<Record<string, Declaration>>, run: Run)
       'after',
       '\nExit codes: 0 all passed, 1 something failed, 2 usage or a missing file,\n            3 the grader or the machine is at fault',
     );
-  for (const [name, declaration] of Object.entries(declared)) {
+  for (const [name, declaration] of Object.entries(declarations)) {
     const { summary, alias, moreHelp, passesOptionsOn } = declaration;
     const parser = program.command(name, { hidden: summary === undefined });
     if (summary !== undefined) parser.description(summary);
     if (alias !== undefined) parser.alias(alias);
     if (moreHelp !== undefined) parser.addHelpText('after', moreHelp);
     if (passesOptionsOn) parser.passThroughOptions();
-    const words = Object.entries(declaration.arguments ?? {});
-    for (const [word, argument] of words) parser.argument(formOf(word, argument), argument.help);
+    const positionals = Object.entries(declaration.arguments ?? {});
+    for (const [argumentName, argument] of positionals)
+      parser.argument(usageOf(argumentName, argument), argument.help);
     for (const [key, option] of Object.entries(declaration.options ?? {}))
       addOption(parser, key, option);
     parser.action((...values) => {
-      const given = words.map(([word], i) => [word, values[i]]);
-      return run(name, Object.fromEntries([...given, ...Object.entries(parser.opts())]) as never);
+      const args = positionals.map(([argumentName], i) => [argumentName, values[i]]);
+      return run(name, Object.fromEntries([...args, ...Object.entries(parser.opts())]) as never);
     });
   }
   return program;
 }
 
-function formOf(word: string, { type }: Argument): string {
-  const text = type === 'some' || type === 'any' ? `${word}...` : word;
+function usageOf(argumentName: string, { type }: Argument): string {
+  const text = type === 'some' || type === 'any' ? `${argumentName}...` : argumentName;
   return type === 'required' || type === 'some' ? `<${text}>` : `[${text}]`;
 }
 
@@ -99,8 +106,9 @@ function addOption(parser: Parser, key: string, option: Option): void {
   else if (type === 'words') parser.option(`${flag} <${option.value}...>`, help);
   else {
     const form = `${flag} <${option.value}>`;
-    if (type === 'count') parser.option(form, help, wholeNumber(flag, option.min), option.default);
-    else if (type === 'duration') parser.option(form, help, duration(flag));
+    if (type === 'count')
+      parser.option(form, help, wholeNumberParser(flag, option.min), option.default);
+    else if (type === 'duration') parser.option(form, help, durationParser(flag));
     else if (type === 'texts')
       parser.option(form, help, (text: string, before: string[] = []) => [...before, text]);
     else if (option.isRequired) parser.requiredOption(form, help);
@@ -108,20 +116,20 @@ function addOption(parser: Parser, key: string, option: Option): void {
   }
 }
 
-/** Names to call commands by, but that of `lab` alone. */
+/** The names and aliases of all commands, except the hidden `home`. */
 const namesOf = ({ commands }: Parser) =>
   commands.flatMap((c) => (c.name() === 'home' ? [] : [c.name(), ...c.aliases()]));
 
-/** With each `lab start` as it has to be typed here, `npx lab start`. */
-function pasteable(text: string, program: Parser): string {
+/** Rewrites each `lab start` in a message to the form that works here, such as `npx lab start`. */
+function withCommandName(text: string, program: Parser): string {
   const names = namesOf(program).join('|');
   return text.replaceAll(new RegExp(`\\blab (?=(?:${names}|--help)\\b)`, 'g'), `${commandName()} `);
 }
 
-/** Commander's complaints, with the nearest valid names. */
-function explain(error: CommanderError, program: Parser, argv: readonly string[]): UsageError {
+/** Converts an error of Commander, and suggests the nearest valid names. */
+function toUsageError(error: CommanderError, program: Parser, argv: readonly string[]): UsageError {
   const command = program.commands.find((c) => [c.name(), ...c.aliases()].includes(argv[0] ?? ''));
-  // `lab help tset`
+  // Commander reports `lab help <unknown command>` with this code.
   const isHelp = error.code === 'commander.help';
   const named = isHelp ? argv[1] : /'([^']*)'/.exec(error.message)?.[1]?.split(/[ ,]/)[0];
   const value = named ?? '';

@@ -1,4 +1,4 @@
-/** Options that several commands take, with the same words in their help. */
+/** Options that several commands share. */
 
 export const SEEDS = {
   type: 'count',
@@ -16,7 +16,7 @@ export const JOBS = {
 
 export const JSON_REPORT = { type: 'flag', help: 'print the report as JSON' } as const;
 
-export const DO_NOT_ASK = { type: 'flag', help: 'do not ask' } as const;
+export const YES = { type: 'flag', help: 'do not ask' } as const;
 
 export const WITH_REFERENCE = {
   type: 'text',

@@ -1,6 +1,6 @@
 /**
- * What people have stored opens whole in every later version. The files in testdata/version-1 were
- * written by commit 6739a97, and are never written again.
+ * Files that users stored with version 1 must load without loss in every later version. The
+ * fixtures in testdata/version-1 were written by commit 6739a97, and must never be regenerated.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,29 +12,29 @@ import { readText } from '../grader/os/files.ts';
 import { stateFile } from '../grader/os/workspace.ts';
 import { runNamed } from '../grader/questions/write-up.ts';
 import { namesFor } from '../grader/sim/names.ts';
-import { readAnswers } from './explain/explanation.ts';
-import { keptSchedule, planFor, readSchedule, type Schedule } from './runs/schedules.ts';
+import { readAnswers } from './explain/answers.ts';
+import { planFor, readSchedule, type Schedule, savedSchedule } from './runs/schedules.ts';
 import { mergeProgress } from './workspace/progress-file.ts';
 import { findLab } from './workspace/select.ts';
 import { changeState, openState, readState, type State } from './workspace/state.ts';
 
-const stored = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
+const fixture = (name: string) => join(import.meta.dirname, 'testdata', 'version-1', name);
 const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
 let root: string;
-const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-version-1-'));
 });
 afterEach(() => {
-  // What is whole opens without a word.
-  expect(told.mock.calls).toEqual([]);
+  // Intact files load without a warning.
+  expect(stderrSpy.mock.calls).toEqual([]);
   rmSync(root, { recursive: true, force: true });
 });
 
 it('progress', () => {
   mkdirSync(join(root, '.lab'));
-  cpSync(stored('state.json'), stateFile(root));
+  cpSync(fixture('state.json'), stateFile(root));
   const { labs } = readState(root);
   expect(Object.keys(labs)).toEqual(['kv-server', 'raft', 'kv-raft', 'clocks']);
   expect(labs['kv-server']).toMatchObject({
@@ -45,13 +45,13 @@ it('progress', () => {
   expect(labs.raft?.failing?.C9).toEqual({ seed: 1, ruleId: 'durable-before-reply' });
   expect(labs['kv-raft']?.reference).toBe('raft');
   changeState(root, () => {});
-  expect(jsonOf(stateFile(root))).toEqual(jsonOf(stored('state.json')));
+  expect(jsonOf(stateFile(root))).toEqual(jsonOf(fixture('state.json')));
 });
 
 it('progress that was exported', () => {
-  const here: State = { version: 1, labs: {} };
-  mergeProgress(here, openState(stored('state.json')).state);
-  expect(here).toEqual(jsonOf(stored('state.json')));
+  const local: State = { version: 1, labs: {} };
+  mergeProgress(local, openState(fixture('state.json')).state);
+  expect(local).toEqual(jsonOf(fixture('state.json')));
 });
 
 it.each([
@@ -60,9 +60,9 @@ it.each([
   ['kv-raft', 'B7', 9],
 ])('the shrunk run of %s %s', async (slug, scenario, steps) => {
   const name = `${slug}-${scenario}.json`;
-  cpSync(stored(name), join(root, '.lab', 'failures', name));
-  const schedule = keptSchedule(root, slug, scenario) as Schedule;
-  const old = jsonOf(stored(name));
+  cpSync(fixture(name), join(root, '.lab', 'failures', name));
+  const schedule = savedSchedule(root, slug, scenario) as Schedule;
+  const old = jsonOf(fixture(name));
   expect(schedule).toEqual({ ...old, version: 2, byPlace: true });
   const lab = (await findLab(slug).load()) as SimulatedLab;
   const unvaried: SimulatedLab = { ...lab, randomize: { names: [], clocksApartMs: 0 } };
@@ -71,7 +71,7 @@ it.each([
 });
 
 it('a shrunk run means the same nodes when the seed decides what they are called', async () => {
-  const schedule = readSchedule(stored('clocks-B2.json'));
+  const schedule = readSchedule(fixture('clocks-B2.json'));
   const lab = (await findLab('clocks').load()) as SimulatedLab;
   const { nodes } = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === 'B2')!;
   const names = namesFor(nodes, schedule.seed, ['v']);
@@ -84,15 +84,15 @@ it('a shrunk run means the same nodes when the seed decides what they are called
 });
 
 it('answers and write-up', () => {
-  cpSync(stored('explain.json'), join(root, 'explain.json'));
+  cpSync(fixture('explain.json'), join(root, 'explain.json'));
   const { answers } = readAnswers(root, 'kv-server');
   expect(answers['B1.reply-lost']).toEqual({ fingerprint: '311a6faa', tries: ['a'] });
   expect(Object.keys(answers)).toHaveLength(4);
-  expect(runNamed(readText(stored('explain.md')))).toBe('B1');
+  expect(runNamed(readText(fixture('explain.md')))).toBe('B1');
 });
 
 it('a seed set has the hash that was published', () => {
-  expect(commitmentOf(parseSeedSet(readText(stored('seeds.json'))))).toBe(
+  expect(commitmentOf(parseSeedSet(readText(fixture('seeds.json'))))).toBe(
     'e4e136c26cc513f786d3b524a94d35633018f829dc7c0222f6ed4bd377105c1c',
   );
 });

@@ -1,2 +1,2 @@
-/** As in package.json: what `lab --version` prints, and what results are marked with. */
+/** Must match package.json. `lab --version` prints it, and results are stamped with it. */
 export const VERSION = '0.1.0';

@@ -1,8 +1,8 @@
 /**
- * Compiles the command, the worker, the labs and what others import to `dist/`: plain JavaScript starts
- * five times faster than TypeScript that is translated at each start, and is all that Node runs below
- * node_modules. Run by `npm ci` (prepare), which also writes the types, and by
- * `bin/lab.mjs` when a source is newer than the last build.
+ * Compiles the command, the workers, the labs and the public API to `dist/`. JavaScript starts five
+ * times faster than TypeScript that is translated at each start, and Node runs nothing else below
+ * node_modules. `npm ci` (prepare) runs this and also emits the types; `bin/lab.mjs` runs it when a
+ * source is newer than the last build.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -26,7 +26,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const out = join(root, 'dist');
 const EXECA = join(out, 'vendor', 'execa.js');
 
-/** What others import: `exports` in package.json names the compiled form of each. */
+/** The public entry points. `exports` in package.json names the compiled form of each. */
 const API = [
   'grader/index.ts',
   'grader/node.ts',
@@ -42,7 +42,7 @@ function entries(folder, file) {
   return readdirSync(base).map((slug) => join(folder, slug, file));
 }
 
-/** A command that runs at the same time must never read half a file. */
+/** Writes atomically, because a concurrent command must never read a partial file. */
 function put(path, contents) {
   if (existsSync(path) && readFileSync(path).equals(contents)) return;
   mkdirSync(dirname(path), { recursive: true });
@@ -91,12 +91,13 @@ export async function build() {
         ...entries('solutions', 'variants.ts'),
       ].filter((path) => existsSync(join(root, path))),
       splitting: true,
-      // For the size of the package. Lines stay short for stack traces; a checkout has source maps for them.
+      // Minifying keeps the package small. Lines stay short for stack traces, and a checkout has
+      // source maps.
       minify: true,
       lineLimit: 1000,
       sourcemap: 'linked',
     }),
-    // Handed as text to a process that may read no files: one file, with everything it needs.
+    // This is passed as a string to a process that may read no files, so it must be self-contained.
     bundle({ ...common, entryPoints: ['grader/realm/node-main.ts'], minify: true }),
   ]);
   const outputFiles = built.flatMap((result) => result.outputFiles);
@@ -107,7 +108,7 @@ export async function build() {
     const path = join(entry.parentPath, entry.name);
     if (entry.isFile() && /\.js(\.map)?$/.test(path) && !kept.has(path)) rmSync(path);
   }
-  // What the results of a batch depend on, besides the submissions: this grader with these labs.
+  // The hash identifies this grader with these labs, which the cached results of a batch depend on.
   const code = outputFiles.filter(({ path }) => path.endsWith('.js'));
   const hash = createHash('sha256');
   for (const { path, contents } of code.sort((a, b) => (a.path < b.path ? -1 : 1)))
@@ -115,7 +116,7 @@ export async function build() {
   const version = hash.digest('hex');
   put(join(out, '.hash'), Buffer.from(version));
   await describeCommands(version);
-  // A source that was changed during the build is newer than it.
+  // The stamp has the start time, so a source that changed during the build counts as newer.
   const stamp = join(out, '.stamp');
   put(stamp, Buffer.from(`${startedAt.toISOString()}\n`));
   utimesSync(stamp, startedAt, startedAt);
@@ -160,7 +161,7 @@ async function bundleExeca() {
   put(join(out, 'vendor', 'LICENSES.txt'), Buffer.from(licences.join('\n\n')));
 }
 
-/** Stores what cli/declarations.ts and bin/run.mjs read, so that help and mistakes load no command. */
+/** Stores the declarations and the help, so that `--help` and usage errors load no command. */
 async function describeCommands(version) {
   const { collectDeclarations, main } = await import(
     `${pathToFileURL(join(out, 'cli', 'main.js'))}?${version}`
@@ -175,12 +176,14 @@ async function describeCommands(version) {
   put(join(out, 'cli', 'help.txt'), Buffer.from(help));
 }
 
-/** What only an installed package needs besides: types of what it exports, and the lock of `lab export`. */
+/**
+ * Adds what only an installed package needs: type declarations, and the lockfile for `lab export`.
+ */
 function equip() {
   const lock = join(root, 'package-lock.json');
   if (existsSync(lock)) copyFileSync(lock, join(out, 'package-lock.json'));
   const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  // Without development tools there are none to publish.
+  // Without the development packages, no types can be emitted.
   if (!existsSync(compiler)) return;
   const settings = join(out, 'tsconfig.json');
   const compilerOptions = {
@@ -200,7 +203,10 @@ function equip() {
   removeUnusedTypes(join(out, 'types'));
 }
 
-/** The compiler declares every file that the code imports. Half of them are in no type that is exported. */
+/**
+ * The compiler emits declarations for every imported file, but the public types reach only half of
+ * them.
+ */
 function removeUnusedTypes(folder) {
   const declarationOf = (path) => path.replace(/\.[tj]s$/, '.d.ts');
   const used = new Set(API.map((file) => declarationOf(join(folder, file))));

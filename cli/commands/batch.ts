@@ -1,4 +1,6 @@
-/** `lab batch <roster>`: grades a whole class. What has been graded is kept, so it can be resumed. */
+/**
+ * `lab batch <roster>`: grades a whole class. Results are saved as they come, so it can be resumed.
+ */
 import { gradeBatch, type Redo } from '../../grader/course/batch.ts';
 import type { ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
@@ -60,8 +62,8 @@ export const command = defineCommand({
   },
   async run(ui, { roster: path, ...options }) {
     const roster = rosterAt(path, options);
-    const everybody = roster.students;
-    const students = options.shard ? shardOf(everybody, shardFrom(options.shard)) : everybody;
+    const allStudents = roster.students;
+    const students = options.shard ? shardOf(allStudents, shardFrom(options.shard)) : allStudents;
     const { lab, withReference, jobs, out } = options;
     ui.err(...understoodLines([...roster.understood, ...roster.folders]));
     refuseStrangers(path, roster);
@@ -69,19 +71,22 @@ export const command = defineCommand({
       return exportFor(ui, students, { ...options, exportFor: options.exportFor });
     const seeds = seedsOf(options);
     const isolation = isolationOf(options);
-    const known = lab === undefined ? undefined : [await findLab(lab).load()];
-    ui.err(...(await isolationLines(isolation, known)));
-    const stop = new AbortController();
-    const onInterrupt = () => stop.abort(new Error('interrupted'));
+    const labs = lab === undefined ? undefined : [await findLab(lab).load()];
+    ui.err(...(await isolationLines(isolation, labs)));
+    const interrupt = new AbortController();
+    const onInterrupt = () => interrupt.abort(new Error('interrupted'));
     process.once('SIGINT', onInterrupt);
-    let done = 0;
+    let doneCount = 0;
     try {
       const results = await gradeBatch({
         students,
         submissionsOf: async (student) => {
-          const found = await handedIn(student, lab);
-          if ('trouble' in found) return found;
-          return found.map((one) => ({ ...one, references: referencesIn(one.lab, withReference) }));
+          const submissions = await handedIn(student, lab);
+          if ('trouble' in submissions) return submissions;
+          return submissions.map((submission) => ({
+            ...submission,
+            references: referencesIn(submission.lab, withReference),
+          }));
         },
         out,
         seeds,
@@ -89,12 +94,13 @@ export const command = defineCommand({
         redo: redoFrom(options.redo),
         isolation,
         jobs,
-        signal: stop.signal,
-        onResult: (result, kept) => ui.err(progressLine(++done, students.length, result, kept)),
+        signal: interrupt.signal,
+        onResult: (result, wasCached) =>
+          ui.err(progressLine(++doneCount, students.length, result, wasCached)),
       });
       return tellOutcome(ui, roster, { students, results, options });
     } catch (error) {
-      if (!stop.signal.aborted) throw error;
+      if (!interrupt.signal.aborted) throw error;
       ui.err(`Stopped. What has been graded is kept: run the same command to resume.`);
       return 3;
     } finally {
@@ -103,17 +109,30 @@ export const command = defineCommand({
   },
 });
 
-/** Of the labs named for the whole class, those that this one is built on. */
+/**
+ * The references of `--with-reference` that this lab uses. The option covers all labs of a class.
+ */
 function referencesIn(lab: Parameters<typeof referencesOf>[0], option = 'none') {
   const wanted = option.split(',').filter((slug) => lab.uses?.includes(slug));
   return referencesOf(lab, wanted.length > 0 ? wanted.join(',') : 'none');
 }
 
-function progressLine(done: number, total: number, result: ResultLine, kept: boolean): string {
+function progressLine(
+  doneCount: number,
+  total: number,
+  result: ResultLine,
+  wasCached: boolean,
+): string {
   const { student, lab, report } = result;
-  const count = `${done}/${total}`.padStart(9);
+  const count = `${doneCount}/${total}`.padStart(9);
   const points = report ? `${report.earned}/${report.points}` : '-';
-  const parts = [plainLine(student), lab, points, ...(kept ? ['(as before)'] : []), whyNot(result)];
+  const parts = [
+    plainLine(student),
+    lab,
+    points,
+    ...(wasCached ? ['(as before)'] : []),
+    whyNot(result),
+  ];
   return `${count}  ${parts.join('  ')}`.trimEnd().slice(0, 160);
 }
 
@@ -125,18 +144,18 @@ function shardFrom(text: string): { index: number; count: number } {
 }
 
 function redoFrom(text = ''): Redo {
-  const words = text.split(',').filter(Boolean);
-  const students = words.flatMap((word) => (word.startsWith('student=') ? word.slice(8) : []));
-  const [wrong] = words.filter((word) => !/^(failed|undecided|student=.+)$/.test(word));
-  if (wrong !== undefined) {
-    const what = `--redo got ${JSON.stringify(wrong)}`;
+  const items = text.split(',').filter(Boolean);
+  const students = items.flatMap((item) => (item.startsWith('student=') ? item.slice(8) : []));
+  const [invalid] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));
+  if (invalid !== undefined) {
+    const what = `--redo got ${JSON.stringify(invalid)}`;
     const allowed = ['failed', 'undecided', 'student=NAME'];
     throw new UsageError({
       what,
-      value: wrong,
+      value: invalid,
       allowed,
       todo: 'give some of these, separated by commas',
     });
   }
-  return { failed: words.includes('failed'), undecided: words.includes('undecided'), students };
+  return { failed: items.includes('failed'), undecided: items.includes('undecided'), students };
 }

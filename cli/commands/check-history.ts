@@ -1,13 +1,13 @@
-/** `lab check-history FILE… --model M`: judges histories, wherever they were recorded. */
+/** `lab check-history FILE… --model M`: checks history files, whichever tool recorded them. */
 import { defineCommand } from '../command.ts';
-import { judgeApart } from '../histories/apart.ts';
+import { checkInWorker } from '../histories/apart.ts';
 import { CHECK_HISTORY_OPTIONS } from '../histories/case.ts';
 import { UsageError } from '../terminal/errors.ts';
 
-/** The exit code of several files: that of the one which matters most. */
-const BY_WEIGHT = [1, 2, 3, 0];
+/** With several files, the first of these codes that any file produced is the exit code. */
+const EXIT_CODES_BY_PRIORITY = [1, 2, 3, 0];
 
-/** What is left of 80 below the name of a file. */
+/** The width of a verdict that is indented below its file name. */
 const INDENTED_COLUMNS = 78;
 
 export const command = defineCommand({
@@ -17,21 +17,21 @@ export const command = defineCommand({
   async run(ui, { files, ...options }) {
     const [file, ...others] = files;
     if (file !== undefined && others.length === 0) {
-      const told = await judgeApart(file, options);
-      if ('problem' in told) throw new UsageError(told.problem);
-      ui.out(...told.lines);
-      return told.code;
+      const result = await checkInWorker(file, options);
+      if ('problem' in result) throw new UsageError(result.problem);
+      ui.out(...result.lines);
+      return result.code;
     }
     const codes: number[] = [];
-    for (const one of files) {
-      const told = await judgeApart(one, { ...options, width: INDENTED_COLUMNS });
-      if ('problem' in told) ui.err(`lab: ${told.problem}`);
+    for (const path of files) {
+      const result = await checkInWorker(path, { ...options, width: INDENTED_COLUMNS });
+      if ('problem' in result) ui.err(`lab: ${result.problem}`);
       else if (options.json) {
-        const verdict = JSON.parse(told.lines.join('\n')) as object;
-        ui.out(JSON.stringify({ file: one, ...verdict }));
-      } else ui.out(`${one}:`, ...told.lines.map((line) => `  ${line}`.trimEnd()));
-      codes.push('problem' in told ? 2 : told.code);
+        const verdict = JSON.parse(result.lines.join('\n')) as object;
+        ui.out(JSON.stringify({ file: path, ...verdict }));
+      } else ui.out(`${path}:`, ...result.lines.map((line) => `  ${line}`.trimEnd()));
+      codes.push('problem' in result ? 2 : result.code);
     }
-    return BY_WEIGHT.find((code) => codes.includes(code)) ?? 0;
+    return EXIT_CODES_BY_PRIORITY.find((code) => codes.includes(code)) ?? 0;
   },
 });

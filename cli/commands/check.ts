@@ -1,8 +1,8 @@
-/** `lab check <lab>`: for whoever adds a lab, all claims about it, one after the other. */
+/** `lab check <lab>`: tells a lab's author which requirements the lab does not meet yet. */
 import { join, relative } from 'node:path';
 import {
   checkLab,
-  leftOfExample,
+  exampleLeftovers,
   type Requirement,
   testCpuMs,
 } from '../../grader/authoring/check.ts';
@@ -15,13 +15,13 @@ import {
 } from '../../grader/authoring/matrix.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
-import { homeOf } from '../../grader/os/paths.ts';
+import { baseFolderOf } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { typeErrors } from '../grading/typecheck.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { labFolder, requireWholeCourse } from '../workspace/root.ts';
+import { labFolder, requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { filesIn } from '../workspace/workspace.ts';
 
@@ -39,12 +39,13 @@ export const command = defineCommand({
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
   },
   async run(ui, { lab: slug, seeds, matrix }) {
-    requireWholeCourse('lab check');
+    requireInstructorCopy('lab check');
     const entry = findLab(slug);
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
     const types = await typeProblems(slug);
-    // Before the lab is loaded: what the compiler finds, it names better than any later check.
-    if (types !== undefined) tellClaim(ui, { claim: 'the types are right', problems: types });
+    // Types come before loading the lab, because the compiler explains its errors best.
+    if (types !== undefined)
+      printRequirement(ui, { claim: 'the types are right', problems: types });
     if (types !== undefined && types.length > 0) {
       ui.out('', 'Everything else is checked once this holds.');
       return 1;
@@ -52,11 +53,11 @@ export const command = defineCommand({
     const [lab, mutants] = await Promise.all([entry.load(), entry.mutants()]);
     const bugs = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
     ui.err(`${lab.title}: ${bugs}, ${seeds} seeds of each scenario`);
-    const claims = await checkLab({
+    const requirements = await checkLab({
       lab,
       mutants,
       seeds,
-      onClaim: (claim) => tellClaim(ui, claim),
+      onRequirement: (claim) => printRequirement(ui, claim),
     });
     const cpuMs = await testCpuMs(lab);
     if (cpuMs !== undefined)
@@ -64,18 +65,20 @@ export const command = defineCommand({
     if (types === undefined) {
       ui.out('- types are not checked without TypeScript: npm install --save-dev typescript');
     }
-    for (const left of leftOfExample(lab))
-      ui.out(...wrap(`- still as in the example: ${left}`, 78));
-    const missing = claims.filter(({ problems }) => problems.length > 0).length;
+    for (const leftover of exampleLeftovers(lab))
+      ui.out(...wrap(`- still as in the example: ${leftover}`, 78));
+    const failedCount = requirements.filter(({ problems }) => problems.length > 0).length;
     ui.out(
       '',
-      missing === 0 ? 'Ready for students.' : `${missing} of ${claims.length} claims do not hold.`,
+      failedCount === 0
+        ? 'Ready for students.'
+        : `${failedCount} of ${requirements.length} claims do not hold.`,
     );
-    return missing === 0 ? 0 : 1;
+    return failedCount === 0 ? 0 : 1;
   },
 });
 
-function tellClaim(ui: Ui, { claim, problems }: Requirement): void {
+function printRequirement(ui: Ui, { claim, problems }: Requirement): void {
   const { colours } = ui.style;
   ui.out(`${problems.length === 0 ? colours.green('✓') : colours.red('✗')} ${claim}`);
   for (const problem of problems) {
@@ -84,30 +87,30 @@ function tellClaim(ui: Ui, { claim, problems }: Requirement): void {
   }
 }
 
-/** What the compiler says about the lab and its solution; undefined without TypeScript. */
+/** The type errors in the lab and its solution; undefined if TypeScript is not installed. */
 async function typeProblems(slug: string): Promise<readonly string[] | undefined> {
-  const home = homeOf(slug);
+  const home = baseFolderOf(slug);
   const files = [labFolder(slug), join(home, 'solutions', slug)].flatMap((folder) =>
     filesIn(home, relative(home, folder)).filter((name) => /(?<!\.test)\.ts$/.test(name)),
   );
   const lines = await typeErrors(home, files);
-  // Another lab's submission, `../raft/raft.ts`, is beside this one only when it is graded.
+  // An import of another lab's submission, such as `../raft/raft.ts`, resolves only in grading.
   const own = lines?.filter((line) => !/TS2307: Cannot find module '\.\.\/[a-z0-9-]+\//.test(line));
   return own?.map((line) => line.replace(/^(\S+)\((\d+),(\d+)\): error TS\d+/, '$1:$2:$3'));
 }
 
-/** Every planted bug against every scenario; 1 when some bug is found by none. */
+/** Runs every mutant against every scenario. Returns 1 if some mutant survives all of them. */
 async function printMatrix(ui: Ui, lab: Lab, mutants: readonly Mutant[]): Promise<number> {
-  const live = mutants.filter(({ equivalent }) => equivalent === undefined);
-  if (live.length === 0) {
+  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
+  if (killable.length === 0) {
     const what = `${lab.slug} has no planted bugs in this copy of the course`;
     throw new UsageError({ what, todo: `write some into solutions/${lab.slug}/mutants.ts` });
   }
   const scenarios = lab.parts.flatMap((part) => part.scenarios.map(({ id }) => id));
-  ui.err(`${lab.title}: ${live.length} planted bugs × ${scenarios.length} scenarios`);
+  ui.err(`${lab.title}: ${killable.length} planted bugs × ${scenarios.length} scenarios`);
   let done = 0;
   const onRow = ({ name }: MatrixRow) =>
-    ui.err(`${`${++done}/${live.length}`.padStart(9)}  ${name}`);
+    ui.err(`${`${++done}/${killable.length}`.padStart(9)}  ${name}`);
   const rows = await killMatrix({ lab, mutants, onRow });
   ui.out(...matrixLines(scenarios, rows), '', ...MATRIX_LEGEND);
   return rows.every(isFoundByAny) ? 0 : 1;

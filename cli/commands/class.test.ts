@@ -18,25 +18,25 @@ import { command as batch } from './batch.ts';
 import { command as grade } from './grade.ts';
 
 let base: string;
-const said: string[] = [];
+const printed: string[] = [];
 const ui: Ui = {
-  out: (...lines) => void said.push(...lines),
-  err: (...lines) => void said.push(...lines),
+  out: (...lines) => void printed.push(...lines),
+  err: (...lines) => void printed.push(...lines),
   interactive: false,
   style: { colours: createColors(false), command: 'lab' },
   command: 'lab',
 };
 beforeEach(() => {
   base = mkdtempSync(join(tmpdir(), 'class-'));
-  said.length = 0;
+  printed.length = 0;
 });
 afterEach(() => {
   rmSync(base, { recursive: true, force: true });
   vi.unstubAllEnvs();
 });
 
-/** A submission that does not build: graded at once, with no points. */
-function broken(name: string): string {
+/** Writes a submission that does not build, so that grading it is instant. */
+function writeBrokenSubmission(name: string): string {
   const folder = join(base, name);
   cpSync(join(labFolder('kv-server'), 'skeleton'), folder, { recursive: true });
   writeFileSync(join(folder, 'server.ts'), 'export {');
@@ -44,7 +44,7 @@ function broken(name: string): string {
 }
 
 describe('lab batch', () => {
-  async function batchOf(roster: string, options: Partial<Parameters<typeof batch.run>[1]> = {}) {
+  async function runBatch(roster: string, options: Partial<Parameters<typeof batch.run>[1]> = {}) {
     writeFileSync(join(base, 'roster.csv'), roster);
     const late = { graceHours: 0, percentPerDay: 10, percentMax: 50 };
     const out = join(base, 'grades');
@@ -54,15 +54,19 @@ describe('lab batch', () => {
       ...late,
       ...options,
     });
-    return { code, text: said.join('\n'), grades: readFileSync(join(out, 'grades.csv'), 'utf8') };
+    return {
+      code,
+      text: printed.join('\n'),
+      grades: readFileSync(join(out, 'grades.csv'), 'utf8'),
+    };
   }
 
-  test('says first what was understood, and 0 when everybody is graded or absent', async () => {
-    writeFileSync(join(broken('ada'), 'My notes – final.docx'), '');
+  test('summarizes the roster first, and exits with 0 if everybody is graded or absent', async () => {
+    writeFileSync(join(writeBrokenSubmission('ada'), 'My notes – final.docx'), '');
     const roster = 'Student;Submitted At\nada;02.12.2026 00:30\nbob;\n';
     const late = { due: '2026-12-01 23:59', timezone: 'Europe/Berlin' };
-    const { code, text, grades } = await batchOf(roster, { lab: 'kv-server', ...late });
-    expect(said.slice(0, 8)).toMatchInlineSnapshot(`
+    const { code, text, grades } = await runBatch(roster, { lab: 'kv-server', ...late });
+    expect(printed.slice(0, 8)).toMatchInlineSnapshot(`
       [
         "Roster     roster.csv: separated by semicolons, in UTF-8",
         "Students   2, called by "Student"",
@@ -82,55 +86,63 @@ describe('lab batch', () => {
     expect(code).toBe(0);
   });
 
-  test('2 when it cannot be told what somebody handed in; names the labs and --lab', async () => {
+  test('exits with 2 if the lab of a submission is ambiguous, and suggests --lab', async () => {
     mkdirSync(join(base, 'ada'));
     writeFileSync(join(base, 'ada', 'server.ts'), 'export {');
-    const { code, text } = await batchOf('student\nada\n');
+    const { code, text } = await runBatch('student\nada\n');
     expect(text).toMatch(/could belong to several labs:\s+kv-server, kv-raft/);
     expect(text).toContain('--lab');
     expect(code).toBe(2);
   });
 
   test('a folder that the roster names has to be there', async () => {
-    broken('ada');
-    const { code, text } = await batchOf('student,dir\nada,ada\nbob,gone\n', { lab: 'kv-server' });
+    writeBrokenSubmission('ada');
+    const { code, text } = await runBatch('student,dir\nada,ada\nbob,gone\n', { lab: 'kv-server' });
     expect(text).toMatch(/the roster names the folder .*gone, which is\s+missing/);
     expect(code).toBe(2);
   });
 
   test('refuses a class without a single folder, before anything is written', async () => {
-    await expect(batchOf('student\nada\n')).rejects.toThrow(/no student of .* has a folder/);
+    await expect(runBatch('student\nada\n')).rejects.toThrow(/no student of .* has a folder/);
     expect(existsSync(join(base, 'grades'))).toBe(false);
   });
 
-  test('a time zone that does not exist: the nearest that does', async () => {
+  test('suggests the nearest name for an unknown time zone', async () => {
     const options = { timezone: 'Berlin' };
-    await expect(batchOf('student\nada\n', options)).rejects.toThrow(/allowed: Europe\/Berlin/);
+    await expect(runBatch('student\nada\n', options)).rejects.toThrow(/allowed: Europe\/Berlin/);
   });
 });
 
 describe('lab grade --report', () => {
-  const graded = (options: Partial<Parameters<typeof grade.run>[1]>) =>
-    grade.run(ui, { path: [broken('work/kv-server')], lab: 'kv-server', ...options });
-  const at = (name: string) => join(base, name);
+  const runGrade = (options: Partial<Parameters<typeof grade.run>[1]>) =>
+    grade.run(ui, {
+      path: [writeBrokenSubmission('work/kv-server')],
+      lab: 'kv-server',
+      ...options,
+    });
+  const pathOf = (name: string) => join(base, name);
 
-  test('one that cannot be written stops no other', async () => {
-    writeFileSync(at('file'), '');
-    const report = [`json=${at('r.json')}`, `csv=${at('file/x.csv')}`, `junit=${at('r.xml')}`];
-    await expect(graded({ report })).rejects.toThrow(/--report csv: .*x\.csv cannot be written/);
-    expect(JSON.parse(readFileSync(at('r.json'), 'utf8'))).toMatchObject({ lab: 'kv-server' });
-    expect(readFileSync(at('r.xml'), 'utf8')).toContain('</testsuites>');
+  test('a report that cannot be written does not prevent the others', async () => {
+    writeFileSync(pathOf('file'), '');
+    const report = [
+      `json=${pathOf('r.json')}`,
+      `csv=${pathOf('file/x.csv')}`,
+      `junit=${pathOf('r.xml')}`,
+    ];
+    await expect(runGrade({ report })).rejects.toThrow(/--report csv: .*x\.csv cannot be written/);
+    expect(JSON.parse(readFileSync(pathOf('r.json'), 'utf8'))).toMatchObject({ lab: 'kv-server' });
+    expect(readFileSync(pathOf('r.xml'), 'utf8')).toContain('</testsuites>');
   });
 
-  test('what a killed grading left behind is not in the way', async () => {
-    mkdirSync(at('out'));
-    writeFileSync(at(`out/r.json.${process.pid}`), 'half of it');
-    expect(await graded({ report: [`json=${at('out/r.json')}`] })).toBe(1);
-    expect(existsSync(at('out/r.json'))).toBe(true);
+  test('a partial file from a killed grading is ignored', async () => {
+    mkdirSync(pathOf('out'));
+    writeFileSync(pathOf(`out/r.json.${process.pid}`), 'half of it');
+    expect(await runGrade({ report: [`json=${pathOf('out/r.json')}`] })).toBe(1);
+    expect(existsSync(pathOf('out/r.json'))).toBe(true);
   });
 
-  test('Classroom 50: a result without SUBMITTED_AT, and 0 though the submission failed', async () => {
-    const facts = {
+  test('Classroom 50: a result without SUBMITTED_AT, and exit code 0 for a failed submission', async () => {
+    const variables = {
       CLASSROOM: 'ds',
       ASSIGNMENT: 'kv',
       ASSIGNMENT_TYPE: 'individual',
@@ -140,10 +152,10 @@ describe('lab grade --report', () => {
       RELEASE_URL: 'r',
       REVIEW_URL: 'v',
     };
-    for (const [name, value] of Object.entries(facts)) vi.stubEnv(name, value);
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
     vi.stubEnv('SUBMITTED_AT', undefined);
-    expect(await graded({ report: [`classroom50=${at('result.json')}`] })).toBe(0);
-    expect(JSON.parse(readFileSync(at('result.json'), 'utf8'))).toMatchObject({
+    expect(await runGrade({ report: [`classroom50=${pathOf('result.json')}`] })).toBe(0);
+    expect(JSON.parse(readFileSync(pathOf('result.json'), 'utf8'))).toMatchObject({
       schema: 'classroom50/result/v1',
       score: 0,
       'max-score': 100,

@@ -8,14 +8,14 @@ import { plural } from '../../grader/results/text.ts';
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
+import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/choose-run.ts';
 import { conformance, deviationLines, labelled } from '../runs/conformance.ts';
-import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/runs.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
 
-/** How much of the run before the event the replay shows. */
-const BEFORE_MS = 300;
+/** The suggested replay starts this long before the offending event. */
+const REPLAY_LEAD_MS = 300;
 
 export const command = defineCommand({
   summary: 'check runs of your solution against a specification',
@@ -27,9 +27,9 @@ export const command = defineCommand({
   async run(ui, { lab: slug, which, ...choice }) {
     const specification = await specificationOf(slug);
     const lab = await findLab(slug).load();
-    const named = (id: string): readonly { id: string }[] =>
+    const scenariosNamed = (id: string): readonly { id: string }[] =>
       lab.parts.find((part) => part.id === id.toUpperCase())?.scenarios ?? [{ id }];
-    const wanted = which.length === 0 ? scenariosOf(lab) : which.flatMap(named);
+    const wanted = which.length === 0 ? scenariosOf(lab) : which.flatMap(scenariosNamed);
     return conform(
       ui,
       specification,
@@ -39,17 +39,19 @@ export const command = defineCommand({
 });
 
 async function specificationOf(slug: string): Promise<Conformance> {
-  const entry = course.find((each) => each.slug === slug);
+  const entry = course.find((candidate) => candidate.slug === slug);
   const specification = entry && (await conformanceOf(entry));
   if (specification === undefined) {
     const entries = [...syllabus, ...outages];
     const all = await Promise.all(entries.map(conformanceOf));
-    const allowed = entries.filter((_, i) => all[i] !== undefined).map((each) => each.slug);
+    const allowed = entries
+      .filter((_, i) => all[i] !== undefined)
+      .map((candidate) => candidate.slug);
     const what = `there is no specification for runs of ${JSON.stringify(slug)}`;
     const todo = allowed[0] === undefined ? 'lab list' : `lab conform ${allowed[0]}`;
     throw new UsageError({ what, allowed, todo });
   }
-  if (course.some((each) => each.slug === specification.lab)) return specification;
+  if (course.some((candidate) => candidate.slug === specification.lab)) return specification;
   const what = `the specification is in the lab ${specification.lab}, which this copy of the course lacks`;
   throw new UsageError({ what, todo: 'ask your instructor for a copy with that lab' });
 }
@@ -59,7 +61,7 @@ async function conformanceOf({ load }: CatalogEntry): Promise<Conformance | unde
   return isSimulated(lab) ? lab.conformance : undefined;
 }
 
-/** Runs of one submission, up to the first that deviates. Gives the exit code. */
+/** Checks the runs of one submission up to the first deviation. Returns the exit code. */
 async function conform(
   ui: Ui,
   specification: Conformance,
@@ -80,18 +82,18 @@ async function conform(
       options: { seed },
       command: replay,
     } of runs) {
-      // Of a scenario that varies its run, this is the plan that fails, as in a replay.
+      // For a scenario with variations, this finds the plan that fails, as a replay does.
       const { plan } = await session.run(scenario, seed);
       const run = await session.run(scenario, seed, { plan, keepTrace: true, keepStacks: true });
       const { steps, deviation } = conformance(specification, run);
       const head = `${scenario.id.padEnd(4)}seed ${seed}: ${plural(steps, 'step')} allowed`;
       if (deviation !== undefined) {
         const untilMs = Math.ceil(deviation.event.atMs);
-        const again = `${program} ${replay} --from ${Math.max(0, untilMs - BEFORE_MS)} --until ${untilMs}`;
+        const replayCommand = `${program} ${replay} --from ${Math.max(0, untilMs - REPLAY_LEAD_MS)} --until ${untilMs}`;
         ui.out(
           `${colours.red('✗')} ${head}, and the next is not`,
           ...deviationLines(deviation, submission.loaded),
-          ...labelled('Replay', [colours.cyan(again)]),
+          ...labelled('Replay', [colours.cyan(replayCommand)]),
         );
         return 1;
       }

@@ -1,4 +1,7 @@
-/** `lab demo`: what the grader does, in three acts. Each must come out as promised. */
+/**
+ * `lab demo`: grades a skeleton, a mutant and the reference solution, and exits with 3 if any of
+ * them gets an unexpected verdict.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replay } from '../../grader/grading/replay.ts';
@@ -7,7 +10,7 @@ import { failureLines, summaryLines } from '../../grader/report/terminal.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
-import { gradeAloud } from '../grading/grading.ts';
+import { gradeAndPrint } from '../grading/print.ts';
 import { pageFile, writePage } from '../runs/page.ts';
 import { outcomeLines, traceLines } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -61,13 +64,17 @@ function readDemoConfig(): DemoConfig {
   throw new UsageError({ what: 'this course has no demo', todo });
 }
 
-const scenarios = (report: Report) => report.parts.flatMap((p) => p.scenarios);
-const seeds = { mode: 'test' } as const;
+const scenariosIn = (report: Report) => report.parts.flatMap((p) => p.scenarios);
+const TEST_SEEDS = { mode: 'test' } as const;
 
 async function showSkeleton(ui: Ui, lab: Lab): Promise<boolean> {
-  const options = { submission: skeletonFolder(lab.slug), seeds, shrinkBudget: 100_000 };
-  const report = await gradeAloud(ui, lab, options, { silent: true });
-  const failed = scenarios(report).filter((s) => s.verdict === 'failed');
+  const options = {
+    submission: skeletonFolder(lab.slug),
+    seeds: TEST_SEEDS,
+    shrinkBudget: 100_000,
+  };
+  const report = await gradeAndPrint(ui, lab, options, { silent: true });
+  const failed = scenariosIn(report).filter((s) => s.verdict === 'failed');
   for (const result of failed.slice(0, FAILURES_SHOWN)) {
     ui.out(...failureLines(lab.slug, result, ui.style), '');
   }
@@ -82,39 +89,39 @@ async function showMutant(ui: Ui, lab: Lab, name: string): Promise<boolean> {
   const bugLines = wrap(mutant.bug, 76).map((line) => `  ${line}`);
   ui.out(`The solution with a planted bug, ${mutant.name}:`, ...bugLines, '');
   const bug = { submission: requireSolution(lab.slug), edits: mutant.edit };
-  let found: ScenarioResult | undefined;
+  let failure: ScenarioResult | undefined;
   for (const mode of ['test', 'grade'] as const) {
     const options = { ...bug, only: [mutant.killedBy], seeds: { mode } };
-    const report = await gradeAloud(ui, lab, options, { silent: true });
-    found = scenarios(report).find((s) => s.verdict === 'failed');
-    if (found) break;
+    const report = await gradeAndPrint(ui, lab, options, { silent: true });
+    failure = scenariosIn(report).find((s) => s.verdict === 'failed');
+    if (failure) break;
   }
-  if (!found?.firstBad) {
+  if (!failure?.firstBad) {
     ui.out(`Scenario ${mutant.killedBy} did not find it.`);
     return false;
   }
-  const { firstBad, shrunk } = found;
+  const { firstBad, shrunk } = failure;
   const style = { ...ui.style, replayArguments: `--mutant ${mutant.name}` };
   ui.out(
-    ...failureLines(lab.slug, found, style),
+    ...failureLines(lab.slug, failure, style),
     '',
     'The same run again, just its last events:',
     '',
   );
   const plan = shrunk === undefined ? {} : { plan: shrunk.plan };
-  const run = { ...bug, lab: lab.slug, scenario: found.id, seed: firstBad.seed, ...plan };
+  const run = { ...bug, lab: lab.slug, scenario: failure.id, seed: firstBad.seed, ...plan };
   const replayed = await replay(run);
   ui.out(...traceLines(replayed.trace, { from: 0 }).slice(-TRACE_LINES_SHOWN), '');
   ui.out(...outcomeLines(replayed, ui).slice(-1));
   const hash = shrunk?.traceHash ?? firstBad.traceHash;
-  const file = pageFile(lab.slug, found.id, firstBad.seed);
-  const scenario = lab.parts.flatMap((p) => p.scenarios).find(({ id }) => id === found.id);
+  const file = pageFile(lab.slug, failure.id, firstBad.seed);
+  const scenario = lab.parts.flatMap((p) => p.scenarios).find(({ id }) => id === failure.id);
   await writePage(file, {
     replay: replayed,
     title: scenario?.title ?? '',
     lab: lab.title,
-    scenario: found.id,
-    command: `${ui.command} view ${lab.slug} ${found.id} --mutant ${mutant.name}`,
+    scenario: failure.id,
+    command: `${ui.command} view ${lab.slug} ${failure.id} --mutant ${mutant.name}`,
   });
   ui.out(`  as a page, for your browser: ${shown(file)}`);
   const isSame = replayed.result.traceHash === hash;
@@ -123,8 +130,11 @@ async function showMutant(ui: Ui, lab: Lab, name: string): Promise<boolean> {
 }
 
 async function showSolution(ui: Ui, lab: Lab): Promise<boolean> {
-  const report = await gradeAloud(ui, lab, { submission: requireSolution(lab.slug), seeds });
-  for (const result of scenarios(report)) {
+  const report = await gradeAndPrint(ui, lab, {
+    submission: requireSolution(lab.slug),
+    seeds: TEST_SEEDS,
+  });
+  for (const result of scenariosIn(report)) {
     if (result.verdict !== 'passed') ui.out('', ...failureLines(lab.slug, result, ui.style));
   }
   ui.out('', ...summaryLines(report, ui.style));

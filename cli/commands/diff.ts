@@ -1,10 +1,13 @@
-/** `lab diff [lab]`: unified, from the skeleton to your work, or from your work to the solution. */
+/**
+ * `lab diff [lab]`: a unified diff from the skeleton to your work, or from your work to the
+ * solution.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testsTheGrader } from '../../grader/os/paths.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { defineCommand } from '../command.ts';
-import { DO_NOT_ASK } from '../options.ts';
+import { YES } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { confirm, type Ui } from '../terminal/ui.ts';
 import { requireSolution, skeletonFolder } from '../workspace/root.ts';
@@ -17,7 +20,7 @@ export const command = defineCommand({
   options: {
     skeleton: { type: 'flag', help: 'compare the skeleton with your work (default)' },
     solution: { type: 'flag', help: 'compare your work with the solution: a spoiler' },
-    yes: DO_NOT_ASK,
+    yes: YES,
   },
   async run(ui, { lab: slug, skeleton, solution, yes }) {
     const root = findWorkspace();
@@ -45,7 +48,7 @@ export const command = defineCommand({
     let count = 0;
     for (const name of [...files].sort()) {
       if (!isSource(name) || lab.given.includes(name)) continue;
-      const [a, b] = [textOf(join(before, name)), textOf(join(after, name))];
+      const [a, b] = [readOrEmpty(join(before, name)), readOrEmpty(join(after, name))];
       if (a === b) continue;
       count++;
       const patch = createTwoFilesPatch(`${names[0]}/${name}`, `${names[1]}/${name}`, a, b);
@@ -54,7 +57,7 @@ export const command = defineCommand({
           .trimEnd()
           .split('\n')
           .slice(1)
-          .map((line) => paint(line, ui)),
+          .map((line) => colourLine(line, ui)),
       );
     }
     if (count === 0) ui.out('No differences.');
@@ -62,11 +65,11 @@ export const command = defineCommand({
   },
 });
 
-function textOf(path: string): string {
+function readOrEmpty(path: string): string {
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
 
-function paint(line: string, { style }: Ui): string {
+function colourLine(line: string, { style }: Ui): string {
   if (line.startsWith('+')) return style.colours.green(line);
   return line.startsWith('-') ? style.colours.red(line) : line;
 }

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { grade } from '../../grader/grading/grade.ts';
-import { explain as ask } from '../../grader/grading/replay.ts';
+import { explain as questionsFor } from '../../grader/grading/replay.ts';
 import type { Question } from '../../grader/questions/question.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -21,20 +21,21 @@ import { readState } from '../workspace/state.ts';
 import { command as explain } from './explain.ts';
 import { command as status } from './status.ts';
 
-// Each builds a bundle and does some runs: quick, but not on a machine busy with ten other suites.
+// Each test builds a bundle and does a few runs, which is slow on a busy machine.
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-const before = process.cwd();
+const originalCwd = process.cwd();
 const root = mkdtempSync(join(tmpdir(), 'faultlab-'));
 const folder = join(root, 'work', 'kv-server');
 let questions: readonly Question[] = [];
-/** Lines that are too long for a terminal; commands to copy may be. */
-const wide: string[] = [];
+/** Lines that are too long for a terminal. Commands to copy are exempt. */
+const overlongLines: string[] = [];
 
 beforeAll(async () => {
   writeFileSync(join(root, 'package.json'), '{"name": "faultlab"}');
   process.chdir(root);
-  questions = (await ask({ lab: 'kv-server', submission: requireSolution('kv-server') })).questions;
+  questions = (await questionsFor({ lab: 'kv-server', submission: requireSolution('kv-server') }))
+    .questions;
 });
 
 beforeEach(() => {
@@ -44,8 +45,8 @@ beforeEach(() => {
 });
 
 afterAll(() => {
-  expect(wide).toEqual([]);
-  process.chdir(before);
+  expect(overlongLines).toEqual([]);
+  process.chdir(originalCwd);
   rmSync(root, { recursive: true });
 });
 
@@ -63,19 +64,19 @@ async function run(
   };
   try {
     const code = await command(ui, { lab: 'kv-server', ...options });
-    wide.push(...lines.filter((line) => line.length > 80 && !line.includes('lab ')));
+    overlongLines.push(...lines.filter((line) => line.length > 80 && !line.includes('lab ')));
     return [...lines, `exit ${code}`].join('\n');
   } catch (error) {
-    // A usage error is told without its stack; anything else is a bug.
+    // Anything but a usage error is a bug.
     expect((error as Error).name).toBe('UsageError');
     return (error as Error).message.replaceAll(root, '');
   }
 }
 
-const rightOf = (i: number) => questions[i]?.answers[0] ?? '';
-const wrongOf = (i: number) =>
-  questions[i]?.options.find(({ key }) => key !== rightOf(i))?.key ?? '';
-const kept = () => JSON.parse(readFileSync(join(folder, 'explain.json'), 'utf8'));
+const rightAnswerTo = (i: number) => questions[i]?.answers[0] ?? '';
+const wrongAnswerTo = (i: number) =>
+  questions[i]?.options.find(({ key }) => key !== rightAnswerTo(i))?.key ?? '';
+const savedAnswers = () => JSON.parse(readFileSync(join(folder, 'explain.json'), 'utf8'));
 
 test('the questions, as a student reads them in a pipe', async () => {
   expect(await run({ list: true })).toMatchSnapshot();
@@ -83,11 +84,13 @@ test('the questions, as a student reads them in a pipe', async () => {
 });
 
 test('a wrong answer may be followed by another; the first is remembered', async () => {
-  expect(await run({ answer: [`q1=${wrongOf(0)}`, `Q2 = ${rightOf(1)}`] })).toMatchSnapshot();
+  expect(
+    await run({ answer: [`q1=${wrongAnswerTo(0)}`, `Q2 = ${rightAnswerTo(1)}`] }),
+  ).toMatchSnapshot();
   const [first, second] = questions as [Question, Question];
-  expect(await run({ answer: [`${first.id}=${rightOf(0)}`] })).toContain('✓');
-  expect(kept().answers[first.id].tries).toEqual([wrongOf(0), rightOf(0)]);
-  expect(kept().answers[second.id].tries).toEqual([rightOf(1)]);
+  expect(await run({ answer: [`${first.id}=${rightAnswerTo(0)}`] })).toContain('✓');
+  expect(savedAnswers().answers[first.id].tries).toEqual([wrongAnswerTo(0), rightAnswerTo(0)]);
+  expect(savedAnswers().answers[second.id].tries).toEqual([rightAnswerTo(1)]);
   expect(readState(root).labs['kv-server']?.explain).toMatchObject({ right: 2, first: 1 });
   expect(await run({}, (ui) => status.run(ui, { lab: 'kv-server' }))).toContain(
     '2 of 7 questions answered',
@@ -95,11 +98,11 @@ test('a wrong answer may be followed by another; the first is remembered', async
 });
 
 test('all answers from a file, and lab grade agrees', async () => {
-  const lines = questions.map((_, i) => `q${i + 1}=${rightOf(i)}`);
+  const lines = questions.map((_, i) => `q${i + 1}=${rightAnswerTo(i)}`);
   writeFileSync(join(root, 'mine.txt'), `# mine\n${lines.join('\n')}\n`);
   expect(await run({ answers: 'mine.txt' })).toContain('7 of 7 right, 7 at the first try');
-  const graded = { lab: 'kv-server', submission: folder, seeds: { count: 1 }, jobs: 1 };
-  const report = await grade(graded);
+  const request = { lab: 'kv-server', submission: folder, seeds: { count: 1 }, jobs: 1 };
+  const report = await grade(request);
   expect(report.explain?.questions.map(({ verdict }) => verdict)).toEqual(
     questions.map(() => 'right'),
   );
@@ -107,7 +110,7 @@ test('all answers from a file, and lab grade agrees', async () => {
 });
 
 test('after an edit that changes the question, its answer is outdated', async () => {
-  await run({ answer: [`q7=${rightOf(6)}`] });
+  await run({ answer: [`q7=${rightAnswerTo(6)}`] });
   const file = join(folder, 'lease.ts');
   const text = readFileSync(file, 'utf8');
   writeFileSync(file, text.replace('const POLL_MS = 40;', 'const POLL_MS = 120;'));
@@ -122,37 +125,40 @@ test.each([
   ['q99=a', 'there is no question "q99"'],
   ['=a', '"=a" names no question'],
   ['q1=', '"" is no answer to q1'],
-])('--answer %s', async (answer, words) => {
-  expect(await run({ answer: [`q2=${rightOf(1)}`, answer] })).toContain(words);
-  // Of a command that was not understood, nothing is taken.
+])('--answer %s', async (answer, message) => {
+  expect(await run({ answer: [`q2=${rightAnswerTo(1)}`, answer] })).toContain(message);
+  // If any answer is invalid, none is saved.
   expect(existsSync(join(folder, 'explain.json'))).toBe(false);
 });
 
 test.each([
   ['{"version": 9}', 'has version 9'],
   ['{"version": 1, "lab": "raft", "answers": {}}', 'is for the lab "raft"'],
-])('an explain.json of %s is left as it is', async (text, words) => {
+])('an explain.json of %s is left as it is', async (text, message) => {
   writeFileSync(join(folder, 'explain.json'), text);
-  expect(await run({ answer: ['q1=a'] })).toContain(words);
+  expect(await run({ answer: ['q1=a'] })).toContain(message);
   expect(await run({ list: true })).toContain('do: fix it');
   expect(readFileSync(join(folder, 'explain.json'), 'utf8')).toBe(text);
 });
 
-test('a damaged answer costs only itself, and a copy of the file is kept', async () => {
-  const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+test('a damaged answer does not affect the others, and the file is backed up', async () => {
+  const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const [first, second] = questions as [Question, Question];
-  await run({ answer: [`q1=${rightOf(0)}`] });
-  const text = JSON.stringify({ ...kept(), answers: { ...kept().answers, [second.id]: 3 } });
+  await run({ answer: [`q1=${rightAnswerTo(0)}`] });
+  const text = JSON.stringify({
+    ...savedAnswers(),
+    answers: { ...savedAnswers().answers, [second.id]: 3 },
+  });
   writeFileSync(join(folder, 'explain.json'), text);
-  expect(await run({ answer: [`q3=${rightOf(2)}`] })).toContain('2 of 7 right');
-  expect(told.mock.calls.join('')).toContain(`"tries" (strings) for "${second.id}"`);
-  told.mockRestore();
-  expect(Object.keys(kept().answers)).toEqual([first.id, questions[2]?.id]);
+  expect(await run({ answer: [`q3=${rightAnswerTo(2)}`] })).toContain('2 of 7 right');
+  expect(stderrSpy.mock.calls.join('')).toContain(`"tries" (strings) for "${second.id}"`);
+  stderrSpy.mockRestore();
+  expect(Object.keys(savedAnswers().answers)).toEqual([first.id, questions[2]?.id]);
   const copy = readdirSync(folder).find((name) => name.startsWith('explain.json.damaged-')) ?? '';
   expect(readFileSync(join(folder, copy), 'utf8')).toBe(text);
 });
 
-test('what does not go together, is not there, or is not named', async () => {
+test('conflicting options, missing files and unknown names are usage errors', async () => {
   const answers = [
     await run({ list: true, write: true }),
     await run({ answers: 'nowhere.txt' }),
@@ -209,13 +215,13 @@ test('code that does not build is reported as such', async () => {
 test('a write-up of a run: begun, checked, never overwritten', async () => {
   expect(await run({ write: true })).toMatchSnapshot();
   const file = join(folder, 'explain.md');
-  const mine = `Run: D4
+  const writeUp = `Run: D4
 #19 happened before #111, #107 happened before #111, and #109 and #111 are concurrent.
 #110 set off #113: no. Without #37, #105 never comes, they say. 2 write were sent. #111 (0.847 s)
 `;
-  writeFileSync(file, mine);
+  writeFileSync(file, writeUp);
   expect(await run({ write: true })).toMatchSnapshot();
-  expect(readFileSync(file, 'utf8')).toBe(mine);
+  expect(readFileSync(file, 'utf8')).toBe(writeUp);
   writeFileSync(file, 'Run: A1\n');
   expect(await run({ write: true })).toMatchInlineSnapshot(`
     "work/kv-server/explain.md is about A1, which this lab asks nothing about

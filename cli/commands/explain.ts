@@ -9,20 +9,20 @@ import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand, type ValuesOf } from '../command.ts';
-import { showEvents } from '../explain/events.ts';
 import {
   answersFile,
+  formatTries,
   indent,
   labelled,
   parseAnswer,
+  questionLabel,
   questionLines,
   readAnswerFile,
   readAnswers,
   saveTry,
-  shortName,
-  tries,
-} from '../explain/explanation.ts';
-import { showWriteUp, writeUpFor } from '../explain/write-up.ts';
+} from '../explain/answers.ts';
+import { showEvents } from '../explain/events.ts';
+import { readOrCreateWriteUp, showWriteUp } from '../explain/write-up.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -30,7 +30,7 @@ import { labOrLast, referencesOf, rememberedReferences } from '../workspace/sele
 import { changeState, labState } from '../workspace/state.ts';
 import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
 
-interface Asking {
+interface Quiz {
   readonly lab: SimulatedLab;
   readonly root: string;
   readonly folder: string;
@@ -85,27 +85,30 @@ export const command = defineCommand({
       const what = `${lab.slug} asks no questions`;
       throw new UsageError({ what, todo: 'choose another lab: lab list' });
     }
-    const isOurs = options.solution === true;
-    const submission = isOurs ? requireSolution(lab.slug) : startedFolder(root, lab);
-    const uses = isOurs ? referencesOf(lab, lab.uses?.join(',')) : rememberedReferences(root, lab);
-    // Anything wrong with the file of answers is reported before the slow part.
-    const before = isOurs ? undefined : readAnswers(submission, lab.slug);
-    refuseClashes(options);
-    const wanted = [
+    const isReference = options.solution === true;
+    const submission = isReference ? requireSolution(lab.slug) : startedFolder(root, lab);
+    const uses = isReference
+      ? referencesOf(lab, lab.uses?.join(','))
+      : rememberedReferences(root, lab);
+    // A damaged answers file is reported before the slow part.
+    const before = isReference ? undefined : readAnswers(submission, lab.slug);
+    rejectConflictingOptions(options);
+    const answerArgs = [
       ...(options.answers === undefined ? [] : readAnswerFile(options.answers)),
       ...(options.answer ?? []),
     ];
     try {
-      const where = { lab: lab.slug, submission, uses };
-      if (options.events !== undefined) return await showEvents(ui, lab, where, options);
-      const text = options.write && !isOurs ? writeUpFor(ui, lab, submission) : undefined;
-      const sheet = await withSession(where, (session) => makeSheet(session, lab, text));
-      if (options.write && !isOurs) return showWriteUp(ui, lab, submission, sheet);
-      const asking: Asking = { lab, root, folder: submission, sheet };
-      if (before === undefined) return showKey(ui, asking);
-      if (wanted.length > 0) return answerAll(ui, asking, before, wanted);
-      if (options.list || !ui.interactive) return list(ui, asking, before);
-      return askAll(ui, asking, before);
+      const target = { lab: lab.slug, submission, uses };
+      if (options.events !== undefined) return await showEvents(ui, lab, target, options);
+      const text =
+        options.write && !isReference ? readOrCreateWriteUp(ui, lab, submission) : undefined;
+      const sheet = await withSession(target, (session) => makeSheet(session, lab, text));
+      if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
+      const quiz: Quiz = { lab, root, folder: submission, sheet };
+      if (before === undefined) return printAnswerKey(ui, quiz);
+      if (answerArgs.length > 0) return answerAll(ui, quiz, before, answerArgs);
+      if (options.list || !ui.interactive) return list(ui, quiz, before);
+      return askAll(ui, quiz, before);
     } catch (error) {
       if (!(error instanceof SubmissionProblems)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
@@ -114,24 +117,24 @@ export const command = defineCommand({
   },
 });
 
-const lookCommand = (ui: Ui, { slug }: Lab, look: string) =>
+const eventsCommand = (ui: Ui, { slug }: Lab, look: string) =>
   `${ui.command} explain ${slug} --events ${look}`;
 
-function refuseClashes(options: ValuesOf<typeof OPTIONS>): void {
+function rejectConflictingOptions(options: ValuesOf<typeof OPTIONS>): void {
   const { events, write, list, answer, answers } = options;
-  const clash = [
+  const conflicting = [
     events !== undefined && '--events',
     write && '--write',
     list && '--list',
     (answer || answers) && '--answer',
   ].filter(Boolean);
-  if (clash.length < 2) return;
-  const what = `${clash.join(' and ')} do not go together`;
+  if (conflicting.length < 2) return;
+  const what = `${conflicting.join(' and ')} do not go together`;
   throw new UsageError({ what, todo: 'choose one of them' });
 }
 
-/** Which runs are asked about, and which have to pass first. */
-function heading(ui: Ui, { lab, sheet }: Asking): void {
+/** Prints the runs that the questions are about, and the scenarios that must pass first. */
+function printHeading(ui: Ui, { lab, sheet }: Quiz): void {
   ui.out(ui.style.colours.bold(`${lab.title}: what happened in your runs?`));
   for (const { scenario, seed, verdict, title } of sheet.runs) {
     if (verdict === 'passed')
@@ -144,85 +147,87 @@ function heading(ui: Ui, { lab, sheet }: Asking): void {
   ui.out('');
 }
 
-const MARK = { right: '✓', wrong: '✗', open: ' ', outdated: ' ' } as const;
+const VERDICT_MARKS = { right: '✓', wrong: '✗', open: ' ', outdated: ' ' } as const;
 
-/** All questions, with what became of them; facts only of those that are answered. */
-function list(ui: Ui, asking: Asking, answers: Answers): number {
-  heading(ui, asking);
-  const { sheet } = asking;
-  const judged = judge(sheet, answers);
+/** Prints all questions with their verdicts. A fact is shown only once it has been answered. */
+function list(ui: Ui, quiz: Quiz, answers: Answers): number {
+  printHeading(ui, quiz);
+  const { sheet } = quiz;
+  const results = judge(sheet, answers);
   for (const [i, question] of sheet.questions.entries()) {
-    const result = judged[i] as AnsweredQuestion;
-    ui.out(...questionLines(shortName(i), question, ui));
-    ui.out(...resultLines(ui, asking, question, result), '');
+    const result = results[i] as AnsweredQuestion;
+    ui.out(...questionLines(questionLabel(i), question, ui));
+    ui.out(...resultLines(ui, quiz, question, result), '');
   }
-  return finish(ui, asking, answers);
+  return printScore(ui, quiz, answers);
 }
 
 function resultLines(
   ui: Ui,
-  { lab }: Asking,
+  { lab }: Quiz,
   { fact, look }: Question,
   { verdict, answer = '', tries: count }: AnsweredQuestion,
 ): string[] {
-  const command = labelled('look', lookCommand(ui, lab, look), ui);
+  const command = labelled('look', eventsCommand(ui, lab, look), ui);
   if (verdict === 'right') {
-    const words = indent(`${ui.style.colours.green(MARK.right)} ${answer}, ${tries(count)}`);
-    return [words, ...labelled('fact', fact, ui), ...command];
+    const line = indent(
+      `${ui.style.colours.green(VERDICT_MARKS.right)} ${answer}, ${formatTries(count)}`,
+    );
+    return [line, ...labelled('fact', fact, ui), ...command];
   }
   if (verdict === 'outdated')
     return [indent('answered for an earlier version of the code: asked again'), ...command];
   if (verdict === 'open') return command;
   return [
     indent(
-      `${ui.style.colours.red(MARK.wrong)} not ${answer}${count > 1 ? `, ${tries(count)}` : ''}`,
+      `${ui.style.colours.red(VERDICT_MARKS.wrong)} not ${answer}${count > 1 ? `, ${formatTries(count)}` : ''}`,
     ),
     ...command,
   ];
 }
 
-/** `--answer q1=b`: all are understood before any is taken. */
-function answerAll(ui: Ui, asking: Asking, before: Answers, wanted: readonly string[]): number {
-  const given = wanted.map((text) => parseAnswer(text, asking.sheet.questions));
+/** Handles `--answer q1=b`. All answers are validated before any is saved. */
+function answerAll(ui: Ui, quiz: Quiz, before: Answers, answerArgs: readonly string[]): number {
+  const parsed = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
   let answers = before;
-  for (const { question, answer } of given) {
-    answers = saveTry(asking.folder, asking.lab.slug, question, answer);
-    tell(ui, asking, answers, question);
+  for (const { question, answer } of parsed) {
+    answers = saveTry(quiz.folder, quiz.lab.slug, question, answer);
+    printResult(ui, quiz, answers, question);
   }
   ui.out('');
-  return finish(ui, asking, answers);
+  return printScore(ui, quiz, answers);
 }
 
-function tell(ui: Ui, asking: Asking, answers: Answers, question: Question): void {
-  const index = asking.sheet.questions.indexOf(question);
-  const result = judge(asking.sheet, answers)[index] as AnsweredQuestion;
-  const [first = '', ...rest] = resultLines(ui, asking, question, result);
-  ui.out(`${shortName(index).padEnd(5)}${first.trimStart()}`, ...rest);
+function printResult(ui: Ui, quiz: Quiz, answers: Answers, question: Question): void {
+  const index = quiz.sheet.questions.indexOf(question);
+  const result = judge(quiz.sheet, answers)[index] as AnsweredQuestion;
+  const [first = '', ...rest] = resultLines(ui, quiz, question, result);
+  ui.out(`${questionLabel(index).padEnd(5)}${first.trimStart()}`, ...rest);
 }
 
-/** One after the other; each answer is saved at once. */
-async function askAll(ui: Ui, asking: Asking, before: Answers): Promise<number> {
-  heading(ui, asking);
+/** Asks the open questions in turn, and saves each answer immediately. */
+async function askAll(ui: Ui, quiz: Quiz, before: Answers): Promise<number> {
+  printHeading(ui, quiz);
   let answers = before;
-  for (const [i, question] of asking.sheet.questions.entries()) {
-    const { verdict } = judge(asking.sheet, answers)[i] as AnsweredQuestion;
+  for (const [i, question] of quiz.sheet.questions.entries()) {
+    const { verdict } = judge(quiz.sheet, answers)[i] as AnsweredQuestion;
     if (verdict === 'right') continue;
-    ui.out(...questionLines(shortName(i), question, ui));
-    ui.out(...labelled('look', lookCommand(ui, asking.lab, question.look), ui));
+    ui.out(...questionLines(questionLabel(i), question, ui));
+    ui.out(...labelled('look', eventsCommand(ui, quiz.lab, question.look), ui));
     const answer = await ask(question);
     if (answer === undefined) break;
     if (answer === '') {
       ui.out('');
       continue;
     }
-    answers = saveTry(asking.folder, asking.lab.slug, question, answer);
-    tell(ui, asking, answers, question);
+    answers = saveTry(quiz.folder, quiz.lab.slug, question, answer);
+    printResult(ui, quiz, answers, question);
     ui.out('');
   }
-  return finish(ui, asking, answers);
+  return printScore(ui, quiz, answers);
 }
 
-/** '' to leave it open; undefined when the student has had enough. */
+/** Returns '' if the student skips the question, and undefined if they quit. */
 async function ask(question: Question): Promise<string | undefined> {
   const { default: enquirer } = await import('enquirer');
   try {
@@ -238,12 +243,12 @@ async function ask(question: Question): Promise<string | undefined> {
   }
 }
 
-/** The points so far, kept with the progress. */
-function finish(ui: Ui, { lab, root, folder, sheet }: Asking, answers: Answers): number {
-  const judged = judge(sheet, answers);
-  const right = judged.filter(({ verdict }) => verdict === 'right');
+/** Prints the score, saves it with the progress, and returns the exit code. */
+function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: Answers): number {
+  const results = judge(sheet, answers);
+  const right = results.filter(({ verdict }) => verdict === 'right');
   const first = right.filter((question) => question.tries === 1);
-  const asked = judged.length;
+  const asked = results.length;
   changeState(root, (state) => {
     labState(state, lab.slug).explain = { asked, right: right.length, first: first.length };
   });
@@ -258,14 +263,14 @@ function finish(ui: Ui, { lab, root, folder, sheet }: Asking, answers: Answers):
   return isDone ? 0 : 1;
 }
 
-/** About our solution: with all answers. */
-function showKey(ui: Ui, asking: Asking): number {
-  heading(ui, asking);
-  for (const [i, question] of asking.sheet.questions.entries()) {
+/** Prints the questions about the reference solution with their answers. */
+function printAnswerKey(ui: Ui, quiz: Quiz): number {
+  printHeading(ui, quiz);
+  for (const [i, question] of quiz.sheet.questions.entries()) {
     const { answers, fact, look } = question;
-    ui.out(...questionLines(shortName(i), question, ui));
+    ui.out(...questionLines(questionLabel(i), question, ui));
     ui.out(...labelled('answer', answers.join(' or '), ui), ...labelled('fact', fact, ui));
-    ui.out(...labelled('look', `${lookCommand(ui, asking.lab, look)} --solution`, ui), '');
+    ui.out(...labelled('look', `${eventsCommand(ui, quiz.lab, look)} --solution`, ui), '');
   }
   return 0;
 }

@@ -1,11 +1,11 @@
 /** `lab export <folder>`: the course as students get it. */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { studentFiles } from '../../grader/authoring/students.ts';
+import { studentFiles } from '../../grader/authoring/export.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { requireWholeCourse } from '../workspace/root.ts';
+import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { shown } from '../workspace/workspace.ts';
 
@@ -23,7 +23,7 @@ export const command = defineCommand({
     },
   },
   async run(ui, { folder, ...options }) {
-    requireWholeCourse('lab export');
+    requireInstructorCopy('lab export');
     const target = resolve(folder);
     if (existsSync(target) && readdirSync(target).some((name) => name !== '.git')) {
       const what = `${JSON.stringify(folder)} is not empty`;
@@ -48,12 +48,12 @@ export const command = defineCommand({
       `${labs.length} labs, ${files.size} files: ${shown(target)}`,
       `  then     cd ${shown(target)} && git init && npm ci && npx lab`,
     );
-    const builtOn = new Set(all.slice(0, labs.length).flatMap(({ uses = [] }) => uses));
-    const without = [...builtOn].filter((slug) => !references.includes(slug));
-    if (without.length > 0)
+    const usedLabs = new Set(all.slice(0, labs.length).flatMap(({ uses = [] }) => uses));
+    const withoutReference = [...usedLabs].filter((slug) => !references.includes(slug));
+    if (withoutReference.length > 0)
       ui.out(
-        `  note     labs that are built on ${without.join(', ')} need a student’s own;`,
-        `           with --keep-reference ${without.join(',')}, ours can stand in`,
+        `  note     labs that are built on ${withoutReference.join(', ')} need a student’s own;`,
+        `           with --keep-reference ${withoutReference.join(',')}, ours can stand in`,
       );
     return 0;
   },

@@ -1,4 +1,4 @@
-/** `lab grade <path…>`: the submissions of a course, unattended. */
+/** `lab grade <path…>`: grades submissions for a course, without any interaction. */
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -24,7 +24,7 @@ import {
 } from '../class/options.ts';
 import { type Submission, submissionsIn } from '../class/submissions.ts';
 import { defineCommand, type ValuesOf } from '../command.ts';
-import { gradeAloud, leftOutLines, showOutcome } from '../grading/grading.ts';
+import { gradeAndPrint, leftOutLines, showOutcome } from '../grading/print.ts';
 import { JOBS, JSON_REPORT } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -61,7 +61,7 @@ const OPTIONS = {
   jobs: JOBS,
 } as const;
 
-type GradeOptions = ValuesOf<typeof OPTIONS>;
+type GradeArgs = ValuesOf<typeof OPTIONS>;
 
 export const command = defineCommand({
   summary: 'grade submissions for a course',
@@ -80,17 +80,17 @@ export const command = defineCommand({
     const labs = submissions.map((submission) => submission.lab);
     if (!silent) ui.err(...(await isolationLines(isolation, labs)));
     const reports: Report[] = [];
-    const guard = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
-    if (guard && !silent) ui.out(...guarded([], guard).slice(0, 1));
+    const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
+    if (stopToken && !silent) ui.out(...guarded([], stopToken).slice(0, 1));
     for (const submission of submissions) {
-      if (!silent && submissions.length > 1) ui.out(...headOf(submission, reports.length > 0));
+      if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
       const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
       if (!silent) showOutcome(ui, report);
       reports.push(report);
     }
-    if (guard && !silent) ui.out(...guarded([], guard).slice(1));
+    if (stopToken && !silent) ui.out(...guarded([], stopToken).slice(1));
     const about = aboutOf(ui, options, submissions);
-    if (guard && !silent) ui.out(...annotations(reports, about));
+    if (stopToken && !silent) ui.out(...annotations(reports, about));
     if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
     writeReports(ui, targets, reports, about);
     const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
@@ -98,16 +98,19 @@ export const command = defineCommand({
   },
 });
 
-/** Codes of the system for a place where nobody could write; a full disk is the machine's trouble. */
-const WRONG_PLACE = /^(EACCES|EPERM|EROFS|EISDIR|ENOTDIR|ENOENT|ENAMETOOLONG|ELOOP)$/;
+/**
+ * Error codes that mean the user chose a bad path. Others, such as a full disk, are the machine's
+ * fault.
+ */
+const BAD_PATH_CODES = /^(EACCES|EPERM|EROFS|EISDIR|ENOTDIR|ENOENT|ENAMETOOLONG|ELOOP)$/;
 
 /**
- * Writes all reports that can be written, and tells of the others afterwards.
- * @throws {UsageError} when another place, or a fact in the environment, would help
+ * Writes every report that can be written, and then throws for the others.
+ * @throws {UsageError} if another path or an environment variable would help
  */
 function writeReports(
   ui: Ui,
-  targets: readonly Target[],
+  targets: readonly ReportTarget[],
   reports: readonly Report[],
   about: About,
 ): void {
@@ -121,20 +124,22 @@ function writeReports(
     }
   });
   if (failed.length === 0) return;
-  const isFact = ({ error }: (typeof failed)[number]) => error instanceof MissingFact;
+  const isMissingFact = ({ error }: (typeof failed)[number]) => error instanceof MissingFact;
   const isUsage = failed.every(
-    (one) => isFact(one) || WRONG_PLACE.test(String((one.error.cause as { code?: string })?.code)),
+    (failure) =>
+      isMissingFact(failure) ||
+      BAD_PATH_CODES.test(String((failure.error.cause as { code?: string })?.code)),
   );
   const what = failed.map(({ format, error }) => `--report ${format.name}: ${error.message}`);
   if (!isUsage) throw new Error(what.join('; '));
-  const todo = failed.every(isFact)
+  const todo = failed.every(isMissingFact)
     ? 'set them, or choose another format'
     : 'give another file: --report <format=file>';
   throw new UsageError({ what: what.join('\n'), todo });
 }
 
-interface Circumstances {
-  readonly options: GradeOptions;
+interface GradingSettings {
+  readonly options: GradeArgs;
   readonly seeds: SeedChoice;
   readonly detail: Detail;
   readonly isolation: Isolation;
@@ -144,7 +149,7 @@ interface Circumstances {
 async function gradeOne(
   ui: Ui,
   { lab, folder }: Submission,
-  { options, seeds, detail, isolation, silent }: Circumstances,
+  { options, seeds, detail, isolation, silent }: GradingSettings,
 ): Promise<Report> {
   const references = referencesOf(lab, options.withReference);
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
@@ -152,18 +157,18 @@ async function gradeOne(
     const { folder, uses, problems, leftOut } = taken;
     if (!silent) ui.err(...leftOutLines(leftOut));
     if (problems.length > 0) return Promise.resolve(problemReport(lab, problems));
-    const ignored = changedGiven(lab, folder);
+    const ignored = changedGivenFiles(lab, folder);
     if (!silent && ignored.length > 0) {
       ui.err(`Changes in ${ignored.join(', ')} do not count: the lab provides these files.`);
     }
     const request = { submission: folder, seeds, uses, isolation, ...jobs };
-    return gradeAloud(ui, lab, request, { silent, detail });
+    return gradeAndPrint(ui, lab, request, { silent, detail });
   });
   return withDetail(report, detail);
 }
 
-/** Given files that the submission has changed; ours are used. */
-function changedGiven({ slug, given }: Lab, folder: string): readonly string[] {
+/** The given files that the submission has changed. The grader uses its own copies instead. */
+function changedGivenFiles({ slug, given }: Lab, folder: string): readonly string[] {
   const text = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : undefined);
   return given.filter((name) => {
     const own = text(join(folder, name));
@@ -171,29 +176,29 @@ function changedGiven({ slug, given }: Lab, folder: string): readonly string[] {
   });
 }
 
-const headOf = ({ lab, folder }: Submission, isLater: boolean) => [
+const headingOf = ({ lab, folder }: Submission, isLater: boolean) => [
   ...(isLater ? [''] : []),
   `== ${lab.title} (${plainLine(shown(folder))})`,
 ];
 
-interface Target {
+interface ReportTarget {
   readonly format: Format;
   readonly file: string;
 }
 
-/** `junit` or `junit=build/tests.xml`, checked before the long work begins. */
-function targetsOf(wishes: readonly string[]): Target[] {
-  return wishes.map((wish) => {
-    const [name = '', ...rest] = wish.split('=');
-    const format = formats.find((known) => known.name === name);
+/** Parses `junit` or `junit=build/tests.xml`, so that mistakes are found before grading starts. */
+function targetsOf(specs: readonly string[]): ReportTarget[] {
+  return specs.map((spec) => {
+    const [name = '', ...rest] = spec.split('=');
+    const format = formats.find((candidate) => candidate.name === name);
     if (format) return { format, file: resolve(rest.join('=') || format.file) };
     const what = `there is no format ${JSON.stringify(name)}`;
-    const allowed = formats.map((known) => known.name);
+    const allowed = formats.map((candidate) => candidate.name);
     throw new UsageError({ what, value: name, allowed, todo: '--report <format[=file]>' });
   });
 }
 
-function aboutOf(ui: Ui, options: GradeOptions, submissions: readonly Submission[]): About {
+function aboutOf(ui: Ui, options: GradeArgs, submissions: readonly Submission[]): About {
   const { env } = process;
   const [only] = submissions.length === 1 ? submissions : [];
   return {

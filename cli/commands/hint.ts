@@ -1,4 +1,4 @@
-/** `lab hint [lab] [scenario] [stage]`: on the rule that broke, then a nudge, and last a concrete step. */
+/** `lab hint [lab] [scenario] [stage]`: a hint on the broken rule, then ever more concrete ones. */
 import { defineCommand } from '../command.ts';
 import { showHint } from '../grading/show-hint.ts';
 import { labOrLast } from '../workspace/select.ts';
@@ -15,8 +15,8 @@ export const command = defineCommand({
   },
   async run(ui, { lab: first, scenario: second, stage: third }) {
     // `lab hint B2` means the lab that was worked on last.
-    const given = [first, second, third];
-    const [slug, id, stage] = isScenario(given[0]) ? [undefined, ...given] : given;
+    const args = [first, second, third];
+    const [slug, id, stage] = isScenario(args[0]) ? [undefined, ...args] : args;
     const root = findWorkspace();
     const lab = await labOrLast(root, slug).load();
     showHint(ui, root, lab, { scenario: id, stage });

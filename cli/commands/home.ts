@@ -1,13 +1,18 @@
-/** `lab` alone: the syllabus, of which one can be begun or looked at. */
+/** `lab` without arguments: shows the syllabus, and lets the user start a lab or see its status. */
 import { defineCommand } from '../command.ts';
-import { progressOf, rows, SLUG_COLUMNS, syllabusLines } from '../workspace/syllabus.ts';
+import {
+  formatProgress,
+  SLUG_COLUMNS,
+  syllabusLines,
+  syllabusRows,
+} from '../workspace/syllabus.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 import { command as start } from './start.ts';
 import { command as status } from './status.ts';
 
 export const command = defineCommand({
   async run(ui) {
-    const all = await rows(findWorkspace());
+    const all = await syllabusRows(findWorkspace());
     if (!ui.interactive) {
       ui.out(...syllabusLines(all, ui), '', `${ui.command} start <lab>   ${ui.command} --help`);
       return 0;
@@ -15,7 +20,7 @@ export const command = defineCommand({
     const { default: enquirer } = await import('enquirer');
     const choices = all.map((row) => ({
       name: row.slug,
-      message: `${row.slug.padEnd(SLUG_COLUMNS)}${row.title}  (${progressOf(row)})`,
+      message: `${row.slug.padEnd(SLUG_COLUMNS)}${row.title}  (${formatProgress(row)})`,
     }));
     const question = { type: 'select', name: 'lab', message: 'Which lab?', choices };
     const answer = await enquirer.prompt<{ lab: string }>(question).catch(() => undefined);

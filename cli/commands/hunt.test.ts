@@ -12,7 +12,7 @@ import { command } from './hunt.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const before = process.cwd();
+const originalCwd = process.cwd();
 const root = mkdtempSync(join(tmpdir(), 'faultlab-'));
 const folder = join(root, 'work', 'raft');
 
@@ -24,7 +24,7 @@ beforeAll(() => {
 });
 
 afterAll(() => {
-  process.chdir(before);
+  process.chdir(originalCwd);
   rmSync(root, { recursive: true });
 });
 
@@ -52,9 +52,9 @@ test('a hunt that finds nothing in its time says how far it has looked', async (
   expect(text).toMatch(/Nothing found in [\d,]+ seeds?, .* of virtual time, in \d s/);
 });
 
-test('what a hunt finds is explained, shrunk, and kept for the next save', async () => {
-  const bug = mutants.find(({ name }) => name === 'no-up-to-date-check');
-  for (const { file, find, replace } of bug?.edit ?? []) {
+test('a failure is explained, shrunk, and saved for watch mode', async () => {
+  const mutant = mutants.find(({ name }) => name === 'no-up-to-date-check');
+  for (const { file, find, replace } of mutant?.edit ?? []) {
     const path = join(folder, file);
     writeFileSync(
       path,
@@ -67,29 +67,29 @@ test('what a hunt finds is explained, shrunk, and kept for the next save', async
   expect(text).toMatch(/Replay +lab replay raft H1 --seed \d+/);
   const file = join('.lab', 'failures', 'raft-H1.json');
   expect(text).toContain(`Kept in ${file}`);
-  const kept = JSON.parse(readFileSync(file, 'utf8'));
+  const saved = JSON.parse(readFileSync(file, 'utf8'));
   expect(readState(root).labs.raft?.failing).toEqual({
-    H1: { seed: kept.seed, ruleId: kept.ruleId },
+    H1: { seed: saved.seed, ruleId: saved.ruleId },
   });
 });
 
-test('what cannot be hunted in is refused with what can', async () => {
+test('an invalid hunt is rejected with a suggestion', async () => {
   await expect(run('raft', ['H99'], {})).rejects.toThrow(/no hunt "H99".*\n.*H1, H2/s);
   await expect(run('raft', [], {})).rejects.toThrow(/not done yet.*lab hunt raft H1/s);
   await expect(run('postgres-lag', [], {})).rejects.toThrow(/real servers.*lab test/s);
 });
 
-test('all hunts get about as many events, whatever a seed of each takes', () => {
+test('all hunts get about the same number of events, however long their runs are', () => {
   const [light, heavy] = ['H1', 'H2'].map((id) => ({ ...scenarioOf({ run: () => {} }), id }));
   if (light === undefined || heavy === undefined) throw new Error('no hunts');
   const turns = turnsOf([light, { ...heavy, sweep: ['write'] }], 7);
-  const seen: string[] = [];
+  const batches: string[] = [];
   for (let i = 0, events = 0; i < 14; i++) {
     const { scenario, seeds } = turns.next(events).value;
     events = scenario === light ? 100 : 500;
-    seen.push(`${scenario.id}:${seeds[0]}`);
+    batches.push(`${scenario.id}:${seeds[0]}`);
   }
-  expect(seen.slice(0, 8)).toEqual([
+  expect(batches.slice(0, 8)).toEqual([
     'H1:7',
     'H2:7',
     'H1:17',

@@ -1,12 +1,12 @@
 /** `lab hunt [lab] [hunts]`: random runs beyond those of `lab test`, until one fails or the time is over. */
-import { type Hunted, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
+import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
 import { findScenario, huntsOf, pointsOfPart, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { failureLines, problemLines } from '../../grader/report/terminal.ts';
 import { plural } from '../../grader/results/text.ts';
 import { defineCommand } from '../command.ts';
 import { JOBS, WITH_REFERENCE } from '../options.ts';
-import { keepSchedule } from '../runs/schedules.ts';
+import { saveSchedule } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { StatusLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -16,13 +16,13 @@ import {
   referencesOf,
   rememberedReferences,
   requireSimulation,
-  split,
+  splitList,
 } from '../workspace/select.ts';
 import { changeState, labState, readState, recordFailures } from '../workspace/state.ts';
 import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
 
-/** So that a hunt that is begun again looks elsewhere. */
-const anySeed = () => 1 + Math.floor(Math.random() * 1_000_000) * 1000;
+/** A random first seed makes each new hunt cover different runs. */
+const randomFirstSeed = () => 1 + Math.floor(Math.random() * 1_000_000) * 1000;
 
 export const command = defineCommand({
   summary: 'try random runs beyond those of lab test, until one fails',
@@ -46,20 +46,25 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, which, ...options }) {
     const root = findWorkspace();
-    const any = await labOrLast(root, slug).load();
-    const lab = requireSimulation(any, () => {
-      const what = `${any.slug} runs on real servers, where no second is simulated in a millisecond`;
-      return new UsageError({ what, todo: `lab test ${any.slug} --seeds 20` });
+    const anyLab = await labOrLast(root, slug).load();
+    const lab = requireSimulation(anyLab, () => {
+      const what = `${anyLab.slug} runs on real servers, where no second is simulated in a millisecond`;
+      return new UsageError({ what, todo: `lab test ${anyLab.slug} --seeds 20` });
     });
-    const { solution: isOurs = false, seed: firstSeed = anySeed(), jobs } = options;
-    const submission = isOurs ? requireSolution(lab.slug) : startedFolder(root, lab);
-    const uses = isOurs
+    const { solution: isReference = false, seed: firstSeed = randomFirstSeed(), jobs } = options;
+    const submission = isReference ? requireSolution(lab.slug) : startedFolder(root, lab);
+    const uses = isReference
       ? referencesOf(lab)
       : rememberedReferences(root, lab, options.withReference);
     const hunts =
-      which.length > 0 ? chosen(lab, which) : isOurs ? huntsOf(lab) : readyFor(root, lab);
+      which.length > 0
+        ? selectHunts(lab, which)
+        : isReference
+          ? huntsOf(lab)
+          : readyHunts(root, lab);
     const ids = hunts.map(({ id }) => id).join(' ');
-    const howLong = options.for === undefined ? 'until Ctrl-C' : `for ${timeOf(options.for)}`;
+    const howLong =
+      options.for === undefined ? 'until Ctrl-C' : `for ${formatDuration(options.for)}`;
     ui.out(`Hunting in ${shown(submission)} ${howLong}, from seed ${firstSeed} on: ${ids}`);
 
     const controller = new AbortController();
@@ -67,9 +72,9 @@ export const command = defineCommand({
     process.once('SIGINT', stop);
     const status = new StatusLine();
     const startedMs = performance.now();
-    const { for: forS = Number.POSITIVE_INFINITY } = options;
-    const isOver = () => performance.now() - startedMs >= forS * 1000;
-    const found = await hunt({
+    const { for: durationSeconds = Number.POSITIVE_INFINITY } = options;
+    const isOver = () => performance.now() - startedMs >= durationSeconds * 1000;
+    const outcome = await hunt({
       lab,
       hunts,
       submission,
@@ -79,56 +84,62 @@ export const command = defineCommand({
       signal: controller.signal,
       jobs,
       onProgress: (progress) =>
-        status.show(() => `${words(progress, startedMs)}  ${progress.doing}`),
+        status.show(() => `${formatProgress(progress, startedMs)}  ${progress.activity}`),
     }).finally(() => {
       status.clear();
       process.off('SIGINT', stop);
     });
-    return tell(ui, { root, lab, found, startedMs, isOurs });
+    return printOutcome(ui, { root, lab, outcome, startedMs, isReference });
   },
 });
 
-interface Outcome {
+interface HuntReport {
   readonly root: string;
   readonly lab: SimulatedLab;
-  readonly found: Hunted;
+  readonly outcome: HuntOutcome;
   readonly startedMs: number;
-  readonly isOurs: boolean;
+  readonly isReference: boolean;
 }
 
-function tell(ui: Ui, { root, lab, found, startedMs, isOurs }: Outcome): number {
+function printOutcome(
+  ui: Ui,
+  { root, lab, outcome: found, startedMs, isReference: isOurs }: HuntReport,
+): number {
   if (found.type === 'unusable') {
     ui.out(...problemLines(found.problems, ui.style));
     return 1;
   }
   const { undecided } = found.progress;
-  const doubts = undecided === 0 ? '' : `; ${plural(undecided, 'run')} could not be judged`;
-  const sum = `${words(found.progress, startedMs)}${doubts}`;
+  const undecidedNote = undecided === 0 ? '' : `; ${plural(undecided, 'run')} could not be judged`;
+  const summary = `${formatProgress(found.progress, startedMs)}${undecidedNote}`;
   if (found.type === 'nothing') {
     const { lost } = found;
     if (lost !== undefined) {
-      const again = `${ui.command} hunt ${lab.slug} ${lost.scenario} --seed ${lost.seed}`;
-      ui.out(`A failure was being shrunk. To find it again: ${again}`);
+      const huntCommand = `${ui.command} hunt ${lab.slug} ${lost.scenario} --seed ${lost.seed}`;
+      ui.out(`A failure was being shrunk. To find it again: ${huntCommand}`);
       return 1;
     }
-    ui.out(`Nothing found in ${sum}.`, 'That is no proof, but each further hunt looks elsewhere.');
-    // Then it is the machine, or the grader, that is at fault.
+    ui.out(
+      `Nothing found in ${summary}.`,
+      'That is no proof, but each further hunt looks elsewhere.',
+    );
+    // If most runs are undecided, the machine or the grader is at fault.
     return 2 * undecided > found.progress.seeds ? 3 : 0;
   }
   const { result } = found;
   const style = isOurs ? { ...ui.style, replayArguments: '--solution' } : ui.style;
-  ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${sum}.`);
+  ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
   if (isOurs) return 1;
-  const file = keepSchedule(root, lab.slug, result);
+  const file = saveSchedule(root, lab.slug, result);
   changeState(root, (state) => recordFailures(labState(state, lab.slug), [result]));
   if (file !== undefined)
     ui.out(`Kept in ${shown(file)}: lab test --watch runs it first, on each save.`);
   return 1;
 }
 
-function chosen(lab: SimulatedLab, which: readonly string[]): Scenario[] {
+function selectHunts(lab: SimulatedLab, which: readonly string[]): Scenario[] {
   const allowed = huntsOf(lab).map(({ id }) => id);
-  return which.flatMap(split).flatMap((word) => {
+  return which.flatMap(splitList).flatMap((word) => {
     const id = word.toUpperCase();
     const scenario = findScenario(lab, id);
     if (scenario !== undefined) return [scenario];
@@ -137,8 +148,8 @@ function chosen(lab: SimulatedLab, which: readonly string[]): Scenario[] {
   });
 }
 
-/** The hunts that expect nothing of parts which are not done yet. */
-function readyFor(root: string, lab: SimulatedLab): Scenario[] {
+/** The hunts whose required parts the student has completed. */
+function readyHunts(root: string, lab: SimulatedLab): Scenario[] {
   const { parts = {} } = readState(root).labs[lab.slug]?.best ?? {};
   const isDone = (id: string) =>
     lab.parts.every((part) => part.id !== id || (parts[id] ?? 0) >= pointsOfPart(part));
@@ -151,15 +162,15 @@ function readyFor(root: string, lab: SimulatedLab): Scenario[] {
   throw new UsageError({ what, todo });
 }
 
-/** `1,240 seeds, 3 h 12 min of virtual time, in 42 s`. */
-function words({ seeds, virtualMs }: HuntProgress, startedMs: number): string {
-  const tookS = (performance.now() - startedMs) / 1000;
-  return `${seeds.toLocaleString('en')} seeds, ${timeOf(virtualMs / 1000)} of virtual time, in ${timeOf(tookS)}`;
+/** For example `1,240 seeds, 3 h 12 min of virtual time, in 42 s`. */
+function formatProgress({ seeds, virtualMs }: HuntProgress, startedMs: number): string {
+  const elapsedSeconds = (performance.now() - startedMs) / 1000;
+  return `${seeds.toLocaleString('en')} seeds, ${formatDuration(virtualMs / 1000)} of virtual time, in ${formatDuration(elapsedSeconds)}`;
 }
 
-function timeOf(seconds: number): string {
-  const whole = Math.round(seconds);
-  const [h, min, s] = [Math.floor(whole / 3600), Math.floor(whole / 60) % 60, whole % 60];
+function formatDuration(seconds: number): string {
+  const rounded = Math.round(seconds);
+  const [h, min, s] = [Math.floor(rounded / 3600), Math.floor(rounded / 60) % 60, rounded % 60];
   if (h > 0) return min > 0 ? `${h} h ${min} min` : `${h} h`;
   if (min > 0) return s > 0 && min < 10 ? `${min} min ${s} s` : `${min} min`;
   return `${s} s`;

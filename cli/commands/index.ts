@@ -1,6 +1,6 @@
 /**
- * All commands, in the order of `lab --help`. A new one is a file in this folder, and a line here: its name,
- * and how to load it.
+ * All commands, in the order of `lab --help`. To add one, put a file in this folder and a line
+ * here.
  */
 import type { AnyCommand } from '../command.ts';
 

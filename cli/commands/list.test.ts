@@ -7,7 +7,7 @@ import type { Ui } from '../terminal/ui.ts';
 import { readState, type State } from '../workspace/state.ts';
 import { command as list } from './list.ts';
 
-const before = process.cwd();
+const originalCwd = process.cwd();
 const ui: Ui = {
   out: () => {},
   err: () => {},
@@ -16,46 +16,46 @@ const ui: Ui = {
   command: 'lab',
 };
 const best = { lab: 5, parts: { A: 5 }, scenarios: { A1: 5 } };
-const reached: State = { version: 1, last: 'raft', labs: { raft: { best, hints: {} } } };
-const text = `${JSON.stringify(reached, null, 2)}\n`;
+const progress: State = { version: 1, last: 'raft', labs: { raft: { best, hints: {} } } };
+const text = `${JSON.stringify(progress, null, 2)}\n`;
 
 let root: string;
-let told = '';
+let stderr = '';
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-progress-'));
   writeFileSync(join(root, 'package.json'), '{"name": "faultlab"}');
   process.chdir(root);
-  told = '';
-  vi.spyOn(process.stderr, 'write').mockImplementation((words) => {
-    told += words;
+  stderr = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((message) => {
+    stderr += message;
     return true;
   });
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  process.chdir(before);
+  process.chdir(originalCwd);
   rmSync(root, { recursive: true });
 });
 
 it.each([
   ['as it was exported', Buffer.from(text)],
-  ['with the lines of Windows', Buffer.from(text.replaceAll('\n', '\r\n'))],
+  ['with Windows line endings', Buffer.from(text.replaceAll('\n', '\r\n'))],
   ['saved as UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
-])('progress %s arrives whole, and can be exported again', async (_, bytes) => {
+])('progress %s is imported without loss, and can be exported again', async (_, bytes) => {
   writeFileSync('in.json', bytes);
   expect(await list.run(ui, { import: 'in.json' })).toBe(0);
-  expect(readState(root)).toEqual(reached);
+  expect(readState(root)).toEqual(progress);
   expect(await list.run(ui, { export: join('new', 'out.json') })).toBe(0);
-  expect(JSON.parse(readFileSync(join('new', 'out.json'), 'utf8'))).toEqual(reached);
+  expect(JSON.parse(readFileSync(join('new', 'out.json'), 'utf8'))).toEqual(progress);
   await expect(list.run(ui, { export: join('new', 'out.json') })).rejects.toThrow('already exists');
-  expect(told).toBe('');
+  expect(stderr).toBe('');
 });
 
-it('damage is named, and the rest is imported', async () => {
+it('damage is reported, and the rest is imported', async () => {
   writeFileSync('in.json', text.replace('"lab": 5', '"lab": -5'));
   await list.run(ui, { import: 'in.json' });
-  expect(told).toContain('in.json is damaged; what is whole in it counts');
-  expect(told).toContain('labs.raft.best.lab is -5; allowed: a whole number from 0 on');
+  expect(stderr).toContain('in.json is damaged; what is whole in it counts');
+  expect(stderr).toContain('labs.raft.best.lab is -5; allowed: a whole number from 0 on');
   expect(readState(root).labs.raft?.best).toEqual({ ...best, lab: 0 });
 });
 
@@ -63,8 +63,8 @@ it.each([
   ['package.json', 'holds no progress: version is missing; allowed: 1'],
   ['later.json', 'has version 2; this lab reads version 1'],
   ['nowhere.json', 'cannot be read: ENOENT'],
-])('%s is refused, and nothing is written', async (file, words) => {
+])('%s is refused, and nothing is written', async (file, message) => {
   writeFileSync('later.json', '{"version": 2, "labs": {}}');
-  await expect(list.run(ui, { import: file })).rejects.toThrow(words);
+  await expect(list.run(ui, { import: file })).rejects.toThrow(message);
   expect(existsSync('.lab')).toBe(false);
 });

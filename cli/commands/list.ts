@@ -1,9 +1,9 @@
-/** `lab list`: the syllabus with your progress, to read, to share or to take along. */
+/** `lab list`: shows the syllabus with your progress, and exports or imports that progress. */
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { exportProgress, importProgress } from '../workspace/progress-file.ts';
 import { readState } from '../workspace/state.ts';
-import { markdownTable, rows, syllabusLines } from '../workspace/syllabus.ts';
+import { markdownTable, syllabusLines, syllabusRows } from '../workspace/syllabus.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -16,17 +16,17 @@ export const command = defineCommand({
     import: { type: 'text', value: 'file', help: 'add progress from another machine' },
   },
   async run(ui, options) {
-    const wishes = Object.keys(options).map((name) => `--${name}`);
-    if (wishes.length > 1) {
-      const what = `${wishes.join(' and ')} do not go together`;
+    const flags = Object.keys(options).map((name) => `--${name}`);
+    if (flags.length > 1) {
+      const what = `${flags.join(' and ')} do not go together`;
       throw new UsageError({ what, todo: 'choose one of them' });
     }
     const root = findWorkspace();
     if (options.export !== undefined) return exportProgress(ui, root, options.export);
     if (options.import !== undefined) return importProgress(ui, root, options.import);
     if (options.markdown) ui.out(...(await markdownTable(readState(root))));
-    else if (options.json) ui.out(JSON.stringify(await rows(root), null, 2));
-    else ui.out(...syllabusLines(await rows(root), ui));
+    else if (options.json) ui.out(JSON.stringify(await syllabusRows(root), null, 2));
+    else ui.out(...syllabusLines(await syllabusRows(root), ui));
     return 0;
   },
 });

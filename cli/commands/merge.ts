@@ -1,4 +1,4 @@
-/** `lab merge <folders…>`: the results of a class that was graded in parts, on several machines. */
+/** `lab merge <folders…>`: combines the results of a class that was graded in shards. */
 import { existsSync } from 'node:fs';
 import { type ResultLine, ResultLog, resultsFile } from '../../grader/course/results.ts';
 import { CLASS_OPTIONS, resultsAt, tellOutcome } from '../class/outcome.ts';

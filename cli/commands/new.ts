@@ -1,4 +1,4 @@
-/** `lab new <slug>`: the files of a new lab, which works at once. */
+/** `lab new <slug>`: creates a small working lab for its author to change. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { newLab } from '../../grader/authoring/new.ts';
@@ -6,15 +6,15 @@ import { course } from '../../grader/lab/catalog.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { writeTypeSettings } from '../workspace/editor.ts';
-import { ROOT, requireWholeCourse } from '../workspace/root.ts';
+import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
 import { findWorkspace, shown } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'make a new lab that works at once, for you to change',
   arguments: { slug: { type: 'required', help: 'its folder below labs/' } },
   async run(ui, { slug }) {
-    requireWholeCourse('lab new');
-    const home = findWorkspace();
+    requireInstructorCopy('lab new');
+    const workspace = findWorkspace();
     if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(slug) || slug.length > 30) {
       const what = `${JSON.stringify(slug)} cannot be the name of a lab`;
       throw new UsageError({
@@ -22,21 +22,21 @@ export const command = defineCommand({
         todo: 'give lower-case letters, digits and "-", such as two-phase',
       });
     }
-    const taken = ['labs', 'solutions']
-      .map((name) => join(home, name, slug))
+    const existingFolder = ['labs', 'solutions']
+      .map((name) => join(workspace, name, slug))
       .find((folder) => existsSync(folder));
-    if (taken || course.some((entry) => entry.slug === slug)) {
-      const what = `there is already a lab ${JSON.stringify(slug)}${taken ? ` (${shown(taken)})` : ''}`;
+    if (existingFolder || course.some((entry) => entry.slug === slug)) {
+      const what = `there is already a lab ${JSON.stringify(slug)}${existingFolder ? ` (${shown(existingFolder)})` : ''}`;
       throw new UsageError({ what, todo: 'choose another name' });
     }
-    const isInCourse = home === ROOT;
+    const isInCourse = workspace === ROOT;
     for (const [name, text] of newLab(slug, { isInCourse })) {
-      const file = join(home, name);
+      const file = join(workspace, name);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text, { flag: 'wx' });
       ui.out(`  new      ${shown(file)}`);
     }
-    if (!isInCourse) writeTypeSettings(home, ['labs', 'solutions']);
+    if (!isInCourse) writeTypeSettings(workspace, ['labs', 'solutions']);
     ui.out(
       `  then     ${ui.command} check ${slug}`,
       `  read     ${shown(join(ROOT, 'labs', 'AUTHORING.md'))}`,

@@ -6,10 +6,10 @@ import { readText } from '../../grader/os/files.ts';
 import { COURSE_OPTIONS, detailOf, seedsOf } from '../class/options.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { requireWholeCourse } from '../workspace/root.ts';
+import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab, referencesOf } from '../workspace/select.ts';
 
-/** One time for all entries: the same lab gives the same file. */
+/** A fixed modification time makes the zip file reproducible. */
 const ENTRY_TIME = '2026-01-01T00:00:00';
 const EXECUTABLE = ['setup.sh', 'run_autograder'];
 
@@ -27,7 +27,7 @@ export const command = defineCommand({
     detail: COURSE_OPTIONS.detail,
   },
   async run(ui, { platform, lab: slug, ...options }) {
-    requireWholeCourse('lab pack');
+    requireInstructorCopy('lab pack');
     if (platform !== 'gradescope') {
       const what = `lab cannot pack for ${JSON.stringify(platform)}`;
       const todo = 'give gradescope; files for other platforms are in docs/templates/';
@@ -38,7 +38,7 @@ export const command = defineCommand({
       throw new UsageError({ what: `${JSON.stringify(out)} already exists`, todo: 'give --out' });
     }
     const lab = await findLab(slug).load();
-    // Refuses now what `lab grade` would refuse there.
+    // Rejects now any seed set that `lab grade` would reject on the platform.
     seedsOf(options);
     const references = Object.keys(referencesOf(lab, options.withReference));
     const { seedSet } = options;

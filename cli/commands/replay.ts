@@ -1,21 +1,21 @@
-/** `lab replay <lab> <scenario> --seed S`: one run again, event by event. */
+/** `lab replay <lab> <scenario> --seed S`: repeats one run and prints its events. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { namesIn } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
-import { laneLines } from '../runs/lanes.ts';
-import { record, whereItDiffers } from '../runs/recording.ts';
 import {
   type ChosenRun,
   chooseRun,
   RUN_OPTIONS,
   type RunChoice,
   replayChosen,
-} from '../runs/runs.ts';
+} from '../runs/choose-run.ts';
+import { laneLines } from '../runs/lanes.ts';
+import { describeDifference, saveRecording } from '../runs/recording.ts';
 import { readSchedule } from '../runs/schedules.ts';
 import { stepThrough } from '../runs/steps.ts';
-import { chosenEvents, outcomeLines, traceLines } from '../runs/trace.ts';
+import { filterEvents, outcomeLines, traceLines } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
@@ -56,7 +56,7 @@ export const command = defineCommand({
     full: { type: 'flag', help: 'print every event' },
   },
   async run(ui, { lab: slug, scenario: id, ...options }) {
-    const run = await chosen(slug, id, options);
+    const run = await runFromArgs(slug, id, options);
     const names = namesIn(run.lab, run.scenario.nodes, run.options.seed);
     if (options.node !== undefined && !names.includes(options.node)) {
       const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${run.options.seed}`;
@@ -65,15 +65,16 @@ export const command = defineCommand({
     try {
       const replayed = await replayChosen(run);
       const { trace, result } = replayed;
-      if (options.step) await stepThrough(ui, chosenEvents(trace, options));
+      if (options.step) await stepThrough(ui, filterEvents(trace, options));
       else if (options.text)
-        ui.out(...laneLines(chosenEvents(trace, options), replayed.nodes, options));
+        ui.out(...laneLines(filterEvents(trace, options), replayed.nodes, options));
       else ui.out(...traceLines(trace, options));
       ui.out('', ...outcomeLines(replayed, ui));
       if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW);
       if (options.shrunk && run.shrunk === undefined)
         ui.out(result.verdict === 'passed' ? NOTHING_BROKEN : NOT_SMALLER);
-      if (options.mutant === undefined && options.solution !== true) compare(ui, run, trace);
+      if (options.mutant === undefined && options.solution !== true)
+        compareWithLastReplay(ui, run, trace);
       return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;
     } catch (error) {
       if (!(error instanceof SubmissionProblems)) throw error;
@@ -84,7 +85,7 @@ export const command = defineCommand({
 });
 
 /** `lab replay raft C2 …`, or `lab replay .lab/failures/raft-C2.json`. */
-function chosen(slug: string, id: string | undefined, options: RunChoice): Promise<ChosenRun> {
+function runFromArgs(slug: string, id: string | undefined, options: RunChoice): Promise<ChosenRun> {
   if (/\.json$/i.test(slug)) {
     const schedule = readSchedule(slug);
     return chooseRun(schedule.lab, schedule.scenario, { ...options, schedule });
@@ -94,15 +95,19 @@ function chosen(slug: string, id: string | undefined, options: RunChoice): Promi
   throw new UsageError({ what, todo: `add one, such as A1, or give a file from .lab/failures` });
 }
 
-/** With the same run before the student's last edit. */
-function compare(ui: Ui, { options, shrunk }: ChosenRun, trace: readonly TraceLine[]): void {
+/** Prints where the trace differs from the last replay of this run, and saves it for the next. */
+function compareWithLastReplay(
+  ui: Ui,
+  { options, shrunk }: ChosenRun,
+  trace: readonly TraceLine[],
+): void {
   const root = findWorkspace();
   const kind = shrunk === undefined ? '' : '-shrunk';
   const name = `${options.lab}-${options.scenario}-${options.seed}${kind}`;
-  const different = whereItDiffers(root, name, trace);
-  if (different !== undefined) ui.out('', ...different.map((line) => cut(line, 78)));
-  record(root, name, trace);
+  const difference = describeDifference(root, name, trace);
+  if (difference !== undefined) ui.out('', ...difference.map((line) => truncate(line, 78)));
+  saveRecording(root, name, trace);
 }
 
-const cut = (line: string, length: number) =>
+const truncate = (line: string, length: number) =>
   line.length <= length ? line : `${line.slice(0, length - 1)}…`;

@@ -1,15 +1,15 @@
-/** `lab reset <lab>`: the skeleton again, after a backup. */
+/** `lab reset <lab>`: backs up the student's files and restores the skeleton. */
 import { defineCommand } from '../command.ts';
-import { DO_NOT_ASK } from '../options.ts';
+import { YES } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { confirm } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
-import { findWorkspace, reset, shown, startedFolder } from '../workspace/workspace.ts';
+import { findWorkspace, resetLab, shown, startedFolder } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'begin a lab again, after a backup',
   arguments: { lab: { type: 'required' } },
-  options: { yes: DO_NOT_ASK },
+  options: { yes: YES },
   async run(ui, { lab: slug, yes }) {
     const lab = await findLab(slug).load();
     const root = findWorkspace();
@@ -22,7 +22,7 @@ export const command = defineCommand({
       ui.out('Nothing was changed.');
       return 0;
     }
-    const backup = shown(reset(root, lab));
+    const backup = shown(resetLab(root, lab));
     ui.out(`${folder} is the skeleton again.`, `Your files: ${backup}`);
     ui.out(`To go back: cp -r ${backup}/. ${folder}/`);
     return 0;

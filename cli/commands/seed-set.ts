@@ -37,8 +37,8 @@ export const command = defineCommand({
       const what = `--${secretFile === undefined ? 'secret-file' : 'name'} is missing`;
       throw new UsageError({ what, todo: 'lab seed-set --secret-file FILE --name "raft 2026"' });
     }
-    // The secret is the bytes as they are: read in another way, they would give other seeds.
-    const secret = read(secretFile, (path) => readFileSync(path, 'utf8')).trim();
+    // The secret is always read as UTF-8: detecting its encoding could change the seeds.
+    const secret = readOrExplain(secretFile, (path) => readFileSync(path, 'utf8')).trim();
     if (Buffer.byteLength(secret) < SECRET_BYTES_MIN) {
       const what = `the secret in ${JSON.stringify(secretFile)} has ${Buffer.byteLength(secret)} bytes, and can be guessed`;
       throw new UsageError({
@@ -54,7 +54,7 @@ export const command = defineCommand({
 });
 
 function verify(ui: Ui, file: string, hash: string | undefined): number {
-  const commitment = commitmentOf(parsed(file));
+  const commitment = commitmentOf(readSeedSet(file));
   if (hash === undefined) {
     ui.out(commitment);
     return 0;
@@ -66,9 +66,9 @@ function verify(ui: Ui, file: string, hash: string | undefined): number {
   return isSame ? 0 : 1;
 }
 
-function parsed(file: string): SeedSet {
-  const text = read(file, readText);
-  // In another encoding the name would read differently, and an honest set would seem to be another.
+function readSeedSet(file: string): SeedSet {
+  const text = readOrExplain(file, readText);
+  // Decoding errors would change the name, and so the hash of a genuine set.
   if (text.includes('\ufffd')) {
     const what = `${JSON.stringify(file)} is neither UTF-8 nor UTF-16`;
     throw new UsageError({ what, todo: 'save it as UTF-8, or make it again from the secret' });
@@ -81,9 +81,9 @@ function parsed(file: string): SeedSet {
   }
 }
 
-function read(file: string, how: (file: string) => string): string {
+function readOrExplain(file: string, reader: (file: string) => string): string {
   try {
-    return how(file);
+    return reader(file);
   } catch (error) {
     const what = `${JSON.stringify(file)} cannot be read: ${(error as Error).message}`;
     throw new UsageError({ what, todo: 'give a file that can be read' });

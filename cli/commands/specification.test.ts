@@ -1,11 +1,11 @@
-/** A lab about a specification, as a student works on it: the first steps of the handout of `tla-lock`. */
+/** A specification lab from the student's side: the first steps of the `tla-lock` handout. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { main } from '../main.ts';
 
-const before = process.cwd();
+const originalCwd = process.cwd();
 const root = mkdtempSync(join(tmpdir(), 'faultlab-specification-'));
 
 beforeAll(() => {
@@ -13,11 +13,11 @@ beforeAll(() => {
   process.chdir(root);
 });
 afterAll(() => {
-  process.chdir(before);
+  process.chdir(originalCwd);
   rmSync(root, { recursive: true });
 });
 
-/** Results are printed, mistakes in the call are given back. */
+/** Runs a command. Results go to stdout, and usage errors go to the writer that `main` is given. */
 async function lab(command: string) {
   let out = '';
   let err = '';
@@ -73,7 +73,7 @@ Expire ==
   edit('Lock.tla', 'Next == ', 'Next == Expire \\/ ');
   edit('Lock.tla', '\\/ Release(c)\n', '\\/ Release(c) \\/ Write(c)\n');
   expect(await lab('test tla-lock A')).toMatchObject({ code: 0 });
-  // What is green so far says nothing about late writes, and does not give them away.
+  // The scenarios that pass so far do not cover late writes, and must not give them away.
   const { out } = await lab('test tla-lock');
   expect(out).toContain('they accept a storage that takes every write: TypeOK holds in all');
   expect(out).not.toContain('<<2, 1>>');
@@ -91,7 +91,7 @@ Expire ==
   expect((await lab('test tla-lock B1')).code).toBe(0);
 });
 
-test('what was written is shown, counted and put away', async () => {
+test('diff, status and reset work on a specification', async () => {
   expect((await lab('diff tla-lock')).out).toContain('+  Sorted');
   expect((await lab('status tla-lock')).out).toContain('TODO(C1): the fence');
   expect((await lab('reset tla-lock --yes')).code).toBe(0);

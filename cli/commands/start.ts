@@ -11,17 +11,17 @@ import { labFolder, ROOT } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
 import { todosIn } from '../workspace/todos.ts';
-import { findWorkspace, shown, start, workFolder } from '../workspace/workspace.ts';
+import { findWorkspace, shown, startLab, workFolder } from '../workspace/workspace.ts';
 
-function apiOf(lab: Lab): string[] {
+function apiPathOf(lab: Lab): string[] {
   return isOnServers(lab) ? ['servers', 'systems', lab.on, 'api.ts'] : ['node.ts'];
 }
 
-/** What helps besides the handout: all that a program may use, or a tool. */
-function helpFor(lab: Lab, folder: string, command: string): string {
+/** Points to the API that the program may use, or for a specification to the model checker. */
+function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
     return `  check    ${command} tla check ${shown(join(folder, lab.entry))}`;
-  return `  api      ${shown(join(ROOT, 'grader', ...apiOf(lab)))} (all that it may use)`;
+  return `  api      ${shown(join(ROOT, 'grader', ...apiPathOf(lab)))} (all that it may use)`;
 }
 
 const LABEL_COLUMNS = 11;
@@ -38,7 +38,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug }) {
     const lab = await findLab(slug).load();
     const root = findWorkspace();
-    const { created, kept } = start(root, lab);
+    const { created, existing } = startLab(root, lab);
     const hasLaunchFile = writeLaunchFile(root);
     writeTypeSettings(root, ['work']);
     changeState(root, (state) => {
@@ -49,30 +49,34 @@ export const command = defineCommand({
     ui.out(ui.style.colours.bold(lab.title));
     if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
     const yours = '(yours; nothing was overwritten)';
-    if (kept.length > 0) ui.out(...labelled('kept', `${kept.join(', ')} ${yours}`));
+    if (existing.length > 0) ui.out(...labelled('kept', `${existing.join(', ')} ${yours}`));
     if (hasLaunchFile) ui.out('  debugger .vscode/launch.json');
     if (installedIn(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
-      const old = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
-      ui.out(...labelled('note', `${old}move its folders work and .lab to a place of your own`));
+      const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
+      ui.out(
+        ...labelled('note', `${warning}move its folders work and .lab to a place of your own`),
+      );
     }
     const absent: string[] = [];
     for (const used of lab.uses ?? []) {
-      const own = workFolder(root, used);
-      if (!existsSync(own)) absent.push(used);
-      ui.out(`  on       ${shown(own)} (yours${existsSync(own) ? '' : '; not there yet'})`);
+      const usedFolder = workFolder(root, used);
+      if (!existsSync(usedFolder)) absent.push(used);
+      ui.out(
+        `  on       ${shown(usedFolder)} (yours${existsSync(usedFolder) ? '' : '; not there yet'})`,
+      );
     }
     const [first = lab.entry, ...others] = new Set(todosIn(folder, lab).map(({ file }) => file));
     ui.out(
       `  edit     ${shown(join(folder, first))}`,
       ...(others.length > 0 ? labelled('', `and ${others.join(', ')}`) : []),
       `  read     ${shown(join(labFolder(slug), 'README.md'))}`,
-      helpFor(lab, folder, ui.command),
+      helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
     if (absent.length > 0) {
-      const hasThem = absent.every((used) => existsSync(solutionFolder(used)));
+      const hasReferences = absent.every((used) => existsSync(solutionFolder(used)));
       ui.out(
-        hasThem
+        hasReferences
           ? `           with --with-reference ${absent.join(',')}: uses ours until yours is there`
           : `           after ${ui.command} start ${absent[0]}: this lab is built on it`,
       );

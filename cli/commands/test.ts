@@ -4,10 +4,10 @@ import { type Lab, pointsOfPart } from '../../grader/lab/lab.ts';
 import { isExplained } from '../../grader/questions/sheet.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { defineCommand } from '../command.ts';
-import { FAILURES_SHOWN, gradeAloud, showOutcome } from '../grading/grading.ts';
-import { settled, showTypeErrors, typecheck } from '../grading/typecheck.ts';
+import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from '../grading/print.ts';
+import { resultWithin, showTypeErrors, typecheck } from '../grading/typecheck.ts';
 import { JOBS, JSON_REPORT, SEEDS, WITH_REFERENCE } from '../options.ts';
-import { keepSchedules } from '../runs/schedules.ts';
+import { updateSavedSchedules } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labFolder } from '../workspace/root.ts';
@@ -54,13 +54,13 @@ export const command = defineCommand({
     const submission = startedFolder(root, lab);
     const wanted = [isScenario && slug, ...which, options.scenario].filter(Boolean).join(',');
     const only = selectScenarios(lab, { ...options, ...(wanted ? { scenario: wanted } : {}) });
-    const clash = [
+    const conflicting = [
       options.watch && '--watch',
       options.inspect && '--inspect',
       options.json && '--json',
     ];
-    if (clash.filter(Boolean).length > 1) {
-      const what = `${clash.filter(Boolean).join(' and ')} do not go together`;
+    if (conflicting.filter(Boolean).length > 1) {
+      const what = `${conflicting.filter(Boolean).join(' and ')} do not go together`;
       throw new UsageError({ what, todo: 'choose one of them' });
     }
     const seeds = selectSeeds('test', options);
@@ -93,29 +93,29 @@ export const command = defineCommand({
 
     const controller = new AbortController();
     const types = options.json ? undefined : typecheck(submission, controller.signal, lab.given);
-    const report = await gradeAloud(ui, lab, request, { silent: options.json ?? false });
+    const report = await gradeAndPrint(ui, lab, request, { silent: options.json ?? false });
     changeState(root, (state) => recordReport(state, report, countsAsScore(lab, seeds)));
-    keepSchedules(root, report, seeds);
+    updateSavedSchedules(root, report, seeds);
     if (options.json) {
       ui.out(JSON.stringify(report, null, 2));
       return exitCodeOf(report);
     }
-    const errors = types && (await settled(types, TYPE_CHECK_WAIT_MS));
+    const errors = types && (await resultWithin(types, TYPE_CHECK_WAIT_MS));
     controller.abort();
     showTypeErrors(ui, report, errors ?? [], shown(submission));
     showOutcome(ui, report, only?.length === 1 ? undefined : FAILURES_SHOWN);
     const failed = report.parts.flatMap((p) => p.scenarios).find((s) => s.verdict === 'failed');
     if (failed) ui.out('', `Next: ${ui.command} hint ${lab.slug} ${failed.id}`);
-    else if (report.verdict === 'passed') ui.out('', ...nextLines(ui, root, lab));
+    else if (report.verdict === 'passed') ui.out('', ...nextStepLines(ui, root, lab));
     return exitCodeOf(report);
   },
 });
 
-/** What is left of the lab when what was tested is green. */
-function nextLines(ui: Ui, root: string, lab: Lab): string[] {
+/** Suggests the next step after all tested scenarios have passed. */
+function nextStepLines(ui: Ui, root: string, lab: Lab): string[] {
   const earned = readState(root).labs[lab.slug]?.best.parts ?? {};
-  const left = lab.parts.find((part) => (earned[part.id] ?? 0) < pointsOfPart(part));
-  if (left === undefined) {
+  const nextPart = lab.parts.find((part) => (earned[part.id] ?? 0) < pointsOfPart(part));
+  if (nextPart === undefined) {
     return isExplained(lab)
       ? [
           `Next: ${ui.command} explain ${lab.slug}`,
@@ -123,15 +123,15 @@ function nextLines(ui: Ui, root: string, lab: Lab): string[] {
         ]
       : [`Next: ${ui.command} list`, '      all parts are done; it shows what else there is'];
   }
-  if (left.scenarios.length === 0) return [`Next: ${ui.command} explain ${lab.slug}`];
+  if (nextPart.scenarios.length === 0) return [`Next: ${ui.command} explain ${lab.slug}`];
   const handout = shown(join(labFolder(lab.slug), 'README.md'));
   return [
-    `Next: part ${left.id}, ${left.title}, in ${handout}`,
-    `      ${ui.command} test ${lab.slug} ${left.id}`,
+    `Next: part ${nextPart.id}, ${nextPart.title}, in ${handout}`,
+    `      ${ui.command} test ${lab.slug} ${nextPart.id}`,
   ];
 }
 
-/** Shown each time: whose labs the work is tested on is easily forgotten. */
+/** Printed on every run, because it is easy to forget that `--with-reference` is remembered. */
 function referenceLines(uses: Readonly<Record<string, string>>): string[] {
   const labs = Object.keys(uses);
   return labs.length === 0

@@ -1,4 +1,4 @@
-/** The command as it is called. */
+/** Tests `lab tla` through its command object. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
@@ -18,8 +18,8 @@ async function run(spec: string, options: object = {}, task = 'check') {
     out: (...lines: string[]) => void out?.push(...lines),
     err: (...lines: string[]) => void err?.push(...lines),
   } as unknown as Parameters<typeof command.run>[0];
-  const given = { deadlock: true, depth: 100, seed: 1, ...options } as const;
-  const code = await command.run(ui, { task, spec: file(spec), json: false, ...given });
+  const args = { deadlock: true, depth: 100, seed: 1, ...options } as const;
+  const code = await command.run(ui, { task, spec: file(spec), json: false, ...args });
   return { code, out: out?.join('\n') ?? '' };
 }
 
@@ -43,12 +43,12 @@ test('JSON is all that is printed', async () => {
   expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', name: 'NoGoal' });
 });
 
-test('a missing file is usage', async () => {
+test('a missing file is a usage error', async () => {
   await expect(run('None')).rejects.toThrow('there is no file');
   await expect(run('Voting')).rejects.toThrow('there is no configuration');
-  const given = { task: 'chekc', spec: 'Spec.tla' } as Parameters<typeof command.run>[1];
+  const args = { task: 'chekc', spec: 'Spec.tla' } as Parameters<typeof command.run>[1];
   const ui = {} as Parameters<typeof command.run>[0];
-  await expect(command.run(ui, given)).rejects.toThrow('did you mean check');
+  await expect(command.run(ui, args)).rejects.toThrow('did you mean check');
 });
 
 test('an algorithm is translated in place, byte for byte', async () => {
@@ -58,7 +58,7 @@ test('an algorithm is translated in place, byte for byte', async () => {
     const algorithm =
       '(* caf\u00e9\r\n--algorithm Count variables x; begin x := 1; end algorithm *)\r\n';
     const text = `---- MODULE Count ----\r\n${algorithm}====`;
-    // An old file: é is one byte.
+    // In Latin-1, é is one byte.
     writeFileSync(spec, text, 'latin1');
     const { code, out } = await run(spec, {}, 'translate');
     expect(code).toBe(0);
@@ -83,7 +83,7 @@ test('an algorithm is translated in place, byte for byte', async () => {
   }
 });
 
-test('a search goes on from its checkpoint, which is gone after the verdict', async () => {
+test('a search resumes from its checkpoint, which is deleted after the verdict', async () => {
   const checkpoint = join(scratch, 'ring.checkpoint');
   expect(await run('Ring', { checkpoint, maxStates: 1 })).toMatchObject({ code: 3 });
   const { out } = await run('Ring', { checkpoint });
@@ -92,24 +92,24 @@ test('a search goes on from its checkpoint, which is gone after the verdict', as
   expect(existsSync(checkpoint)).toBe(false);
 });
 
-test('says what cannot work, before any work is done', async () => {
-  const refusal = (options: object, task?: string) =>
+test('rejects invalid options before it starts', async () => {
+  const errorOf = (options: object, task?: string) =>
     run('Ring', options, task).catch(({ message }) => message.replaceAll(/"[^",]*[\\/]/g, '"…'));
-  const told = [
-    await refusal({ engine: 'tcl' }),
-    await refusal({ engine: 'tlc', maxStates: 5 }),
-    await refusal({ workers: 65 }),
-    await refusal({ simulate: 5, coverage: true }),
-    await refusal({ json: true }, 'explore'),
-    await refusal({ page: join(scratch, 'Ring.tla') }),
-    await refusal({ tlcOutput: file('Ring.cfg') }),
+  const messages = [
+    await errorOf({ engine: 'tcl' }),
+    await errorOf({ engine: 'tlc', maxStates: 5 }),
+    await errorOf({ workers: 65 }),
+    await errorOf({ simulate: 5, coverage: true }),
+    await errorOf({ json: true }, 'explore'),
+    await errorOf({ page: join(scratch, 'Ring.tla') }),
+    await errorOf({ tlcOutput: file('Ring.cfg') }),
   ];
   vi.stubEnv('JAVA_HOME', scratch);
   for (const jar of ['', join(scratch, 'none.jar'), file('Ring.cfg') + delimiter + scratch]) {
     vi.stubEnv('TLA2TOOLS_JAR', jar);
-    told.push(await refusal({ engine: 'tlc' }));
+    messages.push(await errorOf({ engine: 'tlc' }));
   }
-  expect(told.join('\n')).toMatchInlineSnapshot(`
+  expect(messages.join('\n')).toMatchInlineSnapshot(`
     "there is no engine "tcl"; did you mean tlc?
       allowed: builtin, tlc
       do: give one of them
@@ -134,7 +134,7 @@ test('says what cannot work, before any work is done', async () => {
   `);
 });
 
-test('tells what TLC has printed elsewhere', async () => {
+test('reads the saved output of TLC', async () => {
   const [config, tlcOutput] = ['cfg', 'txt'].map((end) => file(`../tlc/testdata/step.${end}`));
   expect(await run('../tlc/testdata/Door', { config, tlcOutput })).toMatchObject({
     code: 1,

@@ -2,15 +2,15 @@
 import { basename, join } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
 import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
-import type { PageData } from '../../grader/viewer/tla/data.ts';
+import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
 import { defineCommand } from '../command.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { runApart } from '../tla/apart.ts';
-import { type Ending, type Job, OPTIONS } from '../tla/job.ts';
-import { refuseMisfits } from '../tla/misfits.ts';
+import { type JobOutput, OPTIONS, type TlaJob } from '../tla/job.ts';
+import { runInWorker } from '../tla/run-in-worker.ts';
 import { isFile } from '../tla/sources.ts';
+import { validateOptions } from '../tla/validate-options.ts';
 
 const TRANSLATE_OPTIONS = {
   termination: { type: 'flag', help: 'translate: the algorithm has to end, with fair processes' },
@@ -31,7 +31,7 @@ explore opens a page in which you choose each step yourself.
 translate puts the translation of a PlusCal algorithm behind it, in its file.
 Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
   async run(ui, { task, spec, termination, label, ...options }) {
-    // What only some calls need is loaded by them: a small check takes less time than loading it all.
+    // Modules are imported lazily, because a small check takes less time than loading them all.
     if (task === 'translate') {
       const { tlaTranslate } = await import('../tla/translate.ts');
       return tlaTranslate(ui, specificationFile(spec), { termination, label });
@@ -45,15 +45,15 @@ Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
       });
     const file = specificationFile(spec);
     const config = configFile(options.config ?? file.replace(/\.tla$/, '.cfg'));
-    const job: Job = {
+    const job: TlaJob = {
       task,
       file,
       config,
       options,
       memoryMb: options.memory ?? defaultMemoryLimitMb(),
     };
-    refuseMisfits(job);
-    const { lines, code, page } = await work(ui, job);
+    validateOptions(job);
+    const { lines, code, page } = await runJob(ui, job);
     ui.out(...lines);
     if (page !== undefined) await writePage(ui, job, page);
     else if (code === 1 && ui.interactive)
@@ -62,19 +62,22 @@ Exit codes: 0 holds, 1 violated, 2 a mistake in the specification, 3 undecided`,
   },
 });
 
-async function work(ui: Ui, job: Job): Promise<Ending> {
+async function runJob(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const { engine, tlcOutput } = job.options;
-  if (engine !== 'tlc' && tlcOutput === undefined) return runApart(ui, job);
+  if (engine !== 'tlc' && tlcOutput === undefined) return runInWorker(ui, job);
   const { readTlcOutput, runTlc } = await import('../tla/tlc.ts');
   return tlcOutput === undefined ? runTlc(ui, job) : readTlcOutput(job, tlcOutput);
 }
 
-async function writePage(ui: Ui, { file, options }: Job, data: PageData): Promise<void> {
-  const { pageOf } = await import('../../grader/viewer/tla/page.ts');
-  const { findWorkspace, shown } = await import('../workspace/workspace.ts');
+async function writePage(ui: Ui, { file, options }: TlaJob, data: TlaPageData): Promise<void> {
+  const { buildTlaPage } = await import('../../grader/viewer/tla/page.ts');
+  const workspace = await import('../workspace/workspace.ts');
   const path =
-    options.page ?? shown(join(findWorkspace(), '.lab', 'view', `${basename(file, '.tla')}.html`));
-  writeWhole(path, await pageOf(data));
+    options.page ??
+    workspace.shown(
+      join(workspace.findWorkspace(), '.lab', 'view', `${basename(file, '.tla')}.html`),
+    );
+  writeWhole(path, await buildTlaPage(data));
   ui[options.json ? 'err' : 'out'](`  page  ${path}`);
   if (options.page === undefined && ui.interactive) openInBrowser(path);
 }

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
+import { chooseRun, RUN_OPTIONS, replayChosen } from '../runs/choose-run.ts';
 import { pageFile, writePage } from '../runs/page.ts';
-import { chooseRun, RUN_OPTIONS, replayChosen } from '../runs/runs.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { shown } from '../workspace/workspace.ts';
 
@@ -32,7 +32,7 @@ export const command = defineCommand({
         lab: lab.title,
         scenario: scenario.id,
         command: `${ui.command} ${run.command}`,
-        ...(shrunk === undefined ? {} : { shrunk: shrunk.words }),
+        ...(shrunk === undefined ? {} : { shrunk: shrunk.description }),
       });
       const { verdict } = replay.result;
       ui.out(

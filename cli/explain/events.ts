@@ -1,17 +1,19 @@
-/** `lab explain --events B4`: a run with the numbers that questions and write-ups use. */
+/**
+ * `lab explain --events B4`: prints a run with the event numbers that questions and write-ups use.
+ */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import { RecordedRun } from '../../grader/questions/record.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { inSeconds } from '../../grader/results/text.ts';
 import { namesIn } from '../../grader/runners/simulation/run.ts';
-import { chosenEvents, type TraceChoice, uncut } from '../runs/trace.ts';
+import { filterEvents, fullTextOf, type TraceFilter } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 
 const COLUMNS = 80;
 
-interface Where {
+interface SubmissionTarget {
   readonly lab: string;
   readonly submission: string;
   readonly uses: Readonly<Record<string, string>>;
@@ -20,31 +22,31 @@ interface Where {
 export async function showEvents(
   ui: Ui,
   lab: SimulatedLab,
-  where: Where,
-  choice: TraceChoice & { readonly events?: string | true },
+  target: SubmissionTarget,
+  filter: TraceFilter & { readonly events?: string | true },
 ): Promise<number> {
   const runs = explainedRuns(lab);
   const ids = [...new Set(runs.map(({ scenario }) => scenario.id))];
-  const wanted = typeof choice.events === 'string' ? choice.events.toUpperCase() : ids[0];
-  const asked = runs.find(({ scenario }) => scenario.id === wanted);
-  if (asked === undefined) {
-    const what = `nothing is asked about ${JSON.stringify(choice.events)}`;
+  const wanted = typeof filter.events === 'string' ? filter.events.toUpperCase() : ids[0];
+  const explainedRun = runs.find(({ scenario }) => scenario.id === wanted);
+  if (explainedRun === undefined) {
+    const what = `nothing is asked about ${JSON.stringify(filter.events)}`;
     throw new UsageError({ what, allowed: ids, todo: 'give one of these runs' });
   }
-  const { scenario, seed } = asked;
+  const { scenario, seed } = explainedRun;
   const names = namesIn(lab, scenario.nodes, seed);
-  if (choice.node !== undefined && !names.includes(choice.node)) {
-    const what = `${scenario.id} has no node ${JSON.stringify(choice.node)}`;
+  if (filter.node !== undefined && !names.includes(filter.node)) {
+    const what = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
     throw new UsageError({ what, allowed: names, todo: 'give one of these names' });
   }
-  const run = await withSession(where, (session) => RecordedRun.of(session, scenario, seed));
-  const chosen = chosenEvents(run.events, choice);
+  const run = await withSession(target, (session) => RecordedRun.of(session, scenario, seed));
+  const chosen = filterEvents(run.events, filter);
   const width = `#${run.events.length}`.length;
   for (const event of chosen) {
     const { number, atMs, node = '', kind } = event;
-    const text = choice.full ? uncut(event) : event.text;
+    const text = filter.full ? fullTextOf(event) : event.text;
     const line = `${`#${number}`.padStart(width)} ${inSeconds(atMs).padStart(8)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
-    ui.out(choice.full || line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`);
+    ui.out(filter.full || line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`);
   }
   const page = `${ui.command} view ${lab.slug} ${scenario.id} --seed ${seed} --whole`;
   ui.out(

@@ -1,4 +1,4 @@
-/** `lab explain --write`: makes `explain.md` when there is none, and checks its facts. */
+/** `lab explain --write`: creates `explain.md` if it is missing, and checks the facts in it. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
@@ -11,8 +11,8 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { shown } from '../workspace/workspace.ts';
 
-/** The text as it is; an existing file is never written to. */
-export function writeUpFor(ui: Ui, lab: SimulatedLab, folder: string): string {
+/** Returns the text of the write-up. An existing file is never overwritten. */
+export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): string {
   const file = join(folder, WRITE_UP_FILE);
   const runs = explainedRuns(lab);
   const ids = [...new Set(runs.map(({ scenario }) => scenario.id))];
@@ -22,16 +22,16 @@ export function writeUpFor(ui: Ui, lab: SimulatedLab, folder: string): string {
     ui.out(`new: ${shown(file)}; fill it in, then run this again to check it`, '');
   }
   const text = readText(file);
-  const named = runNamed(text);
-  if (named !== undefined && ids.includes(named)) return text;
+  const runId = runNamed(text);
+  if (runId !== undefined && ids.includes(runId)) return text;
   const what =
-    named === undefined
+    runId === undefined
       ? `${shown(file)} has no line such as "Run: ${ids[0]}"`
-      : `${shown(file)} is about ${named}, which this lab asks nothing about`;
+      : `${shown(file)} is about ${runId}, which this lab asks nothing about`;
   throw new UsageError({ what, allowed: ids, todo: 'name one of these in the line "Run: …"' });
 }
 
-/** 0 when all facts hold and nothing is left open. */
+/** Prints the checked facts. Returns 0 if all of them hold and nothing is left to fill in. */
 export function showWriteUp(
   ui: Ui,
   lab: SimulatedLab,
@@ -51,12 +51,12 @@ export function showWriteUp(
   const { green, red, yellow } = ui.style.colours;
   for (const { line, text, wrong } of writeUp.claims) {
     const mark = wrong === '' ? green('✓') : red('✗');
-    const words = `line ${line}: ${text}${wrong === '' ? '' : `: no, ${wrong}`}`;
-    const [first = '', ...rest] = wrap(words, 76);
+    const message = `line ${line}: ${text}${wrong === '' ? '' : `: no, ${wrong}`}`;
+    const [first = '', ...rest] = wrap(message, 76);
     ui.out(`${mark} ${first}`, ...rest.map((more) => `    ${more}`));
   }
   const { open, missing, claims } = writeUp;
-  if (open.length > 0) ui.out(`${yellow('!')} not filled in: ${lineWords(open)}`);
+  if (open.length > 0) ui.out(`${yellow('!')} not filled in: ${formatLineNumbers(open)}`);
   for (const form of missing) ui.out(`${yellow('!')} missing: ${form}`);
   const wrong = claims.filter((claim) => claim.wrong !== '').length;
   const isDone = wrong === 0 && open.length === 0 && missing.length === 0;
@@ -69,5 +69,5 @@ export function showWriteUp(
   return isDone ? 0 : 1;
 }
 
-const lineWords = (lines: readonly number[]) =>
+const formatLineNumbers = (lines: readonly number[]) =>
   `line${lines.length === 1 ? '' : 's'} ${lines.join(', ')}`;

@@ -47,14 +47,14 @@ it('is empty without hints', () => {
 
 it('the rule that broke comes first, then the stages of the scenario', () => {
   const hints = parseHints(MARKDOWN);
-  const told = (read: Record<string, number>, ruleId?: string) => {
+  const describeNext = (read: Record<string, number>, ruleId?: string) => {
     const { key, stage, isLast } = nextHint(hints, { scenario: 'A1', ruleId, read }) ?? {};
     return `${key} ${stage}${isLast ? ', the last' : ''}`;
   };
-  expect(told({}, 'two-leaders')).toBe('rule two-leaders 1');
-  expect(told({ 'rule two-leaders': 1 }, 'two-leaders')).toBe('A1 1');
-  expect(told({ 'rule two-leaders': 1, A1: 1 }, 'two-leaders')).toBe('A1 2, the last');
-  expect(told({ A1: 2 }, 'two-leaders')).toBe('rule two-leaders 1');
-  expect(told({}, 'a-rule-without-a-hint')).toBe('A1 1');
-  expect(told({ A1: 2 })).toBe('A1 2, the last');
+  expect(describeNext({}, 'two-leaders')).toBe('rule two-leaders 1');
+  expect(describeNext({ 'rule two-leaders': 1 }, 'two-leaders')).toBe('A1 1');
+  expect(describeNext({ 'rule two-leaders': 1, A1: 1 }, 'two-leaders')).toBe('A1 2, the last');
+  expect(describeNext({ A1: 2 }, 'two-leaders')).toBe('rule two-leaders 1');
+  expect(describeNext({}, 'a-rule-without-a-hint')).toBe('A1 1');
+  expect(describeNext({ A1: 2 })).toBe('A1 2, the last');
 });

@@ -1,13 +1,13 @@
 /**
- * Hints of a lab. In `hints.md`, `## A1` is a scenario and `### 1`, `### 2`, `### 3` are its hints, in
- * stages; `## rule election-safety` is the hint for a rule, which comes before those of the scenario in
- * which it broke. Rules of the grader itself have theirs in `labs/hints.md`.
+ * Parses the hints of a lab. In `hints.md`, `## A1` is a scenario, and `### 1` to `### 3` are its
+ * stages. `## rule election-safety` is the hint for a rule, which is shown before those of the
+ * scenario in which the rule broke. Hints for the grader's own rules are in `labs/hints.md`.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labFolder } from '../workspace/root.ts';
 
-/** By scenario, `A1`, or by rule, `rule election-safety`. */
+/** The stages of each hint, keyed by scenario (`A1`) or by rule (`rule election-safety`). */
 export type Hints = ReadonlyMap<string, readonly string[]>;
 
 /** How many hints of each scenario and rule have been read. */
@@ -16,7 +16,7 @@ export type HintsRead = Readonly<Record<string, number>>;
 export interface Hint {
   /** A key of {@link Hints}, under which it is counted as read. */
   readonly key: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly stage: number;
   readonly stages: number;
   readonly text: string;
@@ -32,7 +32,9 @@ export function hintsOf(slug: string): Hints {
   return new Map([...shared, ...parseHints(read(join(folder, 'hints.md')))]);
 }
 
-/** The next one for a scenario in which this rule broke; undefined when it has none at all. */
+/**
+ * The next unread hint for a scenario in which this rule broke; undefined if there are no hints.
+ */
 export function nextHint(
   hints: Hints,
   { scenario, ruleId, read }: { scenario: string; ruleId?: string | undefined; read: HintsRead },
@@ -45,7 +47,7 @@ export function nextHint(
   return hintAt(hints, scenario, Math.min((read[scenario] ?? 0) + 1, stages.length));
 }
 
-/** A stage of a scenario. */
+/** The hint of a scenario at the given stage. */
 export function hintAt(hints: Hints, scenario: string, stage: number): Hint | undefined {
   const stages = hints.get(scenario) ?? [];
   const text = stages[stage - 1];

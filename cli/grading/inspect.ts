@@ -1,4 +1,7 @@
-/** One seed in this process with the debugger attached; virtual time waits at a breakpoint. */
+/**
+ * `lab test --inspect`: runs one seed in this process with a debugger attached. Virtual time stands
+ * still at a breakpoint.
+ */
 import inspector from 'node:inspector';
 import { type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import { type Lab, scenariosOf } from '../../grader/lab/lab.ts';
@@ -30,13 +33,13 @@ export async function inspect(
   const scenario = wanted.scenario ?? last?.scenario ?? scenariosOf(lab)[0]?.id ?? '';
   const seed = wanted.seed ?? (scenario === last?.scenario ? last.seed : 1);
   ui.err(`lab: ${lab.slug} ${scenario} --seed ${seed}; set breakpoints in work/${lab.slug}/`);
-  // VS Code has opened it already when it started this process.
+  // The inspector is already open if VS Code started this process.
   if (inspector.url() === undefined) inspector.open(PORT, '127.0.0.1', true);
   try {
-    const of = { submission, uses, scenario, seed };
-    const { result } = await replay({ lab: lab.slug, ...of, debugging: true });
-    const found = result.finding ? `: ${result.finding.evidence}` : '';
-    ui.out(`${scenario} seed ${seed} ${result.verdict}${found}`);
+    const request = { submission, uses, scenario, seed };
+    const { result } = await replay({ lab: lab.slug, ...request, debugging: true });
+    const evidence = result.finding ? `: ${result.finding.evidence}` : '';
+    ui.out(`${scenario} seed ${seed} ${result.verdict}${evidence}`);
     return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;
   } catch (error) {
     if (!(error instanceof SubmissionProblems)) throw error;

@@ -1,13 +1,16 @@
-/** Prints a hint, and remembers that it has been read: on the rule that broke, then in stages on the scenario. */
+/**
+ * Prints a hint and records that it was read. The hint on the broken rule comes before the stages
+ * of the scenario.
+ */
 import type { Lab } from '../../grader/lab/lab.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { UsageError, wholeNumber } from '../terminal/errors.ts';
+import { UsageError, wholeNumberParser } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { requireScenario } from '../workspace/select.ts';
 import { changeState, labState, readState } from '../workspace/state.ts';
 import { hintAt, hintsOf, nextHint } from './hints.ts';
 
-/** The next hint unless a stage is given, and for what failed last unless a scenario is given. */
+/** `stage` defaults to the next unread one, and `scenario` to the one that failed last. */
 export function showHint(
   ui: Ui,
   root: string,
@@ -23,30 +26,30 @@ export function showHint(
   const { hints: read = {}, failing = {} } = readState(root).labs[lab.slug] ?? {};
   const hints = hintsOf(lab.slug);
   const stages = hints.get(scenario.id)?.length ?? 0;
-  const wanted = stage === undefined ? undefined : wholeNumber('the stage', 1)(stage);
+  const wanted = stage === undefined ? undefined : wholeNumberParser('the stage', 1)(stage);
   if (wanted !== undefined && wanted > stages) {
     const allowed = Array.from({ length: stages }, (_, i) => String(i + 1));
     const what = `${scenario.id} has no hint ${wanted}`;
     throw new UsageError({ what, allowed, todo: 'give one of these stages' });
   }
   const ruleId = failing[scenario.id]?.ruleId;
-  const found =
+  const hint =
     wanted === undefined
       ? nextHint(hints, { scenario: scenario.id, ruleId, read })
       : hintAt(hints, scenario.id, wanted);
-  if (found === undefined) {
+  if (hint === undefined) {
     ui.out(`${scenario.id} has no hints. Its question: ${scenario.lookAt}`);
     return;
   }
-  const { key, text, isLast } = found;
+  const { key, text, isLast } = hint;
   changeState(root, (state) => {
     const { hints: stages } = labState(state, lab.slug);
-    stages[key] = Math.max(stages[key] ?? 0, found.stage);
+    stages[key] = Math.max(stages[key] ?? 0, hint.stage);
   });
   const title = wrap(`${scenario.id}  ${scenario.title}`, 80);
   ui.out(...title.map((line) => ui.style.colours.bold(line)));
-  const isOfRule = key !== scenario.id;
-  const what = isOfRule ? 'On the rule that broke' : `Hint ${found.stage} of ${stages}`;
+  const isRuleHint = key !== scenario.id;
+  const what = isRuleHint ? 'On the rule that broke' : `Hint ${hint.stage} of ${stages}`;
   ui.out(what, '', ...wrapMarkdown(text));
   const next = `${ui.command} hint ${lab.slug} ${scenario.id}`;
   ui.out('', isLast ? 'That was the last hint.' : `Next hint: ${next}`);

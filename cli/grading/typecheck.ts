@@ -1,4 +1,4 @@
-/** Type errors, as a warning: the grader runs anything that strips to JavaScript. */
+/** Type-checks a submission. Errors are only warnings, because the grader just strips the types. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -15,8 +15,8 @@ import { filesIn } from '../workspace/workspace.ts';
 const TYPE_ERRORS_SHOWN = 8;
 
 /**
- * The compiler's lines about the folder's own files, other than the given ones; undefined when
- * TypeScript is not installed, or the check was cut short.
+ * The type errors in the folder, except in given files. Undefined if TypeScript is not installed or
+ * the check was aborted.
  */
 export async function typecheck(
   folder: string,
@@ -29,8 +29,8 @@ export async function typecheck(
 }
 
 /**
- * The compiler's lines about these files of a folder: `raft.ts(3,7): error TS…`; undefined when there is
- * none for them, or no TypeScript.
+ * The type errors in these files, as lines like `raft.ts(3,7): error TS…`. Undefined if there are
+ * no files or TypeScript is not installed.
  */
 export function typeErrors(
   folder: string,
@@ -66,29 +66,29 @@ export function typeErrors(
   });
 }
 
-/** TypeScript as the project has it, or else as we do: it is needed for nothing else. */
+/** Finds the project's TypeScript, or else Faultlab's. It is an optional dependency. */
 function findCompiler(folder: string): string | undefined {
   for (const from of [folder, ROOT]) {
     try {
       const found = createRequire(join(from, 'package.json')).resolve('typescript/package.json');
       return join(dirname(found), 'bin', 'tsc');
     } catch {
-      // Not there.
+      // Try the next location.
     }
   }
   return undefined;
 }
 
-/** Waits a little for a check that is under way, never longer. */
-export async function settled<T>(check: Promise<T>, waitMs: number): Promise<T | undefined> {
+/** Resolves to the result of `check`, or to undefined if it takes longer than `waitMs`. */
+export async function resultWithin<T>(check: Promise<T>, waitMs: number): Promise<T | undefined> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<undefined>((resolve) => {
+  const timeout = new Promise<undefined>((resolve) => {
     timer = setTimeout(resolve, waitMs, undefined);
   });
-  return Promise.race([check, late]).finally(() => clearTimeout(timer));
+  return Promise.race([check, timeout]).finally(() => clearTimeout(timer));
 }
 
-/** Not when the submission does not build: its problem has been shown, and is often one of these. */
+/** Prints nothing if the submission does not build: that problem is often the same error. */
 export function showTypeErrors(
   ui: Ui,
   { problems }: Report,

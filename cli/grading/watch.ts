@@ -1,6 +1,6 @@
 /**
- * `lab test --watch`: on each save, the scenario that failed. Moves on to nothing else unless a key
- * asks for it. Leaves the terminal as it was, however it ends.
+ * `lab test --watch`: reruns the failing scenario on each save, and runs the others only when a key
+ * asks for them. It always restores the terminal when it ends.
  */
 import { emitKeypressEvents } from 'node:readline';
 import { watch as watchFiles } from 'chokidar';
@@ -10,7 +10,7 @@ import { isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import type { Report, Verdict } from '../../grader/results/report.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
-import { keepSchedules, keptSchedule, planFor } from '../runs/schedules.ts';
+import { planFor, savedSchedule, updateSavedSchedules } from '../runs/schedules.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { countsAsScore } from '../workspace/select.ts';
@@ -22,17 +22,22 @@ import {
   recordReport,
 } from '../workspace/state.ts';
 import { shown } from '../workspace/workspace.ts';
-import { FAILURES_SHOWN, gradeAloud, showOutcome } from './grading.ts';
+import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from './print.ts';
 import { showHint } from './show-hint.ts';
-import { settled, showTypeErrors, typecheck } from './typecheck.ts';
+import { resultWithin, showTypeErrors, typecheck } from './typecheck.ts';
 
-type Request = Pick<GradeOptions, 'submission' | 'uses' | 'seeds' | 'only' | 'jobs'>;
+type WatchRequest = Pick<GradeOptions, 'submission' | 'uses' | 'seeds' | 'only' | 'jobs'>;
 
 /** Editors write a file in several steps. */
-const SAVE_SETTLES_MS = 40;
+const DEBOUNCE_MS = 40;
 
-export async function watch(ui: Ui, root: string, lab: Lab, request: Request): Promise<number> {
-  const session = new Watch(ui, root, lab, request);
+export async function watch(
+  ui: Ui,
+  root: string,
+  lab: Lab,
+  request: WatchRequest,
+): Promise<number> {
+  const session = new WatchSession(ui, root, lab, request);
   try {
     return await session.run();
   } finally {
@@ -40,12 +45,12 @@ export async function watch(ui: Ui, root: string, lab: Lab, request: Request): P
   }
 }
 
-class Watch {
+class WatchSession {
   readonly #ui: Ui;
   readonly #root: string;
   readonly #lab: Lab;
-  readonly #request: Request;
-  readonly #files;
+  readonly #request: WatchRequest;
+  readonly #watcher;
   #focus: string | undefined;
   #running: AbortController | undefined;
   #saveTimer: NodeJS.Timeout | undefined;
@@ -53,7 +58,7 @@ class Watch {
   readonly #fail = (error: unknown): void => this.#reject(error);
   #reject: (error: unknown) => void = () => {};
 
-  constructor(ui: Ui, root: string, lab: Lab, request: Request) {
+  constructor(ui: Ui, root: string, lab: Lab, request: WatchRequest) {
     this.#ui = ui;
     this.#root = root;
     this.#lab = lab;
@@ -61,7 +66,7 @@ class Watch {
     const last = readState(root).labs[lab.slug]?.lastFailure?.scenario;
     const isWanted = last !== undefined && (request.only?.includes(last) ?? true);
     this.#focus = isWanted ? last : undefined;
-    this.#files = watchFiles(request.submission, {
+    this.#watcher = watchFiles(request.submission, {
       ignoreInitial: true,
       ignored: (path) => path.includes('node_modules'),
     });
@@ -72,12 +77,12 @@ class Watch {
       this.#quit = resolve;
       this.#reject = reject;
     });
-    this.#files.on('all', (event, path) => {
+    this.#watcher.on('all', (event, path) => {
       if (!isSource(path) || event === 'addDir' || event === 'unlinkDir') return;
       clearTimeout(this.#saveTimer);
-      this.#saveTimer = setTimeout(() => this.#test(this.#focus), SAVE_SETTLES_MS);
+      this.#saveTimer = setTimeout(() => this.#test(this.#focus), DEBOUNCE_MS);
     });
-    this.#files.on('error', this.#fail);
+    this.#watcher.on('error', this.#fail);
     process.once('SIGINT', this.#onSignal);
     process.once('SIGTERM', this.#onSignal);
     if (this.#ui.interactive) {
@@ -87,7 +92,7 @@ class Watch {
       process.stdin.resume();
     }
     // A save before the initial scan has ended raises no event, so the first run waits for it.
-    this.#files.once('ready', () => this.#test(undefined));
+    this.#watcher.once('ready', () => this.#test(undefined));
     return ended;
   }
 
@@ -101,7 +106,7 @@ class Watch {
       process.stdin.setRawMode(false);
       process.stdin.pause();
     }
-    await this.#files.close();
+    await this.#watcher.close();
   }
 
   readonly #onSignal = (): void => this.#quit(0);
@@ -110,7 +115,7 @@ class Watch {
     if ((key.ctrl && key.name === 'c') || key.name === 'q') this.#quit(0);
     else if (key.name === 'a') this.#test(undefined);
     else if (key.name === 'return' || key.name === 'enter') this.#test(this.#focus);
-    else if (key.name === 'h') this.#hint();
+    else if (key.name === 'h') this.#printHint();
   };
 
   /** Tests one scenario, or all; a run still under way is out of date and is aborted. */
@@ -128,42 +133,45 @@ class Watch {
     const time = new Date().toTimeString().slice(0, 8);
     ui.out('', ui.style.colours.dim(`${time}  ${this.#lab.slug} ${scenario ?? 'all scenarios'}`));
     const types = typecheck(this.#request.submission, signal, this.#lab.given);
-    // What hunts have found can be found by nothing else.
+    // Failures that hunts have found are replayed here, because no scenario reproduces them.
     const hunts = isSimulated(this.#lab) ? (this.#lab.hunts ?? []) : [];
     for (const { id } of hunts) {
-      const verdict = await this.#runKept(id);
+      const verdict = await this.#replaySavedSchedule(id);
       if (verdict !== 'passed') continue;
       changeState(this.#root, (state) =>
         recordFailures(labState(state, this.#lab.slug), [{ id, verdict }]),
       );
     }
-    await this.#runKept(scenario ?? this.#focus);
+    await this.#replaySavedSchedule(scenario ?? this.#focus);
     if (signal.aborted) return;
     const only = scenario === undefined ? {} : { only: [scenario] };
     const first = scenario === undefined && this.#focus ? { first: [this.#focus] } : {};
     const options = { ...this.#request, ...only, ...first, signal };
-    const report = await gradeAloud(ui, this.#lab, options);
-    const errors = await settled(types, 500);
+    const report = await gradeAndPrint(ui, this.#lab, options);
+    const errors = await resultWithin(types, 500);
     if (signal.aborted) return;
     this.#running = undefined;
     const counts = countsAsScore(this.#lab, this.#request.seeds);
     changeState(this.#root, (state) => recordReport(state, report, counts));
-    keepSchedules(this.#root, report, this.#request.seeds);
+    updateSavedSchedules(this.#root, report, this.#request.seeds);
     showTypeErrors(ui, report, errors ?? [], shown(this.#request.submission));
     if (report.problems.length > 0 || report.verdict !== 'passed' || scenario === undefined) {
       showOutcome(ui, report, FAILURES_SHOWN);
     }
     this.#moveFocus(report, scenario);
-    this.#footer(scenario !== undefined && report.verdict === 'passed');
+    this.#printFooter(scenario !== undefined && report.verdict === 'passed');
   }
 
-  /** The shrunk run of the last failure: a verdict long before all seeds have run. */
-  async #runKept(scenario: string | undefined): Promise<Verdict | undefined> {
-    const kept = scenario && keptSchedule(this.#root, this.#lab.slug, scenario);
-    if (!kept) return undefined;
+  /**
+   * Replays the shrunk run of the last failure, which gives a verdict long before all seeds have
+   * run.
+   */
+  async #replaySavedSchedule(scenario: string | undefined): Promise<Verdict | undefined> {
+    const saved = scenario && savedSchedule(this.#root, this.#lab.slug, scenario);
+    if (!saved) return undefined;
     const { submission, uses } = this.#request;
-    const { seed } = kept;
-    const plan = planFor(kept, this.#lab);
+    const { seed } = saved;
+    const plan = planFor(saved, this.#lab);
     const options = { lab: this.#lab.slug, submission, scenario, seed, plan };
     const { result } = await replay({ ...options, ...(uses ? { uses } : {}) }).catch((error) => {
       // Grading will say why it does not build.
@@ -171,7 +179,7 @@ class Watch {
       throw error;
     });
     if (result === undefined) return undefined;
-    const isSame = result.finding?.ruleId === kept.ruleId;
+    const isSame = result.finding?.ruleId === saved.ruleId;
     const outcome =
       result.verdict === 'passed'
         ? 'passes now'
@@ -185,11 +193,13 @@ class Watch {
   /** A scenario that passes stays in focus until the student asks for all. */
   #moveFocus(report: Report, scenario: string | undefined): void {
     if (scenario !== undefined || report.problems.length > 0) return;
-    const bad = report.parts.flatMap((p) => p.scenarios).find((s) => s.verdict !== 'passed');
-    this.#focus = bad?.id;
+    const firstNotPassed = report.parts
+      .flatMap((p) => p.scenarios)
+      .find((s) => s.verdict !== 'passed');
+    this.#focus = firstNotPassed?.id;
   }
 
-  #footer(passesNow: boolean): void {
+  #printFooter(passesNow: boolean): void {
     const ui = this.#ui;
     const what = this.#focus ?? 'all';
     if (passesNow)
@@ -204,12 +214,12 @@ class Watch {
     ui.out('', `watching ${shown(this.#request.submission)}   ${line}`);
   }
 
-  #hint(): void {
+  #printHint(): void {
     const scenario = this.#focus;
     if (scenario === undefined || this.#running) return;
     try {
       showHint(this.#ui, this.#root, this.#lab, { scenario });
-      this.#footer(false);
+      this.#printFooter(false);
     } catch (error) {
       if (error instanceof UsageError) this.#ui.out(error.message);
       else this.#fail(error);

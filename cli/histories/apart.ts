@@ -9,7 +9,7 @@ import type { HistoryJob } from './thread.ts';
 /** The memory that a thread needs before it has read anything. */
 const THREAD_OVERHEAD_MB = 64;
 
-export async function judgeApart(file: string, options: CheckHistoryOptions): Promise<Told> {
+export async function checkInWorker(file: string, options: CheckHistoryOptions): Promise<Told> {
   const { timeout: timeoutSeconds, memory: memoryMb = defaultMemoryLimitMb() } = options;
   const outcome = await runInThread<HistoryJob, Told>(
     {

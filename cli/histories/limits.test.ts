@@ -1,4 +1,7 @@
-/** The command as it is called: several files at once, and limits that end a search and never the command. */
+/**
+ * Runs the real `lab check-history` with several files, and with limits that stop a search but not
+ * the command.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,19 +21,22 @@ function check(...args: string[]) {
   return { status, stdout, stderr };
 }
 
-const put = (name: string, text: string) => writeFileSync(join(folder, name), text);
+const writeHistory = (name: string, text: string) => writeFileSync(join(folder, name), text);
 const log = (read: number) =>
   `0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :ok :read ${read}`;
-put('good.txt', log(1));
-put('bad.txt', log(2));
-put('other.txt', 'Dear diary');
+writeHistory('good.txt', log(1));
+writeHistory('bad.txt', log(2));
+writeHistory('other.txt', 'Dear diary');
 
-/** Changes that all overlap, and an answer that most orders of them explain only at the end, if at all. */
+/**
+ * Forty concurrent writes and a final read. Most orders fail only at that read, so the search is
+ * slow.
+ */
 const changes = (type: string) =>
   Array.from({ length: 40 }, (_, i) => `${i} :${type} :cas [${(i * i) % 7} ${(i * 5 + 3) % 6}]`);
 const first = ['99 :invoke :write 0', '99 :ok :write 0'];
 const last = ['99 :invoke :read nil', '99 :ok :read 5'];
-put('hard.txt', [...first, ...changes('invoke'), ...changes('ok'), ...last].join('\n'));
+writeHistory('hard.txt', [...first, ...changes('invoke'), ...changes('ok'), ...last].join('\n'));
 
 test('each file is judged, and the worst verdict is the exit code', () => {
   expect(
@@ -72,7 +78,7 @@ test.each([
   ).toMatchSnapshot();
 });
 
-test('the exit code is right although nobody reads on', () => {
+test('the exit code is the verdict even if stdout is closed early', () => {
   const command = `"${lab.join('" "')}" good.txt bad.txt --model register | true; exit \${PIPESTATUS[0]}`;
   expect(spawnSync('bash', ['-c', command], { cwd: folder }).status).toBe(1);
 });

@@ -1,11 +1,14 @@
-/** Orders of events that runs seldom have: replies that overtake each other, and crashes at the wrong moment. */
+/**
+ * Orders of events that are rare in real runs: replies that overtake each other, and ill-timed
+ * crashes.
+ */
 import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
 import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
 import { conformance } from './conformance.ts';
 
-function travel(wire: WireMessage): TraceRecord[] {
+function sendAndDeliver(wire: WireMessage): TraceRecord[] {
   const facts = { message: 0, method: wire.method, wire };
   return [
     new TraceRecord(0, wire.from, { kind: 'send', ...facts }),
@@ -13,14 +16,14 @@ function travel(wire: WireMessage): TraceRecord[] {
   ];
 }
 
-/** A candidate asks c. */
+/** The events of a candidate's vote request to node c, and of the possible replies. */
 function election(candidate: string, term: unknown) {
   const args = { term, lastLogIndex: 0, lastLogTerm: 0 };
-  const both = { method: 'requestVote', args, sizeBytes: 0 };
+  const common = { method: 'requestVote', args, sizeBytes: 0 };
   const reply = (body: object) =>
-    travel({ ...both, kind: 'reply', from: 'c', to: candidate, body });
+    sendAndDeliver({ ...common, kind: 'reply', from: 'c', to: candidate, body });
   return {
-    asks: travel({ ...both, kind: 'request', from: candidate, to: 'c', body: args }),
+    asks: sendAndDeliver({ ...common, kind: 'request', from: candidate, to: 'c', body: args }),
     yes: reply({ term, voteGranted: true }),
     no: (own: number) => reply({ term: own, voteGranted: false }),
   };

@@ -4,12 +4,12 @@ import type { Conformance } from '../../grader/lab/conformance.ts';
 import { plain } from '../../grader/results/plain.ts';
 import { seconds, wrap } from '../../grader/results/text.ts';
 import type { Run } from '../../grader/runners/simulation/run.ts';
-import { firstRefused } from '../../grader/runners/specification/follow.ts';
+import { firstRejectedStep } from '../../grader/runners/specification/follow.ts';
 import { modulesOf } from '../../grader/runners/specification/open.ts';
 import type { TraceRecord } from '../../grader/trace/trace.ts';
 
-/** Of the text behind a label. */
-const [COLUMN, WIDTH] = [15, 65];
+/** The widths of a label and of the text after it. */
+const [LABEL_COLUMNS, TEXT_COLUMNS] = [15, 65];
 const LINES_MAX = 3;
 
 interface Deviation {
@@ -17,11 +17,11 @@ interface Deviation {
   readonly request?: TraceRecord | undefined;
   readonly rule: string;
   readonly evidence: string;
-  /** The action that the event would be, with the place of the rule. */
+  /** The action that the event maps to, with the source location of the broken rule. */
   readonly action?: string;
 }
 
-/** `steps` counts those that are allowed. The run must have its trace. */
+/** `steps` is the number of allowed steps. The run must have kept its trace. */
 export function conformance(
   specification: Conformance,
   { trace, names }: Pick<Run, 'trace' | 'names'>,
@@ -35,16 +35,16 @@ export function conformance(
     const text = modules[`${module}.tla`];
     return text === undefined ? undefined : { name: `${module}.tla`, text };
   };
-  const refused = firstRefused(
+  const rejected = firstRejectedStep(
     { module: specification.module, constants: specification.constants(names), read },
     steps.map(({ call }) => call),
   );
-  const step = refused && steps[refused.index];
-  if (refused === undefined || step === undefined) {
+  const step = rejected && steps[rejected.index];
+  if (rejected === undefined || step === undefined) {
     const rule = 'Messages and outputs have the fields of contract.ts';
     return { steps: steps.length, ...(malformed && { deviation: { ...malformed, rule } }) };
   }
-  const { index, rule, evidence } = refused;
+  const { index, rule, evidence } = rejected;
   const line = read(specification.module)?.text.split(rule)[0]?.split('\n').length;
   const action = `${step.call[0]}, labs/${specification.lab}/modules/${specification.module}.tla:${line}`;
   return {
@@ -55,40 +55,48 @@ export function conformance(
 
 export function deviationLines(deviation: Deviation, loaded: Loaded): string[] {
   const { event, request, rule, evidence, action } = deviation;
-  const [label, places] = placesOf(deviation, loaded);
+  const [label, locations] = locationsOf(deviation, loaded);
   const sourceOf = sourceLines(loaded);
-  const code = places
+  const code = locations
     .slice(0, LINES_MAX)
-    .flatMap((place) => [plain(place), `  ${cut(plain(sourceOf(place).trim()), WIDTH - 2)}`]);
+    .flatMap((location) => [
+      plain(location),
+      `  ${truncate(plain(sourceOf(location).trim()), TEXT_COLUMNS - 2)}`,
+    ]);
   return [
-    ...labelled('Request', request === undefined ? [] : told(request)),
-    ...labelled('Event', told(event)),
+    ...labelled('Request', request === undefined ? [] : eventLines(request)),
+    ...labelled('Event', eventLines(event)),
     ...labelled(label, code),
-    ...labelled('Broken rule', wrap(rule, WIDTH)),
-    ...labelled('Evidence', wrap(plain(evidence), WIDTH)),
+    ...labelled('Broken rule', wrap(rule, TEXT_COLUMNS)),
+    ...labelled('Evidence', wrap(plain(evidence), TEXT_COLUMNS)),
     ...labelled('Action', action === undefined ? [] : [action]),
   ];
 }
 
-/** The words of a message name its nodes. Spaces in its JSON let it be wrapped between fields. */
-function told({ atMs, node, text, facts }: TraceRecord): string[] {
-  const words = `${seconds(atMs)} ${facts.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
-  return wrap(cut(plain(words), LINES_MAX * WIDTH), WIDTH);
+/**
+ * A message's text already names its nodes. Spaces are added so that its JSON wraps between fields.
+ */
+function eventLines({ atMs, node, text, facts }: TraceRecord): string[] {
+  const description = `${seconds(atMs)} ${facts.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
+  return wrap(truncate(plain(description), LINES_MAX * TEXT_COLUMNS), TEXT_COLUMNS);
 }
 
-/** A request has a stack. A reply leaves when its handler has returned, so the text says where that is. */
-function placesOf(
+/**
+ * Finds the source locations of an event. A request has a stack trace. A reply is sent after its
+ * handler has returned, so the handler is looked up in the source text.
+ */
+function locationsOf(
   { event, request }: Deviation,
   loaded: Loaded,
 ): [label: string, places: readonly string[]] {
   const { stack, emitted, wire = request?.facts.wire } = event.facts;
   if (stack?.stack !== undefined) return ['Sent at', framesOf(loaded)(stack.stack)];
-  if (emitted !== undefined) return ['Emitted at', callsIn(loaded, 'emit', emitted.name)];
-  return ['Handled at', wire === undefined ? [] : callsIn(loaded, 'serve', wire.method)];
+  if (emitted !== undefined) return ['Emitted at', callSitesOf(loaded, 'emit', emitted.name)];
+  return ['Handled at', wire === undefined ? [] : callSitesOf(loaded, 'serve', wire.method)];
 }
 
-/** The places of `method('name'`. */
-function callsIn({ map }: Loaded, method: string, name: string): string[] {
+/** The source locations of all calls of the form `method('name'`. */
+function callSitesOf({ map }: Loaded, method: string, name: string): string[] {
   const { sources, sourcesContent } = JSON.parse(map) as Record<
     'sources' | 'sourcesContent',
     string[]
@@ -102,7 +110,7 @@ function callsIn({ map }: Loaded, method: string, name: string): string[] {
 }
 
 export const labelled = (label: string, lines: readonly string[]) =>
-  lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(COLUMN) + line);
+  lines.map((line, i) => (i === 0 ? `  ${label}` : '').padEnd(LABEL_COLUMNS) + line);
 
-const cut = (text: string, most: number) =>
-  text.length > most ? `${text.slice(0, most - 1)}…` : text;
+const truncate = (text: string, maxLength: number) =>
+  text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;

@@ -10,10 +10,16 @@ const line = (atMs: number, node: string | undefined, facts: TraceEvent) =>
 function message(
   atMs: number,
   facts: { kind: 'send' | 'deliver' } | { kind: 'drop'; why: string },
-  about: Pick<WireMessage, 'from' | 'to' | 'method'> & { kind?: 'reply' },
+  envelope: Pick<WireMessage, 'from' | 'to' | 'method'> & { kind?: 'reply' },
 ): TraceRecord {
-  const wire = { kind: 'request', ...about, body: { term: 1 }, args: {}, sizeBytes: 10 } as const;
-  const node = facts.kind === 'send' ? about.from : about.to;
+  const wire = {
+    kind: 'request',
+    ...envelope,
+    body: { term: 1 },
+    args: {},
+    sizeBytes: 10,
+  } as const;
+  const node = facts.kind === 'send' ? envelope.from : envelope.to;
   return line(atMs, node, { ...facts, wire, method: wire.method, message: 1 });
 }
 
@@ -52,6 +58,6 @@ test('never wider than 80 columns, with nine nodes as with one', () => {
   const trace = [
     message(123_456, { kind: 'deliver' }, { from: 'n1', to: 'n9', method: 'x'.repeat(90) }),
   ];
-  for (const of of [nodes, ['n9']])
-    for (const text of laneLines(trace, of)) expect(text.length).toBeLessThanOrEqual(80);
+  for (const lanes of [nodes, ['n9']])
+    for (const text of laneLines(trace, lanes)) expect(text.length).toBeLessThanOrEqual(80);
 });

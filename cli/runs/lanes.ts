@@ -1,6 +1,6 @@
 /**
- * A space-time diagram for a terminal of 80 columns: a lane for each node, time downwards, a line for
- * each event. A message is drawn where it arrives, from the lane of its sender; shapes, not colours.
+ * Draws a space-time diagram in 80 columns: one lane per node, one line per event, time downwards.
+ * A message is drawn as an arrow on the line of its delivery. It uses shapes instead of colours.
  */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { plain } from '../../grader/results/plain.ts';
@@ -9,12 +9,12 @@ import { nameOf } from '../../grader/trace/words.ts';
 
 const COLUMNS = 80;
 const TIME_COLUMNS = 8;
-/** Less would leave no room for words. */
-const WORDS_MIN = 24;
+/** The minimum width of the description beside the lanes. */
+const TEXT_COLUMNS_MIN = 24;
 
-/** A message is drawn where it arrives, a change with the event that made it. */
-const UNSEEN = new Set(['send', 'change']);
-const ROUTINE = new Set(['timer', 'disk']);
+/** A send is drawn with its delivery, and a state change belongs to the event that caused it. */
+const UNDRAWN_KINDS = new Set(['send', 'change']);
+const ROUTINE_KINDS = new Set(['timer', 'disk']);
 
 const SYMBOLS: Readonly<Record<string, string>> = {
   boot: '○',
@@ -26,15 +26,15 @@ const SYMBOLS: Readonly<Record<string, string>> = {
   emit: '◆',
 };
 
-/** `full`: timers and disk operations, too. */
+/** `full` includes timers and disk operations. */
 export function laneLines(
   trace: readonly TraceLine[],
   nodes: readonly string[],
   { full = false }: { readonly full?: boolean } = {},
 ): string[] {
-  const room = COLUMNS - TIME_COLUMNS - WORDS_MIN;
-  const width = Math.max(3, Math.min(7, Math.floor(room / nodes.length)));
-  const at = (node: string) => nodes.indexOf(node) * width + 1;
+  const laneColumns = COLUMNS - TIME_COLUMNS - TEXT_COLUMNS_MIN;
+  const width = Math.max(3, Math.min(7, Math.floor(laneColumns / nodes.length)));
+  const columnOf = (node: string) => nodes.indexOf(node) * width + 1;
   const empty = () =>
     Array.from(nodes, () => ' │'.padEnd(width))
       .join('')
@@ -42,39 +42,39 @@ export function laneLines(
   const head = nodes.map((node) => node.padEnd(width)).join('');
   const lines = [`${' '.repeat(TIME_COLUMNS)}  ${head}`.trimEnd()];
   for (const line of trace) {
-    if (UNSEEN.has(line.kind) || (!full && ROUTINE.has(line.kind))) continue;
+    if (UNDRAWN_KINDS.has(line.kind) || (!full && ROUTINE_KINDS.has(line.kind))) continue;
     const lanes = empty();
     if (line.node !== undefined) {
-      if (line.kind === 'deliver' || line.kind === 'drop') draw(lanes, line, at);
-      else lanes[at(line.node)] = SYMBOLS[line.kind] ?? '•';
+      if (line.kind === 'deliver' || line.kind === 'drop') drawArrow(lanes, line, columnOf);
+      else lanes[columnOf(line.node)] = SYMBOLS[line.kind] ?? '•';
     }
     const time = inSeconds(line.atMs).padStart(TIME_COLUMNS);
     const left = `${time}  ${lanes.join('')}`;
-    lines.push(`${left} ${cut(wordsOf(line), COLUMNS - left.length - 1)}`.trimEnd());
+    lines.push(`${left} ${truncate(describeEvent(line), COLUMNS - left.length - 1)}`.trimEnd());
   }
   return lines;
 }
 
-function draw(
+function drawArrow(
   lanes: string[],
   { node = '', kind, facts }: TraceLine,
-  at: (node: string) => number,
+  columnOf: (node: string) => number,
 ) {
   const from = facts.wire?.from ?? node;
-  const [start, end] = [at(from), at(node)];
+  const [start, end] = [columnOf(from), columnOf(node)];
   if (start < 0 || start === end) {
     lanes[end] = '•';
     return;
   }
-  const by = end > start ? 1 : -1;
-  for (let x = start + by; x !== end; x += by) lanes[x] = '─';
-  lanes[start] = by === 1 ? '├' : '┤';
-  const tip = by === 1 ? '▶' : '◀';
-  lanes[kind === 'drop' ? end - by : end] = kind === 'drop' ? '✗' : tip;
+  const direction = end > start ? 1 : -1;
+  for (let x = start + direction; x !== end; x += direction) lanes[x] = '─';
+  lanes[start] = direction === 1 ? '├' : '┤';
+  const tip = direction === 1 ? '▶' : '◀';
+  lanes[kind === 'drop' ? end - direction : end] = kind === 'drop' ? '✗' : tip;
 }
 
-/** A message by its name, and in a few words: all of it would not fit. */
-function wordsOf({ kind, text, node, short, facts }: TraceLine): string {
+/** A message is described by its name and summary, because its body would not fit. */
+function describeEvent({ kind, text, node, short, facts }: TraceLine): string {
   const { wire } = facts;
   if (wire !== undefined) {
     const parts = [nameOf(wire), short, kind === 'drop' && 'is lost'];
@@ -83,6 +83,6 @@ function wordsOf({ kind, text, node, short, facts }: TraceLine): string {
   return node === undefined ? text : `${node} ${text}`;
 }
 
-function cut(text: string, length: number): string {
+function truncate(text: string, length: number): string {
   return text.length <= length ? text : `${text.slice(0, Math.max(0, length - 1))}…`;
 }

@@ -1,4 +1,4 @@
-/** Runs as pages for a browser, in `.lab/view/`. */
+/** Writes the HTML page of a run, by default to `.lab/view/`. */
 import { join } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
 import { type PageOptions, pageOf } from '../../grader/viewer/run/page.ts';

@@ -1,6 +1,6 @@
 /**
- * The events of a run as they were when it was last replayed: after an edit, the first event that
- * differs shows what the edit changed.
+ * Records the events of each replay. After an edit, the first event that differs from the recording
+ * shows what the edit changed.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,29 +8,29 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { writeWhole } from '../../grader/os/files.ts';
 import { inSeconds, plural } from '../../grader/results/text.ts';
-import { keepIfPossible } from '../workspace/damage.ts';
+import { trySave } from '../workspace/damage.ts';
 
-const wordsOf = ({ atMs, node = '', kind, text }: TraceLine) =>
+const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${inSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
 function recordingFile(root: string, run: string): string {
   return join(root, '.lab', 'runs', `${run}.txt.gz`);
 }
 
-export function record(root: string, run: string, trace: readonly TraceLine[]): void {
-  const bytes = gzipSync(trace.map(wordsOf).join('\n'));
-  keepIfPossible('this run', () => writeWhole(recordingFile(root, run), bytes));
+export function saveRecording(root: string, run: string, trace: readonly TraceLine[]): void {
+  const bytes = gzipSync(trace.map(formatEvent).join('\n'));
+  trySave('this run', () => writeWhole(recordingFile(root, run), bytes));
 }
 
 /** Says where `trace` departs from the recording; undefined when it does not, or there is none. */
-export function whereItDiffers(
+export function describeDifference(
   root: string,
   run: string,
   trace: readonly TraceLine[],
 ): readonly string[] | undefined {
-  const before = readBack(recordingFile(root, run));
+  const before = readRecording(recordingFile(root, run));
   if (before === undefined) return undefined;
-  const now = trace.map(wordsOf);
+  const now = trace.map(formatEvent);
   const length = Math.max(before.length, now.length);
   for (let i = 0; i < length; i++)
     if (before[i] !== now[i])
@@ -42,8 +42,10 @@ export function whereItDiffers(
   return undefined;
 }
 
-/** Undefined when there is none, or none that can be read: each replay writes a new one. */
-function readBack(file: string): readonly string[] | undefined {
+/**
+ * Undefined if the file is missing or damaged. That is harmless, as each replay writes a new one.
+ */
+function readRecording(file: string): readonly string[] | undefined {
   try {
     return gunzipSync(readFileSync(file)).toString('utf8').split('\n');
   } catch {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
-import { keepSchedules, keptSchedule, readSchedule, scheduleFile } from './schedules.ts';
+import { readSchedule, savedSchedule, scheduleFile, updateSavedSchedules } from './schedules.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-schedules-'));
 afterEach(() => rmSync(join(root, '.lab'), { recursive: true, force: true }));
@@ -37,15 +37,15 @@ const failed: ScenarioResult = {
 const reportOf = (result: ScenarioResult) =>
   ({ lab: 'raft', parts: [{ scenarios: [result] }] }) as unknown as Report;
 
-it('what failed is kept until it passes', () => {
-  keepSchedules(root, reportOf(failed), { list: [7] });
-  expect(keptSchedule(root, 'raft', 'C2')).toMatchObject({ seed: 7, plan, ruleId: 'r' });
+it('a schedule is kept until its seed passes', () => {
+  updateSavedSchedules(root, reportOf(failed), { list: [7] });
+  expect(savedSchedule(root, 'raft', 'C2')).toMatchObject({ seed: 7, plan, ruleId: 'r' });
   const { firstBad, shrunk, ...rest } = failed;
   const passed = reportOf({ ...rest, verdict: 'passed', seedsRun: 5 });
-  keepSchedules(root, passed, { count: 5 });
-  expect(keptSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
-  keepSchedules(root, passed, { list: [7] });
-  expect(keptSchedule(root, 'raft', 'C2')).toBeUndefined();
+  updateSavedSchedules(root, passed, { count: 5 });
+  expect(savedSchedule(root, 'raft', 'C2'), 'its seed has not run').toBeDefined();
+  updateSavedSchedules(root, passed, { list: [7] });
+  expect(savedSchedule(root, 'raft', 'C2')).toBeUndefined();
 });
 
 it.each([
@@ -56,17 +56,17 @@ it.each([
     'plan.0.atMs is "5"; allowed: a time in ms',
   ],
   ['{"version": 3}', 'it has version 3; this lab reads version 2'],
-])('%s is no schedule', (text, words) => {
+])('rejects %s', (text, message) => {
   const file = scheduleFile(root, 'raft', 'C2');
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text);
-  expect(() => readSchedule(file)).toThrow(`is no schedule: ${words}`);
-  // Nobody asked for this one by name: the run is shrunk again.
-  const told = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-  expect(keptSchedule(root, 'raft', 'C2')).toBeUndefined();
-  told.mockRestore();
+  expect(() => readSchedule(file)).toThrow(`is no schedule: ${message}`);
+  // The user did not name this file, so it is ignored with a warning and the run is shrunk again.
+  const stderrSpy = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  expect(savedSchedule(root, 'raft', 'C2')).toBeUndefined();
+  stderrSpy.mockRestore();
 });
 
-it('a file that is not there is said to be so', () => {
+it('reports a missing file', () => {
   expect(() => readSchedule(join(root, 'none.json'))).toThrow('ENOENT: no such file');
 });

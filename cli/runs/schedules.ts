@@ -1,7 +1,7 @@
 /**
- * The shrunk schedule of each failing scenario, as a small file in `.lab/failures/`: seed and plan,
- * with the rule that they break. It replays the same run on edited code, can be attached to a bug
- * report (`lab replay FILE`), and is what watch mode runs first.
+ * Saves the shrunk run of each failing scenario in `.lab/failures/`: its seed, its plan and the
+ * rule that it breaks. Such a schedule replays the same run on edited code, can be attached to a
+ * bug report (`lab replay FILE`), and is what watch mode runs first.
  */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ import type { Report, ScenarioResult, Step } from '../../grader/results/report.t
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import { castOf, namesFor } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { keepIfPossible, tellDamage } from '../workspace/damage.ts';
-import { open, type StoredFormat } from '../workspace/kept.ts';
+import { trySave, warnOfDamage } from '../workspace/damage.ts';
+import { parseStored, type StoredFormat } from '../workspace/kept.ts';
 import { shown } from '../workspace/workspace.ts';
 
 export interface Schedule {
@@ -23,10 +23,10 @@ export interface Schedule {
   readonly scenario: string;
   readonly seed: number;
   readonly plan: readonly Step[];
-  /** What broke when it was found. */
+  /** The rule that was broken when the schedule was saved. */
   readonly ruleId: string;
   readonly rule: string;
-  /** The plan names nodes by their places in the scenario, as version 1 did: see `planFor`. */
+  /** The plan names nodes by position (n1 is the first), as in version 1. See `planFor`. */
   readonly byPlace?: boolean;
 }
 
@@ -49,7 +49,7 @@ const FORMAT: StoredFormat<Schedule> = {
     rule: name.default('the file does not say which'),
     byPlace: z.boolean('true or false').optional(),
   }),
-  // In version 1, the first node was n1 in every run; since then, the seed may decide what it is called.
+  // In version 1 the first node was always n1. In version 2 the seed may decide its id.
   migrations: [(stored) => ({ ...stored, byPlace: true })],
 };
 
@@ -57,20 +57,20 @@ export function scheduleFile(root: string, lab: string, scenario: string): strin
   return join(root, '.lab', 'failures', `${lab}-${scenario}.json`);
 }
 
-/** Keeps the schedules of scenarios that failed, and forgets those whose seeds now pass. */
-export function keepSchedules(root: string, report: Report, seeds: SeedChoice): void {
+/** Saves the schedules of failed scenarios, and deletes those whose seeds now pass. */
+export function updateSavedSchedules(root: string, report: Report, seeds: SeedChoice): void {
   for (const result of report.parts.flatMap((p) => p.scenarios)) {
     const file = scheduleFile(root, report.lab, result.id);
-    // `lab hunt` finds what no usual seed shows.
+    // A schedule from `lab hunt` may have a seed that this grading did not run.
     const hasRun = (seed: number) =>
       'list' in seeds ? seeds.list.includes(seed) : seed <= result.seedsRun;
     if (result.verdict === 'passed' && existsSync(file) && hasRun(seedOf(file)))
-      keepIfPossible('that this scenario passes', () => rmSync(file));
-    if (result.shrunk && isShorter(result.shrunk)) keepSchedule(root, report.lab, result);
+      trySave('that this scenario passes', () => rmSync(file));
+    if (result.shrunk && isShorter(result.shrunk)) saveSchedule(root, report.lab, result);
   }
 }
 
-/** A damaged file is of no use: 0, as if its seed had run. */
+/** Returns 0 for a damaged file, which counts as a seed that has run, so the file is deleted. */
 function seedOf(file: string): number {
   try {
     return readSchedule(file).seed;
@@ -79,8 +79,8 @@ function seedOf(file: string): number {
   }
 }
 
-/** Keeps the schedule of a run that failed. Returns its file; undefined when it cannot be kept. */
-export function keepSchedule(
+/** Saves the schedule of a failed run. Returns its file, or undefined if it was not saved. */
+export function saveSchedule(
   root: string,
   lab: string,
   { id, firstBad, shrunk }: ScenarioResult,
@@ -92,48 +92,48 @@ export function keepSchedule(
   const schedule: Schedule = { version: 2, lab, scenario: id, seed, ruleId, rule, plan };
   const file = scheduleFile(root, lab, id);
   const text = `${JSON.stringify(schedule, null, 1)}\n`;
-  return keepIfPossible(`the shrunk run of ${id}`, () => {
+  return trySave(`the shrunk run of ${id}`, () => {
     writeWhole(file, text);
     return file;
   });
 }
 
-/** The plan with the nodes as a run of this lab calls them. */
+/** The plan of a schedule, with the node ids that its seed produces. */
 export function planFor(
   { plan, byPlace, scenario: id, seed }: Schedule,
   lab: Lab,
 ): readonly Step[] {
   if (!byPlace || !isSimulated(lab)) return plan;
-  const crew = findScenario(lab, id)?.nodes ?? 0;
-  const cast: Record<string, string> = castOf(crew, namesFor(crew, seed, lab.randomize?.names));
+  const nodes = findScenario(lab, id)?.nodes ?? 0;
+  const ids: Record<string, string> = castOf(nodes, namesFor(nodes, seed, lab.randomize?.names));
   const renamed = (_: string, value: unknown) =>
-    typeof value === 'string' && Object.hasOwn(cast, value) ? cast[value] : value;
+    typeof value === 'string' && Object.hasOwn(ids, value) ? ids[value] : value;
   return JSON.parse(JSON.stringify(plan), renamed);
 }
 
-/** The kept schedule of a scenario; undefined when there is none that can be used. */
-export function keptSchedule(root: string, lab: string, scenario: string): Schedule | undefined {
+/** The saved schedule of a scenario; undefined if it is missing or damaged. */
+export function savedSchedule(root: string, lab: string, scenario: string): Schedule | undefined {
   const file = scheduleFile(root, lab, scenario);
   if (!existsSync(file)) return undefined;
-  const read = scheduleIn(file);
+  const read = tryReadSchedule(file);
   if ('schedule' in read) return read.schedule;
   const todo = `nothing, or find it again: lab test ${lab} ${scenario}`;
-  tellDamage(file, [read.wrong], { so: 'this shrunk run is not used', todo });
+  warnOfDamage(file, [read.wrong], { effect: 'this shrunk run is not used', todo });
   return undefined;
 }
 
 /** @throws {UsageError} when the file holds no schedule */
 export function readSchedule(file: string): Schedule {
-  const read = scheduleIn(file);
+  const read = tryReadSchedule(file);
   if ('schedule' in read) return read.schedule;
   const todo = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
   throw new UsageError({ what: `${shown(file)} is no schedule: ${read.wrong}`, todo });
 }
 
-/** Whole or not at all: with a step missing it would be another run. */
-function scheduleIn(file: string): { schedule: Schedule } | { wrong: string } {
+/** Any damage invalidates the whole file, because a plan with a missing step is a different run. */
+function tryReadSchedule(file: string): { schedule: Schedule } | { wrong: string } {
   try {
-    const opened = open(readText(file), FORMAT);
+    const opened = parseStored(readText(file), FORMAT);
     if ('tooNew' in opened) return { wrong: `it ${opened.tooNew}` };
     const { value, damage } = opened;
     if (value !== undefined && damage.length === 0) return { schedule: value };

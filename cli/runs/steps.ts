@@ -1,4 +1,4 @@
-/** `lab replay --step`: one event at a time, on a keypress, with what it changed. */
+/** `lab replay --step`: prints one event per keypress, with the state changes that it caused. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { inSeconds } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
@@ -35,7 +35,7 @@ export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<
 const eventLine = ({ atMs, node = '', kind, text }: TraceLine) =>
   `${inSeconds(atMs).padStart(9)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
-/** What `inspect` reported differently after event `i`. */
+/** The changes in the result of `inspect` that event `i` caused. */
 function changesAfter(trace: readonly TraceLine[], i: number): string[] {
   const changes: string[] = [];
   for (let at = i + 1; trace[at]?.kind === 'change'; at++)

@@ -34,7 +34,7 @@ it('shows a window, or one node, or all', () => {
   expect(traceLines(trace, { full: true })).toHaveLength(102);
 });
 
-it('leaves out what mentions one of some words, or is of that kind, and shows all the rest', () => {
+it('--without drops events by word or by kind, and shows all others', () => {
   const rest = traceLines(trace, { without: 'worked,isolate' });
   expect(rest).toEqual(['    0.000  n1  boot     boots']);
   expect(traceLines(trace, { without: 'for 9', until: 12 })).toHaveLength(12);
@@ -47,7 +47,7 @@ it('when no event matches, the answer says so', () => {
   ]);
 });
 
-it('tells a message in the words of its lab; --full has all of it', () => {
+it('shows the lab’s summary of a message, and its whole body with --full', () => {
   const body = { term: 2, entries: [{ term: 1 }], leaderCommit: 5 };
   const wire = { kind: 'request', from: 'n1', to: 'n2', method: 'append', body } as const;
   const facts = { kind: 'drop', why: 'cut', message: 1, method: 'append' } as const;
@@ -63,7 +63,7 @@ it('tells a message in the words of its lab; --full has all of it', () => {
   );
 });
 
-it('cuts no message with --full, and follows a word to its end', () => {
+it('--full truncates no message, and --follow searches the whole body', () => {
   const body = { text: 'ab '.repeat(9000), last: 'needle' };
   const wire = {
     kind: 'request',

@@ -1,58 +1,73 @@
-/** A replayed run in words: its events, and how it came out. */
+/** Formats a replayed run as text: its events and its verdict. */
 import type { Replay, TraceLine } from '../../grader/grading/replay.ts';
 import { plain } from '../../grader/results/plain.ts';
 import { inSeconds, seconds, wrap } from '../../grader/results/text.ts';
 import { messageText, wholeText } from '../../grader/trace/words.ts';
 import type { Ui } from '../terminal/ui.ts';
 
-export interface TraceChoice {
+export interface TraceFilter {
   readonly from?: number;
   readonly until?: number;
   readonly node?: string;
-  /** Only what mentions this: a key, a command, `index 7`. */
+  /** Keeps only events that mention this: a key, a command, `index 7`. */
   readonly follow?: string;
-  /** Only what mentions none of these, and is of no such kind: `appendEntries,timer,disk`. */
+  /** Drops events that mention one of these, or are of such a kind: `appendEntries,timer,disk`. */
   readonly without?: string;
   readonly full?: boolean;
 }
 
-/** What a person reads first; messages, timers and disks only near the end. */
-const TELLING = new Set(['boot', 'crash', 'restart', 'pause', 'resume', 'fault', 'state', 'emit']);
-for (const kind of ['call', 'return', 'log', 'note', 'fail']) TELLING.add(kind);
-const TELLING_MAX = 150;
-const LAST_SHOWN = 25;
-/** Before a line that others were left out before. */
+/**
+ * These kinds are shown throughout a run. Messages, timers and disk operations appear only near its
+ * end.
+ */
+const NOTABLE_KINDS = new Set([
+  'boot',
+  'crash',
+  'restart',
+  'pause',
+  'resume',
+  'fault',
+  'state',
+  'emit',
+]);
+for (const kind of ['call', 'return', 'log', 'note', 'fail']) NOTABLE_KINDS.add(kind);
+const NOTABLE_MAX = 150;
+const TAIL_LENGTH = 25;
+/** Marks a line that follows omitted events. */
 const GAP = '⋮';
-/** Without --full: a message can be told by its beginning. */
+/** Lines are cut to this width unless --full is given. */
 const COLUMNS = 80;
 
-/** The events that a user has asked for, before any are left out for length. */
-export function chosenEvents<Line extends TraceLine>(
+/** The events that match the filter, before any are omitted for length. */
+export function filterEvents<Line extends TraceLine>(
   trace: readonly Line[],
-  { from = 0, until = Number.POSITIVE_INFINITY, node, follow, without = '', full }: TraceChoice,
+  { from = 0, until = Number.POSITIVE_INFINITY, node, follow, without = '', full }: TraceFilter,
 ): Line[] {
-  const mentions = follow === undefined ? undefined : mentionOf(follow);
+  const mentions = follow === undefined ? undefined : wordPattern(follow);
   const words = without.split(',').filter((word) => word !== '');
-  const unwanted = words.map(mentionOf);
+  const unwanted = words.map(wordPattern);
   return trace.filter(
-    (l) =>
-      l.atMs >= from &&
-      l.atMs <= until &&
-      (node === undefined || l.node === node) &&
-      (mentions === undefined || mentions.test(full ? uncut(l) : l.text)) &&
-      !words.includes(l.kind) &&
-      !unwanted.some((word) => word.test(l.text)),
+    (event) =>
+      event.atMs >= from &&
+      event.atMs <= until &&
+      (node === undefined || event.node === node) &&
+      (mentions === undefined || mentions.test(full ? fullTextOf(event) : event.text)) &&
+      !words.includes(event.kind) &&
+      !unwanted.some((word) => word.test(event.text)),
   );
 }
 
-/** As a word of its own: `x` is not in `index`, 7 not in 17. */
-function mentionOf(text: string): RegExp {
+/** Matches whole words only: `x` does not match `index`, and 7 does not match 17. */
+function wordPattern(text: string): RegExp {
   const plain = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
   return new RegExp(`(?<![\\w.])${plain}(?![\\w.])`, 'i');
 }
 
-/** At its end, a scenario may ask a node the same again and again: told once for each instant. */
-function firstOfEach(): (line: TraceLine) => boolean {
+/**
+ * A scenario's final checks may repeat a call many times. The filter passes each one once per
+ * instant.
+ */
+function createRepeatFilter(): (line: TraceLine) => boolean {
   const seen = new Set<string>();
   return ({ atMs, node, kind, text }) => {
     if (kind !== 'call' && kind !== 'return') return true;
@@ -61,48 +76,50 @@ function firstOfEach(): (line: TraceLine) => boolean {
   };
 }
 
-/** For --full. */
-export const uncut = (line: TraceLine) => plain(wholeText(line), Number.POSITIVE_INFINITY);
+/** The untruncated text of an event, for --full. */
+export const fullTextOf = (line: TraceLine) => plain(wholeText(line), Number.POSITIVE_INFINITY);
 
-export function traceLines(trace: readonly TraceLine[], choice: TraceChoice): string[] {
-  const { full } = choice;
-  const isNew = firstOfEach();
-  const inside = chosenEvents(trace, choice).filter(
-    (l) => full || (l.kind !== 'change' && isNew(l)),
+export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): string[] {
+  const { full } = filter;
+  const isNew = createRepeatFilter();
+  const matching = filterEvents(trace, filter).filter(
+    (event) => full || (event.kind !== 'change' && isNew(event)),
   );
-  if (inside.length === 0 && trace.length > 0) {
-    const { follow, without, node, from, until } = choice;
-    const asked = [
+  if (matching.length === 0 && trace.length > 0) {
+    const { follow, without, node, from, until } = filter;
+    const conditions = [
       follow !== undefined && `mentions ${JSON.stringify(follow)}`,
       without !== undefined && `mentions none of ${JSON.stringify(without)}`,
       node !== undefined && `is on ${node}`,
       (from !== undefined || until !== undefined) && 'is in that interval',
     ].filter(Boolean);
-    return [`None of the ${trace.length} events ${asked.join(' and ')}.`];
+    return [`None of the ${trace.length} events ${conditions.join(' and ')}.`];
   }
-  const chosen = [choice.from, choice.until, choice.node, choice.follow, choice.without];
-  const isChosen = chosen.some((one) => one !== undefined);
-  const all = full || isChosen;
-  const telling = inside.slice(0, -LAST_SHOWN).filter((l) => TELLING.has(l.kind));
-  const kept = all ? inside : [...telling.slice(-TELLING_MAX), ...inside.slice(-LAST_SHOWN)];
-  const places = new Map(inside.map((l, i) => [l, i]));
-  const lines = kept.map((l, i) => {
-    const before = i === 0 ? -1 : (places.get(kept[i - 1] as TraceLine) ?? 0);
-    const isAfterGap = (places.get(l) ?? 0) > before + 1;
-    const time = `${isAfterGap ? GAP : ' '}${inSeconds(l.atMs).padStart(8)}`;
-    const head = `${time}  ${(l.node ?? '').padEnd(3)} ${l.kind.padEnd(8)} `;
-    if (full) return head + uncut(l);
-    const { short, facts } = l;
+  const chosen = [filter.from, filter.until, filter.node, filter.follow, filter.without];
+  const isFiltered = chosen.some((criterion) => criterion !== undefined);
+  const all = full || isFiltered;
+  const notable = matching.slice(0, -TAIL_LENGTH).filter((event) => NOTABLE_KINDS.has(event.kind));
+  const printed = all
+    ? matching
+    : [...notable.slice(-NOTABLE_MAX), ...matching.slice(-TAIL_LENGTH)];
+  const indices = new Map(matching.map((event, i) => [event, i]));
+  const lines = printed.map((event, i) => {
+    const before = i === 0 ? -1 : (indices.get(printed[i - 1] as TraceLine) ?? 0);
+    const isAfterGap = (indices.get(event) ?? 0) > before + 1;
+    const time = `${isAfterGap ? GAP : ' '}${inSeconds(event.atMs).padStart(8)}`;
+    const head = `${time}  ${(event.node ?? '').padEnd(3)} ${event.kind.padEnd(8)} `;
+    if (full) return head + fullTextOf(event);
+    const { short, facts } = event;
     const { wire } = facts;
     const isShort = wire !== undefined && short !== undefined;
-    const line = head + (isShort ? plain(messageText({ ...facts, wire }, short)) : l.text);
+    const line = head + (isShort ? plain(messageText({ ...facts, wire }, short)) : event.text);
     return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
   });
-  const left = inside.length - kept.length;
-  if (left > 0) {
+  const omittedCount = matching.length - printed.length;
+  if (omittedCount > 0) {
     lines.push(
       '',
-      `${GAP} ${left} of ${inside.length} lines left out: --full --from --until --node --follow --without`,
+      `${GAP} ${omittedCount} of ${matching.length} lines left out: --full --from --until --node --follow --without`,
     );
   }
   return lines;

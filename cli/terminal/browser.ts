@@ -1,7 +1,9 @@
 /** Shows a page in the user's browser. */
 import { spawn } from 'node:child_process';
 
-/** As the desktop does it; where there is none, the printed path has to do. */
+/**
+ * Uses the desktop's default program. Errors are ignored, because the caller also prints the path.
+ */
 export function openInBrowser(file: string): void {
   const commands: Partial<Record<NodeJS.Platform, string[]>> = {
     darwin: ['open', file],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { nearest, UsageError, wholeNumber } from './errors.ts';
+import { nearest, UsageError, wholeNumberParser } from './errors.ts';
 
 const COMMANDS = ['list', 'start', 'test', 'replay', 'hint', 'status', 'reset', 'diff', 'grade'];
 
@@ -31,10 +31,10 @@ it('says what happened, what is near, what is allowed, what to do', () => {
 it.each(['0', '-1', '1.5', '1e3', 'x', '', '99999999999999999999'])(
   '--seeds refuses %j',
   (value) => {
-    expect(() => wholeNumber('--seeds', 1)(value)).toThrow('--seeds got');
+    expect(() => wholeNumberParser('--seeds', 1)(value)).toThrow('--seeds got');
   },
 );
 
 it('--seeds takes a whole number', () => {
-  expect(wholeNumber('--seeds', 1)('12')).toBe(12);
+  expect(wholeNumberParser('--seeds', 1)('12')).toBe(12);
 });

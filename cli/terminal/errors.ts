@@ -1,10 +1,10 @@
 /**
- * Something a user asked for that cannot work. Says what happened, with the value, what is allowed,
- * and what to do instead. Exit code 2; never a stack.
+ * Usage errors: requests that cannot work. The message says what went wrong, what is allowed and
+ * what to do instead. They exit with code 2 and never print a stack trace.
  */
 import { wrap } from '../../grader/results/text.ts';
 
-export interface Misuse {
+export interface UsageProblem {
   /** One sentence with the value in it: `there is no lab "rft"`. */
   readonly what: string;
   /** The value that was given, to find the nearest allowed one. */
@@ -17,13 +17,13 @@ export interface Misuse {
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 
-  /** @param misuse or the whole message of another UsageError, from another thread */
-  constructor(misuse: Misuse | string) {
-    if (typeof misuse === 'string') {
-      super(misuse);
+  /** @param problem a string is the complete message, for example from another thread */
+  constructor(problem: UsageProblem | string) {
+    if (typeof problem === 'string') {
+      super(problem);
       return;
     }
-    const { what, value, allowed, todo } = misuse;
+    const { what, value, allowed, todo } = problem;
     const near = value === undefined ? [] : nearest(value, allowed ?? []);
     const lines = [near.length === 0 ? what : `${what}; did you mean ${near.join(' or ')}?`];
     if (allowed !== undefined && allowed.length > 0) {
@@ -43,7 +43,7 @@ export function nearest(name: string, names: readonly string[]): string[] {
     .map((candidate) => {
       const lower = candidate.toLowerCase();
       const begins = wanted.length > 1 && lower.startsWith(wanted);
-      return { candidate, distance: begins ? 0.5 : distanceOf(wanted, lower) };
+      return { candidate, distance: begins ? 0.5 : editDistance(wanted, lower) };
     })
     .filter(({ distance }) => distance <= distanceMax)
     .sort((a, b) => a.distance - b.distance);
@@ -54,8 +54,11 @@ export function nearest(name: string, names: readonly string[]): string[] {
     .slice(0, 3);
 }
 
-/** How many letters to insert, delete, replace or swap with a neighbour (Damerau, restricted). */
-function distanceOf(a: string, b: string): number {
+/**
+ * The restricted Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent
+ * swaps.
+ */
+function editDistance(a: string, b: string): number {
   const rows = Array.from({ length: a.length + 1 }, (_, i) => [i]);
   const at = (i: number, j: number) => rows[i]?.[j] ?? Number.POSITIVE_INFINITY;
   for (let j = 1; j <= b.length; j++) rows[0]?.push(j);
@@ -76,8 +79,8 @@ function distanceOf(a: string, b: string): number {
   return at(a.length, b.length);
 }
 
-/** Reads an option's time, in seconds: `90`, `90s`, `10m`, `1h30m`. */
-export function duration(option: string) {
+/** Returns a parser from `90`, `90s`, `10m` or `1h30m` to seconds. */
+export function durationParser(option: string) {
   return (value: string): number => {
     const [all, h = 0, m = 0, s = 0] =
       /^(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s?)?$/i.exec(value.trim()) ?? [];
@@ -90,8 +93,8 @@ export function duration(option: string) {
   };
 }
 
-/** Reads an option's whole number. */
-export function wholeNumber(option: string, min: number) {
+/** Returns a parser for a whole number of at least `min`. */
+export function wholeNumberParser(option: string, min: number) {
   return (value: string): number => {
     const number = Number(value);
     if (/^\d+$/.test(value) && Number.isSafeInteger(number) && number >= min) return number;

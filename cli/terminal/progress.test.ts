@@ -25,7 +25,7 @@ it('draws one line over and over on a terminal', () => {
   ]);
 });
 
-it('writes plain lines, seldom, into a pipe', () => {
+it('writes an occasional plain line into a pipe', () => {
   const { written, clock, line } = progress(false);
   for (clock.nowMs = 0; clock.nowMs <= 25_000; clock.nowMs += 1000) {
     line.update({ type: 'seeds', done: clock.nowMs / 1000, total: 30 });

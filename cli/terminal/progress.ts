@@ -1,12 +1,12 @@
 /**
- * How far something long has got: one line that is redrawn on a terminal, a line now and then in a pipe or
- * a log. Always on stderr, so that results can be piped.
+ * Progress output: one line that is redrawn on a terminal, or an occasional line in a pipe or log.
+ * It always goes to stderr, so that results can be piped.
  */
-import type { Progress } from '../../grader/grading/options.ts';
+import type { GradingProgress } from '../../grader/grading/options.ts';
 
 const BAR_CELLS = 24;
 const DRAW_EVERY_MS = 60;
-/** In a log: a line at most this often. What ends sooner writes none. */
+/** The minimum interval between lines in a log. A shorter task logs nothing. */
 const LOG_EVERY_MS = 10_000;
 
 export interface ProgressTarget {
@@ -15,7 +15,7 @@ export interface ProgressTarget {
   write(text: string): unknown;
 }
 
-/** The line itself, whatever it says. */
+/** A rate-limited status line with arbitrary text. */
 export class StatusLine {
   readonly #target: ProgressTarget;
   readonly #nowMs: () => number;
@@ -28,8 +28,8 @@ export class StatusLine {
     this.#lastMs = target.isTTY ? Number.NEGATIVE_INFINITY : nowMs();
   }
 
-  /** Called as often as one likes. A log has no line to redraw, and may want other words. */
-  show(words: () => string, { atOnce = false, inLog = words } = {}): void {
+  /** May be called at any rate. `inLog` is the text for a target that is not a terminal. */
+  show(text: () => string, { atOnce = false, inLog = text } = {}): void {
     const nowMs = this.#nowMs();
     const { isTTY } = this.#target;
     const waitMs = isTTY ? (atOnce ? 0 : DRAW_EVERY_MS) : LOG_EVERY_MS;
@@ -41,7 +41,7 @@ export class StatusLine {
     }
     // A terminal without a size reports 0.
     const columns = this.#target.columns || 80;
-    this.#target.write(`\r\u001b[2K${words().slice(0, Math.min(columns, 80) - 1)}`);
+    this.#target.write(`\r\u001b[2K${text().slice(0, Math.min(columns, 80) - 1)}`);
     this.#isDrawn = true;
   }
 
@@ -53,29 +53,29 @@ export class StatusLine {
   }
 }
 
-/** How far a grading has got. */
+/** A progress bar for a grading. */
 export class ProgressLine {
   readonly #line: StatusLine;
   #done = 0;
   #total = 0;
-  #doing = '';
+  #activity = '';
 
   constructor(target?: ProgressTarget, nowMs?: () => number) {
     this.#line = new StatusLine(target, nowMs);
   }
 
-  update(event: Progress): void {
+  update(event: GradingProgress): void {
     if (event.type === 'planned') this.#total = event.seeds;
     else if (event.type === 'seeds') {
       this.#done = event.done;
       this.#total = event.total;
     } else if (event.type === 'shrinking') {
-      this.#doing = `shrinking the failure of ${event.scenario}`;
-    } else this.#doing = '';
+      this.#activity = `shrinking the failure of ${event.scenario}`;
+    } else this.#activity = '';
     const counts = `${this.#done}/${this.#total} runs`;
-    this.#line.show(() => `${this.#bar()} ${counts}  ${this.#doing}`.trimEnd(), {
+    this.#line.show(() => `${this.#bar()} ${counts}  ${this.#activity}`.trimEnd(), {
       atOnce: event.type === 'planned' || event.type === 'shrinking',
-      inLog: () => `${counts}${this.#doing ? `, ${this.#doing}` : ''}`,
+      inLog: () => `${counts}${this.#activity ? `, ${this.#activity}` : ''}`,
     });
   }
 

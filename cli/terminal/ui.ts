@@ -1,4 +1,4 @@
-/** What a command writes to, and what it may assume about its reader. */
+/** The output streams of a command, and what it may assume about its terminal. */
 import { createColors } from 'picocolors';
 import type { Style } from '../../grader/report/terminal.ts';
 import { commandName } from './command-name.ts';
@@ -8,14 +8,14 @@ export interface Ui {
   out(...lines: readonly string[]): void;
   /** Progress and warnings: stderr. */
   err(...lines: readonly string[]): void;
-  /** Somebody is there to answer questions and press keys. */
+  /** Whether a user is there to answer prompts and press keys. */
   readonly interactive: boolean;
   readonly style: Style;
   /** How this command was called, for commands to paste. */
   readonly command: string;
 }
 
-export function makeUi(): Ui {
+export function createUi(): Ui {
   const { env, stdin, stdout } = process;
   const colour =
     !env.NO_COLOR && (Boolean(env.FORCE_COLOR) || (stdout.isTTY && env.TERM !== 'dumb'));

@@ -1,4 +1,4 @@
-/** What a crash, damage and a wrong file do to checkpoints. */
+/** Checkpoint files after a crash, after damage, and when the path names some other file. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,26 +9,26 @@ import { CheckpointFile } from './checkpoint-file.ts';
 const folder = mkdtempSync(join(tmpdir(), 'tla-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** @returns the numbers of the checkpoints that it had */
+/** Appends checkpoints with these numbers. Returns the numbers that the file had before. */
 function extend(path: string, numbers: readonly number[], model = 'a model'): number[] {
   const file = new CheckpointFile(path, () => model);
-  const had = [...file.saved()].map(({ counts }) => counts.distinct);
+  const existing = [...file.saved()].map(({ counts }) => counts.distinct);
   for (const distinct of numbers) file.save({ counts: { distinct } } as Checkpoint);
-  return had;
+  return existing;
 }
 
-test('a last checkpoint that is cut or damaged at any byte is dropped, and the file can go on', () => {
+test('a last checkpoint that is cut or damaged at any byte is dropped, and appending still works', () => {
   const path = join(folder, 'torn');
   extend(path, [1]);
   const firstBytes = readFileSync(path).length;
   extend(path, [2]);
   const bytes = readFileSync(path);
   for (let at = firstBytes; at < bytes.length; at++)
-    for (const harmed of [
+    for (const damaged of [
       bytes.subarray(0, at),
       Buffer.concat([bytes.with(at, 0xff ^ bytes.readUInt8(at)), bytes]),
     ]) {
-      writeFileSync(path, harmed);
+      writeFileSync(path, damaged);
       expect(extend(path, [3])).toEqual([1]);
       expect(extend(path, [])).toEqual([1, 3]);
     }

@@ -1,7 +1,7 @@
 /**
- * The file of `--checkpoint`. It begins with a line that names its format, and a hash of the model. Checkpoints
- * are appended, each with its length and a hash that covers those before it. So a crash or damage costs only what
- * follows the last whole one.
+ * The file of `--checkpoint`. It begins with a format line and a hash of the model. Checkpoints are
+ * appended, each with its length and a hash that is chained to the previous one. A crash or damage
+ * therefore loses only what follows the last intact checkpoint.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -33,16 +33,16 @@ export class CheckpointFile implements Checkpoints {
   readonly #path: string;
   readonly #identity: () => string;
   #modelHash: Buffer | undefined;
-  /** Of all that the file holds; undefined until it is known to be the file of this model. */
+  /** The end of the hash chain; undefined until the file is known to belong to this model. */
   #hash: Buffer | undefined;
 
-  /** @param identity all that a search depends on; it is asked for after the modules were read */
+  /** @param identity returns all inputs of the search; called after the modules have been read */
   constructor(path: string, identity: () => string) {
     this.#path = path;
     this.#identity = identity;
   }
 
-  /** @throws {UsageError} when the file is something else, which then stays as it is */
+  /** @throws {UsageError} if the file is not a checkpoint of this model; it is left unchanged */
   *saved(): Generator<Checkpoint> {
     const isFirst = this.#modelHash === undefined;
     this.#modelHash ??= hashOf(FORMAT, this.#identity());
@@ -69,18 +69,18 @@ export class CheckpointFile implements Checkpoints {
           'delete it to begin again, or give --checkpoint another file',
         );
       this.#hash = this.#modelHash;
-      let wholeBytes = offset;
+      let validBytes = offset;
       while (size - offset > HASH_BYTES + LENGTH_BYTES) {
         const hash = take(HASH_BYTES);
         const bytes = take(take(LENGTH_BYTES).readUInt32LE());
         if (!hash.equals(hashOf(this.#hash, bytes))) break;
         this.#hash = hash;
-        wholeBytes = offset;
+        validBytes = offset;
         const checkpoint: Checkpoint = deserialize(bytes);
         if (isFirst) this.statesFound = checkpoint.counts.distinct;
         yield checkpoint;
       }
-      ftruncateSync(handle, wholeBytes);
+      ftruncateSync(handle, validBytes);
     } finally {
       closeSync(handle);
     }
@@ -93,22 +93,22 @@ export class CheckpointFile implements Checkpoints {
     length.writeUInt32LE(bytes.length);
     this.#hash = hashOf(this.#hash, bytes);
     const record = Buffer.concat([this.#hash, length, bytes]);
-    this.#writing(() => appendFileSync(this.#path, record));
+    this.#guardWrite(() => appendFileSync(this.#path, record));
   }
 
-  /** After a verdict there is nothing to go on with. */
+  /** Deletes the file: a search that has reached a verdict has nothing to resume. */
   discard(): void {
     if (this.#hash !== undefined) rmSync(this.#path, { force: true });
   }
 
   #open(head: Buffer): number {
-    return this.#writing(() => {
+    return this.#guardWrite(() => {
       if (!existsSync(this.#path)) writeWhole(this.#path, head);
       return openSync(this.#path, 'r+');
     });
   }
 
-  #writing<Result>(write: () => Result): Result {
+  #guardWrite<Result>(write: () => Result): Result {
     try {
       return write();
     } catch (error) {

@@ -1,6 +1,8 @@
-/** What `lab tla check` and `lab tla explore` are asked to do, and what they end with, whoever does the work. */
+/**
+ * The input and output of `lab tla check` and `lab tla explore`, for the built-in engine and TLC.
+ */
 
-import type { PageData } from '../../grader/viewer/tla/data.ts';
+import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
 import type { ValuesOf } from '../command.ts';
 
 export const OPTIONS = {
@@ -30,7 +32,7 @@ export const OPTIONS = {
   tlcOutput: { type: 'text', value: 'file', help: 'do not check: read what TLC -tool has printed' },
 } as const;
 
-export interface Job {
+export interface TlaJob {
   readonly task: 'check' | 'explore';
   readonly file: string;
   readonly config: string;
@@ -38,18 +40,18 @@ export interface Job {
   readonly options: ValuesOf<typeof OPTIONS>;
 }
 
-export interface Ending {
+export interface JobOutput {
   readonly lines: readonly string[];
   readonly code: number;
-  readonly page?: PageData;
+  readonly page?: TlaPageData;
 }
 
-/** For a checker that was ended from outside, and has told no counts. */
-export function cutOff({ options, memoryMb }: Job, limit: 'time' | 'memory'): Ending {
-  const why =
+/** The output for a checker that was killed at a limit, and so has reported no counts. */
+export function limitOutput({ options, memoryMb }: TlaJob, limit: 'time' | 'memory'): JobOutput {
+  const reason =
     limit === 'time'
       ? 'the time is up'
       : `${memoryMb} MB were not enough; --memory raises that limit`;
-  const json = JSON.stringify({ verdict: 'undecided', limit, notes: [why] }, null, 2);
-  return { lines: [options.json ? json : `? undecided: ${why}`], code: 3 };
+  const json = JSON.stringify({ verdict: 'undecided', limit, notes: [reason] }, null, 2);
+  return { lines: [options.json ? json : `? undecided: ${reason}`], code: 3 };
 }

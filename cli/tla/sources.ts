@@ -1,12 +1,12 @@
-/** The files of a model, as texts for the checker. */
+/** Reads the files of a model for the checker. */
 import { statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readText } from '../../grader/os/files.ts';
 import type { ModelSources, Source } from '../../grader/tla/index.ts';
-import type { Job } from './job.ts';
+import type { TlaJob } from './job.ts';
 
 export interface Sources extends ModelSources {
-  /** Those that were read so far. */
+  /** The modules that `read` has loaded so far. */
   readonly modules: readonly Source[];
 }
 
@@ -15,7 +15,7 @@ export const isFile = (path: string) =>
 
 const sourceOf = (path: string): Source => ({ name: basename(path), text: readText(path) });
 
-export function sourcesOf({ file, config, options }: Job): Sources {
+export function sourcesOf({ file, config, options }: TlaJob): Sources {
   const { name, text } = sourceOf(config);
   const modules: Source[] = [];
   return {
@@ -24,9 +24,9 @@ export function sourcesOf({ file, config, options }: Job): Sources {
     modules,
     read(module) {
       const path = join(dirname(file), `${module}.tla`);
-      const known = () => modules.find((source) => source.name === basename(path));
-      if (known() === undefined && isFile(path)) modules.push(sourceOf(path));
-      return known();
+      const cached = () => modules.find((source) => source.name === basename(path));
+      if (cached() === undefined && isFile(path)) modules.push(sourceOf(path));
+      return cached();
     },
   };
 }

@@ -5,8 +5,8 @@ import { Explorer } from '../../grader/tla/explorer.ts';
 import { check, explainError, type Progress, TlaError } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { CheckpointFile } from './checkpoint-file.ts';
-import { endingOf, unchecked } from './ending.ts';
-import type { Ending, Job } from './job.ts';
+import type { JobOutput, TlaJob } from './job.ts';
+import { explorationOutput, outputOf } from './output.ts';
 import { sourcesOf } from './sources.ts';
 
 /** A line to print: the output of the specification's `Print`, or the progress of the search. */
@@ -15,7 +15,7 @@ export interface CheckerEvent {
   readonly text: string;
 }
 
-export type CheckerReply = Ending | { readonly usageError: string };
+export type CheckerReply = JobOutput | { readonly usageError: string };
 
 const PROGRESS_INTERVAL_MS = 5000;
 
@@ -31,7 +31,7 @@ function formatProgress(progress: Progress, requestedWorkers = 1): string {
   return `${states}, depth ${depth}, ${seconds.toFixed(0)} s${fewer}`;
 }
 
-function runCheck(job: Job, emit: (event: CheckerEvent) => void): Ending {
+function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
   const { maxStates, timeout, simulate, depth, seed, checkpoint, workers } = job.options;
   const sources = sourcesOf(job);
   const identity = () =>
@@ -64,20 +64,20 @@ function runCheck(job: Job, emit: (event: CheckerEvent) => void): Ending {
     notes.push(`went on from ${formatCount(file.statesFound)} states in ${checkpoint}`);
   if (result.outcome.kind !== 'undecided') file?.discard();
   else if (file !== undefined) notes.push(`to go on, check again with --checkpoint ${checkpoint}`);
-  return endingOf({ ...result, notes }, job, sources);
+  return outputOf({ ...result, notes }, job, sources);
 }
 
-function runExplore(job: Job): Ending {
+function runExplore(job: TlaJob): JobOutput {
   const sources = sourcesOf(job);
   const { variables } = new Explorer(sources, { seed: job.options.seed });
-  if (variables.length > 0) return unchecked(variables, job, sources);
+  if (variables.length > 0) return explorationOutput(variables, job, sources);
   throw new UsageError({
     what: `${sources.specification.name} has no variables, so there are no states to explore`,
     todo: `lab tla check ${job.file}`,
   });
 }
 
-serveThreadJobs<Job, CheckerReply, CheckerEvent>((job, emit) => {
+serveThreadJobs<TlaJob, CheckerReply, CheckerEvent>((job, emit) => {
   try {
     return job.task === 'check' ? runCheck(job, emit) : runExplore(job);
   } catch (error) {

@@ -12,15 +12,15 @@ import { answerOf } from '../../grader/tla/tlc/answer.ts';
 import { CODES, type Message, MessageReader, messagesOf } from '../../grader/tla/tlc/messages.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { endingOf } from './ending.ts';
-import { cutOff, type Ending, type Job } from './job.ts';
+import { type JobOutput, limitOutput, type TlaJob } from './job.ts';
+import { outputOf } from './output.ts';
 import { isFile, sourcesOf } from './sources.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-export function readTlcOutput(job: Job, file: string): Ending {
-  const ending = isFile(file) ? endingOfTlc(job, messagesOf(readText(file))) : undefined;
-  if (ending !== undefined) return ending;
+export function readTlcOutput(job: TlaJob, file: string): JobOutput {
+  const output = isFile(file) ? outputOfTlc(job, messagesOf(readText(file))) : undefined;
+  if (output !== undefined) return output;
   throw new UsageError({
     what: isFile(file)
       ? `${JSON.stringify(file)} has no verdict of TLC`
@@ -29,7 +29,7 @@ export function readTlcOutput(job: Job, file: string): Ending {
   });
 }
 
-export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
+export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const jars = classPath();
   const { JAVA_HOME } = process.env;
   const java = JAVA_HOME ? join(JAVA_HOME, 'bin', 'java') : 'java';
@@ -66,11 +66,11 @@ export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
     for (const signal of SIGNALS) process.off(signal, stop);
     rmSync(folder, { recursive: true, force: true });
   }
-  if (stoppedBy === 'time') return cutOff(job, 'time');
-  // Now that nothing is left behind, the signal can have its usual effect.
+  if (stoppedBy === 'time') return limitOutput(job, 'time');
+  // Cleanup is done, so the signal is raised again to have its default effect.
   if (stoppedBy !== undefined) process.kill(process.pid, stoppedBy);
-  const ending = endingOfTlc(job, messages);
-  if (ending !== undefined) return ending;
+  const output = outputOfTlc(job, messages);
+  if (output !== undefined) return output;
   ui.err(...messages.slice(-3).map(({ text }) => text));
   throw new Error(
     `TLC has ended without a verdict (${child.signalCode ?? `exit code ${child.exitCode}`})`,
@@ -80,7 +80,7 @@ export async function runTlc(ui: Ui, job: Job): Promise<Ending> {
 function classPath(): string {
   const jars = process.env.TLA2TOOLS_JAR ?? '';
   const entries = jars.split(delimiter);
-  // Beside a jar there may be folders, with modules.
+  // Besides the jar, the class path may list folders with modules.
   const missing = entries.some(isFile) ? entries.find((entry) => !existsSync(entry)) : entries[0];
   if (missing === undefined) return jars;
   throw new UsageError({
@@ -92,8 +92,8 @@ function classPath(): string {
   });
 }
 
-/** @param folder for all that TLC writes */
-function argumentsOf({ file, config, options, memoryMb }: Job, folder: string): string[] {
+/** @param folder receives all files that TLC writes */
+function argumentsOf({ file, config, options, memoryMb }: TlaJob, folder: string): string[] {
   return [
     '-XX:+UseParallelGC',
     `-Xmx${memoryMb}m`,
@@ -113,11 +113,11 @@ function argumentsOf({ file, config, options, memoryMb }: Job, folder: string): 
   ];
 }
 
-function endingOfTlc(job: Job, messages: readonly Message[]): Ending | undefined {
+function outputOfTlc(job: TlaJob, messages: readonly Message[]): JobOutput | undefined {
   const sources = sourcesOf(job);
   try {
     const answer = answerOf(messages, sources);
-    return answer && endingOf(answer, job, sources);
+    return answer && outputOf(answer, job, sources);
   } catch (error) {
     throw new UsageError(explainError(asProblem(error)).join('\n'));
   }

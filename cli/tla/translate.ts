@@ -12,7 +12,7 @@ export interface TlaTranslateOptions {
 }
 
 export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions): number {
-  const { text, encoding } = readKept(file);
+  const { text, encoding } = readWithEncoding(file);
   const name = basename(file);
   let translation: Translation;
   try {
@@ -28,21 +28,24 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);
   const config = file.replace(/\.tla$/, '.cfg');
   const configured = existsSync(config) ? readFileSync(config, 'utf8') : '';
-  const missing = configuration.filter((line) => !says(configured, line));
+  const missing = configuration.filter((line) => !hasStatement(configured, line));
   if (missing.length > 0)
     ui.out(`  ${basename(config)} needs:`, ...missing.map((line) => `      ${line}`));
   return 0;
 }
 
-/** A configuration can say the same in other words: INIT and NEXT for SPECIFICATION. */
-function says(configured: string, line: string): boolean {
+/** Whether the configuration has this statement. INIT counts as an alternative to SPECIFICATION. */
+function hasStatement(configured: string, line: string): boolean {
   const name = line.split(' ')[1] ?? '';
-  const words = line.startsWith('SPECIFICATION') ? ['SPECIFICATION', 'INIT'] : [name];
-  return words.some((word) => new RegExp(`\\b${word}\\b`).test(configured));
+  const keywords = line.startsWith('SPECIFICATION') ? ['SPECIFICATION', 'INIT'] : [name];
+  return keywords.some((word) => new RegExp(`\\b${word}\\b`).test(configured));
 }
 
-/** Each byte that the translation does not replace stays: old files are in Latin-1. */
-function readKept(file: string): { readonly text: string; readonly encoding: 'utf8' | 'latin1' } {
+/** Reads UTF-8, or else Latin-1, so that writing the file back preserves all untouched bytes. */
+function readWithEncoding(file: string): {
+  readonly text: string;
+  readonly encoding: 'utf8' | 'latin1';
+} {
   const bytes = readFileSync(file);
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);

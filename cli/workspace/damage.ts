@@ -1,58 +1,63 @@
-/** What a command says when a file is damaged, held or cannot be written, and it goes on all the same. */
+/**
+ * Warnings for files that are damaged, locked or unwritable, where the command can still continue.
+ */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { writeWhole } from '../../grader/os/files.ts';
 import { shown } from './workspace.ts';
 
-const PLACES_SHOWN = 5;
+const DAMAGE_LINES_MAX = 5;
 
-/** Files that have been spoken of: a command may read one several times. */
-const told = new Set<string>();
+/** A command may read a file several times, but warns about it only once. */
+const reportedFiles = new Set<string>();
 
-interface Consequence {
-  /** What the command makes of the file. */
-  readonly so?: string;
+interface DamageAdvice {
+  /** How the command treats the damaged file. */
+  readonly effect?: string;
   readonly todo: string;
 }
 
-/** On stderr, as results may go into a pipe. */
-export function tellDamage(
+/** Warns on stderr, because stdout may be piped. */
+export function warnOfDamage(
   file: string,
   damage: readonly string[],
-  { so = 'what is whole in it counts', todo }: Consequence,
+  { effect = 'what is whole in it counts', todo }: DamageAdvice,
 ): void {
-  if (damage.length === 0 || told.has(file)) return;
-  told.add(file);
-  const more = damage.length - PLACES_SHOWN;
-  note(
-    `${shown(file)} is damaged; ${so}`,
-    ...damage.slice(0, PLACES_SHOWN),
+  if (damage.length === 0 || reportedFiles.has(file)) return;
+  reportedFiles.add(file);
+  const more = damage.length - DAMAGE_LINES_MAX;
+  warn(
+    `${shown(file)} is damaged; ${effect}`,
+    ...damage.slice(0, DAMAGE_LINES_MAX),
     ...(more > 0 ? [`and ${more} more`] : []),
     `do: ${todo}`,
   );
 }
 
-/** Keeps the damaged file beside the one that is about to replace it. */
-export function keepDamaged(file: string): void {
+/** Copies a damaged file before it is overwritten. */
+export function backUpDamagedFile(file: string): void {
   const time = new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-');
   const copy = `${file}.damaged-${time}`;
   writeWhole(copy, readFileSync(file));
-  note(`${basename(file)} is written anew; the damaged file is ${shown(copy)}`);
+  warn(`${basename(file)} is written anew; the damaged file is ${shown(copy)}`);
 }
 
-/** Runs `write`. A disk that refuses costs what was to be kept, not the results: undefined then. */
-export function keepIfPossible<T>(what: string, write: () => T): T | undefined {
+/**
+ * Runs `write`. On a file system error it warns and returns undefined, so the command still prints
+ * its results.
+ */
+export function trySave<T>(what: string, write: () => T): T | undefined {
   try {
     return write();
   } catch (error) {
-    // Errors of the file system have a code; `writeWhole` puts its own words around them.
+    // File system errors have a code. An atomic write wraps them, so the cause is checked too.
     const { code, cause, message } = error as NodeJS.ErrnoException;
     if ((code ?? (cause as NodeJS.ErrnoException | undefined)?.code) === undefined) throw error;
-    note(`${what} is not kept: ${message}`);
+    warn(`${what} is not kept: ${message}`);
     return undefined;
   }
 }
 
-export function note(first: string, ...more: readonly string[]): void {
+export function warn(first: string, ...more: readonly string[]): void {
   process.stderr.write([`lab: ${first}`, ...more.map((line) => `  ${line}`), ''].join('\n'));
 }

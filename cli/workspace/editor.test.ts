@@ -1,4 +1,4 @@
-/** What an editor reads: settings for types and for a debugger, and never over somebody's own. */
+/** Editor settings for types and debugging. They never overwrite the user's own. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { writeLaunchFile, writeTypeSettings } from './editor.ts';
 import { ROOT } from './root.ts';
 
 let root: string;
-const at = (...names: string[]) => join(root, ...names);
+const pathOf = (...names: string[]) => join(root, ...names);
 const jsonOf = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 
 beforeEach(() => {
@@ -15,29 +15,31 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-it('the launch file of a student is kept; ours names a file that is there', () => {
+it('the launch file names an existing program, and never replaces a student’s own', () => {
   expect(writeLaunchFile(root)).toBe(true);
-  const [configuration] = jsonOf(at('.vscode', 'launch.json')).configurations;
+  const [configuration] = jsonOf(pathOf('.vscode', 'launch.json')).configurations;
   expect(existsSync(configuration.program)).toBe(true);
-  writeFileSync(at('.vscode', 'launch.json'), 'mine');
+  writeFileSync(pathOf('.vscode', 'launch.json'), 'mine');
   expect(writeLaunchFile(root)).toBe(false);
-  expect(readFileSync(at('.vscode', 'launch.json'), 'utf8')).toBe('mine');
+  expect(readFileSync(pathOf('.vscode', 'launch.json'), 'utf8')).toBe('mine');
 });
 
-it('in a checkout, editors read work/ as the course', () => {
-  writeFileSync(at('package.json'), '{"name":"faultlab"}');
-  writeFileSync(at('tsconfig.json'), '{}');
+it('in a checkout, work/ extends the course’s tsconfig.json', () => {
+  writeFileSync(pathOf('package.json'), '{"name":"faultlab"}');
+  writeFileSync(pathOf('tsconfig.json'), '{}');
   writeTypeSettings(root, ['work']);
-  expect(jsonOf(at('work', 'tsconfig.json'))).toMatchObject({ extends: '../tsconfig.json' });
-  writeFileSync(at('work', 'tsconfig.json'), 'mine');
+  expect(jsonOf(pathOf('work', 'tsconfig.json'))).toMatchObject({ extends: '../tsconfig.json' });
+  writeFileSync(pathOf('work', 'tsconfig.json'), 'mine');
   writeTypeSettings(root, ['work']);
-  expect(readFileSync(at('work', 'tsconfig.json'), 'utf8')).toBe('mine');
+  expect(readFileSync(pathOf('work', 'tsconfig.json'), 'utf8')).toBe('mine');
 });
 
-it('elsewhere they are told where the course is', () => {
+it('outside a checkout, the settings have paths to the package', () => {
   writeTypeSettings(root, ['work', 'labs']);
-  expect(jsonOf(at('labs', 'tsconfig.json'))).toMatchObject({ extends: '../.lab/tsconfig.json' });
-  const settings = jsonOf(at('.lab', 'tsconfig.json'));
+  expect(jsonOf(pathOf('labs', 'tsconfig.json'))).toMatchObject({
+    extends: '../.lab/tsconfig.json',
+  });
+  const settings = jsonOf(pathOf('.lab', 'tsconfig.json'));
   expect(settings.extends).toBe(join(ROOT, 'tsconfig.json'));
   const files = Object.values<string[]>(settings.compilerOptions.paths).flat();
   expect(files.filter((file) => !existsSync(file.replace('*', 'etcd')))).toEqual([]);

@@ -1,4 +1,4 @@
-/** What makes an editor understand a workspace: types, and a debugger. Settings that somebody has stay. */
+/** Writes editor settings for types and debugging into a workspace. Existing settings are kept. */
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
@@ -8,33 +8,33 @@ import { installedIn, isPackage, ROOT } from '../../grader/os/root.ts';
 const isInstalled = installedIn(ROOT) !== undefined;
 
 /**
- * Settings of the compiler for code that imports `faultlab`, in any folder: those of the course, and where
- * that module and the types of Node are.
+ * A tsconfig for code in any folder that imports `faultlab`: the course's own settings, plus the
+ * paths of that package and of Node's types.
  */
 export function typeSettings(): { extends: string; compilerOptions: Record<string, unknown> } {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const paths = Object.entries(exports as Record<string, Record<string, string>>).map(
-    ([name, forms]) => {
-      const form = forms[isInstalled ? 'types' : '@faultlab/source'] as string;
-      return [`faultlab${name.slice(1)}`, [join(ROOT, form)]];
+    ([name, conditions]) => {
+      const target = conditions[isInstalled ? 'types' : '@faultlab/source'] as string;
+      return [`faultlab${name.slice(1)}`, [join(ROOT, target)]];
     },
   );
-  const ofNode = createRequire(join(ROOT, 'package.json')).resolve('@types/node/package.json');
+  const nodeTypes = createRequire(join(ROOT, 'package.json')).resolve('@types/node/package.json');
   return {
     extends: join(ROOT, 'tsconfig.json'),
     compilerOptions: {
-      // All code is modules, whatever the package.json above it says.
+      // All files are ES modules, whatever the nearest package.json says.
       module: 'esnext',
       moduleResolution: 'bundler',
       paths: Object.fromEntries(paths),
-      typeRoots: [dirname(dirname(ofNode))],
+      typeRoots: [dirname(dirname(nodeTypes))],
     },
   };
 }
 
 /**
- * Lets editors read these folders of a workspace as the course is read. What depends on this machine is in
- * `.lab/`, and written again each time.
+ * Gives each of these folders a tsconfig.json. Machine-specific paths go into `.lab/`, and are
+ * rewritten each time.
  */
 export function writeTypeSettings(root: string, folders: readonly string[]): void {
   const isCheckout = isPackage(root) && existsSync(join(root, 'tsconfig.json'));
@@ -47,11 +47,11 @@ export function writeTypeSettings(root: string, folders: readonly string[]): voi
   }
 }
 
-/** Breakpoints for VS Code, unless there is a launch file already. */
+/** Writes a debug configuration for VS Code unless there is one. Returns whether it did. */
 export function writeLaunchFile(root: string): boolean {
   const file = join(root, '.vscode', 'launch.json');
   const text = launchFile(root, ROOT);
-  // Written by an earlier version, which named a file that is not there.
+  // An earlier version wrote a launch file with a wrong program path. That one is replaced.
   const isBroken = isInstalled && textOf(file) === launchFile(root, root);
   if (existsSync(file) && !isBroken) return false;
   writeWhole(file, text);
@@ -59,21 +59,23 @@ export function writeLaunchFile(root: string): boolean {
 }
 
 function launchFile(root: string, course: string): string {
-  const below = relative(root, course).split(sep).join('/');
+  const relativePath = relative(root, course).split(sep).join('/');
   // biome-ignore-start lint/suspicious/noTemplateCurlyInString: variables of VS Code
   const folder = '${workspaceFolder}';
   const skipped = '<node_internals>/**';
   // biome-ignore-end lint/suspicious/noTemplateCurlyInString: variables of VS Code
-  const at = below.startsWith('..') ? course : [folder, below].filter(Boolean).join('/');
+  const courseFolder = relativePath.startsWith('..')
+    ? course
+    : [folder, relativePath].filter(Boolean).join('/');
   const configuration = {
     name: 'lab: debug the last failing run',
     type: 'node',
     request: 'launch',
-    program: `${at}/bin/lab.mjs`,
+    program: `${courseFolder}/bin/lab.mjs`,
     args: ['test', '--inspect'],
     cwd: folder,
     console: 'integratedTerminal',
-    skipFiles: [skipped, `${at}/dist/**`],
+    skipFiles: [skipped, `${courseFolder}/dist/**`],
   };
   return json({ version: '0.2.0', configurations: [configuration] });
 }

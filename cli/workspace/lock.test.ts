@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { underLock } from './lock.ts';
+import { withFileLock } from './lock.ts';
 
 let root: string;
 beforeEach(() => {
@@ -10,23 +10,23 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-it('is let go when the work is done, and when it fails', () => {
+it('is released when the action returns or throws', () => {
   const file = join(root, 'new', 'state.json');
-  expect(underLock(file, () => readdirSync(join(root, 'new')))).toEqual(['state.json.lock']);
+  expect(withFileLock(file, () => readdirSync(join(root, 'new')))).toEqual(['state.json.lock']);
   expect(() =>
-    underLock(file, () => {
+    withFileLock(file, () => {
       throw new Error('no');
     }),
   ).toThrow('no');
   expect(readdirSync(join(root, 'new'))).toEqual([]);
 });
 
-it('the lock of a killed process ends, and so does that of one killed while ending it', () => {
+it('a stale lock is broken, even if an earlier process died while breaking it', () => {
   const file = join(root, 'state.json');
   mkdirSync(`${file}.lock`);
   mkdirSync(`${file}.lock.lock`);
   const startedMs = performance.now();
-  expect(underLock(file, () => 'done', 50)).toBe('done');
+  expect(withFileLock(file, () => 'done', 50)).toBe('done');
   expect(performance.now() - startedMs).toBeGreaterThan(50);
   expect(readdirSync(root)).toEqual([]);
 });

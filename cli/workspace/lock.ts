@@ -1,48 +1,49 @@
 /**
- * One process at a time reads, changes and writes a file. The lock is a folder beside it: making one
- * succeeds for exactly one process, on network drives too.
+ * A file lock, so that only one process at a time reads, changes and writes a file. The lock is a
+ * folder beside the file, because `mkdir` is atomic even on network drives.
  */
 import { mkdirSync, rmdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { note } from './damage.ts';
+import { warn } from './damage.ts';
 import { shown } from './workspace.ts';
 
 /** A lock is held for milliseconds. One that stays this long belongs to a process that was killed. */
-const HELD_MS_MAX = 10_000;
-const WAIT_MS_MAX = 20;
-/** Whoever waits longer than this is told why. */
-const QUIET_MS = 1000;
+const STALE_AFTER_MS = 10_000;
+const RETRY_DELAY_MAX_MS = 20;
+/** A process that waits longer than this prints why. */
+const WARN_AFTER_MS = 1000;
 
-/** @throws {Error} when the folder cannot be written to; `act` has not been called then */
-export function underLock<T>(file: string, act: () => T, heldMsMax = HELD_MS_MAX): T {
+/** @throws {Error} if the folder is not writable; `action` is not called in that case */
+export function withFileLock<T>(file: string, action: () => T, staleAfterMs = STALE_AFTER_MS): T {
   const lock = `${file}.lock`;
   mkdirSync(dirname(lock), { recursive: true });
   let holder: string | undefined;
   let sinceMs = 0;
-  let isTold = false;
-  while (!isTaken(lock)) {
-    const now = holderOf(lock);
-    if (now !== holder) {
-      holder = now;
+  let hasWarned = false;
+  while (!tryAcquire(lock)) {
+    const currentHolder = holderOf(lock);
+    if (currentHolder !== holder) {
+      holder = currentHolder;
       sinceMs = performance.now();
-    } else if (performance.now() - sinceMs > heldMsMax) {
-      // Of several that have waited, one removes it; the others find a new holder.
-      underLock(lock, () => remove(lock, holder), heldMsMax);
-    } else if (!isTold && performance.now() - sinceMs > QUIET_MS) {
-      isTold = true;
-      note(`waits for another command to finish with ${shown(file)}`);
+    } else if (performance.now() - sinceMs > staleAfterMs) {
+      // A second lock ensures that only one waiter breaks the stale lock. The others see a new
+      // holder.
+      withFileLock(lock, () => release(lock, holder), staleAfterMs);
+    } else if (!hasWarned && performance.now() - sinceMs > WARN_AFTER_MS) {
+      hasWarned = true;
+      warn(`waits for another command to finish with ${shown(file)}`);
     }
-    sleep(Math.random() * WAIT_MS_MAX);
+    sleep(Math.random() * RETRY_DELAY_MAX_MS);
   }
   const own = holderOf(lock);
   try {
-    return act();
+    return action();
   } finally {
-    remove(lock, own);
+    release(lock, own);
   }
 }
 
-function isTaken(lock: string): boolean {
+function tryAcquire(lock: string): boolean {
   try {
     mkdirSync(lock);
     return true;
@@ -52,17 +53,17 @@ function isTaken(lock: string): boolean {
   }
 }
 
-/** Tells one lock from the next; undefined when there is none. */
+/** Identifies the current acquisition of the lock; undefined if the lock is free. */
 function holderOf(lock: string): string | undefined {
   const stats = statSync(lock, { bigint: true, throwIfNoEntry: false });
   return stats && `${stats.ino} ${stats.mtimeNs}`;
 }
 
-function remove(lock: string, holder: string | undefined): void {
+function release(lock: string, holder: string | undefined): void {
   if (holder !== undefined && holderOf(lock) === holder) rmdirSync(lock);
 }
 
-/** The change of a small file is not worth making every command wait for promises. */
+/** Sleeps synchronously: the waits are too short to justify making every caller async. */
 function sleep(ms: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }

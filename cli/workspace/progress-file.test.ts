@@ -8,7 +8,7 @@ const lab = (points: number, a1: number, startedAt = '2026-01-02') => ({
   hints: { A1: a1 },
 });
 
-test('what was reached on either machine is kept', () => {
+test('a merge keeps the best results of both machines', () => {
   const here: State = { version: 1, last: 'raft', labs: { raft: lab(5, 3) } };
   mergeProgress(here, {
     version: 1,

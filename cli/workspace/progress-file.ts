@@ -1,9 +1,9 @@
-/** Progress that moves between machines: what was reached on either is kept. */
+/** Exports and imports progress between machines. An import keeps the best results of both. */
 import { existsSync } from 'node:fs';
 import { writeWhole } from '../../grader/os/files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { tellDamage } from './damage.ts';
+import { warnOfDamage } from './damage.ts';
 import { type LabState, openState, readState, type State, saveState } from './state.ts';
 import { shown } from './workspace.ts';
 
@@ -19,18 +19,18 @@ export function exportProgress(ui: Ui, root: string, file: string): number {
 
 export function importProgress(ui: Ui, root: string, file: string): number {
   const todo = 'give a file that lab progress --export wrote';
-  const { state: other, damage } = opened(file, todo);
+  const { state: other, damage } = readProgressFile(file, todo);
   if (damage.length > 0 && Object.keys(other.labs).length === 0) {
     const what = `${JSON.stringify(file)} holds no progress: ${damage[0]}`;
     throw new UsageError({ what, todo });
   }
-  tellDamage(file, damage, { todo: 'correct it and import it again, if that part matters' });
+  warnOfDamage(file, damage, { todo: 'correct it and import it again, if that part matters' });
   saveState(root, (state) => mergeProgress(state, other));
   ui.out('Imported. Whatever was achieved on either machine counts.');
   return 0;
 }
 
-function opened(file: string, todo: string): ReturnType<typeof openState> {
+function readProgressFile(file: string, todo: string): ReturnType<typeof openState> {
   try {
     return openState(file);
   } catch (error) {
@@ -40,32 +40,32 @@ function opened(file: string, todo: string): ReturnType<typeof openState> {
   }
 }
 
-/** Adds what `other` reached to `state`; nothing that was reached is lost. */
+/** Merges `other` into `state`. No score ever decreases. */
 export function mergeProgress(state: State, other: State): void {
   for (const [slug, theirs] of Object.entries(other.labs)) {
     const own = state.labs[slug];
-    state.labs[slug] = own === undefined ? theirs : better(own, theirs);
+    state.labs[slug] = own === undefined ? theirs : mergeLabState(own, theirs);
   }
   if (state.last === undefined && other.last !== undefined) state.last = other.last;
 }
 
-function better(own: LabState, theirs: LabState): LabState {
-  const begun = [own.startedAt, theirs.startedAt].filter((at) => at !== undefined).sort()[0];
+function mergeLabState(own: LabState, theirs: LabState): LabState {
+  const startedAt = [own.startedAt, theirs.startedAt].filter((at) => at !== undefined).sort()[0];
   const explain = (theirs.explain?.right ?? 0) > (own.explain?.right ?? 0) ? theirs : own;
   return {
     ...own,
-    ...(begun === undefined ? {} : { startedAt: begun }),
+    ...(startedAt === undefined ? {} : { startedAt }),
     ...(explain.explain === undefined ? {} : { explain: explain.explain }),
     best: {
       lab: Math.max(own.best.lab, theirs.best.lab),
-      parts: highest(own.best.parts, theirs.best.parts),
-      scenarios: highest(own.best.scenarios, theirs.best.scenarios),
+      parts: maxByKey(own.best.parts, theirs.best.parts),
+      scenarios: maxByKey(own.best.scenarios, theirs.best.scenarios),
     },
-    hints: highest(own.hints, theirs.hints),
+    hints: maxByKey(own.hints, theirs.hints),
   };
 }
 
-function highest(a: Record<string, number>, b: Record<string, number>): Record<string, number> {
+function maxByKey(a: Record<string, number>, b: Record<string, number>): Record<string, number> {
   const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
   return Object.fromEntries(names.map((name) => [name, Math.max(a[name] ?? 0, b[name] ?? 0)]));
 }

@@ -1,4 +1,4 @@
-/** Where labs and solutions are. Students' files are elsewhere: see workspace.ts. */
+/** Locates labs and solutions. For the student's own files, see workspace.ts. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
@@ -11,7 +11,7 @@ export function skeletonFolder(slug: string): string {
 }
 
 /** @throws {UsageError} in a copy of the course made for students, which lacks what instructors need */
-export function requireWholeCourse(command: string): void {
+export function requireInstructorCopy(command: string): void {
   if (existsSync(join(ROOT, 'docs', 'templates'))) return;
   const what = `${command} does not work in a copy of the course made for students`;
   throw new UsageError({ what, todo: 'use the repository it was made from' });

@@ -1,4 +1,4 @@
-/** From what a user typed to labs, scenarios and seeds; errors name what is allowed. */
+/** Resolves command-line arguments to labs, scenarios and seeds. Errors list the allowed values. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SeedChoice } from '../../grader/grading/options.ts';
@@ -46,7 +46,11 @@ export function labOrLast(root: string, slug: string | undefined): CatalogEntry 
   });
 }
 
-/** For commands that need a simulation. @throws {UsageError} `onServers`, or what to do with a specification instead */
+/**
+ * Narrows a lab for commands that need a simulation.
+ * @throws {UsageError} `onServers()` for a server lab, or a pointer to `lab tla` for a
+ * specification
+ */
 export function requireSimulation(lab: Lab, onServers: () => UsageError): SimulatedLab {
   if (isSimulated(lab)) return lab;
   if (!isSpecification(lab)) throw onServers();
@@ -56,7 +60,7 @@ export function requireSimulation(lab: Lab, onServers: () => UsageError): Simula
   });
 }
 
-/** A scenario of a part, or a hunt. */
+/** Finds a scenario or a hunt by its id. */
 export function requireScenario(lab: Lab, id: string): AnyScenario {
   const wanted = id.toUpperCase();
   const scenario =
@@ -78,46 +82,46 @@ export function selectScenarios(
 ): string[] | undefined {
   if (part === undefined && scenario === undefined) return undefined;
   const chosen = new Set<AnyScenario>();
-  for (const id of split(part)) {
+  for (const id of splitList(part)) {
     const found = lab.parts.find((p) => p.id === id.toUpperCase());
     if (found === undefined) {
       const what = `${lab.slug} has no part ${JSON.stringify(id)}`;
       const allowed = lab.parts.map((p) => p.id);
       throw new UsageError({ what, value: id, allowed, todo: 'give one of these letters' });
     }
-    refuseQuestions(lab, found);
+    rejectQuestionsOnly(lab, found);
     for (const s of found.scenarios) chosen.add(s);
   }
-  for (const wanted of split(scenario)) {
+  for (const wanted of splitList(scenario)) {
     const lower = wanted.toLowerCase();
     const part = lab.parts.find(({ id }) => id.toLowerCase() === lower);
-    if (part) refuseQuestions(lab, part);
+    if (part) rejectQuestionsOnly(lab, part);
     const all = part?.scenarios ?? scenariosOf(lab);
     const exact = all.filter((s) => s.id.toLowerCase() === lower);
-    const begins = all.filter(
+    const prefixMatches = all.filter(
       (s) => s.id.toLowerCase().startsWith(lower) || s.title.toLowerCase().startsWith(lower),
     );
-    for (const s of exact.length > 0 ? exact : begins) chosen.add(s);
-    if (begins.length === 0) refuseHunt(lab, requireScenario(lab, wanted));
+    for (const s of exact.length > 0 ? exact : prefixMatches) chosen.add(s);
+    if (prefixMatches.length === 0) rejectHunt(lab, requireScenario(lab, wanted));
   }
   return scenariosOf(lab).flatMap((s) => (chosen.has(s) ? [s.id] : []));
 }
 
 /** A part of questions alone has nothing to run. */
-function refuseQuestions({ slug }: Lab, { id, scenarios }: Part): void {
+function rejectQuestionsOnly({ slug }: Lab, { id, scenarios }: Part): void {
   if (scenarios.length > 0) return;
   const what = `part ${id} of ${slug} has no scenarios, only questions to answer`;
   throw new UsageError({ what, todo: `lab explain ${slug}` });
 }
 
-/** What is found with a word that no scenario of a part begins with. */
-function refuseHunt({ slug }: Lab, { id }: AnyScenario): never {
+/** Rejects the id of a hunt where a scenario was expected. */
+function rejectHunt({ slug }: Lab, { id }: AnyScenario): never {
   const what = `${id} of ${slug} is a hunt: it has no fixed seeds, and earns nothing`;
   throw new UsageError({ what, todo: `lab hunt ${slug} ${id}` });
 }
 
-/** `A, B4` */
-export function split(list: string | undefined): string[] {
+/** Splits a comma-separated list such as `A, B4`. */
+export function splitList(list: string | undefined): string[] {
   return (list ?? '').split(',').flatMap((item) => item.trim() || []);
 }
 
@@ -129,17 +133,19 @@ export function selectSeeds(
   return seeds === undefined ? { mode } : { count: seeds };
 }
 
-/** Whether a test with these seeds counts as much as one with the default: no scenario gets fewer. */
+/**
+ * Whether a test counts as a score: every scenario must get at least its default number of seeds.
+ */
 export function countsAsScore(lab: Lab, seeds: SeedChoice): boolean {
   if ('mode' in seeds) return true;
   if (!('count' in seeds)) return false;
   return scenariosOf(lab).every((scenario) => seedCounts(lab, scenario).test <= seeds.count);
 }
 
-/** Slug → folder of the labs whose reference solution is to stand in, for `--with-reference raft`. */
+/** Parses `--with-reference raft` into the folders of the reference solutions, by slug. */
 export function referencesOf(lab: Lab, option = 'none'): Record<string, string> {
   const { uses = [] } = lab;
-  const slugs = option === 'none' ? [] : split(option);
+  const slugs = option === 'none' ? [] : splitList(option);
   for (const slug of slugs) {
     if (uses.includes(slug)) continue;
     const what = `${lab.slug} is not built on ${JSON.stringify(slug)}`;
@@ -149,7 +155,7 @@ export function referencesOf(lab: Lab, option = 'none'): Record<string, string> 
   return Object.fromEntries(slugs.map((slug) => [slug, requireSolution(slug)]));
 }
 
-/** The same, remembered: a choice holds until another is made. */
+/** Like `referencesOf`, but remembers the option, and uses the remembered one if it is omitted. */
 export function rememberedReferences(
   root: string,
   lab: Lab,

@@ -17,12 +17,12 @@ import {
 } from './state.ts';
 
 let root: string;
-let told = '';
+let stderr = '';
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-state-'));
-  told = '';
+  stderr = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-    told += text;
+    stderr += text;
     return true;
   });
 });
@@ -31,14 +31,14 @@ afterEach(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
-const put = (value: unknown) => {
+const writeState = (value: unknown) => {
   mkdirSync(join(root, '.lab'), { recursive: true });
   writeFileSync(stateFile(root), typeof value === 'string' ? value : JSON.stringify(value));
 };
 const readHint = (state: State) => {
   labState(state, 'toy').hints.A1 = 2;
 };
-const kept = () => readdirSync(join(root, '.lab')).sort();
+const storedFiles = () => readdirSync(join(root, '.lab')).sort();
 
 function reportOf(id: string, verdict: Verdict, earned: number): Report {
   const seed = { seed: 7, verdict, traceHash: '', virtualMs: 0, events: 0 };
@@ -112,13 +112,13 @@ it('a run with chosen seeds is no score', () => {
 it('a change is kept, and nothing else is left behind', () => {
   changeState(root, readHint);
   expect(readState(root).labs.toy?.hints).toEqual({ A1: 2 });
-  expect(kept()).toEqual(['state.json']);
-  expect(told).toBe('');
+  expect(storedFiles()).toEqual(['state.json']);
+  expect(stderr).toBe('');
 });
 
-it('what other versions added survives a change', () => {
+it('unknown fields survive a change', () => {
   const best = { lab: 1, parts: {}, scenarios: {}, more: 3 };
-  put({ version: 1, more: 1, labs: { toy: { best, hints: {}, more: [2] } } });
+  writeState({ version: 1, more: 1, labs: { toy: { best, hints: {}, more: [2] } } });
   changeState(root, readHint);
   expect(JSON.parse(readFileSync(stateFile(root), 'utf8'))).toEqual({
     version: 1,
@@ -127,44 +127,44 @@ it('what other versions added survives a change', () => {
   });
 });
 
-it('damage is named, costs only itself, and is kept beside the file before a change', () => {
+it('damage is reported, valid fields survive, and a change backs the file up first', () => {
   const damaged = { version: 1, labs: { toy: { best: { lab: 'many', parts: { A: 5 } } } } };
-  put(damaged);
+  writeState(damaged);
   expect(readState(root).labs.toy?.best).toEqual({ lab: 0, parts: { A: 5 }, scenarios: {} });
-  expect(told).toContain('state.json is damaged; what is whole in it counts\n');
-  expect(told).toContain('labs.toy.best.lab is "many"; allowed: a whole number from 0 on\n');
-  expect(kept()).toEqual(['state.json']);
+  expect(stderr).toContain('state.json is damaged; what is whole in it counts\n');
+  expect(stderr).toContain('labs.toy.best.lab is "many"; allowed: a whole number from 0 on\n');
+  expect(storedFiles()).toEqual(['state.json']);
   changeState(root, readHint);
-  const [, copy = ''] = kept();
+  const [, copy = ''] = storedFiles();
   expect(copy).toMatch(/^state\.json\.damaged-\d{4}-/);
   expect(JSON.parse(readFileSync(join(root, '.lab', copy), 'utf8'))).toEqual(damaged);
   expect(readState(root).labs.toy).toMatchObject({ best: { parts: { A: 5 } }, hints: { A1: 2 } });
   changeState(root, readHint);
-  expect(kept()).toEqual(['state.json', copy]);
+  expect(storedFiles()).toEqual(['state.json', copy]);
 });
 
 it('the state of a later version is refused, and left as it is', () => {
-  put('{"version":9}');
+  writeState('{"version":9}');
   expect(() => readState(root)).toThrow('has version 9');
   expect(() => changeState(root, readHint)).toThrow('has version 9');
-  expect(kept()).toEqual(['state.json']);
+  expect(storedFiles()).toEqual(['state.json']);
   expect(readFileSync(stateFile(root), 'utf8')).toBe('{"version":9}');
 });
 
-it('where nothing can be written a command goes on, and says so', () => {
-  // Not by permissions: these tests may run as root.
+it('a state that cannot be written causes only a warning', () => {
+  // Permissions would not work here, because the tests may run as root.
   writeFileSync(join(root, '.lab'), 'a file, not a folder');
   expect(changeState(root, readHint).labs.toy?.hints).toEqual({ A1: 2 });
-  expect(told).toContain('lab: progress is not kept: EEXIST');
+  expect(stderr).toContain('lab: progress is not kept: EEXIST');
 });
 
-it('a state that cannot be read is not taken for none', () => {
+it('an unreadable state is an error, not an empty state', () => {
   mkdirSync(stateFile(root), { recursive: true });
   expect(() => readState(root)).toThrow('cannot be read: EISDIR');
   expect(() => changeState(root, readHint)).toThrow('cannot be read: EISDIR');
 });
 
-it('many commands at once lose nothing', async () => {
+it('concurrent commands lose no updates', async () => {
   const program = writeProgram(
     'changes-state',
     `import { changeState, labState } from './cli/workspace/state.ts';
@@ -180,5 +180,5 @@ it('many commands at once lose nothing', async () => {
   expect(await Promise.all(ended)).toEqual(names.map(() => [0, null]));
   const each = Object.fromEntries(names.map((name) => [name, 5]));
   expect(readState(root).labs.toy?.hints).toEqual({ ...each, all: 40 });
-  expect(kept()).toEqual(['state.json']);
+  expect(storedFiles()).toEqual(['state.json']);
 });

@@ -7,23 +7,23 @@ import { readText, writeWhole } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { keepDamaged, keepIfPossible, tellDamage } from './damage.ts';
-import { open, type StoredFormat } from './kept.ts';
-import { underLock } from './lock.ts';
+import { backUpDamagedFile, trySave, warnOfDamage } from './damage.ts';
+import { parseStored, type StoredFormat } from './kept.ts';
+import { withFileLock } from './lock.ts';
 import { shown } from './workspace.ts';
 
 export interface LabState {
   startedAt?: string;
-  /** Best points of the whole lab in one run, by part, by scenario. */
+  /** The best points so far: for the whole lab in one grading, by part, and by scenario. */
   best: { lab: number; parts: Record<string, number>; scenarios: Record<string, number> };
-  /** Labs whose reference solution this one is tested on: the last `--with-reference`. */
+  /** The last value of `--with-reference`. */
   reference?: string;
   lastFailure?: { scenario: string; seed: number };
   /** `lab explain`: questions asked, answered correctly, and correctly at the first try. */
   explain?: { asked: number; right: number; first: number };
-  /** By scenario: with which seed it failed last, and the rule that it broke. */
+  /** The last failing seed and its broken rule, by scenario. */
   failing?: Record<string, { seed: number; ruleId?: string }>;
-  /** How many hints were read, by scenario, or by `rule` and its name. */
+  /** The number of hints read, keyed by scenario or by `rule <id>`. */
   hints: Record<string, number>;
 }
 
@@ -39,7 +39,7 @@ const text = z.string('text');
 const points = z.record(text, count, 'points by name, such as { "A1": 5 }').default(() => ({}));
 const seed = count;
 
-/** Members that a later lab may have added stay as they are. */
+/** The objects are loose, so that fields from later versions are preserved. */
 const labSchema = z.looseObject(
   {
     startedAt: text.optional(),
@@ -80,23 +80,23 @@ const FORMAT: StoredFormat<State> = {
   migrations: [],
 };
 
-/** What is whole in a file of progress. @throws {UsageError} when a later version of the lab wrote it */
+/** Reads the valid parts of a progress file. @throws {UsageError} if a later version wrote it */
 export function openState(file: string): { state: State; damage: readonly string[] } {
-  const opened = open(readText(file), FORMAT);
+  const opened = parseStored(readText(file), FORMAT);
   if ('tooNew' in opened) {
     const todo = 'use the version of the lab that wrote it; this one leaves it as it is';
     throw new UsageError({ what: `${shown(file)} ${opened.tooNew}`, todo });
   }
-  return { state: opened.value ?? noProgress(), damage: opened.damage };
+  return { state: opened.value ?? emptyState(), damage: opened.damage };
 }
 
-const noProgress = (): State => ({ version: 1, labs: {} });
+const emptyState = (): State => ({ version: 1, labs: {} });
 
 /** @throws {UsageError} for a file that cannot be read, or that a later version wrote */
 export function readState(root: string): State {
   const { state, damage } = stateOf(root);
   const todo = 'correct it, or go on: before it is written again, a copy is kept beside it';
-  tellDamage(stateFile(root), damage, { todo });
+  warnOfDamage(stateFile(root), damage, { todo });
   return state;
 }
 
@@ -106,7 +106,7 @@ function stateOf(root: string): ReturnType<typeof openState> {
     return openState(file);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return { state: noProgress(), damage: [] };
+    if (code === 'ENOENT' || code === 'ENOTDIR') return { state: emptyState(), damage: [] };
     if (code === undefined) throw error;
     const what = `${shown(file)} cannot be read: ${message}`;
     throw new UsageError({ what, todo: 'make it readable, or move it away: progress is in it' });
@@ -119,38 +119,40 @@ export function labState(state: State, slug: string): LabState {
 }
 
 /**
- * Reads, changes and writes the state, one command at a time. Where nothing can be written, the command
- * goes on, and says that its progress is not kept.
+ * Updates the state under a file lock. If it cannot be written, this warns and returns the changed
+ * state anyway.
  */
 export function changeState(root: string, change: (state: State) => void): State {
-  const kept = keepIfPossible('progress', () => saveState(root, change));
-  if (kept !== undefined) return kept;
+  const saved = trySave('progress', () => saveState(root, change));
+  if (saved !== undefined) return saved;
   const state = readState(root);
   change(state);
   return state;
 }
 
-/** The same, for a change that is all that a command is for. @throws {Error} when it cannot be written */
+/** Like `changeState`, but throws if the state cannot be written. */
 export function saveState(root: string, change: (state: State) => void): State {
   const file = stateFile(root);
-  return underLock(file, () => {
+  return withFileLock(file, () => {
     const { state, damage } = stateOf(root);
-    if (damage.length > 0) keepDamaged(file);
+    if (damage.length > 0) backUpDamagedFile(file);
     change(state);
     writeWhole(file, `${JSON.stringify(state, null, 2)}\n`);
     return state;
   });
 }
 
-/** The points of a lab: those of its parts, each at its best, as they are worked on one after the other. */
+/**
+ * The points of a lab. The best result of each part counts, as students test one part at a time.
+ */
 export function pointsEarned(lab: LabState | undefined): number {
   if (lab === undefined) return 0;
   const { best } = lab;
-  const ofParts = Object.values(best.parts).reduce((sum, points) => sum + points, 0);
-  return Math.max(best.lab, ofParts);
+  const partsTotal = Object.values(best.parts).reduce((sum, points) => sum + points, 0);
+  return Math.max(best.lab, partsTotal);
 }
 
-/** Which scenarios fail now, the first of them, and with which seeds. */
+/** Records the failing scenarios with their seeds. The first one becomes `lastFailure`. */
 export function recordFailures(
   lab: LabState,
   scenarios: readonly Pick<ScenarioResult, 'id' | 'verdict' | 'firstBad' | 'shrunk'>[],
@@ -167,7 +169,7 @@ export function recordFailures(
   }
 }
 
-/** Keeps the best scores and the first failure of a run. */
+/** Records the failures of a report, and raises the best scores. */
 export function recordReport(state: State, report: Report, countsAsScore: boolean): void {
   const lab = labState(state, report.lab);
   state.last = report.lab;

@@ -1,4 +1,4 @@
-/** The syllabus with what has been reached in each lab: for a terminal, and as a table to share. */
+/** Formats the syllabus with the student's progress, for a terminal or as a Markdown table. */
 import { existsSync } from 'node:fs';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { additions, course, outages } from '../../grader/lab/catalog.ts';
@@ -9,10 +9,10 @@ import type { Ui } from '../terminal/ui.ts';
 import { pointsEarned, readState, type State } from './state.ts';
 import { workFolder } from './workspace.ts';
 
-/** The longest name, and a gap. */
+/** The width of the longest slug plus a gap. */
 export const SLUG_COLUMNS = Math.max(...course.map(({ slug }) => slug.length)) + 2;
 
-interface Row {
+interface SyllabusRow {
   readonly slug: string;
   readonly title: string;
   readonly summary: string;
@@ -24,9 +24,9 @@ interface Row {
   readonly points: number;
 }
 
-export async function rows(root: string): Promise<Row[]> {
+export async function syllabusRows(root: string): Promise<SyllabusRow[]> {
   const state = readState(root);
-  const labs = await Promise.all(course.map(loadOrTell));
+  const labs = await Promise.all(course.map(loadOrWarn));
   return labs
     .filter((lab) => lab !== undefined)
     .map((lab) => ({
@@ -41,8 +41,8 @@ export async function rows(root: string): Promise<Row[]> {
     }));
 }
 
-/** One lab of somebody's own that does not load hides no other. */
-async function loadOrTell({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
+/** A custom lab that fails to load is skipped, so that the others are still listed. */
+async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined> {
   try {
     return await load();
   } catch (error) {
@@ -52,11 +52,11 @@ async function loadOrTell({ slug, load }: CatalogEntry): Promise<Lab | undefined
   }
 }
 
-export const progressOf = (row: Row) =>
+export const formatProgress = (row: SyllabusRow) =>
   row.started || row.earned > 0 ? `${row.earned}/${row.points} points` : 'not started';
 
-/** With a heading where outages begin, and labs of one's own. */
-export function syllabusLines(all: readonly Row[], { style }: Ui): string[] {
+/** Outages and custom labs get their own headings. */
+export function syllabusLines(all: readonly SyllabusRow[], { style }: Ui): string[] {
   const firstAddition = all.find(({ slug }) => additions.some((own) => own.slug === slug))?.slug;
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
   return all.flatMap((row) => {
@@ -68,7 +68,7 @@ export function syllabusLines(all: readonly Row[], { style }: Ui): string[] {
       ...(row.slug === firstAddition ? ['', 'Labs of your own'] : []),
       `${mark} ${style.colours.bold(row.slug.padEnd(SLUG_COLUMNS))}${title}`,
       ...[...more, ...summary].map((line) => margin + line),
-      `${margin}${progressOf(row)}, ${row.hours} hours`,
+      `${margin}${formatProgress(row)}, ${row.hours} hours`,
     ];
   });
 }
@@ -79,14 +79,14 @@ export async function markdownTable(state: State): Promise<string[]> {
   lines.push('| Lab | Points | Parts | Explained |', '| --- | --- | --- | --- |');
   for (const entry of course) {
     const lab = await entry.load();
-    const reached = state.labs[lab.slug];
-    if (reached === undefined) continue;
-    const { best, explain } = reached;
-    const whole = lab.parts.filter((part) => (best.parts[part.id] ?? 0) === pointsOfPart(part));
-    const parts = whole.map(({ title }) => title).join(', ') || '–';
+    const progress = state.labs[lab.slug];
+    if (progress === undefined) continue;
+    const { best, explain } = progress;
+    const completed = lab.parts.filter((part) => (best.parts[part.id] ?? 0) === pointsOfPart(part));
+    const parts = completed.map(({ title }) => title).join(', ') || '–';
     const answers = explain ? `${explain.right} of ${explain.asked}` : '–';
     lines.push(
-      `| ${lab.title} | ${pointsEarned(reached)}/${pointsOf(lab)} | ${parts} | ${answers} |`,
+      `| ${lab.title} | ${pointsEarned(progress)}/${pointsOf(lab)} | ${parts} | ${answers} |`,
     );
   }
   if (lines.length === 4) lines.push('| nothing yet | | | |');

@@ -11,6 +11,6 @@ test('markers come in the order of the parts, whatever their files are called', 
   writeFileSync(join(folder, 'b.ts'), '// TODO(F1): back off\n// TODO(R): the trigger\n');
   // An outage is reproduced before it is fixed.
   const outage = { given: [], parts: [{ id: 'R' }, { id: 'F' }] };
-  const places = todosIn(folder, outage).map(({ file, line }) => `${file}:${line}`);
-  expect(places).toEqual(['b.ts:2', 'a.ts:2', 'b.ts:1', 'a.ts:1']);
+  const locations = todosIn(folder, outage).map(({ file, line }) => `${file}:${line}`);
+  expect(locations).toEqual(['b.ts:2', 'a.ts:2', 'b.ts:1', 'a.ts:1']);
 });

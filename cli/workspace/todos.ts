@@ -1,4 +1,4 @@
-/** The TODO markers in a student's files, of TypeScript and of TLA+. */
+/** Finds the TODO markers in a student's TypeScript and TLA+ files. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Lab } from '../../grader/lab/lab.ts';
@@ -11,13 +11,13 @@ interface Todo {
   readonly text: string;
 }
 
-type Outline = Pick<Lab, 'given'> & { readonly parts: readonly { readonly id: string }[] };
+type LabOutline = Pick<Lab, 'given'> & { readonly parts: readonly { readonly id: string }[] };
 
-/** In the order of the parts: `TODO(A)` before `TODO(B2)`. Those that name no part come last. */
-export function todosIn(folder: string, { given, parts }: Outline): Todo[] {
-  const placeOf = ({ text }: Todo) => {
-    const place = parts.findIndex(({ id }) => text.startsWith(`TODO(${id}`));
-    return place < 0 ? parts.length : place;
+/** Sorted by part: `TODO(A)` before `TODO(B2)`. Markers that name no part come last. */
+export function todosIn(folder: string, { given, parts }: LabOutline): Todo[] {
+  const rankOf = ({ text }: Todo) => {
+    const index = parts.findIndex(({ id }) => text.startsWith(`TODO(${id}`));
+    return index < 0 ? parts.length : index;
   };
   return filesIn(folder)
     .filter((file) => isSource(file) && !given.includes(file))
@@ -29,5 +29,5 @@ export function todosIn(folder: string, { given, parts }: Outline): Todo[] {
           return text === undefined ? [] : { file, line: i + 1, text };
         }),
     )
-    .sort((a, b) => placeOf(a) - placeOf(b));
+    .sort((a, b) => rankOf(a) - rankOf(b));
 }

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { backUp, filesIn, reset, start, startedFolder, workFolder } from './workspace.ts';
+import { backUp, filesIn, resetLab, startedFolder, startLab, workFolder } from './workspace.ts';
 
 const lab = { slug: 'toy', given: ['contract.ts'], entry: 'toy.ts' };
 let root: string;
@@ -26,33 +26,33 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 it('start fills the folder, with the given files', () => {
-  const { created, kept } = start(root, lab, from);
+  const { created, existing } = startLab(root, lab, from);
   expect(created.sort()).toEqual(['contract.ts', 'sub/log.ts', 'toy.ts']);
-  expect(kept).toEqual([]);
+  expect(existing).toEqual([]);
   expect(textOf(work('contract.ts'))).toBe('contract');
 });
 
 it('start never overwrites', () => {
   put(work('toy.ts'), 'mine');
-  const { created, kept } = start(root, lab, from);
-  expect(kept).toEqual(['toy.ts']);
+  const { created, existing } = startLab(root, lab, from);
+  expect(existing).toEqual(['toy.ts']);
   expect(created).toContain('contract.ts');
   expect(textOf(work('toy.ts'))).toBe('mine');
 });
 
 it('reset begins again and keeps everything in a backup', () => {
-  start(root, lab, from);
+  startLab(root, lab, from);
   put(work('toy.ts'), 'mine');
   put(work('notes/own.md'), 'notes');
-  const backup = reset(root, lab, from);
+  const backup = resetLab(root, lab, from);
   expect(textOf(work('toy.ts'))).toBe('skeleton');
   expect(filesIn(workFolder(root, 'toy'))).not.toContain('notes/own.md');
   expect(textOf(join(backup, 'toy.ts'))).toBe('mine');
   expect(textOf(join(backup, 'notes', 'own.md'))).toBe('notes');
 });
 
-it('two backups of one second are two folders', () => {
-  start(root, lab, from);
+it('two backups in the same second get different folders', () => {
+  startLab(root, lab, from);
   const now = new Date('2026-11-24T10:00:00Z');
   expect(backUp(root, 'toy', now)).not.toBe(backUp(root, 'toy', now));
   expect(readdirSync(join(root, '.lab', 'backups')).sort()).toEqual([

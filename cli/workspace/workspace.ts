@@ -1,6 +1,6 @@
 /**
- * A student's files: `work/<lab>/` of the workspace. Nothing here ever overwrites or removes a student's
- * file that is not in a backup.
+ * Manages a student's files in `work/<lab>/`. Nothing here overwrites or removes a file without a
+ * backup.
  */
 import {
   constants,
@@ -44,7 +44,7 @@ export function filesIn(folder: string, below = ''): string[] {
 
 type LabFiles = Pick<Lab, 'slug' | 'given'>;
 
-/** What a lab begins with: name → source. The grader's own copy of a given file wins. */
+/** The source path of each initial file, by name. For a given file, the grader's own copy wins. */
 function startingFiles(lab: LabFiles, from: string): Map<string, string> {
   const skeleton = join(from, 'skeleton');
   const files = new Map(filesIn(skeleton).map((name) => [name, join(skeleton, name)]));
@@ -55,13 +55,13 @@ function startingFiles(lab: LabFiles, from: string): Map<string, string> {
 }
 
 /** Fills `work/<lab>/`; existing files are kept as they are. */
-export function start(
+export function startLab(
   root: string,
   lab: LabFiles,
   from = labFolder(lab.slug),
-): { created: string[]; kept: string[] } {
+): { created: string[]; existing: string[] } {
   const created: string[] = [];
-  const kept: string[] = [];
+  const existing: string[] = [];
   const folder = workFolder(root, lab.slug);
   for (const [name, source] of startingFiles(lab, from)) {
     const target = join(folder, name);
@@ -71,10 +71,10 @@ export function start(
       created.push(name);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-      kept.push(name);
+      existing.push(name);
     }
   }
-  return { created, kept };
+  return { created, existing };
 }
 
 /** Copies `work/<lab>/` to `.lab/backups/<lab>-<time>/` and returns that folder. */
@@ -83,24 +83,26 @@ export function backUp(root: string, slug: string, now = new Date()): string {
   const base = join(root, '.lab', 'backups', `${slug}-${stamp}`);
   let target = base;
   for (let i = 2; existsSync(target); i++) target = `${base}-${i}`;
-  // A copy that was cut off must not look like a backup.
-  const part = `${target}.part`;
-  rmSync(part, { recursive: true, force: true });
-  cpSync(workFolder(root, slug), part, { recursive: true });
-  renameSync(part, target);
+  // The copy gets its final name last, so an interrupted one never looks like a backup.
+  const partial = `${target}.part`;
+  rmSync(partial, { recursive: true, force: true });
+  cpSync(workFolder(root, slug), partial, { recursive: true });
+  renameSync(partial, target);
   return target;
 }
 
-/** Begins a lab again, after a backup. The folder itself stays, for shells whose working directory it is. */
-export function reset(root: string, lab: LabFiles, from = labFolder(lab.slug)): string {
+/**
+ * Backs up the folder and restores the skeleton. The folder itself stays, as a shell may be in it.
+ */
+export function resetLab(root: string, lab: LabFiles, from = labFolder(lab.slug)): string {
   const folder = workFolder(root, lab.slug);
   const backup = backUp(root, lab.slug);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
-  start(root, lab, from);
+  startLab(root, lab, from);
   return backup;
 }
 
-/** Throws unless `work/<lab>/` has the file that the lab is about. */
+/** Returns `work/<lab>/`. @throws {UsageError} if it lacks the lab's entry file */
 export function startedFolder(root: string, lab: Pick<Lab, 'slug' | 'entry'>): string {
   const folder = workFolder(root, lab.slug);
   if (existsSync(join(folder, lab.entry))) return folder;

@@ -1,4 +1,4 @@
-/** Bulk runs go on when one of their processes dies, and say what was lost with it. */
+/** Bulk runs continue when a worker process dies, and report the task that was lost. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -17,42 +17,44 @@ const task = {
   stopAtFailure: true,
 };
 
-test('what was lost with its process is undecided, and the rest is done by another', async () => {
+test('the task of a dead worker is undecided, and a new worker runs the rest', async () => {
   const tasks = Array.from({ length: 40 }, () => task);
   const rules: (string | undefined)[] = [];
   const all = performAll(tasks, (_, [cell]) => rules.push(cell?.failures[0]?.ruleId));
   // The workers are forked in microtasks.
   await setImmediate();
-  const found = execFileSync('pgrep', ['-P', `${process.pid}`, '-f', 'bulk-worker'], {
+  const pgrepOutput = execFileSync('pgrep', ['-P', `${process.pid}`, '-f', 'bulk-worker'], {
     encoding: 'utf8',
   });
-  const members = found.trim().split('\n').map(Number);
-  for (const pid of members) process.kill(pid, 'SIGKILL');
+  const workerPids = pgrepOutput.trim().split('\n').map(Number);
+  for (const pid of workerPids) process.kill(pid, 'SIGKILL');
   await all;
   expect(rules).toHaveLength(tasks.length);
   const lost = rules.filter((rule) => rule !== undefined);
-  expect(lost).toEqual(members.map(() => 'process-ended'));
+  expect(lost).toEqual(workerPids.map(() => 'process-ended'));
 });
 
-test('an edit that does not fit is an error', async () => {
+test('an edit that does not apply is an error', async () => {
   const edit = [{ file: 'server.ts', find: 'there is no such line', replace: '' }];
   await expect(performAll([{ ...task, edit }], () => {})).rejects.toThrow('no such line');
 });
 
-test('no process outlives whoever asked it', async () => {
+test('a busy worker does not outlive its parent', async () => {
   const endless = JSON.stringify({ ...task, scenarios: [{ id: 'A1', seeds: 1_000_000 }] });
   const code = `
     const child = require('node:child_process').fork(process.argv[1]);
     child.send(${endless});
     setTimeout(() => { console.log(child.pid); process.exit(); }, 3000);`;
-  const said = execFileSync(process.execPath, ['-e', code, BULK_WORKER_FILE], { encoding: 'utf8' });
-  const pid = Number(said);
-  const isThere = () => {
+  const stdout = execFileSync(process.execPath, ['-e', code, BULK_WORKER_FILE], {
+    encoding: 'utf8',
+  });
+  const pid = Number(stdout);
+  const isRunning = () => {
     try {
       return process.kill(pid, 0);
     } catch {
       return false;
     }
   };
-  await expect.poll(isThere, { timeout: 60_000 }).toBe(false);
+  await expect.poll(isRunning, { timeout: 60_000 }).toBe(false);
 });

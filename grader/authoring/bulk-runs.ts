@@ -1,7 +1,7 @@
 /**
- * Submissions × scenarios × seeds, on all cores: the measuring instrument behind the kill matrix (every
- * wrong one must fail) and the soundness check (no right one may). For code of the course itself:
- * one warm process tries many submissions, and nothing keeps them apart as a grading does.
+ * Runs submissions × scenarios × seeds on all cores, for the kill matrix (every mutant must fail)
+ * and the soundness check (no variant may). Only for the course's own code: each worker process
+ * runs many submissions, without the isolation of a grading.
  */
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
@@ -20,33 +20,33 @@ export interface BadSeed {
   readonly evidence: string;
 }
 
-/** What one scenario found in one submission. */
-export interface Cell {
+/** The result of one scenario for one submission. */
+export interface ScenarioOutcome {
   readonly scenario: string;
   readonly seeds: number;
   readonly failures: readonly BadSeed[];
 }
 
-export interface Task {
+export interface BulkTask {
   readonly lab: string;
   /** Edits of the solution of that lab. */
   readonly edit: Mutant['edit'];
-  /** How many seeds of which scenarios. @default from 1 on */
+  /** The scenarios to run, each with its number of seeds. `firstSeed` defaults to 1. */
   readonly scenarios: readonly {
     readonly id: string;
     readonly seeds: number;
     readonly firstSeed?: number;
   }[];
-  /** A scenario is left at its first failure. */
+  /** Skips the remaining seeds of a scenario after its first failure. */
   readonly stopAtFailure: boolean;
 }
 
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
-export async function performTask(task: Task): Promise<Cell[]> {
+export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
   const { lab: slug, edit, scenarios, stopAtFailure } = task;
   const lab = simulated(await loadLab(slug));
   const session = await openSession(lab, solutionFolder(slug), { edits: edit });
-  const cells: Cell[] = [];
+  const outcomes: ScenarioOutcome[] = [];
   for (const { id, seeds, firstSeed = 1 } of scenarios) {
     const scenario = findScenario(lab, id);
     if (scenario === undefined) throw new Error(`${slug} has no scenario ${id}`);
@@ -55,20 +55,20 @@ export async function performTask(task: Task): Promise<Cell[]> {
     for (; run < seeds && !(stopAtFailure && failures.length > 0); run++) {
       const seed = firstSeed + run;
       const { result } = await session.run(scenario, seed);
-      // Lets the process learn, between two runs, that nobody is waiting for them any more.
+      // Yields to the event loop, so that the process notices if its parent has gone.
       await setImmediate();
       if (result.verdict === 'passed') continue;
       const { ruleId = 'undecided', evidence = result.undecided ?? '' } = result.finding ?? {};
       failures.push({ seed, verdict: result.verdict, ruleId, evidence });
     }
-    cells.push({ scenario: id, seeds: run, failures });
+    outcomes.push({ scenario: id, seeds: run, failures });
   }
   session.close();
-  return cells;
+  return outcomes;
 }
 
-/** The cells of a task that its process did not survive. */
-function lost({ scenarios }: Task, cause: string): Cell[] {
+/** The outcomes of a task whose worker process died. */
+function lostOutcomes({ scenarios }: BulkTask, cause: string): ScenarioOutcome[] {
   const evidence = `the process that ran it ended with ${cause}`;
   return scenarios.map(({ id, seeds, firstSeed: seed = 1 }) => {
     const failure: BadSeed = { seed, verdict: 'undecided', ruleId: 'process-ended', evidence };
@@ -80,13 +80,13 @@ function lost({ scenarios }: Task, cause: string): Cell[] {
  * One child process per core; each takes the next task when it is free.
  * @throws {Error} when an edited solution does not build
  */
-export async function performAll<T extends Task>(
+export async function performAll<T extends BulkTask>(
   tasks: readonly T[],
-  onDone: (task: T, cells: readonly Cell[]) => void,
+  onDone: (task: T, outcomes: readonly ScenarioOutcome[]) => void,
 ): Promise<void> {
   const queue = tasks.values();
   const drainQueue = async () => {
-    const worker = new WorkerProcess<Task, Cell[]>({
+    const worker = new WorkerProcess<BulkTask, ScenarioOutcome[]>({
       file: BULK_WORKER_FILE,
       execArgv: ['--enable-source-maps', ...SIMULATION_FLAGS],
     });
@@ -94,7 +94,10 @@ export async function performAll<T extends Task>(
       for (const task of queue) {
         const outcome = await worker.run(task);
         if (outcome.type === 'error') throw new Error(outcome.stack);
-        onDone(task, outcome.type === 'result' ? outcome.result : lost(task, outcome.cause));
+        onDone(
+          task,
+          outcome.type === 'result' ? outcome.result : lostOutcomes(task, outcome.cause),
+        );
       }
     } finally {
       worker.kill();

@@ -1,5 +1,5 @@
 /** The entry point of the worker processes of `bulk-runs.ts`. */
 import { serveProcessJobs } from '../os/worker-process.ts';
-import { performTask } from './bulk-runs.ts';
+import { runTask } from './bulk-runs.ts';
 
-serveProcessJobs(performTask);
+serveProcessJobs(runTask);

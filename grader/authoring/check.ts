@@ -1,7 +1,7 @@
 /**
- * Whether a lab is ready for students: does its solution pass, does the skeleton fail without a crash,
- * is each planted bug found by the scenario that it names, is every run repeatable, is there help for
- * every scenario. Whatever is missing is reported in words, with what to do.
+ * Checks whether a lab is ready for students: the solution passes, the skeleton fails without
+ * crashing, each mutant is killed by the scenario that it names, runs are deterministic, and every
+ * scenario has hints. Each problem is reported with what to do about it.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -12,45 +12,47 @@ import type { GradeOptions } from '../grading/options.ts';
 import { replay, withSession } from '../grading/replay.ts';
 import { isSimulated, type Lab, pointsOfPart, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
-import { homeOf, labFolder, solutionFolder } from '../os/paths.ts';
+import { baseFolderOf, labFolder, solutionFolder } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { newLab } from './new.ts';
 
 export interface CheckOptions {
   readonly lab: Lab;
   readonly mutants: readonly Mutant[];
-  /** Of each scenario of the solution: is it flaky? */
+  /** The number of seeds per scenario that the solution must pass, to detect flakiness. */
   readonly seeds: number;
-  readonly onClaim?: (claim: Requirement) => void;
+  readonly onRequirement?: (claim: Requirement) => void;
 }
 
-/** One thing that a lab must be, and why it is not. */
+/** A requirement on a lab, with the problems that violate it. */
 export interface Requirement {
   readonly claim: string;
   /** Empty when it holds. */
   readonly problems: readonly string[];
 }
 
-/** Checks one after the other, cheap ones first. */
+/** Runs the checks in sequence, cheap ones first. */
 export async function checkLab(options: CheckOptions): Promise<readonly Requirement[]> {
-  const claims: Requirement[] = [];
+  const requirements: Requirement[] = [];
   for (const [claim, check] of CHECKS) {
     const result = { claim, problems: await check(options) };
-    claims.push(result);
-    options.onClaim?.(result);
+    requirements.push(result);
+    options.onRequirement?.(result);
   }
-  return claims;
+  return requirements;
 }
 
-const MAY_STAY = /^\/\*\* \w+, |^Three for each scenario/;
+const REUSABLE_LINE = /^\/\*\* \w+, |^Three for each scenario/;
 
-/** Files that still hold sentences of the example that `lab new` began with, to be replaced. */
-export function leftOfExample({ slug }: Lab): readonly string[] {
+/**
+ * The files that still contain placeholder sentences from `lab new`, each with one such sentence.
+ */
+export function exampleLeftovers({ slug }: Lab): readonly string[] {
   return [...newLab(slug, { isInCourse: true })].flatMap(([name, example]) => {
-    const text = readIfThere(join(homeOf(slug), name));
+    const text = readOrEmpty(join(baseFolderOf(slug), name));
     const sentences = example.split('\n').filter((line) => /^[/A-Z].*[.?]( \*\/)?$/.test(line));
-    const left = sentences.find((line) => !MAY_STAY.test(line) && text.includes(line));
-    return left === undefined ? [] : [`${name}: ${left}`];
+    const leftover = sentences.find((line) => !REUSABLE_LINE.test(line) && text.includes(line));
+    return leftover === undefined ? [] : [`${name}: ${leftover}`];
   });
 }
 
@@ -72,15 +74,15 @@ export async function testCpuMs(lab: Lab): Promise<number | undefined> {
 type Check = (options: CheckOptions) => readonly string[] | Promise<readonly string[]>;
 
 const CHECKS: readonly (readonly [string, Check])[] = [
-  ['all files of a lab are there', files],
-  ['points are whole, and sum to 100', points],
-  ['every scenario has a question and three hints', helps],
-  ['the handout has a contract, and a section for each part', handout],
-  ['the solution passes, whatever the seed', solutionPasses],
-  ['the skeleton fails every scenario, with a finding', skeletonFails],
-  ['the same seed gives the same run', repeats],
-  ['each planted bug is found by the scenario that it names', mutantsDie],
-  ['each scenario finds some planted bug', scenariosKill],
+  ['all files of a lab are there', checkFiles],
+  ['points are whole, and sum to 100', checkPoints],
+  ['every scenario has a question and three hints', checkHints],
+  ['the handout has a contract, and a section for each part', checkHandout],
+  ['the solution passes, whatever the seed', checkSolutionPasses],
+  ['the skeleton fails every scenario, with a finding', checkSkeletonFails],
+  ['the same seed gives the same run', checkDeterminism],
+  ['each planted bug is found by the scenario that it names', checkMutantsKilled],
+  ['each scenario finds some planted bug', checkScenariosKill],
 ];
 
 const solution = ({ slug }: Lab) => solutionFolder(slug);
@@ -88,21 +90,21 @@ const skeleton = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
 const usesOf = ({ uses = [] }: Lab) =>
   Object.fromEntries(uses.map((slug) => [slug, solutionFolder(slug)]));
 
-function files({ lab, mutants }: CheckOptions): string[] {
+function checkFiles({ lab, mutants }: CheckOptions): string[] {
   const wanted = [
     join(labFolder(lab.slug), 'README.md'),
     join(labFolder(lab.slug), 'hints.md'),
     join(skeleton(lab), lab.entry),
     join(solution(lab), lab.entry),
-    // An installed package has those of its own labs only compiled.
+    // An installed package has the mutants of the built-in labs only in compiled form.
     ...(mutants.length > 0 ? [] : [join(solution(lab), 'mutants.ts')]),
   ];
   return wanted
     .filter((path) => !existsSync(path))
-    .map((path) => `there is no ${relative(homeOf(lab.slug), path)}`);
+    .map((path) => `there is no ${relative(baseFolderOf(lab.slug), path)}`);
 }
 
-function points({ lab }: CheckOptions): string[] {
+function checkPoints({ lab }: CheckOptions): string[] {
   const all = scenariosOf(lab);
   const sum = lab.parts.reduce((total, part) => total + pointsOfPart(part), 0);
   const ids = all.map(({ id }) => id);
@@ -113,8 +115,8 @@ function points({ lab }: CheckOptions): string[] {
   ];
 }
 
-function helps({ lab }: CheckOptions): string[] {
-  const text = readIfThere(join(labFolder(lab.slug), 'hints.md'));
+function checkHints({ lab }: CheckOptions): string[] {
+  const text = readOrEmpty(join(labFolder(lab.slug), 'hints.md'));
   return scenariosOf(lab).flatMap(({ id, lookAt }) => {
     const [, section = ''] = text.split(new RegExp(`^## ${id}\\b.*$`, 'm'));
     const stages = (section.split(/^## /m)[0] ?? '').match(/^### [123]\n+\S/gm) ?? [];
@@ -131,8 +133,8 @@ function helps({ lab }: CheckOptions): string[] {
   });
 }
 
-function handout({ lab }: CheckOptions): string[] {
-  const text = readIfThere(join(labFolder(lab.slug), 'README.md'));
+function checkHandout({ lab }: CheckOptions): string[] {
+  const text = readOrEmpty(join(labFolder(lab.slug), 'README.md'));
   const headings = text.match(/^#+ .*$/gm)?.join('\n') ?? '';
   return [
     ...(/^## The contract/m.test(headings) ? [] : ['it has no section "## The contract"']),
@@ -142,13 +144,13 @@ function handout({ lab }: CheckOptions): string[] {
   ];
 }
 
-async function solutionPasses({ lab, seeds }: CheckOptions): Promise<string[]> {
-  const report = await gradeWhole(lab, solution(lab), { count: seeds });
-  return notPassed(report).map(tell);
+async function checkSolutionPasses({ lab, seeds }: CheckOptions): Promise<string[]> {
+  const report = await gradeUnblocked(lab, solution(lab), { count: seeds });
+  return notPassed(report).map(describeResult);
 }
 
-async function skeletonFails({ lab }: CheckOptions): Promise<string[]> {
-  const report = await gradeWhole(lab, skeleton(lab), { list: [1] });
+async function checkSkeletonFails({ lab }: CheckOptions): Promise<string[]> {
+  const report = await gradeUnblocked(lab, skeleton(lab), { list: [1] });
   if (report.problems.length > 0)
     return report.problems.map(({ where, text }) => `${where} ${text}`);
   return report.parts
@@ -156,12 +158,12 @@ async function skeletonFails({ lab }: CheckOptions): Promise<string[]> {
     .flatMap((result) => {
       const kind = result.firstBad?.finding?.kind;
       if (result.verdict === 'passed') return [`${result.id} passes: points for nothing`];
-      return kind === 'crash' || kind === undefined ? [tell(result)] : [];
+      return kind === 'crash' || kind === undefined ? [describeResult(result)] : [];
     });
 }
 
-async function repeats({ lab }: CheckOptions): Promise<string[]> {
-  // Real servers have no seed.
+async function checkDeterminism({ lab }: CheckOptions): Promise<string[]> {
+  // Only simulated runs are deterministic.
   if (!isSimulated(lab)) return [];
   const problems: string[] = [];
   for (const { id } of scenariosOf(lab)) {
@@ -172,42 +174,42 @@ async function repeats({ lab }: CheckOptions): Promise<string[]> {
       seed: 1,
       uses: usesOf(lab),
     };
-    const [one, two] = [await replay(request), await replay(request)];
-    const [first, second] = [one.result.traceHash, two.result.traceHash];
+    const first = (await replay(request)).result.traceHash;
+    const second = (await replay(request)).result.traceHash;
     if (first !== second) problems.push(`${id}: seed 1 gave ${first}, then ${second}`);
   }
   return problems;
 }
 
-async function mutantsDie({ lab, mutants }: CheckOptions): Promise<string[]> {
-  const live = mutants.filter(({ equivalent }) => equivalent === undefined);
+async function checkMutantsKilled({ lab, mutants }: CheckOptions): Promise<string[]> {
+  const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
   const ids = scenariosOf(lab).map(({ id }) => id);
-  return inParallel(live, async ({ name, killedBy, edit }) => {
+  return collectInParallel(killable, async ({ name, killedBy, edit }) => {
     if (!ids.includes(killedBy)) return [`${name}: there is no scenario ${killedBy}`];
     const options = { only: [killedBy], edits: edit, jobs: 1 };
-    const report = await gradeWhole(lab, solution(lab), { mode: 'test' }, options);
+    const report = await gradeUnblocked(lab, solution(lab), { mode: 'test' }, options);
     if (report.problems.length > 0) return [`${name} does not build: ${report.problems[0]?.text}`];
     return report.verdict === 'failed' ? [] : [`${name} survives ${killedBy}`];
   });
 }
 
-/** By name, or else by trying: a scenario may find bugs that another was written for. */
-async function scenariosKill({ lab, mutants }: CheckOptions): Promise<string[]> {
+/** A scenario that no mutant names is tried against all mutants, as it may kill some anyway. */
+async function checkScenariosKill({ lab, mutants }: CheckOptions): Promise<string[]> {
   const named = new Set(mutants.map(({ killedBy }) => killedBy));
-  const doubtful = scenariosOf(lab).filter(({ id }) => !named.has(id));
-  return inParallel(doubtful, async ({ id, title }) => {
+  const unnamed = scenariosOf(lab).filter(({ id }) => !named.has(id));
+  return collectInParallel(unnamed, async ({ id, title }) => {
     for (const { edit, equivalent } of mutants) {
       if (equivalent !== undefined) continue;
       const options = { only: [id], edits: edit, jobs: 1 };
-      const report = await gradeWhole(lab, solution(lab), { mode: 'test' }, options);
+      const report = await gradeUnblocked(lab, solution(lab), { mode: 'test' }, options);
       if (report.verdict === 'failed') return [];
     }
     return [`${id} (${title}) finds no planted bug: what is it for?`];
   });
 }
 
-/** All scenarios or some, even those of parts that a failing one would block. */
-function gradeWhole(
+/** Grades without shrinking, and runs even the parts that a failing part would block. */
+function gradeUnblocked(
   lab: Lab,
   submission: string,
   seeds: GradeOptions['seeds'],
@@ -228,22 +230,22 @@ function gradeWhole(
 const notPassed = (report: Report) =>
   report.parts.flatMap((part) => part.scenarios).filter(({ verdict }) => verdict !== 'passed');
 
-function tell({ id, verdict, firstBad, seedsPassed, seedsRun }: ScenarioResult): string {
+function describeResult({ id, verdict, firstBad, seedsPassed, seedsRun }: ScenarioResult): string {
   const why = firstBad?.finding?.evidence ?? firstBad?.undecided ?? '';
   return `${id} ${verdict} with seed ${firstBad?.seed} (${seedsPassed}/${seedsRun} passed): ${why}`;
 }
 
-async function inParallel<T>(
+async function collectInParallel<T>(
   items: readonly T[],
-  one: (item: T) => Promise<string[]>,
+  problemsOf: (item: T) => Promise<string[]>,
 ): Promise<string[]> {
   const results: string[][] = items.map(() => []);
   let next = 0;
-  const work = async () => {
-    for (let i = next++; i < items.length; i = next++) results[i] = await one(items[i] as T);
+  const drainQueue = async () => {
+    for (let i = next++; i < items.length; i = next++) results[i] = await problemsOf(items[i] as T);
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  await Promise.all(Array.from({ length: availableParallelism() }, drainQueue));
   return results.flat();
 }
 
-const readIfThere = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
+const readOrEmpty = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '');

@@ -1,14 +1,16 @@
-/** A Gradescope autograder as files of a zip: the grader with one lab, its set-up, and how to run it. */
+/**
+ * The files of a Gradescope autograder: the grader with one lab, a set-up script and a run script.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../os/paths.ts';
-import { studentFiles } from './students.ts';
+import { studentFiles } from './export.ts';
 
 export interface GradescopeOptions {
   readonly lab: string;
-  /** Labs it is built on. */
+  /** The labs that this lab uses. */
   readonly uses: readonly string[];
-  /** Those of them whose solution stands in; the others are handed in beside it. */
+  /** The used labs whose reference solution is included. Students submit the others. */
   readonly references: readonly string[];
   readonly detail: string;
   /** Text of a seed set, or none for the public seeds. */
@@ -19,7 +21,7 @@ export interface GradescopeOptions {
 export function gradescopeFiles(options: GradescopeOptions): ReadonlyMap<string, Buffer> {
   const { lab, uses, references, detail, seedSet } = options;
   const template = (name: string) => readFileSync(join(ROOT, 'docs', 'templates', name));
-  const words = [
+  const args = [
     '--lab',
     lab,
     '--detail',
@@ -31,7 +33,7 @@ export function gradescopeFiles(options: GradescopeOptions): ReadonlyMap<string,
   return new Map([
     ['setup.sh', template('gradescope-setup.sh')],
     ['run_autograder', template('gradescope-run.sh')],
-    ['options', Buffer.from(`${words.join('\n')}\n`)],
+    ['options', Buffer.from(`${args.join('\n')}\n`)],
     ...(seedSet === undefined ? [] : [['seeds.json', Buffer.from(seedSet)] as const]),
     ...[...files].map(([name, contents]) => [`faultlab/${name}`, contents] as const),
   ]);

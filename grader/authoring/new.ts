@@ -1,6 +1,6 @@
 /**
- * A new lab as text: the smallest one that works (`grader/testdata/echo`, which AUTHORING.md shows),
- * under another name. Made from files that are tested, so it cannot be out of date.
+ * Generates the files of a new lab by renaming the smallest working one (`grader/testdata/echo`,
+ * which AUTHORING.md shows). That example is tested, so the template cannot go out of date.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,12 +14,15 @@ const read = (...names: readonly string[]) => readFileSync(join(EXAMPLE, ...name
 const className = (slug: string) =>
   slug.replace(/(?:^|-)([a-z0-9])/g, (_, letter: string) => letter.toUpperCase());
 
-/** Path below the folder that holds `labs/` → contents. The course has a test of its own for each lab. */
+/**
+ * Returns the contents of each file, by its path relative to the folder that holds `labs/`. A lab
+ * inside the course also gets a contract test.
+ */
 export function newLab(
   slug: string,
   { isInCourse }: { isInCourse: boolean },
 ): ReadonlyMap<string, string> {
-  const named = (text: string) =>
+  const rename = (text: string) =>
     text
       .replace(
         /Echo: the smallest lab there is\./,
@@ -32,23 +35,23 @@ export function newLab(
       .replaceAll('/** Echo, ', `/** ${className(slug)}, `);
   const [lab, solution] = [join('labs', slug), join('solutions', slug)];
   return new Map([
-    [join(lab, 'lab.ts'), named(read('lab.ts'))],
-    [join(lab, 'skeleton', `${slug}.ts`), named(read('skeleton', 'echo.ts'))],
+    [join(lab, 'lab.ts'), rename(read('lab.ts'))],
+    [join(lab, 'skeleton', `${slug}.ts`), rename(read('skeleton', 'echo.ts'))],
     [
       join(lab, 'README.md'),
       isInCourse ? handout(slug) : `${handout(slug).replace(GENERATED, '').trimEnd()}\n`,
     ],
     [join(lab, 'hints.md'), hints(slug)],
-    [join(lab, `${slug}.test.ts`), asTests(slug)],
-    [join(solution, `${slug}.ts`), named(read('solution', 'echo.ts'))],
-    [join(solution, 'mutants.ts'), named(read('solution', 'mutants.ts'))],
+    [join(lab, `${slug}.test.ts`), editorTest(slug)],
+    [join(solution, `${slug}.ts`), rename(read('solution', 'echo.ts'))],
+    [join(solution, 'mutants.ts'), rename(read('solution', 'mutants.ts'))],
     ...(isInCourse
-      ? [[join('tests', 'contract', `${slug}.test.ts`), asContract(slug)] as const]
+      ? [[join('tests', 'contract', `${slug}.test.ts`), contractTest(slug)] as const]
       : []),
   ]);
 }
 
-/** Filled in by `npm run docs`, which only the course has. */
+/** Blocks that `npm run docs` fills in. That script exists only in the course's repository. */
 const GENERATED = /<!-- generated: .* -->\n<!-- end -->\n\n?/g;
 
 const handout = (slug: string) => `# ${className(slug)}
@@ -93,12 +96,12 @@ Look at what \`echo\` gives back, and compare it with what it was given.
 Give back the argument itself.
 `;
 
-const asContract = (slug: string) => `import { contract } from './contract.ts';
+const contractTest = (slug: string) => `import { contract } from './contract.ts';
 
 await contract('${slug}');
 `;
 
-const asTests = (
+const editorTest = (
   slug: string,
 ) => `// The lab, scenario by scenario, in an editor: grades work/${slug}. The command: npx lab test ${slug}
 import { labAsTests } from 'faultlab/vitest';

@@ -1,4 +1,4 @@
-/** What scenarios and answers have earned, put together: parts, and the Report of a submission. */
+/** Assembles the results of scenarios and answers into parts, and parts into a report. */
 
 import { type Lab, type Part, pointsOfPart } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
@@ -27,7 +27,7 @@ export function partOf(part: Part, scenarios: readonly ScenarioResult[]): PartRe
   };
 }
 
-/** A part that waits for another one, which has earned nothing. */
+/** The result of a part that is blocked because a part that it needs has earned nothing. */
 export function blockedPart(
   { id, title, explain }: Part,
   { scenarios, asks, by }: { scenarios: readonly AnyScenario[]; asks: boolean; by: string },
@@ -36,7 +36,7 @@ export function blockedPart(
   return { id, title, verdict: 'blocked', blockedBy: by, points, earned: 0, scenarios: [] };
 }
 
-/** The Report on a submission that cannot even be run. */
+/** The report for a submission that cannot be run. */
 export function problemReport(lab: Lab, problems: readonly BuildProblem[]): Report {
   return reportOf(lab, '', problems, []);
 }
@@ -48,12 +48,15 @@ export function reportOf(
   parts: readonly PartResult[],
   explain?: Explanation,
 ): Report {
-  // A part that was not run gets the verdict of the one that it waits for.
-  const own = new Map<string, Verdict>();
+  // A blocked part counts with the verdict of the part that blocks it.
+  const verdictByPart = new Map<string, Verdict>();
   for (const { id, verdict, blockedBy = '' } of parts) {
-    own.set(id, verdict === 'blocked' ? (own.get(blockedBy) ?? 'failed') : verdict);
+    verdictByPart.set(
+      id,
+      verdict === 'blocked' ? (verdictByPart.get(blockedBy) ?? 'failed') : verdict,
+    );
   }
-  const verdicts = [...own.values()];
+  const verdicts = [...verdictByPart.values()];
   const points =
     parts.length > 0 ? sum(parts.map((p) => p.points)) : sum(lab.parts.map(pointsOfPart));
   return {
@@ -70,7 +73,7 @@ export function reportOf(
   };
 }
 
-/** Adds what the answers about the runs of this part have earned. */
+/** Adds the points for the answers about this part's runs. */
 export function withExplanation(
   result: PartResult,
   { id, explain }: Part,
@@ -79,10 +82,10 @@ export function withExplanation(
   const points = explain?.points ?? 0;
   const runs = explanation?.runs.filter(({ part }) => part === id) ?? [];
   const isAsked = runs.length > 0 && runs.every(({ verdict }) => verdict === 'passed');
-  const own = (explanation?.questions ?? []).filter((question) =>
+  const verdictByPart = (explanation?.questions ?? []).filter((question) =>
     runs.some(({ scenario }) => question.id.startsWith(`${scenario}.`)),
   );
-  const earned = isAsked ? earnedBy(own, points) : 0;
+  const earned = isAsked ? earnedBy(verdictByPart, points) : 0;
   return {
     ...result,
     points: result.points + points,

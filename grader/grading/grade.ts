@@ -1,4 +1,7 @@
-/** Lab + submission + seeds → Report: the order of the steps. */
+/**
+ * The entry point of grading: loads a submission, opens a runner, grades the parts and builds the
+ * report.
+ */
 
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +9,7 @@ import type { Loaded } from '../bundler/load.ts';
 import { isOnServers, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { textOf } from '../os/files.ts';
-import { ownDefinition } from '../os/paths.ts';
+import { customLabDefinition } from '../os/paths.ts';
 import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
 import { isExplained } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
@@ -47,7 +50,7 @@ export async function grade(options: GradeOptions): Promise<Report> {
   }
 }
 
-/** What runs the seeds of a submission; whoever opens it closes it. */
+/** Opens the runner for this kind of lab. The caller must close it. */
 export async function openRunner(
   lab: Lab,
   loaded: Loaded,
@@ -64,15 +67,15 @@ export async function openRunner(
   }
   const bootCode = await bootScript();
   const limit = runTimeoutMs ? { runTimeoutMs } : {};
-  const definition = ownDefinition(lab.slug);
-  const own = definition === undefined ? {} : { definition };
+  const definition = customLabDefinition(lab.slug);
+  const customLab = definition === undefined ? {} : { definition };
   return new Pool(
-    { type: 'open', lab: lab.slug, loaded, bootCode, ...limit, ...own },
+    { type: 'open', lab: lab.slug, loaded, bootCode, ...limit, ...customLab },
     { ...(jobs ? { jobs } : {}), ...(isolation ? { isolation } : {}) },
   );
 }
 
-/** What the submission explains, when it does or when points depend on it. */
+/** Grades the answers and the write-up, if the submission has any or points depend on them. */
 async function explainFor(
   lab: Lab,
   runner: Runner,
@@ -80,10 +83,10 @@ async function explainFor(
 ): Promise<Explanation | undefined> {
   if (only !== undefined || runner.explain === undefined) return undefined;
   if (!isExplained(lab)) return undefined;
-  const text = readText(join(submission, ANSWERS_FILE));
-  const writeUp = readText(join(submission, WRITE_UP_FILE));
-  const isCounted = lab.parts.some((part) => part.explain !== undefined);
-  if (text === undefined && writeUp === undefined && !isCounted) return undefined;
+  const text = readSmallFile(join(submission, ANSWERS_FILE));
+  const writeUp = readSmallFile(join(submission, WRITE_UP_FILE));
+  const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
+  if (text === undefined && writeUp === undefined && !hasExplainPoints) return undefined;
   const sheet = await runner.explain(writeUp);
   if (sheet !== undefined) return explanationOf(lab, sheet, text);
   return { runs: [], questions: [], problem: 'the questions could not be made: a run never ended' };
@@ -91,8 +94,8 @@ async function explainFor(
 
 const TEXT_BYTES_MAX = 1024 * 1024;
 
-/** Undefined when there is no such file, or none that a person would write. */
-function readText(file: string): string | undefined {
+/** Undefined if the file is missing or implausibly large. */
+function readSmallFile(file: string): string | undefined {
   const stats = statSync(file, { throwIfNoEntry: false });
   return stats?.isFile() && stats.size <= TEXT_BYTES_MAX ? textOf(readFileSync(file)) : undefined;
 }

@@ -1,4 +1,7 @@
-/** The catalogue of hostile and broken submissions: each ends as the catalogue says, and harms nobody. */
+/**
+ * Grades the catalog of hostile and broken submissions. Each must end as the catalog says, and do
+ * no harm.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,8 +35,8 @@ afterAll(() => rmSync(base, { recursive: true, force: true }));
 
 let count = 0;
 
-/** Takes a submission in as a grading does, and reports how it ends: a problem, a rule, or nothing. */
-async function endOf(handIn: HandIn, isHeavy: boolean): Promise<Report> {
+/** Copies and loads a submission as a grading does, and returns its report. */
+async function gradeHandIn(handIn: HandIn, isHeavy: boolean): Promise<Report> {
   const folder = join(base, String(count++));
   mkdirSync(folder);
   handIn(folder);
@@ -44,12 +47,12 @@ async function endOf(handIn: HandIn, isHeavy: boolean): Promise<Report> {
       const limits = { shrinkBudget: 0, runTimeoutMs: 5000, isolation: 'course' } as const;
       return grade({ ...request, seeds: { list: [1] }, ...limits });
     }
-    return hereOf(taken.folder);
+    return gradeInProcess(taken.folder);
   });
 }
 
-/** The same in this process, where a run costs milliseconds. */
-async function hereOf(submission: string): Promise<Report> {
+/** Runs one seed in this process, which takes only milliseconds. */
+async function gradeInProcess(submission: string): Promise<Report> {
   const loaded = await loadSubmission(lab, submission);
   if ('problems' in loaded) return problemReport(lab, loaded.problems);
   const session = await openLoaded(lab, loaded.loaded, { runTimeoutMs: 2500 });
@@ -63,7 +66,7 @@ async function hereOf(submission: string): Promise<Report> {
   return { ...problemReport(lab, []), parts: [part], verdict };
 }
 
-function ended({ problems, parts }: Report): { as: End['as'] | 'undecided'; text: string } {
+function classify({ problems, parts }: Report): { as: End['as'] | 'undecided'; text: string } {
   const [problem] = problems;
   if (problem) {
     const { where, text, advice = '' } = problem;
@@ -79,24 +82,24 @@ function ended({ problems, parts }: Report): { as: End['as'] | 'undecided'; text
 }
 
 describe('a submission that', () => {
-  test.each(CASES.map((one) => [one.no, one.does, one] as const))(
+  test.each(CASES.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
     '%i %s',
     { timeout: 0 },
     async (_no, _does, { handIn, end, isHeavy = false }) => {
-      const report = await endOf(handIn, isHeavy);
-      const { as, text } = ended(report);
+      const report = await gradeHandIn(handIn, isHeavy);
+      const { as, text } = classify(report);
       expect([as, text]).toEqual([
         end.as,
         expect.stringContaining('says' in end ? (end.says ?? '') : ''),
       ]);
       if (end.as === 'fails') expect(text).toMatch(new RegExp(end.rule.source.replace('$', ':')));
-      harmless(report);
+      expectHarmless(report);
     },
   );
 });
 
-/** Whatever a submission said goes into the result files, and is text there. */
-function harmless(report: Report): void {
+/** Strings from a submission end up in the report files, where they must be inert. */
+function expectHarmless(report: Report): void {
   const about = { version: '0', command: 'lab', student: 'ada' };
   for (const { name, write } of formats) {
     if (name === 'classroom50' || name === 'json') continue;
@@ -109,7 +112,7 @@ function harmless(report: Report): void {
 }
 
 test('an honest submission beside them passes', { timeout: 0 }, async () => {
-  expect(ended(await endOf(honest, false)).as).toBe('honest');
+  expect(classify(await gradeHandIn(honest, false)).as).toBe('honest');
 });
 
 /** Exits with 0 when the attempt was prevented. */
@@ -122,19 +125,21 @@ let got = true;
 try { got = (() => { ${attempt} })() !== false; } catch { got = false; }
 process.exit(got ? 1 : 0);`;
 
-/** In a process like one that runs a submission at this level; official is tried in remote.test.ts. */
-function isKept(isolation: Isolation, attempt: string): boolean {
+/**
+ * Runs the attempt with the Node options of this isolation level. remote.test.ts covers `official`.
+ */
+function isBlocked(isolation: Isolation, attempt: string): boolean {
   const flags = [...nodeOptions(isolation), '--input-type=module', '--eval', program(attempt)];
   const env = { TZ: 'UTC', LC_ALL: 'C', PATH: process.env.PATH ?? '' };
   return spawnSync(process.execPath, flags, { env }).status === 0;
 }
 
 const isRoot = process.getuid?.() === 0;
-const here = ESCAPED.filter(({ needs }) => needs === undefined || isRoot);
-test.each(here.map((one) => [one.no, one.does, one] as const))(
+const applicable = ESCAPED.filter(({ needs }) => needs === undefined || isRoot);
+test.each(applicable.map((testCase) => [testCase.no, testCase.does, testCase] as const))(
   'outside its realm: %i %s',
   { timeout: 0 },
   (_no, _does, { attempt, from }) => {
-    expect(isKept('course', attempt)).toBe(from === 'course');
+    expect(isBlocked('course', attempt)).toBe(from === 'course');
   },
 );

@@ -1,4 +1,4 @@
-/** What a grading is asked for, and what it tells while it runs. */
+/** The options of a grading, and the progress events that it reports. */
 import type { Isolation } from '../os/isolation.ts';
 import type { ScenarioResult } from '../results/report.ts';
 import type { LoadChoice } from '../submission/load.ts';
@@ -6,7 +6,7 @@ import type { LoadChoice } from '../submission/load.ts';
 /** How many seeds each scenario gets: its own number for `lab test` or `lab grade`, or an explicit choice. */
 export type SeedChoice =
   | { readonly mode: 'test' | 'grade' }
-  /** As many of these as the scenario asks for when it is graded, or all of them. */
+  /** The first seeds of this list, up to the scenario's seed count for grading. */
   | { readonly mode: 'grade'; readonly from: readonly number[] }
   | { readonly count: number }
   | { readonly list: readonly number[] };
@@ -25,7 +25,7 @@ export interface GradeOptions extends Omit<LoadChoice, 'isApart'> {
   readonly first?: readonly string[];
   /** Worker processes; one per core when absent. */
   readonly jobs?: number;
-  /** Work spent on making each failure small, in turns of the simulation; 0 for none. @default 1,000,000 */
+  /** The simulation events to spend on shrinking each failure; 0 disables it. @default 1,000,000 */
   readonly shrinkBudget?: number;
   /** Real time that one run may take before it counts as endless. @default 10000 */
   readonly runTimeoutMs?: number;
@@ -34,10 +34,10 @@ export interface GradeOptions extends Omit<LoadChoice, 'isApart'> {
   /** Folder for the records of runs on real servers that did not pass. */
   readonly recordsIn?: string;
   readonly signal?: AbortSignal;
-  readonly onProgress?: (progress: Progress) => void;
+  readonly onProgress?: (progress: GradingProgress) => void;
 }
 
-export type Progress =
+export type GradingProgress =
   | { readonly type: 'planned'; readonly scenarios: number; readonly seeds: number }
   | { readonly type: 'seeds'; readonly done: number; readonly total: number }
   | { readonly type: 'shrinking'; readonly scenario: string }

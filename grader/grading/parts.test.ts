@@ -9,18 +9,18 @@ const partOf = (id: string, scenarios: readonly string[], needs: readonly string
   id,
   title: id,
   needs,
-  scenarios: scenarios.map((one) => ({ ...scenarioOf({ run() {} }), id: one })),
+  scenarios: scenarios.map((scenarioId) => ({ ...scenarioOf({ run() {} }), id: scenarioId })),
 });
 
 /** Grades A, and B that needs it, with scenarios that end when the test says so. */
-function grading() {
+function startGrading() {
   const lab = { ...emptyLab(), parts: [partOf('A', ['A1', 'A2']), partOf('B', ['B1'], ['A'])] };
-  const ends = new Map<string, (verdict: Verdict) => void>();
-  const told: string[] = [];
+  const finishers = new Map<string, (verdict: Verdict) => void>();
+  const reported: string[] = [];
   const runner: Runner = {
     runSeeds: (id) =>
       new Promise((resolve) => {
-        ends.set(id, (verdict) =>
+        finishers.set(id, (verdict) =>
           resolve([{ seed: 1, verdict, traceHash: '', virtualMs: 0, events: 0 }]),
         );
       }),
@@ -33,31 +33,31 @@ function grading() {
       lab: lab.slug,
       submission: '',
       seeds: { list: [1] },
-      onProgress: (step) => step.type === 'scenario' && told.push(step.result.id),
+      onProgress: (step) => step.type === 'scenario' && reported.push(step.result.id),
     },
     Promise.resolve(undefined),
   );
-  /** Gives the scenarios that have begun by then. */
+  /** Finishes a scenario, and returns the ids of all that have started by then. */
   async function end(id: string, verdict: Verdict): Promise<string[]> {
     await nextTurn();
-    ends.get(id)?.(verdict);
+    finishers.get(id)?.(verdict);
     await nextTurn();
-    return [...ends.keys()];
+    return [...finishers.keys()];
   }
-  return { parts, end, told };
+  return { parts, end, reported };
 }
 
-test('a part begins with the first point of the one that it needs, and is told after it', async () => {
-  const { parts, end, told } = grading();
+test('a part starts once its prerequisite has a point, and is reported after it', async () => {
+  const { parts, end, reported } = startGrading();
   expect(await end('A1', 'passed')).toEqual(['A1', 'A2', 'B1']);
   await end('B1', 'passed');
   await end('A2', 'failed');
   expect((await parts).map(({ earned }) => earned)).toEqual([1, 1]);
-  expect(told).toEqual(['A1', 'A2', 'B1']);
+  expect(reported).toEqual(['A1', 'A2', 'B1']);
 });
 
-test('a part is blocked, and never begins, when the one that it needs has no point', async () => {
-  const { parts, end } = grading();
+test('a part is blocked, and never starts, if its prerequisite earns no point', async () => {
+  const { parts, end } = startGrading();
   expect(await end('A1', 'failed')).toEqual(['A1', 'A2']);
   expect(await end('A2', 'undecided')).toEqual(['A1', 'A2']);
   expect((await parts)[1]).toMatchObject({ verdict: 'blocked', blockedBy: 'A', earned: 0 });

@@ -1,4 +1,7 @@
-/** The parts of a lab with their scenarios: in which order they are run and told, and what blocks what. */
+/**
+ * Schedules the parts of a lab: the order in which scenarios run and are reported, and which parts
+ * are blocked.
+ */
 import type { Lab, Part } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
 import type { Explanation, PartResult, ScenarioResult } from '../results/report.ts';
@@ -14,48 +17,48 @@ export async function gradeParts(
   explain: Promise<Explanation | undefined>,
 ): Promise<PartResult[]> {
   const seedsFor = (s: AnyScenario) => seedsOf(lab, s, options.seeds);
-  const wanted = (s: AnyScenario) => options.only === undefined || options.only.includes(s.id);
-  const all = lab.parts.flatMap((p) => p.scenarios).filter(wanted);
+  const isSelected = (s: AnyScenario) => options.only === undefined || options.only.includes(s.id);
+  const all = lab.parts.flatMap((p) => p.scenarios).filter(isSelected);
   const total = all.reduce((sum, s) => sum + seedsFor(s).length, 0);
-  const tell = options.onProgress ?? (() => {});
-  tell({ type: 'planned', scenarios: all.length, seeds: total });
+  const reportProgress = options.onProgress ?? (() => {});
+  reportProgress({ type: 'planned', scenarios: all.length, seeds: total });
   let done = 0;
   const onSeeds = (count: number) => {
     done += count;
-    tell({ type: 'seeds', done: Math.min(done, total), total });
+    reportProgress({ type: 'seeds', done: Math.min(done, total), total });
   };
 
-  const early = new Map<string, Promise<ScenarioResult>>();
-  // Told in the order of the lab, whichever is ready first.
-  let told: Promise<unknown> = Promise.resolve();
+  const started = new Map<string, Promise<ScenarioResult>>();
+  // Results are reported in the order in which scenarios start, whichever finishes first.
+  let lastReported: Promise<unknown> = Promise.resolve();
   const start = (part: Part, scenario: AnyScenario) => {
-    const running = early.get(scenario.id);
+    const running = started.get(scenario.id);
     if (running) return running;
     const graded = gradeScenario(scenario, seedsFor(scenario), runner, options, onSeeds);
-    const result = Promise.all([graded, told]).then(([outcome]) => {
-      tell({ type: 'scenario', part: part.id, result: outcome });
+    const result = Promise.all([graded, lastReported]).then(([outcome]) => {
+      reportProgress({ type: 'scenario', part: part.id, result: outcome });
       return outcome;
     });
-    told = result;
-    early.set(scenario.id, result);
+    lastReported = result;
+    started.set(scenario.id, result);
     return result;
   };
   for (const id of options.first ?? []) {
-    const part = lab.parts.find((p) => p.scenarios.some((s) => s.id === id && wanted(s)));
+    const part = lab.parts.find((p) => p.scenarios.some((s) => s.id === id && isSelected(s)));
     const scenario = part?.scenarios.find((s) => s.id === id);
     if (part && scenario) await start(part, scenario);
   }
 
-  // A part begins as soon as those that it needs have a point, so that no core waits for the end of one.
+  // A part starts as soon as each part that it needs has a point, so that no core sits idle.
   const results: Promise<PartResult>[] = [];
-  const havePoints = new Map<string, Promise<boolean>>();
+  const hasPointsByPart = new Map<string, Promise<boolean>>();
   const blockerOf = async ({ needs = [] }: Part) => {
-    for (const [id, hasPoints] of options.evenIfBlocked ? [] : havePoints)
+    for (const [id, hasPoints] of options.evenIfBlocked ? [] : hasPointsByPart)
       if (needs.includes(id) && !(await hasPoints)) return id;
     return undefined;
   };
   for (const part of lab.parts) {
-    const scenarios = part.scenarios.filter(wanted);
+    const scenarios = part.scenarios.filter(isSelected);
     const asks = part.explain !== undefined && options.only === undefined;
     if (scenarios.length === 0 && !asks) continue;
     const by = await blockerOf(part);
@@ -66,12 +69,15 @@ export async function gradeParts(
       return asks ? withExplanation(partOf(part, all), part, await explain) : partOf(part, all);
     });
     results.push(result);
-    havePoints.set(part.id, anyEarns([...outcomes, result]));
+    hasPointsByPart.set(part.id, anyEarns([...outcomes, result]));
   }
   return Promise.all(results);
 }
 
-/** True as soon as one of them has a point. What goes wrong with them is for their own readers to see. */
+/**
+ * Resolves to true as soon as any result has a point. Rejections are handled by the results' other
+ * consumers.
+ */
 function anyEarns(results: readonly Promise<{ readonly earned: number }>[]): Promise<boolean> {
   const earners = results.map(async (result) => (await result).earned > 0 || Promise.reject());
   return Promise.any(earners).catch(() => false);

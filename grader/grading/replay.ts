@@ -1,4 +1,7 @@
-/** One run of a submission, in this process: again with its whole trace, or to ask questions about it. */
+/**
+ * Runs a submission in this process, to replay one run with its full trace or to generate
+ * questions.
+ */
 
 import { findScenario, type SimulatedLab, simulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
@@ -14,18 +17,18 @@ import type { EventKind, TraceEvent } from '../trace/event.ts';
 /** One event of a replay. */
 export interface TraceLine {
   readonly atMs: number;
-  /** Undefined for what concerns the whole cluster. */
+  /** Undefined for a cluster-wide event. */
   readonly node: string | undefined;
   readonly kind: EventKind;
   readonly facts: TraceEvent;
-  /** In words, safe to print. */
+  /** A description that is safe to print. */
   readonly text: string;
-  /** What a message says, in a few words, if its lab has any. */
+  /** A short summary of the message, if its lab has a formatter for it. */
   readonly short?: string | undefined;
 }
 
 export interface Replay {
-  /** The names of the nodes, those of a kind together and in order. */
+  /** The node ids, grouped by kind and sorted. */
   readonly nodes: readonly string[];
   readonly result: SeedResult;
   readonly trace: readonly TraceLine[];
@@ -35,14 +38,16 @@ export interface Replay {
 export interface OpenOptions extends LoadChoice {
   readonly lab: string;
   readonly submission: string;
-  /** Runs for a debugger: its stops do not count as time, and the student's files are named. */
+  /**
+   * For a debugger: time at a breakpoint does not count, and the student's files keep their names.
+   */
   readonly debugging?: boolean;
 }
 
 export interface ReplayOptions extends OpenOptions {
   readonly scenario: string;
   readonly seed: number;
-  /** A shrunk plan instead of the drawn one. */
+  /** A shrunk plan to run instead of the generated one. */
   readonly plan?: readonly Step[];
 }
 
@@ -54,15 +59,15 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
     if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
     const choice = { keepTrace: true, findsLoops: true, ...(plan ? { plan } : {}) };
     const { result, trace, names } = await session.run(scenario, seed, choice);
-    const words = await messageFormattersOf(lab);
-    const shown = trace.map((line) => shownLine(line, words));
-    return { result: allPlain(result), trace: shown, nodes: inOrder(names) };
+    const formatters = await messageFormattersOf(lab);
+    const printable = trace.map((line) => toPrintableLine(line, formatters));
+    return { result: allPlain(result), trace: printable, nodes: sortNodeIds(names) };
   });
 }
 
 type MessageFormatters = NonNullable<SimulatedLab['messageFormatters']>;
 
-/** Those of the lab, and of the labs that it is built on. */
+/** The message formatters of a lab and of the labs that it uses. */
 async function messageFormattersOf({
   uses = [],
   messageFormatters,
@@ -71,11 +76,12 @@ async function messageFormattersOf({
   return Object.assign({}, ...used.map((lab) => lab.messageFormatters), messageFormatters);
 }
 
-/** Its words are made when they are read, as most never are. */
-function shownLine(line: TraceLine, words: MessageFormatters): TraceLine {
+/** The texts are computed lazily, because most are never read. */
+function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceLine {
   const { atMs, node, kind, facts } = line;
   const { wire } = facts;
-  const tell = wire && Object.hasOwn(words, wire.method) ? words[wire.method] : undefined;
+  const format =
+    wire && Object.hasOwn(formatters, wire.method) ? formatters[wire.method] : undefined;
   return {
     atMs,
     node,
@@ -86,7 +92,7 @@ function shownLine(line: TraceLine, words: MessageFormatters): TraceLine {
     },
     get short() {
       try {
-        return wire && tell && plain(tell(wire));
+        return wire && format && plain(format(wire));
       } catch {
         return undefined; // a body that is none of the lab's
       }
@@ -94,8 +100,8 @@ function shownLine(line: TraceLine, words: MessageFormatters): TraceLine {
   };
 }
 
-/** As a reader looks for them: `n2`, `n4`, `n7`, `c1`. */
-function inOrder(names: readonly string[]): string[] {
+/** Groups ids by kind and sorts them numerically: `n2`, `n4`, `n7`, `c1`. */
+function sortNodeIds(names: readonly string[]): string[] {
   const kinds = [...new Set(names.map(kindOf))];
   return kinds.flatMap((kind) =>
     names

@@ -1,4 +1,4 @@
-/** One scenario of a submission, with all its seeds: a verdict, and the first failure, shrunk. */
+/** Grades one scenario with all its seeds, and shrinks the first failure. */
 
 import { isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
@@ -19,40 +19,40 @@ export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): re
   return Array.from({ length: count }, (_, i) => i + 1);
 }
 
-/** Where a seed is hundreds of runs, a large number of them would take hours: a twentieth will do. */
+/** A seed with variations takes hundreds of runs, so a large seed count is cut to a twentieth. */
 const countOf = (scenario: AnyScenario, wanted: number, grade: number): number =>
   hasVariations(scenario) && wanted > grade ? Math.max(grade, Math.ceil(wanted / 20)) : wanted;
 
-/** Seeds are handed out in pieces, so that all cores have work until the end. */
+/** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
 
-/** What is different from one grading to another. */
-type Choice = Pick<GradeOptions, 'seeds' | 'shrinkBudget' | 'onProgress'>;
+/** The options of a grading that affect a single scenario. */
+type ScenarioOptions = Pick<GradeOptions, 'seeds' | 'shrinkBudget' | 'onProgress'>;
 
 /** `onSeeds` is called with the number of seeds that have just been done. */
 export async function gradeScenario(
   scenario: AnyScenario,
   seeds: readonly number[],
   runner: Runner,
-  options: Choice,
+  options: ScenarioOptions,
   onSeeds: (count: number) => void,
 ): Promise<ScenarioResult> {
-  // Whoever grades for a course must be able to rely on "same seed, same run".
+  // Grading for a course verifies determinism: the same seed must give the same run.
   const isForCourse = 'mode' in options.seeds && options.seeds.mode === 'grade';
-  const runs = piecesOf(scenario, seeds).map(async (piece, i) => {
+  const runs = chunksOf(scenario, seeds).map(async (chunk, i) => {
     const choice = { checkTwice: isForCourse && i === 0, onSeed: () => onSeeds(1) };
-    const results = await runner.runSeeds(scenario.id, piece, choice);
-    onSeeds(piece.length - results.length);
+    const results = await runner.runSeeds(scenario.id, chunk, choice);
+    onSeeds(chunk.length - results.length);
     return results;
   });
   const results = (await Promise.all(runs)).flat().map(allPlain);
   results.sort((a, b) => seeds.indexOf(a.seed) - seeds.indexOf(b.seed));
   const firstBad =
     results.find((r) => r.verdict === 'failed') ?? results.find((r) => r.verdict === 'undecided');
-  const shrunk = firstBad && (await shrunkOf(scenario, firstBad, runner, options));
+  const shrunk = firstBad && (await shrinkFailure(scenario, firstBad, runner, options));
   const verdict = firstBad?.verdict ?? 'passed';
   const { id, title, points } = scenario;
-  const notes = [...(results[0]?.notes ?? []), ...leftOut(seeds.length - results.length)];
+  const notes = [...(results[0]?.notes ?? []), ...skippedSeedsNote(seeds.length - results.length)];
   const { chart, states } = firstBad ?? results[0] ?? {};
   return {
     id,
@@ -73,33 +73,34 @@ export async function gradeScenario(
   };
 }
 
-function piecesOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
-  // The next seed of one with variations is for whichever worker is idle.
+function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
+  // A seed with variations is slow, so each goes separately to whichever worker is idle.
   const size = hasVariations(scenario) ? 1 : SEEDS_PER_JOB;
-  const pieces: number[][] = [];
-  for (let i = 0; i < seeds.length; i += size) pieces.push(seeds.slice(i, i + size));
-  return pieces;
+  const chunks: number[][] = [];
+  for (let i = 0; i < seeds.length; i += size) chunks.push(seeds.slice(i, i + size));
+  return chunks;
 }
 
-/** Undefined for what did not fail, or cannot be run again. */
-async function shrunkOf(
+/** Undefined if the run did not fail or cannot be replayed. */
+async function shrinkFailure(
   scenario: AnyScenario,
   { verdict, seed, traceHash, finding }: SeedResult,
   runner: Runner,
-  { shrinkBudget, onProgress }: Choice,
+  { shrinkBudget, onProgress }: ScenarioOptions,
 ): Promise<Shrunk | undefined> {
   if (verdict !== 'failed' || traceHash === '') return undefined;
   if (runner.shrink === undefined || shrinkBudget === 0) return undefined;
   onProgress?.({ type: 'shrinking', scenario: scenario.id });
-  // Neither a fleet nor what never ends is shrunk, but the story is told.
+  // Fleets and endless loops are not shrunk. A budget of 0 still produces the story.
   const isLarge = 'nodes' in scenario && isFleet(scenario.nodes);
   const isEndless = finding?.ruleId === 'endless-loop';
   const budget = isLarge || isEndless ? 0 : shrinkBudget;
   const found = await runner.shrink(scenario.id, seed, budget);
-  // The plan is data to run again, and none of the submission's.
+  // Only the finding is sanitized. The plan must stay replayable, and holds nothing from the
+  // submission.
   return found && { ...found, finding: allPlain(found.finding) };
 }
 
-/** A run that has to be cut off costs seconds: the seeds after it are not tried. */
-const leftOut = (seeds: number) =>
+/** A run that times out costs seconds, so the seeds after it are skipped. */
+const skippedSeedsNote = (seeds: number) =>
   seeds === 0 ? [] : [`seeds not tried, because a run had to be cut off: ${seeds}`];

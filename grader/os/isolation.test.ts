@@ -1,4 +1,4 @@
-/** Each level grades as the others do, worker processes and all, and does what it says. */
+/** All isolation levels give the same report, and each enforces its restrictions. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
@@ -23,7 +23,7 @@ test('one submission gets one report, whatever the level', { timeout: 0 }, async
   expect(reports[2]).toEqual(reports[0]);
 });
 
-test('an outage, too, is found by a worker that may read little', { timeout: 0 }, async () => {
+test('a worker with restricted file access can load an outage', { timeout: 0 }, async () => {
   const lab = 'aws-dynamodb-2015';
   const folder = join(ROOT, 'solutions', lab);
   const options = { lab, submission: folder, only: ['R1'], jobs: 1, isolation: 'course' } as const;
@@ -38,6 +38,6 @@ test.each([
 ])('a worker of a course cannot %s', (_name, attempt) => {
   const program = `try { ${attempt}; console.log('done'); } catch (e) { console.log(e.code ?? e.name); }`;
   const args = [...nodeOptions('course'), '-e', program];
-  const said = execFileSync(process.execPath, args, { encoding: 'utf8' });
-  expect(said.trim()).toMatch(/^(ERR_ACCESS_DENIED|EvalError)$/);
+  const stdout = execFileSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stdout.trim()).toMatch(/^(ERR_ACCESS_DENIED|EvalError)$/);
 });

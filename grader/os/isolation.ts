@@ -1,6 +1,6 @@
 /**
- * How far the code of a submission is trusted in a worker process. Realms keep honest code honest
- * at every level; what is added here is for code that has found a way out of its realm.
+ * Isolation levels: how far a worker process trusts the code of a submission. Realms contain
+ * well-meaning code at every level. The restrictions here are for code that escapes its realm.
  */
 import { join } from 'node:path';
 import { ROOT } from './paths.ts';
@@ -8,12 +8,13 @@ import { ROOT } from './paths.ts';
 export const ISOLATIONS = ['home', 'course', 'official'] as const;
 
 /**
- * `home`: your own code. `course`: other people's, in the same process as the simulation. `official`:
- * code that nobody vouches for, each node in a process of its own that only talks as a node does.
+ * `home` is for your own code. `course` is for other people's, and runs it in the same process as
+ * the simulation. `official` is for untrusted code, and runs each node in a separate process that
+ * can use only the node API.
  */
 export type Isolation = (typeof ISOLATIONS)[number];
 
-/** What a user is told about the level in force: what it resists, and what not. */
+/** What each level protects against and what it does not, as shown to the user. */
 export const RESISTS: Readonly<Record<Isolation, string>> = {
   home: 'resists accidents: endless loops, memory, files, network, time, randomness',
   course:
@@ -24,7 +25,9 @@ export const RESISTS: Readonly<Record<Isolation, string>> = {
     'rights, and knows neither seeds nor checkers; it does not resist a hole in the kernel',
 };
 
-/** The same for labs on real servers, where the code of a submission operates them from a process of its own. */
+/**
+ * The guarantees for labs on real servers, where a submission operates them from its own process.
+ */
 export const RESISTS_ON_SERVERS: Readonly<Record<Isolation, string>> = {
   home: 'resists accidents, on real servers: what hangs or throws does so in a process of its own',
   course:
@@ -34,52 +37,61 @@ export const RESISTS_ON_SERVERS: Readonly<Record<Isolation, string>> = {
     'containers, all of that stays inside the containers',
   official:
     'is no more than "course" on real servers: the code is a superuser on the servers, and through them reads ' +
-    'files and runs programs as their user. Grade code that nobody vouches for in containers, on a machine of its own',
+    'files and runs programs as their user. Grade untrusted code in containers, on a machine of its own',
 };
 
-/** A stable option since Node 23.5, an experimental one before. */
-const PERMISSION = process.allowedNodeEnvironmentFlags.has('--permission')
+/** The flag is stable since Node 23.5, and experimental before. */
+const PERMISSION_FLAG = process.allowedNodeEnvironmentFlags.has('--permission')
   ? '--permission'
   : '--experimental-permission';
 
-/** What a worker reads: its own code, the libraries below it, and the name of the package. */
-const READS = [join(ROOT, 'dist/'), join(ROOT, 'node_modules/'), join(ROOT, 'package.json')];
+/** A worker may read its own code, its dependencies and the package manifest. */
+const READABLE_PATHS = [
+  join(ROOT, 'dist/'),
+  join(ROOT, 'node_modules/'),
+  join(ROOT, 'package.json'),
+];
 
-/** Options of Node for a process that runs code of a submission. It may read nothing at all. */
+/** Node options for a process that runs a submission's code. They allow no file access. */
 export const sealedOptions = (): readonly string[] => [
   '--no-warnings',
   '--disallow-code-generation-from-strings',
   '--frozen-intrinsics',
-  PERMISSION,
+  PERMISSION_FLAG,
 ];
 
-/** Options of Node for a worker process, which may also read `definition`, the lab of somebody's own. */
+/** Node options for a worker process. It may also read `definition`, the file of a custom lab. */
 export function nodeOptions(isolation: Isolation, definition?: string): readonly string[] {
-  // At home, code is trusted; in an official grading it does not run in workers.
+  // With `home` the code is trusted, and with `official` it does not run in the worker.
   if (isolation !== 'course') return [];
-  const reads = definition === undefined ? READS : [...READS, definition];
+  const reads = definition === undefined ? READABLE_PATHS : [...READABLE_PATHS, definition];
   return [...sealedOptions(), ...reads.map((path) => `--allow-fs-read=${path}`)];
 }
 
 /** Since Node 25 the permission model covers the network, too; before, there is no such option. */
-const NETWORK = process.allowedNodeEnvironmentFlags.has('--allow-net') ? ['--allow-net'] : [];
+const NETWORK_FLAGS = process.allowedNodeEnvironmentFlags.has('--allow-net') ? ['--allow-net'] : [];
 
 /**
- * Options of Node for a process that operates servers. A member of a store is given a `folder`: it may read
- * and write below it, and reach the other members.
+ * Node options for a process that operates servers. A member of a replicated store gets a `folder`,
+ * in which it may read and write, and may connect to the other members.
  */
 export function nodeOptionsOnServers(isolation: Isolation, folder?: string): readonly string[] {
-  // What such a process does to its own Array, or console, is its own affair.
+  // The process runs only the submission, so it may modify its own built-ins.
   const options = nodeOptions(isolation === 'official' ? 'course' : isolation).filter(
     (option) => option !== '--frozen-intrinsics',
   );
   if (options.length === 0 || folder === undefined) return options;
-  return [...options, ...NETWORK, `--allow-fs-read=${folder}/`, `--allow-fs-write=${folder}/`];
+  return [
+    ...options,
+    ...NETWORK_FLAGS,
+    `--allow-fs-read=${folder}/`,
+    `--allow-fs-write=${folder}/`,
+  ];
 }
 
 /**
- * Whether a worker leads a process group of its own: what it started dies with it, and a signal that
- * it sends to "its group" reaches nobody else. At home Ctrl-C should reach it as well.
+ * Whether a worker leads its own process group. Its children then die with it, and a signal to its
+ * group reaches no other process. With `home` it does not, so that Ctrl-C reaches it too.
  */
 export const hasOwnGroup = (isolation: Isolation) =>
   isolation !== 'home' && process.platform !== 'win32';

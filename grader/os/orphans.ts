@@ -1,17 +1,17 @@
 /**
- * Code that never returns keeps a process from noticing that its parent is gone. Where the kernel can see
- * to that, it ends the child; elsewhere the child ends as soon as its code returns.
+ * Prevents orphaned processes. A child in an endless loop cannot notice that its parent has gone,
+ * so on Linux the kernel is told to kill it. Elsewhere the child exits as soon as its code returns.
  */
 import { spawnSync } from 'node:child_process';
 
-const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL', '--'] as const;
+const SETPRIV_PREFIX = ['setpriv', '--pdeathsig', 'KILL', '--'] as const;
 
-let found: readonly string[] | undefined;
+let cachedPrefix: readonly string[] | undefined;
 
-/** What to put before a command; empty where it does not work. */
+/** The arguments to prepend to a command; empty if `setpriv` does not work here. */
 export function diesWithParent(): readonly string[] {
-  const [command, ...args] = DIES_WITH_PARENT;
-  found ??=
-    spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0 ? DIES_WITH_PARENT : [];
-  return found;
+  const [command, ...args] = SETPRIV_PREFIX;
+  cachedPrefix ??=
+    spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0 ? SETPRIV_PREFIX : [];
+  return cachedPrefix;
 }

@@ -1,4 +1,4 @@
-/** The folder of the package: a checkout, or what npm has installed. */
+/** Finds the root folder of the package, in a checkout or below `node_modules`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,7 +28,7 @@ export const ROOT = findRoot(here);
 /** Whether this code runs in its compiled form (`dist/`). */
 export const IS_COMPILED = here.startsWith(join(ROOT, 'dist'));
 
-/** The folder that holds the node_modules around `path`; undefined when there is none. */
+/** The parent of the outermost `node_modules` that contains `path`; undefined if there is none. */
 export function installedIn(path: string): string | undefined {
   const [outside, ...inside] = `${path}${sep}`.split(`${sep}node_modules${sep}`);
   return inside.length === 0 ? undefined : outside || sep;

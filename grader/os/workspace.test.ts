@@ -1,4 +1,4 @@
-/** Which folder is the workspace; where npm has put the package is tried by scripts/pack.mjs. */
+/** Finding the workspace in a checkout. The packaging test covers an installed package. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-it('is the checkout around a folder, and never a folder of npm', () => {
+it('is the checkout around a folder, and never inside node_modules', () => {
   put('package.json');
   put('work', 'raft', 'raft.ts');
   put('node_modules', 'faultlab', 'package.json');
@@ -30,14 +30,14 @@ it('is the checkout that the command belongs to, when it is called from elsewher
   expect(findWorkspace(root)).toBe(ROOT);
 });
 
-it('adds labs of its own, but none that the course has', () => {
+it('lists custom labs, except those that the course already has', () => {
   for (const slug of ['mine', 'raft', 'No Lab']) put('labs', slug, 'lab.ts');
   mkdirSync(join(root, 'labs', 'begun'));
   expect(ownLabs(root)).toEqual(['mine']);
   expect(ownLabs(ROOT)).toEqual([]);
 });
 
-it('knows what npm has installed', () => {
+it('recognizes a path inside node_modules', () => {
   expect(installedIn(join(root, 'node_modules', 'faultlab'))).toBe(root);
   expect(installedIn(root)).toBeUndefined();
 });

@@ -1,41 +1,47 @@
 /**
- * The workspace: the folder that holds `work/`, `.lab/` and labs of one's own. Never a folder of npm, whose
- * contents are gone with the next installation, or belong to another user.
+ * The workspace is the folder that holds `work/`, `.lab/` and custom labs. It is never inside
+ * `node_modules`, which the next installation may erase and another user may own.
  */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { installedIn, isPackage, ROOT } from './root.ts';
 
-/** Labs and outages; an outage is a lab with another story. */
+/** The folders that hold labs. An outage is a lab that reproduces an incident. */
 export const COLLECTIONS = ['labs', 'outages'] as const;
 
-/** The checkout of the course around `cwd`, or the nearest folder with somebody's work, or `cwd` itself. */
+/**
+ * The checkout that contains `cwd`, or else the nearest folder with a student's work, or else
+ * `cwd`.
+ */
 export function findWorkspace(cwd = process.cwd()): string {
   const from = installedIn(cwd) ?? cwd;
   const checkout = nearest(from, isPackage);
   if (checkout !== undefined) return checkout;
-  const beside = installedIn(ROOT);
-  if (beside === undefined) return ROOT;
-  return nearest(from, hasWork) ?? (isUsable(beside) ? beside : from);
+  const installFolder = installedIn(ROOT);
+  if (installFolder === undefined) return ROOT;
+  return nearest(from, hasWork) ?? (isLegacyWorkspace(installFolder) ? installFolder : from);
 }
 
 /** The file with the progress and the remembered choices of a workspace. */
 export const stateFile = (workspace: string): string => join(workspace, '.lab', 'state.json');
 
-function nearest(from: string, isIt: (folder: string) => boolean): string | undefined {
+function nearest(from: string, matches: (folder: string) => boolean): string | undefined {
   for (let folder = from; ; folder = dirname(folder)) {
-    if (isIt(folder)) return folder;
+    if (matches(folder)) return folder;
     if (dirname(folder) === folder) return undefined;
   }
 }
 
 function hasWork(folder: string): boolean {
   if (existsSync(join(folder, '.lab'))) return true;
-  return entriesOf(join(folder, 'work')).some(isOfCourse) || ownLabs(folder).length > 0;
+  return entriesOf(join(folder, 'work')).some(isBuiltInLab) || ownLabs(folder).length > 0;
 }
 
-/** Where version 0.1.0 kept all work, wherever it was called: still right for those who began with it. */
-function isUsable(folder: string): boolean {
+/**
+ * Version 0.1.0 kept all work beside `node_modules`. That folder stays in use if it has work and is
+ * writable.
+ */
+function isLegacyWorkspace(folder: string): boolean {
   if (!hasWork(folder)) return false;
   try {
     accessSync(folder, constants.W_OK);
@@ -45,14 +51,14 @@ function isUsable(folder: string): boolean {
   }
 }
 
-/** Whether the package has this lab: `labs/` also holds what its labs share. */
-export const isOfCourse = (slug: string) =>
+/** Whether the package has this lab. A folder without `lab.ts`, such as `labs/kit`, is not one. */
+export const isBuiltInLab = (slug: string) =>
   COLLECTIONS.some((name) => existsSync(join(ROOT, name, slug, 'lab.ts')));
 
 /** The names of the labs that a workspace adds to the course. */
 export function ownLabs(workspace: string): readonly string[] {
   if (workspace === ROOT) return [];
-  return labsIn(join(workspace, 'labs')).filter((slug) => !isOfCourse(slug));
+  return labsIn(join(workspace, 'labs')).filter((slug) => !isBuiltInLab(slug));
 }
 
 export const isSlug = (name: string): boolean => /^[a-z0-9-]+$/.test(name);

@@ -1,6 +1,6 @@
 /**
- * Judges a specification by exploring all its states, and a submission's claims by what they say of the lab's own
- * protocols. Texts go in, values come out; `thread.ts` runs it within limits.
+ * Grades a specification by exploring all its states, and grades a submission's claims by checking
+ * them against the lab's own protocols. It does no I/O; `thread.ts` runs it under limits.
  */
 
 import type { SpecificationLab } from '../../lab/lab.ts';
@@ -11,12 +11,12 @@ import {
   type CheckResult,
   check,
   explainError,
-  type Finding as Found,
   loadModel,
   type ModelSources,
   parseConfig,
   type Source,
   TlaError,
+  type Finding as TlaFinding,
   tellTrace,
 } from '../../tla/index.ts';
 
@@ -25,22 +25,26 @@ type Files = Readonly<Record<string, string>>;
 /** A submission with the lab that judges it. Plain data. */
 export interface Specification {
   readonly lab: SpecificationLab;
-  /** The lab's own modules: name of the file → text. */
+  /** The source of the lab's own modules, by file name. */
   readonly modules: Files;
-  /** Those of the submission. */
+  /** The source of the submission's files, by file name. */
   readonly texts: Files;
 }
 
-/** A lab's model has some thousand states at most: whatever has so many never ends. */
+/**
+ * A lab's model has a few thousand states at most, so one with this many is treated as infinite.
+ */
 const STATES_MAX = 200_000;
 
-/** The module that puts a protocol and claims together. Whatever it defines begins with its name. */
-const ROOT = 'Grader';
+/**
+ * The generated module that combines a protocol with claims. Its name prefixes all its definitions.
+ */
+const ROOT_MODULE = 'Grader';
 
 const configName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '.cfg');
 const moduleName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '');
 const checksOf = ({ parts }: SpecificationLab) =>
-  parts.flatMap((part) => part.scenarios.flatMap((one) => one.checks));
+  parts.flatMap((part) => part.scenarios.flatMap((other) => other.checks));
 
 /** The lab's modules come first: a submission cannot replace them. */
 const readerOf =
@@ -54,66 +58,77 @@ const readerOf =
 const sourceIn = (files: Files, name: string): Source => ({ name, text: files[name] ?? '' });
 
 interface Claim {
-  /** As its author knows it. */
+  /** The name that its author gave it. */
   readonly name: string;
   readonly formula: string;
   readonly statement: 'INVARIANT' | 'PROPERTY';
 }
 
-function claimsOf(of: Specification, { protocol, claims }: ModelCheck): Claim[] {
+function claimsOf(submission: Specification, { protocol, claims }: ModelCheck): Claim[] {
   if (claims !== undefined)
     return claims.map((name) => {
-      return { name, formula: `${ROOT}_Lab!${name}`, statement: 'PROPERTY' };
+      return { name, formula: `${ROOT_MODULE}_Lab!${name}`, statement: 'PROPERTY' };
     });
-  const { invariants, properties } = parseConfig(sourceIn(of.texts, configName(of.lab)));
-  const own = protocol === undefined ? '' : `${ROOT}_Own!`;
+  const { invariants, properties } = parseConfig(
+    sourceIn(submission.texts, configName(submission.lab)),
+  );
+  const own = protocol === undefined ? '' : `${ROOT_MODULE}_Own!`;
   const named = (statement: Claim['statement'], all: typeof invariants) =>
     all.map(({ name }): Claim => ({ name, formula: own + name, statement }));
   return [...named('INVARIANT', invariants), ...named('PROPERTY', properties)];
 }
 
-/** Where behaviours begin and how they go on: as a protocol of the lab defines it, or the submission's .cfg. */
-function behavioursOf(of: Specification, { protocol }: ModelCheck): string[] {
+/**
+ * The configuration lines that define the behaviours: from a protocol of the lab, or from the
+ * submission's .cfg.
+ */
+function behaviourConfigOf(submission: Specification, { protocol }: ModelCheck): string[] {
   if (protocol !== undefined) {
-    const hasSpec = /^Spec\s*==/m.test(of.modules[`${protocol}.tla`] ?? '');
+    const hasSpec = /^Spec\s*==/m.test(submission.modules[`${protocol}.tla`] ?? '');
     return hasSpec ? ['SPECIFICATION Spec'] : ['INIT Init', 'NEXT Next'];
   }
-  const { specification, init, next } = parseConfig(sourceIn(of.texts, configName(of.lab)));
+  const { specification, init, next } = parseConfig(
+    sourceIn(submission.texts, configName(submission.lab)),
+  );
   if (specification !== undefined) return [`SPECIFICATION ${specification.name}`];
   return [`INIT ${init?.name ?? 'Init'}`, `NEXT ${next?.name ?? 'Next'}`];
 }
 
-function modelOf(of: Specification, asked: ModelCheck, claims: readonly Claim[]): ModelSources {
-  const { lab } = of;
+function modelOf(
+  submission: Specification,
+  modelCheck: ModelCheck,
+  claims: readonly Claim[],
+): ModelSources {
+  const { lab } = submission;
   const own = moduleName(lab);
   const specification = [
-    `---- MODULE ${ROOT} ----`,
-    `EXTENDS ${asked.protocol ?? own}`,
-    `${ROOT}_Lab == INSTANCE ${lab.claims}`,
-    ...(asked.protocol === undefined ? [] : [`${ROOT}_Own == INSTANCE ${own}`]),
-    `${ROOT}_Small == ${ROOT}_Lab!${lab.constraint}`,
-    ...claims.map(({ formula }, i) => `${ROOT}_${i} == ${formula}`),
+    `---- MODULE ${ROOT_MODULE} ----`,
+    `EXTENDS ${modelCheck.protocol ?? own}`,
+    `${ROOT_MODULE}_Lab == INSTANCE ${lab.claims}`,
+    ...(modelCheck.protocol === undefined ? [] : [`${ROOT_MODULE}_Own == INSTANCE ${own}`]),
+    `${ROOT_MODULE}_Small == ${ROOT_MODULE}_Lab!${lab.constraint}`,
+    ...claims.map(({ formula }, i) => `${ROOT_MODULE}_${i} == ${formula}`),
     '====',
   ];
-  const constants = Object.entries({ ...lab.constants, ...asked.constants });
+  const constants = Object.entries({ ...lab.constants, ...modelCheck.constants });
   const config = [
     'CONSTANTS',
     ...constants.map(([name, value]) => `  ${name} = ${value}`),
-    ...behavioursOf(of, asked),
-    `CONSTRAINT ${ROOT}_Small`,
-    ...claims.map(({ statement }, i) => `${statement} ${ROOT}_${i}`),
+    ...behaviourConfigOf(submission, modelCheck),
+    `CONSTRAINT ${ROOT_MODULE}_Small`,
+    ...claims.map(({ statement }, i) => `${statement} ${ROOT_MODULE}_${i}`),
     'CHECK_DEADLOCK FALSE',
   ];
   return {
-    specification: { name: `${ROOT}.tla`, text: specification.join('\n') },
-    config: { name: `${ROOT}.cfg`, text: config.join('\n') },
-    read: readerOf(of),
+    specification: { name: `${ROOT_MODULE}.tla`, text: specification.join('\n') },
+    config: { name: `${ROOT_MODULE}.cfg`, text: config.join('\n') },
+    read: readerOf(submission),
   };
 }
 
-/** Why it cannot be explored at all: it is no TLA+, or not about the variables of the lab. */
-export function problemsOf(of: Specification): readonly BuildProblem[] {
-  const { lab, texts } = of;
+/** The problems that prevent any exploration, such as a syntax error or the wrong variables. */
+export function problemsOf(submission: Specification): readonly BuildProblem[] {
+  const { lab, texts } = submission;
   const config = configName(lab);
   const missing = [lab.entry, config].filter((name) => texts[name] === undefined);
   if (missing.length > 0) {
@@ -125,21 +140,22 @@ export function problemsOf(of: Specification): readonly BuildProblem[] {
     const { variables } = loadModel({
       specification: sourceIn(texts, lab.entry),
       config: sourceIn(texts, config),
-      read: readerOf(of),
+      read: readerOf(submission),
     });
     if ([...variables].sort().join() !== [...lab.variables].sort().join()) {
       const text = `its variables are ${variables.join(', ')}; in this lab they are ${lab.variables.join(', ')}`;
       const why = 'The claims of the lab are about these. Write other things as definitions.';
       return [{ where: lab.entry, text, advice: why }];
     }
-    // What it lacks where the lab sets the constants, and where it is used for its claims only.
+    // Also load it as the grader will: with the lab's constants, and as a source of claims only.
     const constants = new Intl.ListFormat('en-GB').format(Object.keys(lab.constants));
     advice = `The grader gives values to ${constants} only: write other constants as definitions.`;
     const checks = checksOf(lab);
     const first = checks.find(({ protocol }) => protocol === undefined);
     const other = checks.find(({ protocol }) => protocol !== undefined);
-    for (const asked of [first, other])
-      if (asked !== undefined) loadModel(modelOf(of, asked, claimsOf(of, asked)));
+    for (const modelCheck of [first, other])
+      if (modelCheck !== undefined)
+        loadModel(modelOf(submission, modelCheck, claimsOf(submission, modelCheck)));
     return [];
   } catch (error) {
     if (error instanceof TlaError) return [{ ...problemOf(lab, error), ...(advice && { advice }) }];
@@ -148,7 +164,7 @@ export function problemsOf(of: Specification): readonly BuildProblem[] {
 }
 
 function problemOf({ entry }: SpecificationLab, { place, message }: TlaError): BuildProblem {
-  if (place === undefined || place.source.name.startsWith(`${ROOT}.`))
+  if (place === undefined || place.source.name.startsWith(`${ROOT_MODULE}.`))
     return { where: entry, text: message };
   const { source, line, column } = place;
   const text = source.text.split('\n')[line - 1] ?? '';
@@ -156,30 +172,31 @@ function problemOf({ entry }: SpecificationLab, { place, message }: TlaError): B
 }
 
 /** The verdict of one scenario. */
-export function judge(of: Specification, scenario: SpecificationScenario): SeedResult {
+export function judge(submission: Specification, scenario: SpecificationScenario): SeedResult {
   const blank = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
   let states = 0;
-  const held = new Set<ModelCheck>();
-  for (const asked of scenario.checks) {
-    // Claims that are to hold in one model share a search. They are taken apart only to say which one fails.
-    const group = scenario.checks.filter((other) => canShareSearch(asked, other));
-    if (group.length > 1 && group[0] === asked) {
+  const holding = new Set<ModelCheck>();
+  for (const modelCheck of scenario.checks) {
+    // Claims that must hold in the same model share one search. They are checked separately only if
+    // it fails.
+    const group = scenario.checks.filter((other) => canShareSearch(modelCheck, other));
+    if (group.length > 1 && group[0] === modelCheck) {
       const { outcome, distinct } = explore(
-        of,
-        asked,
-        group.flatMap((one) => claimsOf(of, one)),
+        submission,
+        modelCheck,
+        group.flatMap((other) => claimsOf(submission, other)),
       );
       states += distinct;
-      if (outcome.kind === 'holds') for (const one of group) held.add(one);
+      if (outcome.kind === 'holds') for (const other of group) holding.add(other);
     }
-    if (held.has(asked)) continue;
-    const claims = claimsOf(of, asked);
-    const result = explore(of, asked, claims);
+    if (holding.has(modelCheck)) continue;
+    const claims = claimsOf(submission, modelCheck);
+    const result = explore(submission, modelCheck, claims);
     states += result.distinct;
-    const failure = failureOf(of, asked, claims, result);
+    const failure = failureOf(submission, modelCheck, claims, result);
     if (failure === undefined) continue;
-    const evidence = failure.evidence + withConstants(of, asked);
-    const finding = { lookAt: asked.lookAt ?? scenario.lookAt, ...failure, evidence, atMs: 0 };
+    const evidence = failure.evidence + describeConstants(submission, modelCheck);
+    const finding = { lookAt: modelCheck.lookAt ?? scenario.lookAt, ...failure, evidence, atMs: 0 };
     return { ...blank, verdict: 'failed', finding, states };
   }
   return { ...blank, verdict: 'passed', states };
@@ -191,18 +208,22 @@ const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
   a.protocol === b.protocol &&
   JSON.stringify(a.constants) === JSON.stringify(b.constants);
 
-const explore = (of: Specification, asked: ModelCheck, claims: readonly Claim[]): CheckResult =>
-  check(modelOf(of, asked, claims), { limits: { statesMax: STATES_MAX } });
+const explore = (
+  submission: Specification,
+  modelCheck: ModelCheck,
+  claims: readonly Claim[],
+): CheckResult =>
+  check(modelOf(submission, modelCheck, claims), { limits: { statesMax: STATES_MAX } });
 
-/** What the student is told when a check does not come out as expected. */
+/** The failure to report if a check does not come out as expected. */
 function failureOf(
-  of: Specification,
-  asked: ModelCheck,
+  submission: Specification,
+  modelCheck: ModelCheck,
   claims: readonly Claim[],
   result: CheckResult,
 ): Failure | undefined {
   const { outcome, distinct, model } = result;
-  const { ruleId, rule, evidence, expect } = asked;
+  const { ruleId, rule, evidence, expect } = modelCheck;
   const states = plural(distinct, 'state');
   if (outcome.kind === 'undecided')
     return {
@@ -212,16 +233,16 @@ function failureOf(
       evidence: `${states} were found, and there are more`,
       lookAt: 'which variable goes on growing, or takes values that TypeOK does not allow?',
     };
-  const found = outcome.kind === 'found' ? outcome.finding : undefined;
-  if (found?.kind === 'error' || found?.kind === 'assumption')
-    return mistake(found, model.variables);
-  if ((found === undefined) === (expect === 'hold')) return undefined;
-  const isOwn = asked.claims === undefined;
-  if (found !== undefined) {
-    const when = whenOf(found);
-    const { name } = claims[Number(nameOf(found).slice(ROOT.length + 1))] as Claim;
-    const what = isOwn ? `: ${name}${placeOf(found)} is violated ${when}` : `, ${when}`;
-    const picture = tellTrace(found.trace, model.variables);
+  const finding = outcome.kind === 'found' ? outcome.finding : undefined;
+  if (finding?.kind === 'error' || finding?.kind === 'assumption')
+    return evaluationFailure(finding, model.variables);
+  if ((finding === undefined) === (expect === 'hold')) return undefined;
+  const isOwn = modelCheck.claims === undefined;
+  if (finding !== undefined) {
+    const when = describeWhen(finding);
+    const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Claim;
+    const what = isOwn ? `: ${name}${formatLocation(finding)} is violated ${when}` : `, ${when}`;
+    const picture = tellTrace(finding.trace, model.variables);
     return { kind: 'safety', ruleId, rule, evidence: evidence + what, picture };
   }
   if (!isOwn) {
@@ -229,52 +250,66 @@ function failureOf(
     return { kind: 'contract', ruleId, rule, evidence: what };
   }
   const names = claims.map(({ name }) => name);
-  const said =
+  const summary =
     names.length === 0
-      ? `${configName(of.lab)} names no invariant`
+      ? `${configName(submission.lab)} names no invariant`
       : `${names.join(', ')} hold${names.length === 1 ? 's' : ''} in all ${states}`;
-  return { kind: 'contract', ruleId, rule, evidence: `${evidence}: ${said}`, ...missed(of, asked) };
+  return {
+    kind: 'contract',
+    ruleId,
+    rule,
+    evidence: `${evidence}: ${summary}`,
+    ...missedCounterexample(submission, modelCheck),
+  };
 }
 
-/** The shortest way to what the claims of a submission did not notice. */
-function missed(of: Specification, asked: ModelCheck): Pick<Failure, 'picture'> {
-  if (asked.shownBy === undefined) return {};
-  const shown = { ...asked, claims: [asked.shownBy] };
-  const { outcome, model } = explore(of, shown, claimsOf(of, shown));
+/** The shortest counterexample that the submission's claims failed to detect. */
+function missedCounterexample(
+  submission: Specification,
+  modelCheck: ModelCheck,
+): Pick<Failure, 'picture'> {
+  if (modelCheck.shownBy === undefined) return {};
+  const revealing = { ...modelCheck, claims: [modelCheck.shownBy] };
+  const { outcome, model } = explore(submission, revealing, claimsOf(submission, revealing));
   if (outcome.kind !== 'found') return {};
   return { picture: tellTrace(outcome.finding.trace, model.variables) };
 }
 
-function whenOf({ trace }: Found): string {
+function describeWhen({ trace }: TlaFinding): string {
   if (trace.loopsTo !== undefined) return 'in a behaviour that goes on forever';
   const steps = trace.steps.length - 1;
   return steps === 0 ? 'in the initial state' : `after ${plural(steps, 'step')}`;
 }
 
-/** What a student puts into their own .cfg to see the same. Only what differs between the checks of the lab. */
-function withConstants({ lab }: Specification, asked: ModelCheck): string {
-  if (asked.protocol !== undefined) return '';
+/**
+ * The constants that reproduce a check in the student's .cfg. Lists only those that vary between
+ * checks.
+ */
+function describeConstants({ lab }: Specification, modelCheck: ModelCheck): string {
+  if (modelCheck.protocol !== undefined) return '';
   const varied = new Set(checksOf(lab).flatMap(({ constants = {} }) => Object.keys(constants)));
-  const values = Object.entries({ ...lab.constants, ...asked.constants })
+  const values = Object.entries({ ...lab.constants, ...modelCheck.constants })
     .filter(([name]) => varied.has(name))
     .map(([name, value]) => `${name}=${value.replaceAll(', ', ',')}`);
   return values.length === 0 ? '' : `; with ${values.join(', ')}`;
 }
 
-const nameOf = (found: Found) => ('name' in found ? found.name : '');
+const nameOf = (finding: TlaFinding) => ('name' in finding ? finding.name : '');
 
-function placeOf(found: Found): string {
-  if (!('at' in found) || found.at.source.name.startsWith(ROOT)) return '';
-  return ` (${found.at.source.name}:${found.at.line})`;
+function formatLocation(finding: TlaFinding): string {
+  if (!('at' in finding) || finding.at.source.name.startsWith(ROOT_MODULE)) return '';
+  return ` (${finding.at.source.name}:${finding.at.line})`;
 }
 
-/** An expression without a value, such as the last element of nothing, or a false ASSUME. */
-function mistake(found: Found, variables: readonly string[]): Failure {
+/**
+ * The failure for a false ASSUME, or for an undefined value such as the head of an empty sequence.
+ */
+function evaluationFailure(finding: TlaFinding, variables: readonly string[]): Failure {
   const [what = '', ...more] =
-    found.kind === 'error'
-      ? explainError(found.error)
-      : [`the assumption${placeOf(found)} is false with the constants of the lab`];
-  const steps = tellTrace(found.trace, variables);
+    finding.kind === 'error'
+      ? explainError(finding.error)
+      : [`the assumption${formatLocation(finding)} is false with the constants of the lab`];
+  const steps = tellTrace(finding.trace, variables);
   return {
     kind: 'contract',
     ruleId: 'has-a-value',

@@ -1,4 +1,4 @@
-/** A submission with the texts of the lab that judges it. */
+/** Combines a submission with the TLA+ modules of its lab. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Loaded } from '../../bundler/load.ts';

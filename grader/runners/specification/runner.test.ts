@@ -42,7 +42,7 @@ test.each<[string, Mutant['edit'], object]>([
   expect(report.verdict).toBe('failed');
 });
 
-test('a specification without an end is ended, and the next scenario is judged', async () => {
+test('an endless exploration is stopped, and the next scenario still runs', async () => {
   const lab = (await loadLab(LAB)) as SpecificationLab;
   expect(isSpecification(lab)).toBe(true);
   const endless = String.raw`Fenced => (\A S \in SUBSET (1..40) : S # {50}) /\ `;
@@ -51,11 +51,11 @@ test('a specification without an end is ended, and the next scenario is judged',
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
   const runner = new SpecificationRunner(lab, loaded.loaded, 400);
   const options = { checkTwice: false, onSeed: () => {} };
-  const [fenced, without] = await Promise.all([
+  const [fenced, unfenced] = await Promise.all([
     runner.runSeeds('C1', [1], options),
     runner.runSeeds('A1', [1], options),
   ]);
   await runner.close();
   expect(fenced).toMatchObject([{ verdict: 'failed', finding: { kind: 'runaway' } }]);
-  expect(without).toMatchObject([{ verdict: 'passed' }]);
+  expect(unfenced).toMatchObject([{ verdict: 'passed' }]);
 });

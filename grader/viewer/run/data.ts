@@ -1,21 +1,21 @@
-/** What a page of one run holds: plain data, small enough to travel inside the page. */
+/** The data of a run's page. It is plain JSON, small enough to be embedded. */
 
 import type { Chart } from '../../results/report.ts';
 import type { EventKind } from '../../trace/event.ts';
 import type { Arrival, Envelope } from '../../trace/words.ts';
 
-export interface PageData {
+export interface RunPageData {
   readonly title: string;
   readonly lab: string;
   readonly scenario: string;
   readonly seed: number;
   readonly verdict: string;
-  /** To paste into a terminal. */
+  /** The command that replays the run. */
   readonly command: string;
-  /** How the run was shrunk, in words. */
+  /** A description of how the run was shrunk. */
   readonly shrunk?: string;
   readonly finding?: PageFinding;
-  /** What was measured, when something was. */
+  /** The measurements of the run, if it has any. */
   readonly chart?: Chart;
   readonly nodes: readonly string[];
   readonly events: readonly PageEvent[];
@@ -28,20 +28,24 @@ export interface PageFinding {
   readonly evidence: string;
   readonly lookAt?: string;
   readonly picture?: readonly string[];
-  /** The story, each moment with the event it tells of where there is one. */
-  readonly story: readonly { readonly at: number; readonly text: string; readonly i?: number }[];
-  /** Operations that are impossible together, with the indices of their events. */
+  /** The entries of the story, each with the index of its event if it has one. */
+  readonly story: readonly {
+    readonly atMs: number;
+    readonly text: string;
+    readonly event?: number;
+  }[];
+  /** The operations that cannot all be legal, with the indices of their events. */
   readonly core: readonly PageOperation[];
-  /** Indices of the nodes that it names. */
+  /** The indices of the nodes that the finding mentions. */
   readonly nodes: readonly number[];
 }
 
 export interface PageOperation {
   readonly client: string;
   readonly text: string;
-  readonly from: number;
+  readonly fromMs: number;
   /** Absent when it was never answered. */
-  readonly to?: number;
+  readonly toMs?: number;
   readonly isCulprit: boolean;
   readonly call?: number;
   readonly end?: number;
@@ -49,24 +53,24 @@ export interface PageOperation {
 
 export interface PageEvent extends Arrival {
   /** Virtual milliseconds. */
-  readonly at: number;
-  /** Index into `nodes`; absent for what concerns the whole cluster. */
-  readonly n?: number;
-  /** As in a trace, and `fail` for the violation. */
-  readonly k: EventKind | 'fail';
-  /** What is in a message, at its sending; '' for what becomes of it, and for a change, as `set` says it. */
+  readonly atMs: number;
+  /** Index into `nodes`; absent for a cluster-wide event. */
+  readonly lane?: number;
+  /** The kind of trace event, or `fail` for the violation. */
+  readonly kind: EventKind | 'fail';
+  /** For a send, the message body. Empty for a delivery or drop, and for a state change. */
   readonly text: string;
-  /** The number of the message; a send and what becomes of it share it. */
-  readonly m?: number;
-  /** Whose message it is, at its sending. */
+  /** Shared by a send and by its deliveries or drop. */
+  readonly messageId?: number;
+  /** The envelope of the message; only on a send. */
   readonly wire?: Envelope;
-  /** What a message says, in a few words of its lab. */
+  /** The lab's short summary of the message. */
   readonly short?: string | undefined;
   /** Fields of `inspect` that changed. */
-  readonly set?: Readonly<Record<string, unknown>>;
-  /** The number of a client's operation; call and return share it. */
-  readonly op?: number;
-  /** What a call came to, to stand behind it. */
+  readonly changes?: Readonly<Record<string, unknown>>;
+  /** Shared by the call and the return of a client operation. */
+  readonly operationId?: number;
+  /** The result of the call, which is shown after it. */
   readonly answer?: string;
   /** All links that are cut from now on: `n1>n2`. */
   readonly cuts?: readonly string[];

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { samplePage } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
-import { pageData } from './convert.ts';
+import { runPageData } from './convert.ts';
 import { pageOf } from './page.ts';
 
 const options = samplePage();
-const data = pageData(options);
+const data = runPageData(options);
 
 test('the page holds the run as data, and nothing of it as markup', async () => {
   const page = await pageOf(options);
@@ -17,33 +17,34 @@ test('the page holds the run as data, and nothing of it as markup', async () => 
   expect(page.length).toBeLessThan(60_000);
 });
 
-test('a node that was never switched on has no lane', () => {
+test('a node that never booted has no lane', () => {
   expect(data.nodes).toEqual(['n1', 'n2', 'c1']);
 });
 
 test('the violation is pinned where the history went wrong, not where it was judged', () => {
   const { events, start } = data;
-  expect(events[start]).toMatchObject({ k: 'fail', at: 221 });
-  expect(events[start - 1]).toMatchObject({ k: 'return', op: 2 });
-  expect(events[start + 1]?.k).toBe('note');
+  expect(events[start]).toMatchObject({ kind: 'fail', atMs: 221 });
+  expect(events[start - 1]).toMatchObject({ kind: 'return', operationId: 2 });
+  expect(events[start + 1]?.kind).toBe('note');
 });
 
 test('the story and the illegal core know their events', () => {
   const { finding, events } = data;
-  expect(finding?.story.map(({ i }) => events[i ?? -1]?.text)).toEqual([
+  expect(finding?.story.map(({ event }) => events[event ?? -1]?.text)).toEqual([
     'is leader in term 2',
     'crashes',
   ]);
   expect(
-    finding?.core.map(({ call, end }) => [events[call ?? -1]?.k, events[end ?? -1]?.k]),
+    finding?.core.map(({ call, end }) => [events[call ?? -1]?.kind, events[end ?? -1]?.kind]),
   ).toEqual([
     ['call', 'return'],
     ['call', 'return'],
   ]);
 });
 
-test('what a message says is in the page once', () => {
-  const of = (m: number) => data.events.filter((event) => event.m === m).map(({ text }) => text);
-  expect(of(2)).toEqual(['null', '', '']);
-  expect(of(4)).toEqual(['{}', '']);
+test('the body of a message is stored only once', () => {
+  const textsOf = (messageId: number) =>
+    data.events.filter((event) => event.messageId === messageId).map(({ text }) => text);
+  expect(textsOf(2)).toEqual(['null', '', '']);
+  expect(textsOf(4)).toEqual(['{}', '']);
 });

@@ -1,12 +1,12 @@
 /** The page of one run. It embeds the events as data; `browser/` draws them. */
 import { buildPage } from '../shared/build-page.ts';
-import { type PageOptions, pageData } from './convert.ts';
+import { type PageOptions, runPageData } from './convert.ts';
 
 export type { PageOptions };
 
 /** Returns the HTML of the page. */
 export async function pageOf(options: PageOptions): Promise<string> {
-  const data = pageData(options);
+  const data = runPageData(options);
   return buildPage({
     viewer: 'run',
     title: `${data.scenario} ${data.title}: ${data.lab}, seed ${data.seed}`,

@@ -1,20 +1,23 @@
-/** What the page of a specification holds, and what it asks the checker in it. All of it is JSON. */
+/**
+ * The data of a specification's page, and the messages between the page and its checker. All are
+ * JSON.
+ */
 import type { Place, Source, Step } from '../../tla/index.ts';
 import { callText } from '../../tla/report.ts';
 import { type Portable, portable } from '../../tla/values/portable.ts';
 
-export interface Line {
+export interface SourceLine {
   readonly file: string;
   readonly line: number;
 }
 
 export interface PageStep {
-  /** An initial state has none. */
-  readonly action?: { readonly text: string; readonly at: Line };
+  /** Absent for an initial state. */
+  readonly action?: { readonly text: string; readonly at: SourceLine };
   readonly values: readonly Portable[];
   /** The name of a claim that this state, or the step to it, violates. */
   readonly broken?: string;
-  /** The name of a constraint that keeps a search from going on here. */
+  /** The name of a state constraint that stops the search at this state. */
   readonly bound?: string;
 }
 
@@ -22,32 +25,32 @@ export interface PageModel {
   readonly specification: Source;
   readonly config: Source;
   readonly modules: readonly Source[];
-  /** In the order of the values of a step. */
+  /** The names of the variables, in the order of `PageStep.values`. */
   readonly variables: readonly string[];
   readonly seed: number;
 }
 
-export interface PageData {
+export interface TlaPageData {
   readonly model: PageModel;
   readonly verdict: 'holds' | 'violated' | 'error' | 'undecided' | 'not checked';
   readonly title: string;
   readonly counts: string;
   /** Lines about the verdict. */
   readonly details: readonly string[];
-  /** Of the claim that is violated, or of the mistake. */
-  readonly at?: Line;
+  /** The location of the violated claim or of the error. */
+  readonly at?: SourceLine;
   readonly steps: readonly PageStep[];
   readonly loopsTo?: number;
 }
 
 type State = readonly Portable[];
 
-export type Question =
+export type CheckerRequest =
   | {
-      readonly kind: 'ways';
+      readonly kind: 'successors';
       readonly from: State | undefined;
       readonly level: number;
-      readonly where: string;
+      readonly condition: string;
     }
   | {
       readonly kind: 'values';
@@ -56,26 +59,26 @@ export type Question =
       readonly loopsTo: number | undefined;
     };
 
-export interface Problem {
+export interface CheckerProblem {
   readonly kind: 'problem';
   readonly text: string;
 }
 
-export type Evaluated = { readonly kind: 'value'; readonly text: string } | Problem;
+export type Evaluation = { readonly kind: 'value'; readonly text: string } | CheckerProblem;
 
-/** It has the kind of its question, unless that has a mistake. */
-export type Reply =
+/** A response has the kind of its request, unless the request failed. */
+export type CheckerResponse =
   | {
-      readonly kind: 'ways';
-      readonly ways: readonly PageStep[];
+      readonly kind: 'successors';
+      readonly successors: readonly PageStep[];
       readonly impossible: readonly string[];
       readonly errors: readonly string[];
       readonly isCut: boolean;
     }
-  | { readonly kind: 'values'; readonly values: readonly Evaluated[] }
-  | Problem;
+  | { readonly kind: 'values'; readonly values: readonly Evaluation[] }
+  | CheckerProblem;
 
-export const lineOf = ({ source, line }: Place): Line => ({ file: source.name, line });
+export const lineOf = ({ source, line }: Place): SourceLine => ({ file: source.name, line });
 
 export function pageStep({ action, values }: Step): PageStep {
   return {

@@ -3,10 +3,10 @@
  * the reader can branch off at any state without a server. `browser/` draws it.
  */
 import { buildPage } from '../shared/build-page.ts';
-import type { PageData } from './data.ts';
+import type { TlaPageData } from './data.ts';
 
 /** Returns the HTML of the page. */
-export function pageOf(data: PageData): Promise<string> {
+export function buildTlaPage(data: TlaPageData): Promise<string> {
   return buildPage({
     viewer: 'tla',
     title: 'TLA+',

@@ -1,10 +1,12 @@
-/** The page of one run: filters above, the diagram, what was wrong beside it. Runs in a browser. */
+/**
+ * The browser entry point of a run's page: filters on top, the diagram, and the finding beside it.
+ */
 
-import { make } from '../../shared/browser/dom.ts';
+import { createElement } from '../../shared/browser/dom.ts';
 import { readEmbedded } from '../../shared/browser/embedded.ts';
-import type { PageData } from '../data.ts';
+import type { RunPageData } from '../data.ts';
 import { Diagram } from './diagram.ts';
-import { findingOf } from './finding.ts';
+import { findingView } from './finding.ts';
 import { Minimap } from './minimap.ts';
 import {
   arrowsOf,
@@ -16,98 +18,104 @@ import {
   type RowFilter,
   Rows,
 } from './model.ts';
-import { helpOf, panelOf } from './panel.ts';
-import { Run } from './run.ts';
+import { eventView, helpView } from './panel.ts';
+import { RunModel } from './run.ts';
 
-/** More lanes than this leave no room for words. */
+/** With more lanes than this, there is no space left for the text of events. */
 const NODES_MAX = 10;
 
-const data = await readEmbedded<PageData>('data');
-const run = new Run(data);
-/** Timers and disk operations rarely tell much; without messages, the disk is all there is. */
+const data = await readEmbedded<RunPageData>('data');
+const run = new RunModel(data);
+/** Timers and disk operations are hidden at first. In a run without messages, the disk is shown. */
 const groups = new Set<Group>(['messages', 'clients', 'faults', 'states', 'outputs']);
-if (data.events.every(({ m }) => m === undefined)) groups.add('disk');
-const nodes = nodesAtFirst();
+if (data.events.every(({ messageId }) => messageId === undefined)) groups.add('disk');
+const nodes = initialNodes();
 let method = '';
-let sought = '';
-let isOnlyFound = false;
+let query = '';
+let showsOnlyMatches = false;
 let isPastShown = false;
-let chosen = data.start;
+let selected = data.start;
 let view = viewOf();
 
-const detail = make('section', 'event');
+const detail = createElement('section', 'event');
 detail.setAttribute('aria-live', 'polite');
-const count = make('span', 'count');
-const search = make('input');
-const diagram = new Diagram(run, nodeHeads(), {
-  choose,
-  scroll: () => minimap.frame(diagram.sight),
+const count = createElement('span', 'count');
+const search = createElement('input');
+const diagram = new Diagram(run, laneHeaders(), {
+  choose: selectEvent,
+  scroll: () => minimap.showViewport(diagram.visibleRows),
 });
 const minimap = new Minimap(run, (row) => diagram.scrollTo(row));
 
-/** All of them; when there are very many, those that the finding names. */
-function nodesAtFirst(): Set<number> {
+/** All nodes, or in a large cluster only those that the finding mentions. */
+function initialNodes(): Set<number> {
   const all = [...data.nodes.keys()];
   const named = data.finding?.nodes ?? [];
   return new Set(all.length > NODES_MAX && named.length > 0 ? named : all);
 }
 
-/** Everything that does not depend on which event is chosen. */
+/** Computes everything that is independent of the selected event. */
 function viewOf() {
-  const found = new Set<number>();
-  if (sought !== '')
+  const matches = new Set<number>();
+  if (query !== '')
     for (const [i, text] of run.texts.entries())
-      if (text.toLowerCase().includes(sought)) found.add(i);
-  const only = isOnlyFound && sought !== '' ? { only: found } : {};
-  const choice: RowFilter = { groups, nodes, method, ...only };
-  const rows = new Rows(run, choice);
+      if (text.toLowerCase().includes(query)) matches.add(i);
+  const only = showsOnlyMatches && query !== '' ? { only: matches } : {};
+  const filter: RowFilter = { groups, nodes, method, ...only };
+  const rows = new Rows(run, filter);
   const arrows = arrowsOf(run, rows);
-  return { rows, arrows, bands: bandsOf(run, rows), operations: operationsOf(run, rows), found };
+  return {
+    rows,
+    arrows,
+    bands: bandsOf(run, rows),
+    operations: operationsOf(run, rows),
+    matches,
+  };
 }
 
-/** After a change in what is to be shown. */
+/** Redraws after a filter has changed. */
 function refresh(): void {
   view = viewOf();
   showView();
-  diagram.reveal(chosen);
+  diagram.reveal(selected);
 }
 
 function showView(): void {
-  const { rows, bands, found } = view;
-  const inSight = [...found].filter((i) => rows.has(i)).length;
-  const hits = sought === '' ? '' : `${inSight} found, `;
+  const { rows, bands, matches } = view;
+  const visibleMatches = [...matches].filter((i) => rows.has(i)).length;
+  const hits = query === '' ? '' : `${visibleMatches} found, `;
   // The broken rule has a row, but is no event of the run.
   const rule = data.finding === undefined ? 0 : 1;
-  const shown = rows.length - (rows.has(data.start) ? rule : 0);
-  count.textContent = `${hits}${shown} of ${data.events.length - rule} events`;
-  minimap.draw(rows, bands, found);
+  const visibleCount = rows.length - (rows.has(data.start) ? rule : 0);
+  count.textContent = `${hits}${visibleCount} of ${data.events.length - rule} events`;
+  minimap.draw(rows, bands, matches);
   show();
 }
 
 function show(): void {
-  const past = isPastShown ? run.pastOf(chosen) : undefined;
-  diagram.show({ ...view, past, chosen, nodes });
-  minimap.frame(diagram.sight);
-  detail.replaceChildren(...panelOf(run, chosen, choose));
+  const past = isPastShown ? run.pastOf(selected) : undefined;
+  diagram.show({ ...view, past, selected, nodes });
+  minimap.showViewport(diagram.visibleRows);
+  detail.replaceChildren(...eventView(run, selected, selectEvent));
 }
 
-function choose(event: number): void {
-  chosen = event;
+function selectEvent(event: number): void {
+  selected = event;
   show();
   diagram.reveal(event);
 }
 
 function chip(label: string, isOn: boolean, id: string, change: (isOn: boolean) => void) {
-  const box = make('input');
+  const box = createElement('input');
   box.type = 'checkbox';
   box.id = id;
   box.checked = isOn;
   box.addEventListener('change', () => change(box.checked));
-  return make('label', 'chip', box, make('span', '', label));
+  return createElement('label', 'chip', box, createElement('span', '', label));
 }
 
-/** Puts `item` into `set`, or takes it out. */
-function member<T>(set: Set<T>, item: T): (isOn: boolean) => void {
+/** Returns a checkbox handler that adds `item` to `set` or removes it. */
+function toggleMember<T>(set: Set<T>, item: T): (isOn: boolean) => void {
   return (isOn) => {
     if (isOn) set.add(item);
     else set.delete(item);
@@ -115,9 +123,9 @@ function member<T>(set: Set<T>, item: T): (isOn: boolean) => void {
   };
 }
 
-function nodeHeads(): HTMLElement[] {
-  return data.nodes.map((node, n) => {
-    const head = chip(node, true, `node-${node}`, member(nodes, n));
+function laneHeaders(): HTMLElement[] {
+  return data.nodes.map((node, lane) => {
+    const head = chip(node, true, `node-${node}`, toggleMember(nodes, lane));
     head.title = `show or hide the events of ${node}`;
     return head;
   });
@@ -125,22 +133,27 @@ function nodeHeads(): HTMLElement[] {
 
 function header(): HTMLElement {
   const verdict = `${data.verdict === 'passed' ? '✓' : '✗'} ${data.verdict}`;
-  const title = make('h1', '', make('span', 'verdict', verdict), `${data.scenario}  ${data.title}`);
-  return make(
+  const title = createElement(
+    'h1',
+    '',
+    createElement('span', 'verdict', verdict),
+    `${data.scenario}  ${data.title}`,
+  );
+  return createElement(
     'header',
     data.verdict,
     title,
-    make('span', 'where', `${data.lab}, seed ${data.seed}`),
+    createElement('span', 'where', `${data.lab}, seed ${data.seed}`),
   );
 }
 
-function bar(): HTMLElement {
-  const kinds = new Set(data.events.map(({ k }) => k));
-  const isThere = (group: Group) => GROUPS[group].some((kind) => kinds.has(kind));
+function toolbar(): HTMLElement {
+  const kinds = new Set(data.events.map(({ kind }) => kind));
+  const isPresent = (group: Group) => GROUPS[group].some((kind) => kinds.has(kind));
   const chips = (Object.keys(GROUPS) as Group[])
-    .filter(isThere)
-    .map((group) => chip(group, groups.has(group), `show-${group}`, member(groups, group)));
-  const select = make('select');
+    .filter(isPresent)
+    .map((group) => chip(group, groups.has(group), `show-${group}`, toggleMember(groups, group)));
+  const select = createElement('select');
   select.id = 'method';
   select.title = 'kind of message';
   for (const name of ['', ...methodsOf(data)]) select.add(new Option(name || 'all messages', name));
@@ -152,16 +165,16 @@ function bar(): HTMLElement {
   search.placeholder = 'search  /';
   search.setAttribute('aria-label', 'search in all events');
   search.addEventListener('input', () => {
-    sought = search.value.toLowerCase();
+    query = search.value.toLowerCase();
     refresh();
-    if (sought !== '') nextFound(chosen - 1);
+    if (query !== '') selectNextMatch(selected - 1);
   });
   search.addEventListener('keydown', (event) => {
-    if (event.key === 'Enter') nextFound(chosen);
+    if (event.key === 'Enter') selectNextMatch(selected);
     if (event.key === 'Escape') diagram.element.focus();
   });
   const only = chip('only found', false, 'only', (isOn) => {
-    isOnlyFound = isOn;
+    showsOnlyMatches = isOn;
     refresh();
   });
   const past = chip('what led here', false, 'past', (isOn) => {
@@ -169,31 +182,40 @@ function bar(): HTMLElement {
     show();
   });
   past.title = 'dims every event that cannot have had a part in the chosen one';
-  return make('div', 'bar', make('div', 'chips', ...chips), select, search, only, past, count);
+  return createElement(
+    'div',
+    'bar',
+    createElement('div', 'chips', ...chips),
+    select,
+    search,
+    only,
+    past,
+    count,
+  );
 }
 
-/** The nearest row before or after the chosen one for which `wanted` holds. */
+/** Selects the nearest row before or after the selected one for which `wanted` holds. */
 function step(by: 1 | -1, wanted: (event: number) => boolean = () => true): void {
   const { events } = view.rows;
-  const at = view.rows.at(chosen);
-  const here = by === 1 && !view.rows.has(chosen) ? at - 1 : at;
+  const at = view.rows.at(selected);
+  const here = by === 1 && !view.rows.has(selected) ? at - 1 : at;
   for (let row = here + by; row >= 0 && row < events.length; row += by) {
     const event = events[row] as number;
     if (!wanted(event)) continue;
-    choose(event);
+    selectEvent(event);
     return;
   }
 }
 
-function nextFound(after: number): void {
-  const hits = [...view.found].filter((i) => view.rows.has(i));
+function selectNextMatch(after: number): void {
+  const hits = [...view.matches].filter((i) => view.rows.has(i));
   const next = hits.find((i) => i > after) ?? hits[0];
-  if (next !== undefined) choose(next);
+  if (next !== undefined) selectEvent(next);
 }
 
 const press = (id: string) => document.querySelector<HTMLInputElement>(`#${id}`)?.click();
-const sameNode = (i: number) => run.events[i]?.n === run.events[chosen]?.n;
-const isHit = (i: number) => view.found.has(i);
+const sameNode = (i: number) => run.events[i]?.lane === run.events[selected]?.lane;
+const isMatch = (i: number) => view.matches.has(i);
 const ACTIONS: Readonly<Record<string, () => void>> = {
   ArrowDown: () => step(1),
   j: () => step(1),
@@ -202,12 +224,12 @@ const ACTIONS: Readonly<Record<string, () => void>> = {
   ']': () => step(1, sameNode),
   '[': () => step(-1, sameNode),
   c: () => {
-    const [other] = run.related(chosen);
-    if (other !== undefined) choose(other);
+    const [other] = run.related(selected);
+    if (other !== undefined) selectEvent(other);
   },
-  v: () => choose(data.start),
-  n: () => nextFound(chosen),
-  N: () => step(-1, isHit),
+  v: () => selectEvent(data.start),
+  n: () => selectNextMatch(selected),
+  N: () => step(-1, isMatch),
   p: () => press('past'),
   o: () => press('only'),
   m: () => press('show-messages'),
@@ -227,15 +249,17 @@ document.addEventListener('keydown', (event) => {
   action();
 });
 
-const panel = make('aside', 'panel', findingOf(data, choose), detail, helpOf());
-document.body.append(header(), bar(), diagram.element, minimap.element, panel);
+const panel = createElement('aside', 'panel', findingView(data, selectEvent), detail, helpView());
+document.body.append(header(), toolbar(), diagram.element, minimap.element, panel);
 showView();
-diagram.reveal(chosen, 0.7);
-minimap.frame(diagram.sight);
-new ResizeObserver(() => minimap.draw(view.rows, view.bands, view.found)).observe(minimap.element);
+diagram.reveal(selected, 0.7);
+minimap.showViewport(diagram.visibleRows);
+new ResizeObserver(() => minimap.draw(view.rows, view.bands, view.matches)).observe(
+  minimap.element,
+);
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', showView);
 diagram.element.focus();
-// For the benchmark: when the diagram was ready.
+// The benchmark and the tests wait for this attribute.
 requestAnimationFrame(() => {
   document.documentElement.dataset.readyMs = String(performance.now());
 });

@@ -1,6 +1,9 @@
-/** What is drawn of a run, before any drawing: rows, arrows, bands, and the calls of clients. */
-import type { PageData, PageEvent } from '../data.ts';
-import type { Run } from './run.ts';
+/**
+ * Computes what the diagram shows, without touching the DOM: rows, arrows, bands and client
+ * operations.
+ */
+import type { PageEvent, RunPageData } from '../data.ts';
+import type { RunModel } from './run.ts';
 
 export const GROUPS = {
   messages: ['send', 'deliver', 'drop', 'timeout'],
@@ -20,9 +23,9 @@ const GROUP_OF = new Map<string, Group>(
 export interface RowFilter {
   readonly groups: ReadonlySet<Group>;
   readonly nodes: ReadonlySet<number>;
-  /** '' for all. */
+  /** The RPC method to show; '' shows all. */
   readonly method: string;
-  /** Only these events, when there is a search that hides the rest. */
+  /** If set, only these events are shown: the matches of a search. */
   readonly only?: ReadonlySet<number>;
 }
 
@@ -33,8 +36,8 @@ export class Rows {
   /** The first row that shows this event or a later one, by event. */
   readonly #rowOf: Int32Array;
 
-  constructor(run: Run, choice: RowFilter) {
-    this.events = run.events.flatMap((event, i) => (isShown(run, choice, event, i) ? [i] : []));
+  constructor(run: RunModel, filter: RowFilter) {
+    this.events = run.events.flatMap((event, i) => (isShown(run, filter, event, i) ? [i] : []));
     this.#rowOf = new Int32Array(run.events.length + 1);
     let row = 0;
     for (let i = 0; i <= run.events.length; i++) {
@@ -57,13 +60,18 @@ export class Rows {
   }
 }
 
-function isShown(run: Run, choice: RowFilter, { k, n, m }: PageEvent, i: number): boolean {
-  if (k === 'fail') return true;
-  if (choice.only !== undefined && !choice.only.has(i)) return false;
-  const group = GROUP_OF.get(k);
-  if (group !== undefined && !choice.groups.has(group)) return false;
-  if (n !== undefined && !choice.nodes.has(n)) return false;
-  return choice.method === '' || m === undefined || run.wireOf(i)?.method === choice.method;
+function isShown(
+  run: RunModel,
+  filter: RowFilter,
+  { kind, lane, messageId }: PageEvent,
+  i: number,
+): boolean {
+  if (kind === 'fail') return true;
+  if (filter.only !== undefined && !filter.only.has(i)) return false;
+  const group = GROUP_OF.get(kind);
+  if (group !== undefined && !filter.groups.has(group)) return false;
+  if (lane !== undefined && !filter.nodes.has(lane)) return false;
+  return filter.method === '' || messageId === undefined || run.wireOf(i)?.method === filter.method;
 }
 
 export type ArrowKind = 'delivered' | 'late' | 'copy' | 'lost';
@@ -84,39 +92,39 @@ export interface Arrow {
 /** A message that takes longer is drawn as late. */
 export const LATE_MS = 100;
 
-export function arrowsOf(run: Run, rows: Rows): Arrow[] {
+export function arrowsOf(run: RunModel, rows: Rows): Arrow[] {
   const delivered = new Set<number>();
   const arrows: Arrow[] = [];
-  for (const [i, { m, k, n, at }] of run.events.entries()) {
+  for (const [i, { messageId, kind, lane, atMs }] of run.events.entries()) {
     const send = run.sendOf(i);
-    if (m === undefined || k === 'send' || send === undefined) continue;
-    const isCopy = delivered.has(m);
-    delivered.add(m);
-    const { n: fromLane, at: sentAt = 0, wire } = run.events[send] ?? {};
-    if (!rows.has(send) || !rows.has(i) || fromLane === undefined || n === undefined) continue;
+    if (messageId === undefined || kind === 'send' || send === undefined) continue;
+    const isCopy = delivered.has(messageId);
+    delivered.add(messageId);
+    const { lane: fromLane, atMs: sentAt = 0, wire } = run.events[send] ?? {};
+    if (!rows.has(send) || !rows.has(i) || fromLane === undefined || lane === undefined) continue;
     const fate =
-      k === 'drop' ? 'lost' : isCopy ? 'copy' : at - sentAt > LATE_MS ? 'late' : 'delivered';
+      kind === 'drop' ? 'lost' : isCopy ? 'copy' : atMs - sentAt > LATE_MS ? 'late' : 'delivered';
     const isReply = wire?.kind === 'reply';
     const [from, to] = [rows.at(send), rows.at(i)];
-    arrows.push({ from, to, fromLane, toLane: n, fate, isReply, send, end: i });
+    arrows.push({ from, to, fromLane, toLane: lane, fate, isReply, send, end: i });
   }
   return arrows;
 }
 
-/** What a node is, or what is done to it, from one row to another. */
+/** A role or fault of a node that lasts from one row to another. */
 export interface Band {
   readonly lane: number;
   readonly from: number;
   readonly to: number;
   readonly kind: 'leader' | 'candidate' | 'down' | 'paused' | 'cut' | 'side' | 'clock' | 'term';
   readonly label: string;
-  /** Of a role, or of `term` alone. */
+  /** Set for the bands of a role, and for `term` bands. */
   readonly term?: number;
 }
 
-const LEADERS = new Set(['leader', 'primary', 'master', 'coordinator']);
+const LEADER_ROLES = new Set(['leader', 'primary', 'master', 'coordinator']);
 
-export function bandsOf({ events, data: { nodes } }: Run, rows: Rows): Band[] {
+export function bandsOf({ events, data: { nodes } }: RunModel, rows: Rows): Band[] {
   const bands: Band[] = [];
   const open = new Map<string, Omit<Band, 'to'>>();
   let row = 0;
@@ -126,7 +134,7 @@ export function bandsOf({ events, data: { nodes } }: Run, rows: Rows): Band[] {
       bands.push({ ...band, to: row });
     open.delete(slot);
   };
-  /** One band a lane in each slot; the same one again goes on. */
+  /** A lane has at most one open band per slot. Setting an identical band continues it. */
   const set = (slot: string, lane: number, band?: Pick<Band, 'kind' | 'label' | 'term'>) => {
     const key = `${lane} ${slot}`;
     const now = open.get(key);
@@ -137,95 +145,97 @@ export function bandsOf({ events, data: { nodes } }: Run, rows: Rows): Band[] {
   };
   const states: Record<string, unknown>[] = nodes.map(() => ({}));
   const clocks = nodes.map(() => ({ rate: 1, jumpMs: 0 }));
-  for (const [i, { k, n, set: changed, cuts, clock }] of events.entries()) {
+  for (const [i, { kind, lane, changes, cuts, clock }] of events.entries()) {
     row = rows.at(i);
     if (cuts !== undefined)
-      for (const lane of nodes.keys()) set('cut', lane, cutBand(nodes, lane, cuts));
+      for (const cutLane of nodes.keys()) set('cut', cutLane, cutBand(nodes, cutLane, cuts));
     if (clock !== undefined) {
-      const lane = nodes.indexOf(clock.node);
-      const now = clocks[lane];
+      const clockLane = nodes.indexOf(clock.node);
+      const now = clocks[clockLane];
       if (now === undefined) continue;
       now.rate = clock.rate ?? now.rate;
       now.jumpMs += clock.jumpMs ?? 0;
-      set('clock', lane, clockBand(now));
+      set('clock', clockLane, clockBand(now));
     }
-    if (n === undefined) continue;
-    if (k === 'crash') {
-      set('life', n, { kind: 'down', label: 'down' });
-      set('pause', n);
-      states[n] = {};
-    } else if (k === 'boot' || k === 'restart') set('life', n);
-    else if (k === 'pause') set('pause', n, { kind: 'paused', label: 'paused' });
-    else if (k === 'resume') set('pause', n);
-    if (changed !== undefined) Object.assign(states[n] as object, changed);
-    if (changed === undefined && k !== 'crash') continue;
-    const { role, term, epoch } = states[n] as { role?: unknown; term?: number; epoch?: number };
+    if (lane === undefined) continue;
+    if (kind === 'crash') {
+      set('down', lane, { kind: 'down', label: 'down' });
+      set('pause', lane);
+      states[lane] = {};
+    } else if (kind === 'boot' || kind === 'restart') set('down', lane);
+    else if (kind === 'pause') set('pause', lane, { kind: 'paused', label: 'paused' });
+    else if (kind === 'resume') set('pause', lane);
+    if (changes !== undefined) Object.assign(states[lane] as object, changes);
+    if (changes === undefined && kind !== 'crash') continue;
+    const { role, term, epoch } = states[lane] as { role?: unknown; term?: number; epoch?: number };
     const number = term ?? epoch;
-    const age = number === undefined ? {} : { term: number };
-    set('term', n, number === undefined ? undefined : { kind: 'term', label: '', ...age });
+    const termField = number === undefined ? {} : { term: number };
+    set('term', lane, number === undefined ? undefined : { kind: 'term', label: '', ...termField });
     const name = `${role}${number === undefined ? '' : ` ${term === undefined ? 'e' : 't'}${number}`}`;
-    const isLeader = typeof role === 'string' && LEADERS.has(role);
-    const kind = isLeader ? 'leader' : role === 'candidate' ? 'candidate' : undefined;
-    set('role', n, kind && { kind, label: name, ...age });
+    const isLeader = typeof role === 'string' && LEADER_ROLES.has(role);
+    const roleKind = isLeader ? 'leader' : role === 'candidate' ? 'candidate' : undefined;
+    set('role', lane, roleKind && { kind: roleKind, label: name, ...termField });
   }
   row = rows.length;
   for (const key of [...open.keys()]) close(key);
   return bands.sort((a, b) => a.from - b.from);
 }
 
-/** Whom a node hears and reaches, unless that is everybody. */
+/** The band that shows a node's partition; undefined if it is connected to all others. */
 function cutBand(
   nodes: readonly string[],
   lane: number,
   cuts: readonly string[],
 ): Pick<Band, 'kind' | 'label'> | undefined {
-  const me = nodes[lane];
-  const others = nodes.filter((node) => node !== me);
+  const self = nodes[lane];
+  const others = nodes.filter((node) => node !== self);
   const isCut = (from: string | undefined, to: string | undefined) =>
     cuts.includes(`${from}>${to}`);
-  const whole = others.filter((node) => !isCut(me, node) && !isCut(node, me));
-  if (whole.length === others.length) return undefined;
-  const oneWay = others.filter((node) => isCut(me, node) !== isCut(node, me));
+  const connected = others.filter((node) => !isCut(self, node) && !isCut(node, self));
+  if (connected.length === others.length) return undefined;
+  const oneWay = others.filter((node) => isCut(self, node) !== isCut(node, self));
   if (oneWay.length > 0) {
-    const words = oneWay.map((node) => (isCut(me, node) ? `↛${node}` : `↚${node}`));
-    return { kind: 'cut', label: words.join(' ') };
+    const labels = oneWay.map((node) => (isCut(self, node) ? `↛${node}` : `↚${node}`));
+    return { kind: 'cut', label: labels.join(' ') };
   }
-  if (whole.length === 0) return { kind: 'cut', label: 'cut off' };
+  if (connected.length === 0) return { kind: 'cut', label: 'cut off' };
   const isServer = (node: string) => !node.startsWith('c');
-  const servers = whole.filter(isServer);
-  // The larger side carries on; it is the smaller one that is cut off.
+  const servers = connected.filter(isServer);
+  // Only the minority is drawn as cut off.
   const isLarger = 2 * (servers.length + 1) > nodes.filter(isServer).length;
-  const label = `with ${(servers.length > 0 ? servers : whole).join(' ')}`;
+  const label = `with ${(servers.length > 0 ? servers : connected).join(' ')}`;
   return { kind: isLarger ? 'side' : 'cut', label };
 }
 
 function clockBand({ rate, jumpMs }: { rate: number; jumpMs: number }) {
   if (rate === 1 && jumpMs === 0) return undefined;
-  const parts = [rate === 1 ? '' : `×${rate}`, jumpMs === 0 ? '' : signed(jumpMs)];
+  const parts = [rate === 1 ? '' : `×${rate}`, jumpMs === 0 ? '' : formatOffset(jumpMs)];
   return { kind: 'clock', label: parts.filter(Boolean).join(' ') } as const;
 }
 
-const signed = (ms: number) => `${ms > 0 ? '+' : '−'}${Math.abs(ms)} ms`;
+const formatOffset = (ms: number) => `${ms > 0 ? '+' : '−'}${Math.abs(ms)} ms`;
 
-/** What a client asked, from its call to its return; without a return it stays open to the end. */
+/**
+ * A client operation from invocation to completion. An indeterminate one extends to the last row.
+ */
 export interface Operation {
   readonly lane: number;
   readonly from: number;
   readonly to: number;
   readonly isOpen: boolean;
-  /** 0, or more when others in the same lane are open at the same time. */
+  /** The column within the lane, which keeps concurrent operations from overlapping. */
   readonly slot: number;
   readonly part: 'core' | 'culprit' | 'none';
   readonly call: number;
 }
 
-export function operationsOf(run: Run, rows: Rows): Operation[] {
+export function operationsOf(run: RunModel, rows: Rows): Operation[] {
   const operations: Operation[] = [];
   const open = new Map<number, number>();
   const slots = new Map<number, number>();
   const finish = (call: number, end: number | undefined) => {
     const slot = slots.get(call) ?? 0;
-    const lane = run.events[call]?.n as number;
+    const lane = run.events[call]?.lane as number;
     const isCulprit = run.core.get(call);
     const part = isCulprit === undefined ? 'none' : isCulprit ? 'culprit' : 'core';
     const from = rows.at(call);
@@ -233,26 +243,26 @@ export function operationsOf(run: Run, rows: Rows): Operation[] {
     if (rows.has(call))
       operations.push({ lane, from, to, isOpen: end === undefined, slot, part, call });
   };
-  for (const [i, { k, n, op }] of run.events.entries()) {
-    if (n === undefined) continue;
-    if (k === 'call' && op !== undefined) {
-      const others = [...open.values()].filter((call) => run.events[call]?.n === n);
+  for (const [i, { kind, lane, operationId }] of run.events.entries()) {
+    if (lane === undefined) continue;
+    if (kind === 'call' && operationId !== undefined) {
+      const others = [...open.values()].filter((call) => run.events[call]?.lane === lane);
       const taken = new Set(others.map((call) => slots.get(call)));
       const free = [0, 1, 2, 3].find((slot) => !taken.has(slot)) ?? 3;
       slots.set(i, free);
-      open.set(op, i);
+      open.set(operationId, i);
     }
-    if (k !== 'return' || op === undefined) continue;
-    const call = open.get(op);
-    open.delete(op);
+    if (kind !== 'return' || operationId === undefined) continue;
+    const call = open.get(operationId);
+    open.delete(operationId);
     if (call !== undefined) finish(call, i);
   }
   for (const call of open.values()) finish(call, undefined);
   return operations.sort((a, b) => a.from - b.from);
 }
 
-/** The kinds of messages of a run, the most frequent first. */
-export function methodsOf({ events }: PageData): string[] {
+/** The RPC methods of a run, most frequent first. */
+export function methodsOf({ events }: RunPageData): string[] {
   const counts = new Map<string, number>();
   for (const { wire } of events)
     if (wire) counts.set(wire.method, (counts.get(wire.method) ?? 0) + 1);

@@ -1,9 +1,11 @@
-/** The panel below the finding: the chosen event in full, where it comes from, and the node's state. */
+/**
+ * The panel below the finding: the selected event in full, its related events and the node's state.
+ */
 import { seconds } from '../../../results/text.ts';
-import { draw, link, make } from '../../shared/browser/dom.ts';
+import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
 import { LATE_MS } from './model.ts';
-import { type Run, readable } from './run.ts';
-import { symbol } from './symbols.ts';
+import { prettifyJson, type RunModel } from './run.ts';
+import { drawSymbol } from './symbols.ts';
 
 const KEYS = [
   ['↓ ↑', 'next, previous event'],
@@ -16,7 +18,7 @@ const KEYS = [
   ['m t d', 'messages, timers, disk on or off'],
 ] as const;
 
-const KIND_WORDS: Readonly<Record<string, string>> = {
+const KIND_LABELS: Readonly<Record<string, string>> = {
   send: 'sends a message',
   deliver: 'receives a message',
   drop: 'never gets a message',
@@ -34,38 +36,44 @@ const KIND_WORDS: Readonly<Record<string, string>> = {
   calm: 'shrunk',
 };
 
-export function panelOf(
-  run: Run,
-  chosen: number,
+export function eventView(
+  run: RunModel,
+  selected: number,
   goTo: (event: number) => void,
 ): readonly HTMLElement[] {
-  const event = run.events[chosen];
+  const event = run.events[selected];
   const parts: HTMLElement[] = [];
   if (event !== undefined) {
-    const { at, n, k } = event;
-    const node = n === undefined ? '' : `${run.data.nodes[n]} `;
-    const what = KIND_WORDS[k] ?? k;
-    parts.push(make('h2', '', make('time', '', seconds(at)), ` ${node}${what}`));
+    const { atMs, lane, kind } = event;
+    const node = lane === undefined ? '' : `${run.data.nodes[lane]} `;
+    const what = KIND_LABELS[kind] ?? kind;
+    parts.push(
+      createElement('h2', '', createElement('time', '', seconds(atMs)), ` ${node}${what}`),
+    );
     // The finding, just above, has it in full.
-    if (k !== 'fail') parts.push(make('pre', '', run.texts[chosen] ?? ''));
-    for (const other of run.related(chosen)) {
-      const { k: kind, at: when } = run.events[other] ?? { k: '', at: 0 };
-      const words = `${OTHER_END[kind] ?? kind} at ${seconds(when)}`;
+    if (kind !== 'fail') parts.push(createElement('pre', '', run.texts[selected] ?? ''));
+    for (const other of run.related(selected)) {
+      const { kind, atMs: otherAtMs } = run.events[other] ?? { kind: '', atMs: 0 };
+      const formatValue = `${RELATED_LABELS[kind] ?? kind} at ${seconds(otherAtMs)}`;
       parts.push(
-        make(
+        createElement(
           'p',
           'related',
-          link(words, () => goTo(other)),
-          ` ${took(when - at)}`,
+          linkButton(formatValue, () => goTo(other)),
+          ` ${formatDelay(otherAtMs - atMs)}`,
         ),
       );
     }
-    parts.push(...(n === undefined ? allStates(run, chosen) : stateOf(run, n, chosen)));
+    parts.push(
+      ...(lane === undefined
+        ? clusterStateView(run, selected)
+        : nodeStateView(run, lane, selected)),
+    );
   }
   return parts;
 }
 
-const OTHER_END: Readonly<Record<string, string>> = {
+const RELATED_LABELS: Readonly<Record<string, string>> = {
   send: 'sent',
   deliver: 'delivered',
   drop: 'lost',
@@ -73,54 +81,73 @@ const OTHER_END: Readonly<Record<string, string>> = {
   return: 'answered',
 };
 
-function took(ms: number): string {
-  const words = `${Math.abs(Math.round(ms * 10) / 10)} ms ${ms < 0 ? 'earlier' : 'later'}`;
-  return Math.abs(ms) > LATE_MS ? `${words}, late` : words;
+function formatDelay(ms: number): string {
+  const formatValue = `${Math.abs(Math.round(ms * 10) / 10)} ms ${ms < 0 ? 'earlier' : 'later'}`;
+  return Math.abs(ms) > LATE_MS ? `${formatValue}, late` : formatValue;
 }
 
-function stateOf(run: Run, node: number, chosen: number): HTMLElement[] {
-  const fields = run.stateAt(node, chosen);
+function nodeStateView(run: RunModel, node: number, selected: number): HTMLElement[] {
+  const fields = run.stateAt(node, selected);
   if (fields.length === 0) return [];
-  const table = make('table');
+  const table = createElement('table');
   for (const { name, value, was, isNew } of fields) {
-    const cell = make('td');
-    if (isNew && was !== undefined) cell.append(make('del', '', words(was)), ' → ');
-    cell.append(isNew ? make('ins', '', words(value)) : words(value));
-    table.append(make('tr', isNew ? 'fresh' : '', make('td', '', name), cell));
+    const cell = createElement('td');
+    if (isNew && was !== undefined) cell.append(createElement('del', '', formatValue(was)), ' → ');
+    cell.append(isNew ? createElement('ins', '', formatValue(value)) : formatValue(value));
+    table.append(createElement('tr', isNew ? 'fresh' : '', createElement('td', '', name), cell));
   }
-  return [make('h2', '', `State of ${run.data.nodes[node]} after this event`), table];
+  return [createElement('h2', '', `State of ${run.data.nodes[node]} after this event`), table];
 }
 
-/** What befalls the whole cluster: the nodes side by side. */
-function allStates(run: Run, chosen: number): HTMLElement[] {
+/** For a cluster-wide event: the states of all nodes side by side. */
+function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
   const { nodes } = run.data;
-  const states = nodes.map((_, n) => new Map(run.stateAt(n, chosen).map((f) => [f.name, f.value])));
-  const known = [...nodes.keys()].filter((n) => (states[n]?.size ?? 0) > 0);
-  const names = new Set(known.flatMap((n) => [...(states[n]?.keys() ?? [])]));
-  if (known.length === 0) return [];
-  const head = make('tr', '', make('td'), ...known.map((n) => make('th', '', nodes[n] ?? '')));
-  const rows = [...names].map((name) =>
-    make('tr', '', make('td', '', name), ...known.map((n) => briefCell(states[n]?.get(name)))),
+  const states = nodes.map(
+    (_, lane) => new Map(run.stateAt(lane, selected).map((f) => [f.name, f.value])),
   );
-  return [make('h2', '', 'State of all nodes at this time'), make('table', 'all', head, ...rows)];
+  const known = [...nodes.keys()].filter((lane) => (states[lane]?.size ?? 0) > 0);
+  const names = new Set(known.flatMap((lane) => [...(states[lane]?.keys() ?? [])]));
+  if (known.length === 0) return [];
+  const head = createElement(
+    'tr',
+    '',
+    createElement('td'),
+    ...known.map((lane) => createElement('th', '', nodes[lane] ?? '')),
+  );
+  const rows = [...names].map((name) =>
+    createElement(
+      'tr',
+      '',
+      createElement('td', '', name),
+      ...known.map((lane) => briefCell(states[lane]?.get(name))),
+    ),
+  );
+  return [
+    createElement('h2', '', 'State of all nodes at this time'),
+    createElement('table', 'all', head, ...rows),
+  ];
 }
 
 function briefCell(value: unknown): HTMLElement {
-  const text = typeof value === 'string' ? value : value === undefined ? '' : words(value);
-  const cell = make('td', '', text.length > 14 ? `${text.slice(0, 13)}…` : text);
+  const text = typeof value === 'string' ? value : value === undefined ? '' : formatValue(value);
+  const cell = createElement('td', '', text.length > 14 ? `${text.slice(0, 13)}…` : text);
   cell.title = text;
   return cell;
 }
 
-const words = (value: unknown) => readable(JSON.stringify(value) ?? 'nothing');
+const formatValue = (value: unknown) => prettifyJson(JSON.stringify(value) ?? 'nothing');
 
-/** What shapes and lines mean, and the keys; folded away until asked for. */
-export function helpOf(): HTMLElement {
-  const details = make('details', 'help', make('summary', '', 'Keys and symbols'));
-  const keys = make('div', 'keys');
+/** The keyboard shortcuts and the legend, collapsed by default. */
+export function helpView(): HTMLElement {
+  const details = createElement(
+    'details',
+    'help',
+    createElement('summary', '', 'Keys and symbols'),
+  );
+  const keys = createElement('div', 'keys');
   for (const [key, what] of KEYS) {
-    const line = make('div');
-    for (const one of key.split(' ')) line.append(make('kbd', '', one), ' ');
+    const line = createElement('div');
+    for (const name of key.split(' ')) line.append(createElement('kbd', '', name), ' ');
     line.append(what);
     keys.append(line);
   }
@@ -129,28 +156,35 @@ export function helpOf(): HTMLElement {
 }
 
 function legend(): HTMLElement {
-  const list = make('div', 'legend');
-  const sample = (words: string, paint: (svg: SVGElement) => void) => {
-    const line = make('div');
-    const svg = draw(line, 'svg', { width: 34, height: 16 });
+  const list = createElement('div', 'legend');
+  const sample = (formatValue: string, paint: (svg: SVGElement) => void) => {
+    const line = createElement('div');
+    const svg = appendSvg(line, 'svg', { width: 34, height: 16 });
     paint(svg);
-    line.append(words);
+    line.append(formatValue);
     list.append(line);
   };
   const stroke = (classes: string) => (svg: SVGElement) => {
     const to = { x1: 2, y1: 8, x2: 32, y2: 8, 'marker-end': 'url(#head)' };
-    draw(svg, 'line', { class: `arrow ${classes}`, ...to });
+    appendSvg(svg, 'line', { class: `arrow ${classes}`, ...to });
   };
   const box = (classes: string) => (svg: SVGElement) =>
-    void draw(svg, 'rect', { class: `band ${classes}`, x: 6, y: 1, width: 22, height: 14, rx: 4 });
-  const mark = (kind: string) => (svg: SVGElement) => symbol(svg, kind, 17, 8);
+    void appendSvg(svg, 'rect', {
+      class: `band ${classes}`,
+      x: 6,
+      y: 1,
+      width: 22,
+      height: 14,
+      rx: 4,
+    });
+  const mark = (kind: string) => (svg: SVGElement) => drawSymbol(svg, kind, 17, 8);
   sample('a request', stroke('delivered'));
   sample('a reply', stroke('delivered reply'));
   sample(`late: more than ${LATE_MS} ms`, stroke('late'));
   sample('a second copy', stroke('copy'));
   sample('lost', (svg) => {
-    draw(svg, 'line', { class: 'arrow lost', x1: 2, y1: 8, x2: 22, y2: 8 });
-    draw(svg, 'path', { class: 'cross', d: 'M18 4l8 8m0 -8l-8 8' });
+    appendSvg(svg, 'line', { class: 'arrow lost', x1: 2, y1: 8, x2: 22, y2: 8 });
+    appendSvg(svg, 'path', { class: 'cross', d: 'M18 4l8 8m0 -8l-8 8' });
   });
   sample('leader, in the colour of its term', box('leader term1'));
   sample('candidate', box('candidate term1'));
@@ -158,18 +192,18 @@ function legend(): HTMLElement {
   sample('paused', box('paused'));
   sample(
     'cut off from some or all others',
-    (svg) => void draw(svg, 'line', { class: 'cut', x1: 17, x2: 17, y1: 0, y2: 16 }),
+    (svg) => void appendSvg(svg, 'line', { class: 'cut', x1: 17, x2: 17, y1: 0, y2: 16 }),
   );
   sample(
     'its clock is fast, slow or off',
-    (svg) => void draw(svg, 'line', { class: 'clock', x1: 17, x2: 17, y1: 0, y2: 16 }),
+    (svg) => void appendSvg(svg, 'line', { class: 'clock', x1: 17, x2: 17, y1: 0, y2: 16 }),
   );
   sample('crash, pause', mark('crash'));
   sample('start, resume', mark('boot'));
   sample('a new role, an output', mark('emit'));
   sample('a client asks, is answered', (svg) => {
-    symbol(svg, 'call', 9, 8);
-    symbol(svg, 'return', 24, 8);
+    drawSymbol(svg, 'call', 9, 8);
+    drawSymbol(svg, 'return', 24, 8);
   });
   return list;
 }

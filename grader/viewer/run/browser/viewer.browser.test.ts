@@ -32,7 +32,7 @@ describe.skipIf(CHROMIUM === undefined)(
       expect(problems).toEqual([]);
     });
 
-    /** Of the sample, unless another page is given. */
+    /** Opens a page, by default that of the sample run. */
     async function open(
       text = sample,
       view: { width?: number; height?: number; colorScheme?: 'light' | 'dark' } = {},
@@ -52,12 +52,12 @@ describe.skipIf(CHROMIUM === undefined)(
     }
 
     const count = (page: Page, selector: string) => page.locator(selector).count();
-    const chosen = (page: Page) => page.locator('.row.chosen .what').textContent();
+    const selectedText = (page: Page) => page.locator('.row.chosen .what').textContent();
     const press = async (page: Page, ...keys: string[]) => {
       for (const key of keys) await page.keyboard.press(key);
     };
 
-    test('draws lanes, arrows, bands, calls and the violation, which is chosen and in sight', async () => {
+    test('draws lanes, arrows, bands, calls and the violation, which is selected and visible', async () => {
       const page = await open();
       expect(await count(page, '.lane')).toBe(3);
       const arrows = ['delivered', 'late', 'copy', 'lost'];
@@ -67,7 +67,7 @@ describe.skipIf(CHROMIUM === undefined)(
       for (const kind of ['leader', 'down', 'paused'])
         expect(await count(page, `.diagram .band.${kind}`)).toBe(1);
       expect(await count(page, '.diagram .operation.culprit')).toBe(1);
-      expect(await chosen(page)).toContain('✗ Rule (a paper)');
+      expect(await selectedText(page)).toContain('✗ Rule (a paper)');
       const box = await page.locator('.row.fail').boundingBox();
       expect(box?.y).toBeGreaterThan(0);
       expect(box?.y).toBeLessThan(800);
@@ -76,13 +76,13 @@ describe.skipIf(CHROMIUM === undefined)(
     test('steps with keys: events, those of a node, the other end, back to the violation', async () => {
       const page = await open();
       await press(page, 'ArrowUp');
-      expect(await chosen(page)).toContain('get("x") → ""');
+      expect(await selectedText(page)).toContain('get("x") → ""');
       await press(page, 'c');
-      expect(await chosen(page)).toContain('get("x")');
+      expect(await selectedText(page)).toContain('get("x")');
       await press(page, '[');
-      expect(await chosen(page)).toContain('put("x", "1") → null');
+      expect(await selectedText(page)).toContain('put("x", "1") → null');
       await press(page, 'v');
-      expect(await chosen(page)).toContain('✗ Rule');
+      expect(await selectedText(page)).toContain('✗ Rule');
     });
 
     test('shows what an event has changed in its node', async () => {
@@ -111,10 +111,10 @@ describe.skipIf(CHROMIUM === undefined)(
       await press(page, 'Enter', 'Escape', 'o');
       expect(await page.locator('.count').textContent()).toMatch(/^4 found, 4 of 28 events$/);
       await press(page, 'n');
-      expect(await chosen(page)).toContain('append');
+      expect(await selectedText(page)).toContain('append');
     });
 
-    test('dims what had no part in an event', async () => {
+    test('dims the events that did not happen before the selected one', async () => {
       const page = await open();
       await page.locator('.row', { hasText: 'write arrives' }).click();
       await press(page, 'p');
@@ -125,7 +125,7 @@ describe.skipIf(CHROMIUM === undefined)(
     test('a line of the story leads to its event', async () => {
       const page = await open();
       await page.locator('.story button', { hasText: 'n1 crashes' }).click();
-      expect(await chosen(page)).toContain('crashes');
+      expect(await selectedText(page)).toContain('crashes');
     });
 
     test.each([
@@ -146,18 +146,18 @@ describe.skipIf(CHROMIUM === undefined)(
     });
 
     test('a hundred thousand events open at the violation, and step and scroll at once', async () => {
-      const page = await open(await pageOf(long(100_000)));
-      expect(await chosen(page)).toContain('✗ Rule');
+      const page = await open(await pageOf(longRun(100_000)));
+      expect(await selectedText(page)).toContain('✗ Rule');
       expect(await count(page, '.diagram .row')).toBeLessThan(200);
       await press(page, 'ArrowUp', 'ArrowUp');
-      expect(await chosen(page)).toContain('beat');
+      expect(await selectedText(page)).toContain('beat');
       await page.locator('.minimap').click({ position: { x: 10, y: 5 } });
       await page.waitForFunction(`document.querySelector('.row')?.dataset.event < 5000`);
     });
   },
 );
 
-/** By WCAG 2: the ratio of the luminance of a text to that of the page. */
+/** The WCAG 2 contrast ratio between a text and the page background. */
 function contrast(page: Page, selector: string): Promise<number> {
   return page
     .locator(selector)
@@ -176,8 +176,8 @@ function contrast(page: Page, selector: string): Promise<number> {
     });
 }
 
-/** Beats from n1 to n2, as many as make `count` events. */
-function long(count: number): PageOptions {
+/** A run of `count` events: heartbeats from n1 to n2. */
+function longRun(count: number): PageOptions {
   const { replay, ...rest } = samplePage();
   const wire = { kind: 'request', from: 'n1', to: 'n2', method: 'beat' } as const;
   const trace = Array.from({ length: count }, (_, i) => {
@@ -193,7 +193,7 @@ function long(count: number): PageOptions {
     });
   });
   const { finding, ...result } = replay.result;
-  const { core, story, ...told } = finding as NonNullable<typeof finding>;
-  const small = { ...result, finding: { ...told, atMs: count } };
+  const { core, story, ...summary } = finding as NonNullable<typeof finding>;
+  const small = { ...result, finding: { ...summary, atMs: count } };
   return { ...rest, replay: { ...replay, result: small, trace } };
 }

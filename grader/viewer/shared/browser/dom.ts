@@ -1,11 +1,11 @@
-/** Helpers for making elements, as the page has no library. */
+/** DOM helpers for both pages, which use no framework. */
 
 export type Attributes = Readonly<Record<string, string | number>>;
 
 const SVG = 'http://www.w3.org/2000/svg';
 
 /** Appends an SVG element. */
-export function draw(
+export function appendSvg(
   parent: Element,
   name: string,
   attributes: Attributes,
@@ -18,8 +18,8 @@ export function draw(
   return element;
 }
 
-/** Makes an HTML element with a class, and texts or elements in it. */
-export function make<Name extends keyof HTMLElementTagNameMap>(
+/** Creates an HTML element with a class and children. */
+export function createElement<Name extends keyof HTMLElementTagNameMap>(
   name: Name,
   className = '',
   ...children: readonly (string | Node)[]
@@ -30,9 +30,9 @@ export function make<Name extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-/** A button that reads as a link. */
-export function link(text: string, onClick: () => void): HTMLButtonElement {
-  const button = make('button', 'link', text);
+/** Creates a button that looks like a link. */
+export function linkButton(text: string, onClick: () => void): HTMLButtonElement {
+  const button = createElement('button', 'link', text);
   button.type = 'button';
   button.addEventListener('click', onClick);
   return button;

@@ -1,51 +1,59 @@
-/** Asks the thread of `worker.ts`, one question at a time, and replaces a thread that does not answer. */
-import type { PageModel, Problem, Question, Reply } from '../data.ts';
+/**
+ * Sends requests to the model checker in `worker.ts`, one at a time, and replaces a worker that
+ * hangs.
+ */
+import type { CheckerProblem, CheckerRequest, CheckerResponse, PageModel } from '../data.ts';
 
-const PATIENCE_SECONDS = 20;
+const TIMEOUT_SECONDS = 20;
 
-export type ReplyTo<Kind extends Question['kind']> = Extract<Reply, { kind: Kind }> | Problem;
+export type ReplyTo<Kind extends CheckerRequest['kind']> =
+  | Extract<CheckerResponse, { kind: Kind }>
+  | CheckerProblem;
 
-export class Checker {
+export class CheckerClient {
   readonly #model: PageModel;
   readonly #programUrl: string;
   #worker: Worker | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
   constructor(model: PageModel, program: string) {
     this.#model = model;
     this.#programUrl = URL.createObjectURL(new Blob([program], { type: 'text/javascript' }));
   }
 
-  /** @returns undefined when the reply is no longer wanted: people step faster than some models */
-  async ask<Asked extends Question>(
-    question: Asked,
+  /**
+   * Returns undefined if the response is no longer wanted, as a user can step faster than a slow
+   * model.
+   */
+  async request<R extends CheckerRequest>(
+    request: R,
     isWanted: () => boolean,
-  ): Promise<ReplyTo<Asked['kind']> | undefined> {
-    this.#last = this.#last.then(() => (isWanted() ? this.#put(question) : undefined));
-    const reply = (await this.#last) as ReplyTo<Asked['kind']>;
+  ): Promise<ReplyTo<R['kind']> | undefined> {
+    this.#queue = this.#queue.then(() => (isWanted() ? this.#send(request) : undefined));
+    const reply = (await this.#queue) as ReplyTo<R['kind']>;
     return isWanted() ? reply : undefined;
   }
 
-  #put(question: Question): Promise<Reply> {
+  #send(request: CheckerRequest): Promise<CheckerResponse> {
     this.#worker ??= new Worker(this.#programUrl);
     const worker = this.#worker;
     return new Promise((resolve) => {
-      const giveUp = (text: string) => {
-        clearTimeout(late);
+      const abort = (text: string) => {
+        clearTimeout(timer);
         worker.terminate();
         this.#worker = undefined;
         resolve({ kind: 'problem', text });
       };
-      const late = setTimeout(
-        () => giveUp(`no answer within ${PATIENCE_SECONDS} s: try smaller sets`),
-        PATIENCE_SECONDS * 1000,
+      const timer = setTimeout(
+        () => abort(`no answer within ${TIMEOUT_SECONDS} s: try smaller sets`),
+        TIMEOUT_SECONDS * 1000,
       );
-      worker.onerror = ({ message }) => giveUp(`the checker has stopped: ${message}`);
-      worker.onmessage = ({ data }: MessageEvent<Reply>) => {
-        clearTimeout(late);
+      worker.onerror = ({ message }) => abort(`the checker has stopped: ${message}`);
+      worker.onmessage = ({ data }: MessageEvent<CheckerResponse>) => {
+        clearTimeout(timer);
         resolve(data);
       };
-      worker.postMessage({ model: this.#model, question });
+      worker.postMessage({ model: this.#model, request });
     });
   }
 }

@@ -1,91 +1,106 @@
-/** The page of a specification: puts its parts together, and keeps them up to date with what the reader does. */
-import { link, make } from '../../shared/browser/dom.ts';
+/**
+ * The browser entry point of a specification's page: builds the views, and updates them on user
+ * input.
+ */
+import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import { readEmbedded } from '../../shared/browser/embedded.ts';
-import type { PageData } from '../data.ts';
-import { Checker, type ReplyTo } from './checker.ts';
-import { behaviourView, sourceView, stateView, watchesView, waysView } from './views.ts';
-import { following, taking, type Walk } from './walk.ts';
+import type { TlaPageData } from '../data.ts';
+import { CheckerClient, type ReplyTo } from './checker.ts';
+import { behaviourView, sourceView, stateView, successorsView, watchesView } from './views.ts';
+import { nextIndex, takeStep, type Walk } from './walk.ts';
 
-const data = await readEmbedded<PageData>('data');
+const data = await readEmbedded<TlaPageData>('data');
 const { model } = data;
-const checker = new Checker(model, await readEmbedded<string>('worker'));
-const found: Walk = { steps: data.steps, loopsTo: data.loopsTo, chosen: data.steps.length - 1 };
+const checker = new CheckerClient(model, await readEmbedded<string>('worker'));
+const counterexample: Walk = {
+  steps: data.steps,
+  loopsTo: data.loopsTo,
+  selected: data.steps.length - 1,
+};
 
-let walk = found;
-/** What the ways to go on have to lead to. */
-let where = '';
+let walk = counterexample;
+/** Only successors that satisfy this TLA+ expression are listed. */
+let condition = '';
 const watches = new Map<string, ReplyTo<'values'> | undefined>();
-const scene = () => ({ model, walk, watches });
+const viewState = () => ({ model, walk, watches });
 
-const behaviour = make('div');
-const behaviourTitle = make('h2');
-const ways = make('div');
-const waysTitle = make('h2');
-const watched = make('div');
-const state = make('div', 'state');
-const count = make('span', 'count');
-const back = link('← Back', () => choose(walk.chosen - 1));
-const forward = link('Forward →', () => choose(following(walk)));
-const reset = link(found.steps.length > 0 ? 'Return to the counterexample' : 'Start again', () =>
-  go(found),
+const behaviour = createElement('div');
+const behaviourTitle = createElement('h2');
+const successors = createElement('div');
+const successorsTitle = createElement('h2');
+const watched = createElement('div');
+const state = createElement('div', 'state');
+const count = createElement('span', 'count');
+const back = linkButton('← Back', () => selectState(walk.selected - 1));
+const forward = linkButton('Forward →', () => selectState(nextIndex(walk)));
+const reset = linkButton(
+  counterexample.steps.length > 0 ? 'Return to the counterexample' : 'Start again',
+  () => showWalk(counterexample),
 );
 
-function choose(chosen: number): void {
-  if (chosen >= -1 && chosen < walk.steps.length) go({ ...walk, chosen });
+function selectState(selected: number): void {
+  if (selected >= -1 && selected < walk.steps.length) showWalk({ ...walk, selected });
 }
 
-function go(next: Walk): void {
-  const isOther = next.steps !== walk.steps;
+function showWalk(next: Walk): void {
+  const hasNewSteps = next.steps !== walk.steps;
   walk = next;
-  void findWays();
-  if (isOther) {
+  void findSuccessors();
+  if (hasNewSteps) {
     for (const expression of watches.keys()) void evaluate(expression);
     drawBehaviour();
-  } else drawChosen();
+  } else drawSelection();
   behaviour.querySelector('[aria-current="step"]')?.scrollIntoView({ block: 'nearest' });
 }
 
 function drawBehaviour(): void {
-  const isFound = walk.steps === found.steps;
+  const isCounterexample = walk.steps === counterexample.steps;
   behaviourTitle.textContent =
-    isFound && found.steps.length > 0 ? 'The counterexample' : 'Your behaviour';
-  reset.hidden = isFound;
-  behaviour.replaceChildren(...behaviourView(scene(), choose));
-  drawChosen();
+    isCounterexample && counterexample.steps.length > 0 ? 'The counterexample' : 'Your behaviour';
+  reset.hidden = isCounterexample;
+  behaviour.replaceChildren(...behaviourView(viewState(), selectState));
+  drawSelection();
 }
 
-function drawChosen(): void {
-  const { chosen, steps } = walk;
+function drawSelection(): void {
+  const { selected, steps } = walk;
   for (const [i, card] of behaviour.querySelectorAll('.card').entries())
-    card.setAttribute('aria-current', i === chosen ? 'step' : 'false');
-  count.textContent = chosen < 0 ? '' : `state ${chosen + 1} of ${steps.length}`;
-  back.disabled = chosen < 0;
-  forward.disabled = following(walk) === chosen;
-  state.replaceChildren(...stateView(scene()));
+    card.setAttribute('aria-current', i === selected ? 'step' : 'false');
+  count.textContent = selected < 0 ? '' : `state ${selected + 1} of ${steps.length}`;
+  back.disabled = selected < 0;
+  forward.disabled = nextIndex(walk) === selected;
+  state.replaceChildren(...stateView(viewState()));
   const remove = (expression: string) => {
     watches.delete(expression);
     drawBehaviour();
   };
-  watched.replaceChildren(...watchesView(scene(), remove));
+  watched.replaceChildren(...watchesView(viewState(), remove));
 }
 
-async function findWays(): Promise<void> {
-  const level = walk.chosen + 1;
-  const waiting = make('p', 'soft', '…');
-  waysTitle.textContent = level === 0 ? 'Initial states' : `Possible steps from state ${level}`;
-  ways.replaceChildren(waiting);
-  const from = walk.steps[walk.chosen]?.values;
-  const reply = await checker.ask({ kind: 'ways', from, level, where }, () => waiting.isConnected);
+async function findSuccessors(): Promise<void> {
+  const level = walk.selected + 1;
+  const waiting = createElement('p', 'soft', '…');
+  successorsTitle.textContent =
+    level === 0 ? 'Initial states' : `Possible steps from state ${level}`;
+  successors.replaceChildren(waiting);
+  const from = walk.steps[walk.selected]?.values;
+  const reply = await checker.request(
+    { kind: 'successors', from, level, condition },
+    () => waiting.isConnected,
+  );
   if (reply === undefined) return;
-  ways.replaceChildren(
-    ...waysView(scene(), reply, { isFiltered: where !== '', take: (way) => go(taking(walk, way)) }),
+  successors.replaceChildren(
+    ...successorsView(viewState(), reply, {
+      isFiltered: condition !== '',
+      take: (successor) => showWalk(takeStep(walk, successor)),
+    }),
   );
 }
 
 async function evaluate(expression: string): Promise<void> {
   const { steps, loopsTo } = walk;
   watches.set(expression, undefined);
-  const reply = await checker.ask(
+  const reply = await checker.request(
     { kind: 'values', expression, states: steps.map(({ values }) => values), loopsTo },
     () => walk.steps === steps && watches.has(expression),
   );
@@ -96,7 +111,11 @@ async function evaluate(expression: string): Promise<void> {
 
 /** `enter` is called when Enter is pressed, and when the field is emptied. */
 function field(label: string, placeholder: string, enter: (text: string) => void): HTMLElement {
-  const input = Object.assign(make('input'), { type: 'search', placeholder, spellcheck: false });
+  const input = Object.assign(createElement('input'), {
+    type: 'search',
+    placeholder,
+    spellcheck: false,
+  });
   input.setAttribute('aria-label', label);
   input.addEventListener('input', () => input.value === '' && enter(''));
   input.addEventListener('keydown', ({ key }) => key === 'Enter' && enter(input.value.trim()));
@@ -104,17 +123,17 @@ function field(label: string, placeholder: string, enter: (text: string) => void
 }
 
 const conditionField = field('Condition', 'only to states in which … is true', (text) => {
-  where = text;
-  void findWays();
+  condition = text;
+  void findSuccessors();
 });
 
 const expressionField = field('Expression', 'any TLA+ expression, then Enter', (text) => {
   if (text === '') return;
-  // A mistake stays until it is corrected.
+  // An invalid expression is shown only until the next one is entered.
   for (const [expression, reply] of watches)
     if (reply?.kind === 'problem') watches.delete(expression);
   void evaluate(text);
-  drawChosen();
+  drawSelection();
 });
 
 function findingView(): Node[] {
@@ -122,71 +141,83 @@ function findingView(): Node[] {
   const parts = [
     ...(at
       ? [
-          make('p', 'rule', make('strong', '', 'What is violated'), ` · ${at.file}`),
+          createElement(
+            'p',
+            'rule',
+            createElement('strong', '', 'What is violated'),
+            ` · ${at.file}`,
+          ),
           sourceView(model, at),
         ]
       : []),
-    ...(details.length > 0 ? [make('pre', '', details.join('\n'))] : []),
+    ...(details.length > 0 ? [createElement('pre', '', details.join('\n'))] : []),
   ];
   const isBad = verdict === 'violated' || verdict === 'error';
   return parts.length === 0
     ? []
-    : [make('section', isBad ? 'finding failed' : 'finding', ...parts)];
+    : [createElement('section', isBad ? 'finding failed' : 'finding', ...parts)];
 }
 
 addEventListener('keydown', (event) => {
   if (event.target instanceof HTMLInputElement || event.altKey || event.ctrlKey || event.metaKey)
     return;
-  const places: Record<string, number> = {
-    ArrowLeft: walk.chosen - 1,
-    ArrowUp: walk.chosen - 1,
-    ArrowRight: following(walk),
-    ArrowDown: following(walk),
+  const targets: Record<string, number> = {
+    ArrowLeft: walk.selected - 1,
+    ArrowUp: walk.selected - 1,
+    ArrowRight: nextIndex(walk),
+    ArrowDown: nextIndex(walk),
     Home: 0,
     End: walk.steps.length - 1,
   };
-  const place = places[event.key];
-  if (place !== undefined) choose(place);
+  const target = targets[event.key];
+  if (target !== undefined) selectState(target);
   else if (event.key === '/') expressionField.focus();
   else return;
   event.preventDefault();
 });
 
-const MOODS = {
+const VERDICT_CLASSES = {
   holds: 'passed',
   violated: '',
   error: '',
   undecided: 'open',
   'not checked': 'open',
 };
-const key = (name: string) => make('kbd', '', name);
+const key = (name: string) => createElement('kbd', '', name);
 
 document.title = `${model.specification.name}: ${data.verdict}`;
 watched.setAttribute('aria-live', 'polite');
 document.body.append(
-  make(
+  createElement(
     'header',
-    MOODS[data.verdict],
-    make('h1', '', make('span', 'verdict', data.verdict), data.title),
-    make('span', 'where', [model.config.name, data.counts].filter(Boolean).join(' · ')),
+    VERDICT_CLASSES[data.verdict],
+    createElement('h1', '', createElement('span', 'verdict', data.verdict), data.title),
+    createElement('span', 'where', [model.config.name, data.counts].filter(Boolean).join(' · ')),
   ),
-  make(
+  createElement(
     'nav',
     'bar',
     back,
     forward,
-    link('Initial states', () => choose(-1)),
+    linkButton('Initial states', () => selectState(-1)),
     reset,
     count,
   ),
-  make('main', 'behaviour', behaviourTitle, behaviour),
-  make('section', 'ways', waysTitle, conditionField, ways),
-  make(
+  createElement('main', 'behaviour', behaviourTitle, behaviour),
+  createElement('section', 'successors', successorsTitle, conditionField, successors),
+  createElement(
     'aside',
     'panel',
     ...findingView(),
-    make('section', 'event', make('h2', '', 'Evaluate'), expressionField, watched, state),
-    make(
+    createElement(
+      'section',
+      'event',
+      createElement('h2', '', 'Evaluate'),
+      expressionField,
+      watched,
+      state,
+    ),
+    createElement(
       'div',
       'help',
       key('←'),
@@ -199,4 +230,4 @@ document.body.append(
   ),
 );
 drawBehaviour();
-go(found);
+showWalk(counterexample);

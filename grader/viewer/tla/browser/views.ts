@@ -1,17 +1,23 @@
-/** The parts of the page, each made of data: steps, ways to go on, a state, expressions, lines of source. */
+/**
+ * Renders the parts of the page: the behaviour, successors, a state, watched expressions and
+ * source.
+ */
 
 import { changesBetween } from '../../../tla/changes.ts';
 import { formatWhole } from '../../../tla/values/format.ts';
 import { revived } from '../../../tla/values/portable.ts';
-import { link, make } from '../../shared/browser/dom.ts';
-import type { Evaluated, Line, PageModel, PageStep } from '../data.ts';
+import { createElement, linkButton } from '../../shared/browser/dom.ts';
+import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
 import type { ReplyTo } from './checker.ts';
 import { isSameState, isTaken, type Walk } from './walk.ts';
 
-/** By expression, its values in all states of the walk; undefined until they are known. */
+/**
+ * The values of each watched expression in all states of the walk; undefined while they are
+ * computed.
+ */
 export type Watches = ReadonlyMap<string, ReplyTo<'values'> | undefined>;
 
-export interface Scene {
+export interface ViewState {
   readonly model: PageModel;
   readonly walk: Walk;
   readonly watches: Watches;
@@ -20,40 +26,45 @@ export interface Scene {
 const SOURCE_LINES_MAX = 30;
 
 const valuesOf = (step: PageStep) => step.values.map((value) => revived(value));
-const soft = (text: string) => make('p', 'soft', text);
-const problem = (text: string) => make('pre', 'problem', text);
+const soft = (text: string) => createElement('p', 'soft', text);
+const problem = (text: string) => createElement('pre', 'problem', text);
 const pair = (className: string, what: string, text: string) =>
-  make('span', `pair ${className}`, make('span', '', what), make('span', '', text));
+  createElement(
+    'span',
+    `pair ${className}`,
+    createElement('span', '', what),
+    createElement('span', '', text),
+  );
 
 function card(
   model: PageModel,
   step: PageStep,
-  around: { before: PageStep | undefined; tags: readonly string[] },
+  context: { before: PageStep | undefined; tags: readonly string[] },
 ): HTMLButtonElement {
   const { action, broken, bound } = step;
-  const { before, tags } = around;
-  const head = make(
+  const { before, tags } = context;
+  const head = createElement(
     'span',
     'head',
-    make('strong', '', action?.text ?? (before ? 'a step' : 'begins')),
+    createElement('strong', '', action?.text ?? (before ? 'a step' : 'begins')),
   );
-  if (broken !== undefined) head.append(make('span', 'tag bad', `violates ${broken}`));
-  if (bound !== undefined) head.append(make('span', 'tag', `outside ${bound}`));
-  head.append(...tags.map((tag) => make('span', 'tag', tag)));
+  if (broken !== undefined) head.append(createElement('span', 'tag bad', `violates ${broken}`));
+  if (bound !== undefined) head.append(createElement('span', 'tag', `outside ${bound}`));
+  head.append(...tags.map((tag) => createElement('span', 'tag', tag)));
   if (action !== undefined)
-    head.append(make('span', 'where', `${action.at.file}:${action.at.line}`));
+    head.append(createElement('span', 'where', `${action.at.file}:${action.at.line}`));
   const changes = changesBetween(model.variables, before && valuesOf(before), valuesOf(step));
   const lines = changes.map(({ what, text }) => pair('', what, text));
-  return make(
+  return createElement(
     'button',
     'card',
     head,
-    ...(lines.length > 0 ? lines : [make('span', 'soft', 'nothing changes')]),
+    ...(lines.length > 0 ? lines : [createElement('span', 'soft', 'nothing changes')]),
   );
 }
 
 export function behaviourView(
-  { model, walk, watches }: Scene,
+  { model, walk, watches }: ViewState,
   choose: (index: number) => void,
 ): Node[] {
   const { steps, loopsTo } = walk;
@@ -69,100 +80,110 @@ export function behaviourView(
         button.append(pair('watched', expression, value.text));
     }
     button.addEventListener('click', () => choose(i));
-    return make('li', loopsTo !== undefined && i >= loopsTo ? 'loop' : '', button);
+    return createElement('li', loopsTo !== undefined && i >= loopsTo ? 'loop' : '', button);
   });
-  const list = make('ol', '', ...items);
+  const list = createElement('ol', '', ...items);
   if (loopsTo === undefined) return [list];
   const end =
     loopsTo === steps.length - 1
       ? 'It stays there forever.'
       : `From there it goes back to ${loopsTo + 1}, forever.`;
-  return [list, make('p', 'forever', end)];
+  return [list, createElement('p', 'forever', end)];
 }
 
-export function waysView(
-  { model, walk }: Scene,
-  reply: ReplyTo<'ways'>,
-  how: { readonly isFiltered: boolean; readonly take: (way: PageStep) => void },
+export function successorsView(
+  { model, walk }: ViewState,
+  reply: ReplyTo<'successors'>,
+  options: { readonly isFiltered: boolean; readonly take: (successor: PageStep) => void },
 ): Node[] {
   if (reply.kind === 'problem') return [problem(reply.text)];
-  const { ways, errors, impossible, isCut } = reply;
+  const { successors, errors, impossible, isCut } = reply;
   const parts: Node[] = errors.map(problem);
-  for (const way of ways) {
-    const known = walk.steps.findIndex((step, i) => i < walk.chosen && isSameState(step, way));
+  for (const successor of successors) {
+    const earlierIndex = walk.steps.findIndex(
+      (step, i) => i < walk.selected && isSameState(step, successor),
+    );
     const tags = [
-      ...(isTaken(walk, way) ? ['taken'] : []),
-      ...(known < 0 ? [] : [`as in state ${known + 1}`]),
+      ...(isTaken(walk, successor) ? ['taken'] : []),
+      ...(earlierIndex < 0 ? [] : [`as in state ${earlierIndex + 1}`]),
     ];
-    const button = card(model, way, { before: walk.steps[walk.chosen], tags });
-    button.addEventListener('click', () => how.take(way));
+    const button = card(model, successor, { before: walk.steps[walk.selected], tags });
+    button.addEventListener('click', () => options.take(successor));
     parts.push(button);
   }
   if (parts.length === 0)
-    parts.push(soft(how.isFiltered ? 'None meets the condition.' : 'There is none.'));
-  if (isCut) parts.unshift(soft(`These are the first ${ways.length}. A condition finds others.`));
+    parts.push(soft(options.isFiltered ? 'None meets the condition.' : 'There is none.'));
+  if (isCut)
+    parts.unshift(soft(`These are the first ${successors.length}. A condition finds others.`));
   if (impossible.length > 0) parts.push(soft(`Not possible here: ${impossible.join(', ')}`));
   return parts;
 }
 
-export function stateView({ model, walk }: Scene): Node[] {
-  const [before, step] = [walk.steps[walk.chosen - 1], walk.steps[walk.chosen]];
+export function stateView({ model, walk }: ViewState): Node[] {
+  const [before, step] = [walk.steps[walk.selected - 1], walk.steps[walk.selected]];
   if (step === undefined) return [];
   const old = valuesOf(before ?? step).map(formatWhole);
   const rows = valuesOf(step)
     .map(formatWhole)
     .map((text, i) =>
-      make(
+      createElement(
         'tr',
         text === old[i] ? '' : 'fresh',
-        make('td', '', model.variables[i] ?? ''),
-        make('td', '', text),
+        createElement('td', '', model.variables[i] ?? ''),
+        createElement('td', '', text),
       ),
     );
   const { action } = step;
   return [
-    make('h2', '', `State ${walk.chosen + 1}`),
-    make('table', '', ...rows),
-    ...(action ? [make('h2', '', `Reached by ${action.text}`), sourceView(model, action.at)] : []),
+    createElement('h2', '', `State ${walk.selected + 1}`),
+    createElement('table', '', ...rows),
+    ...(action
+      ? [createElement('h2', '', `Reached by ${action.text}`), sourceView(model, action.at)]
+      : []),
   ];
 }
 
-function valueIn(reply: ReplyTo<'values'> | undefined, index: number): Evaluated | undefined {
+function valueIn(reply: ReplyTo<'values'> | undefined, index: number): Evaluation | undefined {
   return reply?.kind === 'values' ? reply.values[index] : reply;
 }
 
 export function watchesView(
-  { walk, watches }: Scene,
+  { walk, watches }: ViewState,
   remove: (expression: string) => void,
 ): Node[] {
   return [...watches].reverse().map(([expression, reply]) => {
-    const value = valueIn(reply, walk.chosen);
-    const head = make(
+    const value = valueIn(reply, walk.selected);
+    const head = createElement(
       'div',
       'head',
-      make('code', '', expression),
-      link('remove', () => remove(expression)),
+      createElement('code', '', expression),
+      linkButton('remove', () => remove(expression)),
     );
     const waiting = reply === undefined ? '…' : 'Choose a state.';
-    return make('div', 'watch', head, value ? make('pre', value.kind, value.text) : soft(waiting));
+    return createElement(
+      'div',
+      'watch',
+      head,
+      value ? createElement('pre', value.kind, value.text) : soft(waiting),
+    );
   });
 }
 
-/** A line, and those below it that are indented further. */
+/** Shows a source line, and the following lines that are indented further. */
 export function sourceView(
   { specification, config, modules }: PageModel,
-  { file, line }: Line,
+  { file, line }: SourceLine,
 ): Node {
   const source = [specification, config, ...modules].find(({ name }) => name === file);
   const [first = '', ...rest] = source?.text.split(/\r?\n/).slice(line - 1) ?? [];
   const end = rest.findIndex((text) => /\S/.test(text) && text.search(/\S/) <= first.search(/\S/));
   const lines = [first, ...(end < 0 ? rest : rest.slice(0, end))].join('\n').trimEnd().split('\n');
-  const shown = lines
+  const visible = lines
     .slice(0, SOURCE_LINES_MAX)
     .map((text, i) => `${`${line + i}`.padStart(3)}  ${text}`);
-  return make(
+  return createElement(
     'pre',
     'source',
-    [...shown, ...(lines.length > shown.length ? ['  …'] : [])].join('\n'),
+    [...visible, ...(lines.length > visible.length ? ['  …'] : [])].join('\n'),
   );
 }

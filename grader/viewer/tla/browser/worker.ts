@@ -1,27 +1,33 @@
-/** The checker within the page. It has a thread of its own, as an expression can take forever. */
+/**
+ * The model checker inside the page. It runs in a web worker, because an expression can take
+ * forever.
+ */
 import { asProblem, explainError, fail } from '../../../tla/errors.ts';
 import { Explorer } from '../../../tla/explorer.ts';
 import { formatWhole } from '../../../tla/values/format.ts';
 import { type Portable, revived } from '../../../tla/values/portable.ts';
 import {
-  type Evaluated,
+  type CheckerProblem,
+  type CheckerRequest,
+  type CheckerResponse,
+  type Evaluation,
   type PageModel,
-  type Problem,
   pageStep,
-  type Question,
-  type Reply,
 } from '../data.ts';
 
 let loaded: Explorer | undefined;
 
-addEventListener('message', ({ data }: MessageEvent<{ model: PageModel; question: Question }>) => {
-  postMessage(
-    orProblem(() => {
-      loaded ??= load(data.model);
-      return replyTo(data.question, loaded);
-    }),
-  );
-});
+addEventListener(
+  'message',
+  ({ data }: MessageEvent<{ model: PageModel; request: CheckerRequest }>) => {
+    postMessage(
+      catchProblem(() => {
+        loaded ??= load(data.model);
+        return replyTo(data.request, loaded);
+      }),
+    );
+  },
+);
 
 function load({ specification, config, modules, variables, seed }: PageModel): Explorer {
   const read = (module: string) => modules.find(({ name }) => name === `${module}.tla`);
@@ -33,33 +39,36 @@ function load({ specification, config, modules, variables, seed }: PageModel): E
 
 const stateOf = (values: readonly Portable[]) => values.map((value) => revived(value));
 
-function replyTo(question: Question, explorer: Explorer): Reply {
-  if (question.kind === 'ways') {
-    const { from, level, where } = question;
-    const found = explorer.waysFrom(from && { values: stateOf(from), level }, where || undefined);
+function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
+  if (request.kind === 'successors') {
+    const { from, level, condition } = request;
+    const found = explorer.waysFrom(
+      from && { values: stateOf(from), level },
+      condition || undefined,
+    );
     return {
       ...found,
-      kind: 'ways',
-      ways: found.ways.map((way) => ({
-        ...pageStep(way),
-        broken: way.broken?.name,
-        bound: way.bound,
+      kind: 'successors',
+      successors: found.ways.map((successor) => ({
+        ...pageStep(successor),
+        broken: successor.broken?.name,
+        bound: successor.bound,
       })),
       errors: found.errors.map((error) => explainError(error).join('\n')),
     };
   }
-  const evaluate = explorer.expression(question.expression);
-  const states = question.states.map(stateOf);
+  const evaluate = explorer.expression(request.expression);
+  const states = request.states.map(stateOf);
   const values = states.map((state, i) =>
-    orProblem((): Evaluated => {
-      const next = states[i + 1] ?? states[question.loopsTo ?? -1];
+    catchProblem((): Evaluation => {
+      const next = states[i + 1] ?? states[request.loopsTo ?? -1];
       return { kind: 'value', text: formatWhole(evaluate({ values: state, level: i + 1 }, next)) };
     }),
   );
   return { kind: 'values', values };
 }
 
-function orProblem<Result>(attempt: () => Result): Result | Problem {
+function catchProblem<Result>(attempt: () => Result): Result | CheckerProblem {
   try {
     return attempt();
   } catch (error) {

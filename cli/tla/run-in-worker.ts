@@ -5,7 +5,7 @@ import { runInThread } from '../../grader/os/worker-thread.ts';
 import { STACK_MB } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { cutOff, type Ending, type Job } from './job.ts';
+import { type JobOutput, limitOutput, type TlaJob } from './job.ts';
 import type { CheckerEvent, CheckerReply } from './thread.ts';
 
 /**
@@ -14,9 +14,9 @@ import type { CheckerEvent, CheckerReply } from './thread.ts';
  */
 const GRACE_SECONDS = 3;
 
-export async function runApart(ui: Ui, job: Job): Promise<Ending> {
+export async function runInWorker(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const { timeout: timeoutSeconds, json } = job.options;
-  const outcome = await runInThread<Job, CheckerReply, CheckerEvent>(
+  const outcome = await runInThread<TlaJob, CheckerReply, CheckerEvent>(
     {
       file: join(ROOT, 'dist', 'cli', 'tla', 'thread.js'),
       heapMb: job.memoryMb,
@@ -26,7 +26,8 @@ export async function runApart(ui: Ui, job: Job): Promise<Ending> {
     job,
     ({ kind, text }) => (kind === 'print' && !json ? ui.out(text) : ui.err(text)),
   );
-  if (outcome.type === 'limit') return cutOff(job, outcome.limit === 'memory' ? 'memory' : 'time');
+  if (outcome.type === 'limit')
+    return limitOutput(job, outcome.limit === 'memory' ? 'memory' : 'time');
   if ('usageError' in outcome.result) throw new UsageError(outcome.result.usageError);
   return outcome.result;
 }

@@ -1,12 +1,13 @@
 /**
- * The course as students get it: the command, the grader and the labs that were chosen, without
- * solutions, planted bugs, hidden parts and the grader's own tests. It works on its own.
+ * The self-contained copy of the course that students get: the command, the grader and the chosen
+ * labs. It has no mutants, alternatives, hidden parts or tests of the grader, and only the
+ * reference solutions that were asked for.
  */
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { homeOf, labFolder, ROOT, solutionFolder, testsTheGrader } from '../os/paths.ts';
+import { baseFolderOf, labFolder, ROOT, solutionFolder, testsTheGrader } from '../os/paths.ts';
 
-export interface StudentsOptions {
+export interface ExportOptions {
   /** Labs to hand out. */
   readonly labs: readonly string[];
   /** Labs whose solution is included, so that `--with-reference` works: those of an earlier term, say. */
@@ -14,21 +15,21 @@ export interface StudentsOptions {
 }
 
 /** Path below the new folder → contents. */
-export function studentFiles({ labs, references }: StudentsOptions): ReadonlyMap<string, Buffer> {
+export function studentFiles({ labs, references }: ExportOptions): ReadonlyMap<string, Buffer> {
   const files = new Map<string, Buffer>();
   const put = (name: string, text: string) => files.set(name, Buffer.from(text));
   const copy = (name: string, from = ROOT) => {
     for (const file of filesBelow(from, name)) files.set(file, readFileSync(join(from, file)));
   };
-  for (const name of WHOLE) copy(name);
-  // Where npm has installed the course, the lock is with what was compiled: npm publishes no other.
-  if (!files.has(LOCK)) files.set(LOCK, read(join('dist', LOCK)));
+  for (const name of ALWAYS_COPIED) copy(name);
+  // npm does not publish a top-level lockfile, so an installed package has a copy in `dist/`.
+  if (!files.has(LOCKFILE)) files.set(LOCKFILE, read(join('dist', LOCKFILE)));
   for (const slug of labs) {
     for (const base of ['labs', 'outages']) {
-      copy(join(base, slug), homeOf(slug));
-      // Parts of a lab that students do not see are in a file of their own.
+      copy(join(base, slug), baseFolderOf(slug));
+      // Hidden parts live in `hidden.ts` and `hidden/`. Students get an empty list instead.
       const hidden = join(base, slug, 'hidden.ts');
-      if (files.has(hidden)) put(hidden, HIDDEN);
+      if (files.has(hidden)) put(hidden, EMPTY_HIDDEN_PARTS);
       for (const file of files.keys()) {
         if (file.startsWith(join(base, slug, 'hidden/'))) files.delete(file);
       }
@@ -36,19 +37,20 @@ export function studentFiles({ labs, references }: StudentsOptions): ReadonlyMap
   }
   for (const slug of references) {
     const folder = solutionFolder(slug);
-    for (const file of filesBelow(homeOf(slug), join('solutions', slug))) {
-      if (!testsTheGrader(relative(folder, join(homeOf(slug), file)))) copy(file, homeOf(slug));
+    for (const file of filesBelow(baseFolderOf(slug), join('solutions', slug))) {
+      if (!testsTheGrader(relative(folder, join(baseFolderOf(slug), file))))
+        copy(file, baseFolderOf(slug));
     }
   }
-  put('package.json', packageOf(JSON.parse(textOf('package.json'))));
+  put('package.json', packageJsonOf(JSON.parse(textOf('package.json'))));
   put('README.md', readme(labs));
   put('.gitignore', 'node_modules/\ndist/\n.lab/\n*.log\n');
   put('.github/workflows/grade.yml', read('docs/templates/github-grade.yml').toString());
   return files;
 }
 
-const LOCK = 'package-lock.json';
-const WHOLE = [
+const LOCKFILE = 'package-lock.json';
+const ALWAYS_COPIED = [
   'bin',
   'cli',
   'grader',
@@ -58,13 +60,13 @@ const WHOLE = [
   'scripts/build.mjs',
   'tsconfig.json',
   'vitest.config.ts',
-  LOCK,
+  LOCKFILE,
   'LICENSE',
 ];
-const LEFT = /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/testing\//;
-const KEPT_TESTS = /^labs\/[^/]+\/[^/]+\.test\.ts$/;
+const EXCLUDED = /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/testing\//;
+const EDITOR_TESTS = /^labs\/[^/]+\/[^/]+\.test\.ts$/;
 
-const HIDDEN = `/** Parts that a course keeps to itself; none here. */
+const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
 import type { Part } from 'faultlab';
 
 const parts: readonly Part[] = [];
@@ -74,7 +76,7 @@ export default parts;
 const read = (name: string) => readFileSync(join(ROOT, name));
 const textOf = (name: string) => read(name).toString();
 
-/** Paths below `from` of this file, or of what is in this folder. */
+/** The file `name`, or all files in that folder, as paths relative to `from`. */
 function filesBelow(from: string, name: string): string[] {
   let entries: Dirent[];
   try {
@@ -88,12 +90,12 @@ function filesBelow(from: string, name: string): string[] {
   return entries
     .filter((entry) => !entry.name.startsWith('.') && entry.name !== 'node_modules')
     .flatMap((entry) => filesBelow(from, `${name}/${entry.name}`))
-    .filter((file) => KEPT_TESTS.test(file) || !LEFT.test(file));
+    .filter((file) => EDITOR_TESTS.test(file) || !EXCLUDED.test(file));
 }
 
-function packageOf(own: Record<string, unknown>): string {
+function packageJsonOf(manifest: Record<string, unknown>): string {
   const scripts = { prepare: 'node scripts/build.mjs', test: 'vitest run labs' };
-  return `${JSON.stringify({ ...own, scripts }, null, 2)}\n`;
+  return `${JSON.stringify({ ...manifest, scripts }, null, 2)}\n`;
 }
 
 const readme = (labs: readonly string[]) => `# Distributed systems, learned by building
@@ -108,5 +110,5 @@ npx lab hint                 # when you are stuck
 
 Your work is what is in \`work/\`: commit it. Everything else is replaced when it is graded.
 
-${labs.map((slug) => `- [${slug}](${relative(homeOf(slug), labFolder(slug))}/README.md)`).join('\n')}
+${labs.map((slug) => `- [${slug}](${relative(baseFolderOf(slug), labFolder(slug))}/README.md)`).join('\n')}
 `;

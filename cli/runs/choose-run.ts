@@ -1,11 +1,14 @@
-/** Which run a user means: of their work or of our solution, with which seed, as drawn or shrunk. */
+/**
+ * Resolves command-line arguments to one run: the student's code, the reference or a mutant; the
+ * seed; and the full or shrunk plan.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import { type Replay, type ReplayOptions, replay } from '../../grader/grading/replay.ts';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
-import { findScenario as runnable, type SimulatedLab } from '../../grader/lab/lab.ts';
+import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { shrunkWords } from '../../grader/report/terminal.ts';
@@ -23,9 +26,9 @@ import {
 } from '../workspace/select.ts';
 import { readState } from '../workspace/state.ts';
 import { findWorkspace, startedFolder } from '../workspace/workspace.ts';
-import { keptSchedule, planFor, type Schedule } from './schedules.ts';
+import { planFor, type Schedule, savedSchedule } from './schedules.ts';
 
-/** Which run to show. */
+/** The options that select a run. */
 export const RUN_OPTIONS = {
   seed: {
     type: 'count',
@@ -43,7 +46,7 @@ export const RUN_OPTIONS = {
 
 export interface RunChoice extends ValuesOf<typeof RUN_OPTIONS> {
   readonly shrunk?: boolean;
-  /** Exactly this schedule. */
+  /** Replays this saved schedule. */
   readonly schedule?: Schedule;
 }
 
@@ -53,29 +56,29 @@ export interface ChosenRun {
   readonly lab: SimulatedLab;
   readonly scenario: Scenario;
   readonly options: RunOptions;
-  /** The plan to run instead of the drawn one, and what it leaves out, in words. */
-  readonly shrunk?: { readonly plan: readonly Step[]; readonly words: string };
-  /** The command that shows it again. */
+  /** The plan to run instead of the generated one, and a description of what it leaves out. */
+  readonly shrunk?: { readonly plan: readonly Step[]; readonly description: string };
+  /** The command that replays this run. */
   readonly command: string;
 }
 
 /** @throws {UsageError} for a lab, scenario or mutant that does not exist */
 export async function chooseRun(slug: string, id: string, choice: RunChoice): Promise<ChosenRun> {
   const entry = findLab(slug);
-  const any = await entry.load();
-  const { id: known } = requireScenario(any, id);
-  const lab = requireSimulation(any, () => notAgain(any, known, choice.seed));
-  const scenario = runnable(lab, known) as Scenario;
-  const planted = choice.mutant === undefined ? undefined : await mutantOf(entry, choice.mutant);
-  const isOurs = planted !== undefined || choice.solution === true;
+  const anyLab = await entry.load();
+  const { id: scenarioId } = requireScenario(anyLab, id);
+  const lab = requireSimulation(anyLab, () => notReplayableError(anyLab, scenarioId, choice.seed));
+  const scenario = findSimulatedScenario(lab, scenarioId) as Scenario;
+  const mutant = choice.mutant === undefined ? undefined : await mutantOf(entry, choice.mutant);
+  const isReference = mutant !== undefined || choice.solution === true;
   const root = findWorkspace();
   const options: RunOptions = {
     lab: slug,
-    submission: isOurs ? requireSolution(slug) : startedFolder(root, lab),
-    uses: isOurs ? referencesOf(lab) : rememberedReferences(root, lab),
+    submission: isReference ? requireSolution(slug) : startedFolder(root, lab),
+    uses: isReference ? referencesOf(lab) : rememberedReferences(root, lab),
     scenario: scenario.id,
     seed: choice.schedule?.seed ?? choice.seed ?? lastSeed(root, slug, scenario.id),
-    ...(planted === undefined ? {} : { edits: planted.edit }),
+    ...(mutant === undefined ? {} : { edits: mutant.edit }),
   };
   const flags = [
     ...(choice.shrunk ? ['--shrunk'] : []),
@@ -83,12 +86,15 @@ export async function chooseRun(slug: string, id: string, choice: RunChoice): Pr
     ...(choice.mutant === undefined ? [] : ['--mutant', choice.mutant]),
   ];
   const command = ['replay', slug, scenario.id, '--seed', options.seed, ...flags].join(' ');
-  const kept =
+  const saved =
     choice.schedule ??
-    (choice.shrunk && !isOurs ? keptSchedule(root, slug, scenario.id) : undefined);
+    (choice.shrunk && !isReference ? savedSchedule(root, slug, scenario.id) : undefined);
   const shrunk =
-    kept?.seed === options.seed
-      ? { plan: planFor(kept, lab), words: `the schedule that broke this rule: ${kept.rule}` }
+    saved?.seed === options.seed
+      ? {
+          plan: planFor(saved, lab),
+          description: `the schedule that broke this rule: ${saved.rule}`,
+        }
       : choice.shrunk
         ? await shrink(options)
         : undefined;
@@ -100,12 +106,16 @@ export function replayChosen({ options, shrunk }: ChosenRun): Promise<Replay> {
   return replay({ ...options, ...(shrunk ? { plan: shrunk.plan } : {}) });
 }
 
-/** Time and servers are real: what happened once does not happen again, event by event. */
-function notAgain({ slug }: Pick<SimulatedLab, 'slug'>, scenario: string, seed = 1): UsageError {
+/** Runs on real servers are not deterministic, so they cannot be replayed. */
+function notReplayableError(
+  { slug }: Pick<SimulatedLab, 'slug'>,
+  scenario: string,
+  seed = 1,
+): UsageError {
   const record = join('.lab', 'servers', `${slug}-${scenario}-${seed}`);
-  const kept = existsSync(record) ? `; its record is in ${record}` : '';
+  const saved = existsSync(record) ? `; its record is in ${record}` : '';
   return new UsageError({
-    what: `${slug} runs on real servers, and a run on them cannot be replayed${kept}`,
+    what: `${slug} runs on real servers, and a run on them cannot be replayed${saved}`,
     todo: `lab up ${slug} ${scenario} --seed ${seed}   boots the same broken cluster, to work on by hand`,
   });
 }
@@ -124,10 +134,12 @@ async function mutantOf(entry: CatalogEntry, name: string): Promise<Mutant> {
   throw new UsageError({ what, value: name, allowed, todo: 'give one of these names' });
 }
 
-/** For a run whose schedule was not kept: shrinking is as deterministic as everything else. */
+/**
+ * Shrinks a run that has no saved schedule. Shrinking is deterministic, so the result is the same.
+ */
 async function shrink({ scenario, seed, ...rest }: RunOptions): Promise<ChosenRun['shrunk']> {
   const report = await grade({ ...rest, only: [scenario], seeds: { list: [seed] }, jobs: 1 });
   const shrunk = report.parts.flatMap((p) => p.scenarios)[0]?.shrunk;
   if (shrunk === undefined || !isShorter(shrunk)) return undefined;
-  return { plan: shrunk.plan, words: shrunkWords(shrunk) };
+  return { plan: shrunk.plan, description: shrunkWords(shrunk) };
 }

@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { course } from '../lab/catalog.ts';
 import { solutionFolder } from '../os/paths.ts';
+import { studentFiles } from './export.ts';
 import { gradescopeFiles } from './gradescope.ts';
-import { studentFiles } from './students.ts';
 
 test('students get all that their labs import, and the hints on rules that labs share', () => {
   const files = studentFiles({ labs: ['raft', 'kv-raft', 'aws-dynamodb-2015'], references: [] });

@@ -1,4 +1,6 @@
-/** The answers of a student, in `explain.json` beside their code, and how questions are printed. */
+/**
+ * Reads and writes a student's answers (`explain.json` beside their code), and formats questions.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readText, writeWhole } from '../../grader/os/files.ts';
@@ -13,27 +15,27 @@ import { type Question, whyNoAnswer } from '../../grader/questions/question.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { keepDamaged, tellDamage } from '../workspace/damage.ts';
-import { parseKept } from '../workspace/kept.ts';
-import { underLock } from '../workspace/lock.ts';
+import { backUpDamagedFile, warnOfDamage } from '../workspace/damage.ts';
+import { parseLenient } from '../workspace/kept.ts';
+import { withFileLock } from '../workspace/lock.ts';
 import { shown } from '../workspace/workspace.ts';
 
 export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 
-/** @throws {UsageError} when it is not a file of answers to this lab; it is left as it is */
+/** @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged */
 export function readAnswers(folder: string, lab: string): Answers {
   const { answers, damage } = openAnswers(folder, lab);
   const todo = 'correct it, or answer again: a copy is kept beside it before it is written';
-  tellDamage(answersFile(folder), damage, { todo });
+  warnOfDamage(answersFile(folder), damage, { todo });
   return answers;
 }
 
-/** Adds one try to what the file holds by now, and returns all. */
+/** Appends one try to the file under its lock, and returns all answers. */
 export function saveTry(folder: string, lab: string, question: Question, answer: string): Answers {
   const file = answersFile(folder);
-  return underLock(file, () => {
+  return withFileLock(file, () => {
     const { answers, damage } = openAnswers(folder, lab);
-    if (damage.length > 0) keepDamaged(file);
+    if (damage.length > 0) backUpDamagedFile(file);
     const after = withTry(answers, question, answer);
     writeWhole(file, `${JSON.stringify(after, null, 2)}\n`);
     return after;
@@ -45,48 +47,49 @@ interface OpenedAnswers {
   readonly damage: readonly string[];
 }
 
-/** The answers that are whole: what is wrong with one costs only that one. */
+/** Reads the valid answers. A damaged answer does not affect the others. */
 function openAnswers(folder: string, lab: string): OpenedAnswers {
   const file = answersFile(folder);
-  const none: Answers = { version: 1, lab, answers: {} };
-  if (!existsSync(file)) return { answers: none, damage: [] };
+  const empty: Answers = { version: 1, lab, answers: {} };
+  if (!existsSync(file)) return { answers: empty, damage: [] };
   const text = readText(file);
   const read = parseAnswers(text, lab);
   if ('answers' in read) return { answers: read.answers, damage: [] };
-  const { value, damage } = parseKept(text);
-  const { answers: given, ...rest } = { ...none, ...(value as Partial<Answers> | undefined) };
-  const only = (answers: unknown) => parseAnswers(JSON.stringify({ ...rest, answers }), lab);
-  const frame = only({});
-  if ('wrong' in frame) {
+  const { value, damage } = parseLenient(text);
+  const { answers: stored, ...rest } = { ...empty, ...(value as Partial<Answers> | undefined) };
+  const parseWith = (answers: unknown) => parseAnswers(JSON.stringify({ ...rest, answers }), lab);
+  const envelope = parseWith({});
+  if ('wrong' in envelope) {
     const todo = 'fix it, or move it away (the answers in it then no longer count)';
-    throw new UsageError({ what: `${shown(file)} ${frame.wrong}`, todo });
+    throw new UsageError({ what: `${shown(file)} ${envelope.wrong}`, todo });
   }
   const answers: Record<string, GivenAnswer> = {};
-  if (typeof given !== 'object') damage.push(`it ${read.wrong}`);
-  for (const [id, value] of Object.entries(typeof given === 'object' ? given : {})) {
-    const one = only({ [id]: value });
-    if ('answers' in one) answers[id] = value;
-    else damage.push(`it ${one.wrong}`);
+  if (typeof stored !== 'object') damage.push(`it ${read.wrong}`);
+  for (const [id, value] of Object.entries(typeof stored === 'object' ? stored : {})) {
+    const parsed = parseWith({ [id]: value });
+    if ('answers' in parsed) answers[id] = value;
+    else damage.push(`it ${parsed.wrong}`);
   }
-  return { answers: { ...frame.answers, answers }, damage };
+  return { answers: { ...envelope.answers, answers }, damage };
 }
 
-/** `q3`: the place of a question in the list; its id survives an edit, its place may not. */
-export const shortName = (index: number) => `q${index + 1}`;
+/** The label of a question, such as `q3`. Unlike its id, it may change when the code is edited. */
+export const questionLabel = (index: number) => `q${index + 1}`;
 
-/** From `q1=b` to question and answer. @throws {UsageError} when there is no such question, or answer */
+/** Parses `q1=b`. @throws {UsageError} for an unknown question or an invalid answer */
 export function parseAnswer(
   text: string,
   questions: readonly Question[],
 ): { question: Question; answer: string } {
   const [, name = '', answer = ''] = /^\s*([^=]*?)\s*=\s*(.*?)\s*$/s.exec(text) ?? [];
-  const allowed = questions.map((_, i) => shortName(i));
+  const allowed = questions.map((_, i) => questionLabel(i));
   const todo = 'answer like this: --answer q1=b q2=41';
   if (name === '') {
     throw new UsageError({ what: `${JSON.stringify(text)} names no question`, allowed, todo });
   }
   const question = questions.find(
-    ({ id }, i) => shortName(i) === name.toLowerCase() || id.toLowerCase() === name.toLowerCase(),
+    ({ id }, i) =>
+      questionLabel(i) === name.toLowerCase() || id.toLowerCase() === name.toLowerCase(),
   );
   if (question === undefined) {
     const what = `there is no question ${JSON.stringify(name)}`;
@@ -98,7 +101,10 @@ export function parseAnswer(
   throw new UsageError({ what, todo: `read the question again: lab explain --list` });
 }
 
-/** `{"q1": "b"}`, or lines with `q1=b`; `#` begins a comment. @throws {UsageError} when unreadable */
+/**
+ * Reads `{"q1": "b"}`, or lines such as `q1=b`, where `#` begins a comment.
+ * @throws {UsageError} if the file cannot be read
+ */
 export function readAnswerFile(file: string): string[] {
   let text: string;
   try {
@@ -121,7 +127,7 @@ export function readAnswerFile(file: string): string[] {
 const INDENT = 5;
 const WIDTH = 80;
 
-/** The question and what can be answered. */
+/** Formats a question with its options or the expected form of the answer. */
 export function questionLines(name: string, { text, options, form }: Question, ui: Ui): string[] {
   const { bold, dim } = ui.style.colours;
   const [first = '', ...rest] = wrap(text, WIDTH - INDENT);
@@ -150,4 +156,4 @@ export function labelled(label: string, text: string, ui: Ui): string[] {
   ];
 }
 
-export const tries = (count: number) => (count === 1 ? 'at the first try' : `${count} tries`);
+export const formatTries = (count: number) => (count === 1 ? 'at the first try' : `${count} tries`);

@@ -1,16 +1,19 @@
-/** Options that would do nothing where they stand. Whoever asks for a checkpoint must not learn later that there is none. */
+/**
+ * Rejects options that would have no effect in the chosen mode. A user who asks for a checkpoint
+ * must not find out later that none was written.
+ */
 import { WORKERS_MAX } from '../../grader/tla/workers/limits.ts';
 import { UsageError } from '../terminal/errors.ts';
-import type { Job } from './job.ts';
+import type { TlaJob } from './job.ts';
 
-type Name = keyof Job['options'];
+type OptionName = keyof TlaJob['options'];
 
 const ENGINES = ['builtin', 'tlc'];
-const OF_SEARCH: readonly Name[] = ['checkpoint', 'coverage'];
-const OF_BUILTIN: readonly Name[] = [...OF_SEARCH, 'simulate', 'maxStates'];
+const SEARCH_OPTIONS: readonly OptionName[] = ['checkpoint', 'coverage'];
+const BUILTIN_OPTIONS: readonly OptionName[] = [...SEARCH_OPTIONS, 'simulate', 'maxStates'];
 
-/** @throws {UsageError} for the first */
-export function refuseMisfits(job: Job): void {
+/** @throws {UsageError} for the first invalid option */
+export function validateOptions(job: TlaJob): void {
   const { engine = 'builtin', page, workers = 1 } = job.options;
   if (!ENGINES.includes(engine)) {
     const what = `there is no engine ${JSON.stringify(engine)}`;
@@ -27,25 +30,25 @@ export function refuseMisfits(job: Job): void {
       todo: 'give no more than this machine has cores',
     });
   const { mode, refused } = modeOf(job);
-  const misfit = refused.find((name) => job.options[name]);
-  if (misfit === undefined) return;
-  const option = `--${misfit.replace(/[A-Z]/, '-$&').toLowerCase()}`;
+  const unsupported = refused.find((name) => job.options[name]);
+  if (unsupported === undefined) return;
+  const option = `--${unsupported.replace(/[A-Z]/, '-$&').toLowerCase()}`;
   throw new UsageError({ what: `${option} does not go with ${mode}`, todo: `leave out ${option}` });
 }
 
-function modeOf({ task, options }: Job): {
+function modeOf({ task, options }: TlaJob): {
   readonly mode: string;
-  readonly refused: readonly Name[];
+  readonly refused: readonly OptionName[];
 } {
   if (task === 'explore')
     return {
       mode: 'lab tla explore',
-      refused: [...OF_BUILTIN, 'engine', 'workers', 'tlcOutput', 'json'],
+      refused: [...BUILTIN_OPTIONS, 'engine', 'workers', 'tlcOutput', 'json'],
     };
   if (options.tlcOutput !== undefined)
-    return { mode: '--tlc-output', refused: [...OF_BUILTIN, 'workers'] };
-  if (options.engine === 'tlc') return { mode: '--engine tlc', refused: OF_BUILTIN };
+    return { mode: '--tlc-output', refused: [...BUILTIN_OPTIONS, 'workers'] };
+  if (options.engine === 'tlc') return { mode: '--engine tlc', refused: BUILTIN_OPTIONS };
   if (options.simulate !== undefined)
-    return { mode: '--simulate', refused: [...OF_SEARCH, 'workers'] };
+    return { mode: '--simulate', refused: [...SEARCH_OPTIONS, 'workers'] };
   return { mode: 'the built-in engine', refused: [] };
 }

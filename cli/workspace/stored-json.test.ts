@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { open, type StoredFormat } from './kept.ts';
+import { parseStored, type StoredFormat } from './kept.ts';
 
 const format: StoredFormat<unknown> = {
   schema: z.looseObject({
@@ -17,24 +17,24 @@ const format: StoredFormat<unknown> = {
 const labs = { a: { points: 1, seed: 2 }, b: { points: 3 } };
 const stored = { version: 2, name: 'x', labs, more: [1] };
 
-it('what is whole is opened as it is, with members that this version does not know', () => {
-  expect(open(JSON.stringify(stored), format)).toEqual({ value: stored, damage: [] });
+it('a valid file is parsed unchanged, unknown fields included', () => {
+  expect(parseStored(JSON.stringify(stored), format)).toEqual({ value: stored, damage: [] });
 });
 
-it('a comma too many is no damage', () => {
+it('a trailing comma is accepted', () => {
   const text = JSON.stringify(stored).replace(/}$/, ',}');
-  expect(open(text, format)).toEqual({ value: stored, damage: [] });
+  expect(parseStored(text, format)).toEqual({ value: stored, damage: [] });
 });
 
-it('what an earlier version stored is brought up to date', () => {
+it('a file of an earlier version is migrated', () => {
   const { labs: courses, ...rest } = stored;
   const old = JSON.stringify({ ...rest, version: 1, courses });
-  expect(open(old, format)).toEqual({ value: stored, damage: [] });
+  expect(parseStored(old, format)).toEqual({ value: stored, damage: [] });
 });
 
-it('what a later version stored is not opened', () => {
+it('a file of a later version is rejected', () => {
   const tooNew = 'has version 3; this lab reads version 2';
-  expect(open('{"version":3,"labs":[]}', format)).toEqual({ tooNew });
+  expect(parseStored('{"version":3,"labs":[]}', format)).toEqual({ tooNew });
 });
 
 it.each<[string, (text: string) => string, object, string[]]>([
@@ -45,7 +45,7 @@ it.each<[string, (text: string) => string, object, string[]]>([
     ['labs.a.seed is "two"; allowed: a whole number'],
   ],
   [
-    'a value that its surroundings need',
+    'a required value',
     (text) => text.replace('"points":1', '"points":null'),
     { ...stored, labs: { b: labs.b } },
     ['labs.a.points is null; allowed: a whole number'],
@@ -69,13 +69,13 @@ it.each<[string, (text: string) => string, object, string[]]>([
     ['line 1, column 56: value expected'],
   ],
   [
-    'the end, in the middle of a text',
+    'the end, in the middle of a string',
     () => '{"version":2,"labs":{},"name":"xy',
     { version: 2, labs: {} },
     ['line 1, column 31: unexpected end of string', 'line 1, column 32: close brace expected'],
   ],
-])('damage to %s costs only that', (_, damaged, value, damage) => {
-  expect(open(damaged(JSON.stringify(stored)), format)).toEqual({ value, damage });
+])('damage to %s loses nothing else', (_, damaged, value, damage) => {
+  expect(parseStored(damaged(JSON.stringify(stored)), format)).toEqual({ value, damage });
 });
 
 it.each([
@@ -83,8 +83,8 @@ it.each([
   ['\0\0\0', 'line 1, column 1: invalid symbol'],
   ['[]', 'it is []'],
   ['{"version":2}', 'labs is missing; allowed: labs by name'],
-])('of %j nothing is whole', (text, words) => {
-  const opened = open(text, format);
+])('nothing can be salvaged from %j', (text, message) => {
+  const opened = parseStored(text, format);
   expect(opened).not.toHaveProperty('value');
-  expect('damage' in opened && opened.damage[0]).toBe(words);
+  expect('damage' in opened && opened.damage[0]).toBe(message);
 });

@@ -1,4 +1,6 @@
-/** An answer becomes what the command ends with: lines to print, an exit code, the data of a page. */
+/**
+ * Converts the answer of a model checker to the command's output: lines, exit code and page data.
+ */
 import type { Answer } from '../../grader/tla/check.ts';
 import {
   type Covered,
@@ -8,15 +10,20 @@ import {
   tellResult,
 } from '../../grader/tla/index.ts';
 import { countsText, coverageJson, headline } from '../../grader/tla/report.ts';
-import { lineOf, type PageData, type PageModel, pageStep } from '../../grader/viewer/tla/data.ts';
-import type { Ending, Job } from './job.ts';
+import {
+  lineOf,
+  type PageModel,
+  pageStep,
+  type TlaPageData,
+} from '../../grader/viewer/tla/data.ts';
+import type { JobOutput, TlaJob } from './job.ts';
 import type { Sources } from './sources.ts';
 
-export function endingOf(
+export function outputOf(
   answer: Answer & { readonly coverage?: readonly Covered[] },
-  job: Job,
+  job: TlaJob,
   sources: Sources,
-): Ending {
+): JobOutput {
   const { options } = job;
   const coverage = options.coverage ? answer.coverage : undefined;
   const lines = options.json
@@ -28,16 +35,20 @@ export function endingOf(
         ),
       ]
     : [...tellResult(answer), ...(coverage?.length ? ['', ...tellCoverage(coverage)] : [])];
-  const ending = { lines, code: exitCode(answer) };
-  if (options.page === undefined) return ending;
-  return { ...ending, page: pageData(pageModel(answer.variables, job, sources), answer) };
+  const output = { lines, code: exitCode(answer) };
+  if (options.page === undefined) return output;
+  return { ...output, page: pageData(pageModel(answer.variables, job, sources), answer) };
 }
 
-/** Of `lab tla explore`. */
-export function unchecked(variables: readonly string[], job: Job, sources: Sources): Ending {
+/** The output of `lab tla explore`: a page of the model, without a verdict. */
+export function explorationOutput(
+  variables: readonly string[],
+  job: TlaJob,
+  sources: Sources,
+): JobOutput {
   const model = pageModel(variables, job, sources);
   const title = model.specification.name;
-  const page: PageData = {
+  const page: TlaPageData = {
     model,
     verdict: 'not checked',
     title,
@@ -53,29 +64,29 @@ function exitCode({ outcome }: Answer): number {
   return outcome.kind === 'holds' || outcome.limit === 'random' ? 0 : 3;
 }
 
-function pageModel(variables: readonly string[], job: Job, sources: Sources): PageModel {
+function pageModel(variables: readonly string[], job: TlaJob, sources: Sources): PageModel {
   const { specification, config, modules } = sources;
   return { specification, config, modules, variables, seed: job.options.seed };
 }
 
-function pageData(model: PageModel, answer: Answer): PageData {
+function pageData(model: PageModel, answer: Answer): TlaPageData {
   const { outcome, notes } = answer;
-  const about = {
+  const common = {
     model,
     title: headline(answer).replace(/^holds: /, ''),
     counts: countsText(answer),
     details: notes,
   };
-  if (outcome.kind !== 'found') return { ...about, verdict: outcome.kind, steps: [] };
+  if (outcome.kind !== 'found') return { ...common, verdict: outcome.kind, steps: [] };
   const { finding } = outcome;
   const steps = finding.trace.steps.map(pageStep);
-  if (finding.kind === 'deadlock') return { ...about, verdict: 'violated', steps };
+  if (finding.kind === 'deadlock') return { ...common, verdict: 'violated', steps };
   if (finding.kind === 'error') {
     const details = [...explainError(finding.error), ...notes];
-    return { ...about, verdict: 'error', details, steps };
+    return { ...common, verdict: 'error', details, steps };
   }
   const { loopsTo } = finding.trace;
   const last = loopsTo === undefined ? steps.pop() : undefined;
   if (last !== undefined) steps.push({ ...last, broken: finding.name });
-  return { ...about, verdict: 'violated', at: lineOf(finding.at), steps, loopsTo };
+  return { ...common, verdict: 'violated', at: lineOf(finding.at), steps, loopsTo };
 }

@@ -1,4 +1,4 @@
-/** Grading as a person sees it: each result as it comes, then the failures, then the points. */
+/** Grading in a terminal: prints each result as it arrives, then the failures, then the points. */
 import { grade } from '../../grader/grading/grade.ts';
 import type { GradeOptions } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
@@ -21,18 +21,18 @@ import type { Ui } from '../terminal/ui.ts';
 /** Later failures are often the same bug again. */
 export const FAILURES_SHOWN = 3;
 
-export interface Aloud {
+export interface PrintOptions {
   /** Prints no results. */
   readonly silent?: boolean;
   readonly detail?: Detail;
 }
 
 /** Grades, with progress on stderr and results on stdout. */
-export async function gradeAloud(
+export async function gradeAndPrint(
   ui: Ui,
   lab: Lab,
   options: Omit<GradeOptions, 'lab' | 'onProgress'>,
-  { silent = false, detail = 'full' }: Aloud = {},
+  { silent = false, detail = 'full' }: PrintOptions = {},
 ): Promise<Report> {
   const progress = new ProgressLine();
   let part: string | undefined;
@@ -46,10 +46,10 @@ export async function gradeAloud(
           const title = lab.parts.find((p) => p.id === event.part)?.title ?? '';
           if (event.part !== part) ui.out(partHeading(event.part, title, ui.style));
           part = event.part;
-          const shown = resultWithDetail(event.result, detail);
-          ui.out(...resultLines(shown, ui.style));
-          // Whoever asks for one scenario wants to see its chart; a failure shows it in any case.
-          const { chart, verdict } = shown;
+          const visible = resultWithDetail(event.result, detail);
+          ui.out(...resultLines(visible, ui.style));
+          // The chart is shown if this is the only scenario. A failure always includes its chart.
+          const { chart, verdict } = visible;
           if (options.only?.length === 1 && verdict === 'passed' && chart) {
             ui.out('', ...chartLines(chart).map((line) => `  ${line}`), '');
           }
@@ -62,7 +62,9 @@ export async function gradeAloud(
   }
 }
 
-/** What was handed in and no lab can use, by reason: a person may have meant it to count. */
+/**
+ * Lists the ignored files of a submission by reason, as the student may have meant them to count.
+ */
 export function leftOutLines(leftOut: readonly LeftOut[], max = 3): string[] {
   const reasons = new Set(leftOut.map(({ why }) => why));
   return [...reasons].flatMap((reason) => {
@@ -72,21 +74,21 @@ export function leftOutLines(leftOut: readonly LeftOut[], max = 3): string[] {
   });
 }
 
-/** What comes after the streamed lines: problems or failures, and the points. */
+/** Prints what follows the per-scenario lines: build problems or failures, and the points. */
 export function showOutcome(ui: Ui, report: Report, failuresMax = Number.POSITIVE_INFINITY): void {
   if (report.problems.length > 0) {
     ui.out(...problemLines(report.problems, ui.style));
     return;
   }
-  const bad = report.parts.flatMap((p) => p.scenarios).filter((s) => s.verdict !== 'passed');
-  // Of several failures that break the same rule, the first is likely to say enough.
+  const notPassed = report.parts.flatMap((p) => p.scenarios).filter((s) => s.verdict !== 'passed');
+  // If several failures break the same rule, the first one is usually enough.
   const ruleOf = (result: ScenarioResult) => result.firstBad?.finding?.ruleId ?? result.id;
   const isFirst = (result: ScenarioResult) =>
-    bad.find((other) => ruleOf(other) === ruleOf(result)) === result;
+    notPassed.find((other) => ruleOf(other) === ruleOf(result)) === result;
   const all = failuresMax === Number.POSITIVE_INFINITY;
-  const shown = bad.filter((result) => all || isFirst(result)).slice(0, failuresMax);
-  for (const result of shown) ui.out('', ...failureLines(report.lab, result, ui.style));
-  const hidden = bad.filter((result) => !shown.includes(result)).map(({ id }) => id);
+  const printed = notPassed.filter((result) => all || isFirst(result)).slice(0, failuresMax);
+  for (const result of printed) ui.out('', ...failureLines(report.lab, result, ui.style));
+  const hidden = notPassed.filter((result) => !printed.includes(result)).map(({ id }) => id);
   if (hidden.length > 0) {
     const command = `${ui.command} test ${report.lab} ${hidden[0]}`;
     const ids = hidden.length > 8 ? `${hidden.slice(0, 8).join(', ')} …` : hidden.join(', ');
