@@ -1,18 +1,18 @@
 /** Paxos: the definition of the lab. */
 import { defineLab } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
-import { ledgerOf } from './ledger.ts';
-import { explain } from './questions.ts';
-import { acceptors } from './rules/acceptors.ts';
-import { form } from './rules/form.ts';
-import { learners } from './rules/learners.ts';
-import { proposers } from './rules/proposers.ts';
-import { acceptor } from './scenarios/acceptor.ts';
-import { forgetting } from './scenarios/forgetting.ts';
-import { log } from './scenarios/log.ts';
-import { oneValue } from './scenarios/one-value.ts';
-import { reading } from './scenarios/reading.ts';
-import { messageFormatters, outputFormatters } from './words.ts';
+import { acceptorInvariant } from './checks/acceptors.ts';
+import { learnerInvariant } from './checks/learners.ts';
+import { ledgerOf } from './checks/ledger.ts';
+import { proposerInvariant } from './checks/proposers.ts';
+import { wellFormed } from './checks/well-formed.ts';
+import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { acceptor } from './scenarios/a-acceptor.ts';
+import { oneValue } from './scenarios/b-single-decree.ts';
+import { log } from './scenarios/c-log.ts';
+import { forgetting } from './scenarios/d-forgetting.ts';
+import { reading } from './scenarios/e-reads.ts';
 
 export default defineLab({
   slug: 'paxos',
@@ -29,7 +29,13 @@ export default defineLab({
   outputFormatters,
   explain,
   prepare: (cluster) => void ledgerOf(cluster, cluster.nodes),
-  invariants: () => [keepCalls(), form, acceptors(), proposers(), learners],
+  invariants: () => [
+    keepCalls(),
+    wellFormed,
+    acceptorInvariant(),
+    proposerInvariant(),
+    learnerInvariant,
+  ],
   parts: [
     { id: 'A', title: 'The acceptor', scenarios: acceptor },
     { id: 'B', title: 'One value', needs: ['A'], scenarios: oneValue },

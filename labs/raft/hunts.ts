@@ -1,51 +1,50 @@
 /**
- * What `lab hunt raft` runs: plans over all faults that the contract allows, each with a few kinds of them only,
- * as a fault that is everywhere hides what another would show.
+ * The hunts of `lab hunt raft`: random plans over all faults that the contract allows. Each plan
+ * uses only a few kinds of faults (swarm testing), because one frequent fault can mask the bugs
+ * that another would reveal.
  */
-import {
-  type Cluster,
-  type Draw,
-  type Hunt,
-  type NodeId,
-  type NodeIds,
-  planned,
-  type StepOf,
-} from 'faultlab';
+
+import { type Draw, type Hunt, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
 import { type Draws, drawStep } from '../kit/plans.ts';
-import { expectOthersResigned } from './hunting/extensions.ts';
-import { actions } from './hunting/faults.ts';
-import { drawFollowerTrouble, expectUndisturbed, followerActions } from './hunting/follower.ts';
-import { drawReigns, reignActions, skewClocks } from './hunting/reigns.ts';
-import { anyNode, FAULTS as KNOWN } from './plans.ts';
-import { expectServed } from './scenarios/extensions.ts';
-import { raft } from './workload.ts';
+import { actions } from './checks/hunts/actions.ts';
+import { expectOthersResigned } from './checks/hunts/check-quorum.ts';
+import {
+  drawFollowerFaults,
+  expectUndisturbed,
+  followerActions,
+} from './checks/hunts/follower-faults.ts';
+import { drawLeaderChanges, leadershipActions, skewClocks } from './checks/hunts/leader-changes.ts';
+import { drawNode, FAULTS as SCENARIO_FAULTS } from './checks/plans.ts';
+import { expectReadServed } from './checks/reads.ts';
+import type { RaftCluster, RaftContract } from './checks/types.ts';
+import { raft } from './checks/workload.ts';
 
 type HuntStep = StepOf<typeof actions>;
 
 const METHODS = ['requestVote', 'appendEntries', 'installSnapshot', 'preVote'];
 
 const FAULTS = {
-  ...KNOWN,
-  replaceLeader: anyNode,
-  bounce: anyNode,
-  crashAt: (draw, cast) => ({
-    ...anyNode(draw, cast),
+  ...SCENARIO_FAULTS,
+  replaceLeader: drawNode,
+  bounce: drawNode,
+  crashAt: (draw, ids) => ({
+    ...drawNode(draw, ids),
     ...draw.pick([
       { boundary: 'send', after: draw.int(1, 2), method: draw.pick(METHODS) },
       { boundary: draw.pick(['write', 'fsync'] as const), after: draw.int(1, 4) },
     ] as const),
   }),
-  oneWay(draw, cast) {
-    const [from, to] = draw.shuffle(Object.values<NodeId>(cast)) as [NodeId, NodeId];
+  oneWay(draw, ids) {
+    const [from, to] = draw.shuffle(Object.values<NodeId>(ids)) as [NodeId, NodeId];
     return { from, to };
   },
-  slowDisk: (draw, cast) => ({ ...anyNode(draw, cast), fsyncMs: draw.pick([1, 30, 200]) }),
+  slowDisk: (draw, ids) => ({ ...drawNode(draw, ids), fsyncMs: draw.pick([1, 30, 200]) }),
 } satisfies Draws;
 
 type Fault = keyof typeof FAULTS;
 
-/** In this order, a seed draws the same plan as ever. */
-const KINDS: readonly Fault[] = [
+/** The order determines which plan a seed draws, so it must not change. */
+const ALL_FAULTS: readonly Fault[] = [
   'isolateLeader',
   'leaderWithOne',
   'deafLeader',
@@ -64,8 +63,8 @@ const KINDS: readonly Fault[] = [
   'jumpClock',
 ];
 
-/** When power fails and messages are late. */
-const IN_ELECTIONS: readonly Fault[] = [
+/** The faults for elections with slow messages. */
+const ELECTION_FAULTS: readonly Fault[] = [
   'bounce',
   'crashAt',
   'crashLeader',
@@ -73,31 +72,43 @@ const IN_ELECTIONS: readonly Fault[] = [
   'powerCycle',
 ];
 
-/** From one fault to the next: shorter than an election, or several. */
-const PACES_MS = [60, 200, 600];
+/** The mean time between faults: from less than one election to several. */
+const FAULT_INTERVALS_MS = [60, 200, 600];
 
-/** What can happen to a node that has no peers. */
-const ALONE: readonly Fault[] = ['pause', 'bounce', 'crashAt', 'slowDisk', 'jumpClock'];
+/** The faults that apply to a node without peers. */
+const SINGLE_NODE_FAULTS: readonly Fault[] = [
+  'pause',
+  'bounce',
+  'crashAt',
+  'slowDisk',
+  'jumpClock',
+];
 
-function drawPlan(draw: Draw, cast: NodeIds, faults = draw.int(2, 12), among = KINDS): HuntStep[] {
+function drawPlan(
+  draw: Draw,
+  ids: NodeIds,
+  faults = draw.int(2, 12),
+  among = ALL_FAULTS,
+): HuntStep[] {
   const kinds = draw.shuffle(among).slice(0, draw.int(1, 4));
   const steps: HuntStep[] = [];
   const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
   if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
   if (draw.chance(0.6)) steps.push({ atMs: 1, do: 'network', profile: drawNetwork(draw) });
-  const paceMs = draw.pick(PACES_MS);
+  const intervalMs = draw.pick(FAULT_INTERVALS_MS);
   const commands = draw.pick([1, 3, 8]);
-  const repaired = draw.pick([0.3, 0.8, 1]);
+  const repairChance = draw.pick([0.3, 0.8, 1]);
   let atMs = draw.int(150, 500);
   for (let i = 0; i < faults; i++) {
-    // Commands that are under way when the fault strikes, and others that meet what it has left.
+    // Some commands are in flight when the fault happens, and others arrive just after it.
     for (let j = draw.int(0, commands); j > 0; j--)
       steps.push({ atMs: atMs + draw.int(-10, 30), do: 'propose' });
     const kind = draw.pick(kinds);
-    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, cast]));
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
     if (kind === 'crashAt') steps.push({ atMs: atMs + draw.int(5, 60), do: 'revive' });
-    if (draw.chance(repaired)) steps.push({ atMs: atMs + draw.int(5, 2 * paceMs), do: 'repair' });
-    atMs += draw.int(20, 2 * paceMs);
+    if (draw.chance(repairChance))
+      steps.push({ atMs: atMs + draw.int(5, 2 * intervalMs), do: 'repair' });
+    atMs += draw.int(20, 2 * intervalMs);
   }
   return steps;
 }
@@ -113,22 +124,22 @@ function drawNetwork(draw: Draw) {
 }
 
 /** Messages take as long as an election: several candidates in most terms, and voters that lose power. */
-function drawElections(draw: Draw, cast: NodeIds): HuntStep[] {
+function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
   const typicalMs = draw.pick([20, 60, 120, 200]);
   const profile = { typicalMs, tailChance: 0.2, tailMs: 400, duplicateChance: draw.pick([0, 0.2]) };
   const steps: HuntStep[] = [{ atMs: 0, do: 'network', profile }];
-  const some = draw.shuffle(IN_ELECTIONS).slice(0, draw.int(1, 3));
+  const kinds = draw.shuffle(ELECTION_FAULTS).slice(0, draw.int(1, 3));
   for (let atMs = 150; atMs < 2500; atMs += draw.int(10, 160)) {
-    const kind = draw.pick(some);
-    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, cast]));
+    const kind = draw.pick(kinds);
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
     steps.push({ atMs: atMs + draw.int(1, 40), do: draw.chance(0.7) ? 'revive' : 'repair' });
     steps.push({ atMs, do: 'propose' });
   }
   return steps;
 }
 
-/** Each node loses power just after it has promised something, and is back while others still ask. */
-function drawPromises(draw: Draw, cast: NodeIds): HuntStep[] {
+/** Each node crashes just after a reply, and is back while others still send it requests. */
+function drawCrashesAfterReplies(draw: Draw, ids: NodeIds): HuntStep[] {
   const profile = { typicalMs: draw.pick([3, 40, 120]), tailChance: 0.2, tailMs: 300 };
   const method = `${draw.pick(['requestVote', 'requestVote', 'appendEntries', 'installSnapshot'])}.reply`;
   const steps: HuntStep[] = [
@@ -137,13 +148,13 @@ function drawPromises(draw: Draw, cast: NodeIds): HuntStep[] {
   ];
   for (let atMs = 100; atMs < 3000; atMs += draw.int(10, 60)) {
     steps.push({ atMs, do: draw.chance(0.1) ? 'repair' : 'revive' });
-    steps.push({ atMs, do: 'crashAt', ...anyNode(draw, cast), boundary: 'send', after: 1, method });
+    steps.push({ atMs, do: 'crashAt', ...drawNode(draw, ids), boundary: 'send', after: 1, method });
     steps.push({ atMs, do: draw.chance(0.2) ? 'isolateLeader' : 'propose' });
   }
   return steps;
 }
 
-/** With reads and further commands at random times. */
+/** Adds reads and further commands at random times. */
 function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
   const endMs = Math.max(...plan.map(({ atMs }) => atMs)) + 500;
   return [
@@ -157,112 +168,112 @@ function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
   ];
 }
 
-function recover(cluster: Cluster): readonly NodeId[] {
-  // Where an fsync takes as long as an election, nobody need win one.
+function recover(cluster: RaftCluster): readonly NodeId[] {
+  // No election need succeed while an fsync takes as long as the election timeout.
   for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 1 });
   return raft(cluster).recover();
 }
 
-const ofAll = {
+const baseHunt = {
   needs: ['A', 'B', 'C', 'D'],
   lookAt: 'which rule of Figure 2 would have prevented this?',
   run: (cluster) => void recover(cluster),
 } satisfies Partial<Hunt>;
 
 const withPartE = {
-  ...ofAll,
-  needs: [...ofAll.needs, 'E'],
+  ...baseHunt,
+  needs: [...baseHunt.needs, 'E'],
   run(cluster) {
     const majority = recover(cluster);
-    expectServed(cluster, majority);
+    expectReadServed(cluster, majority);
     expectOthersResigned(cluster, majority);
   },
 } satisfies Partial<Hunt>;
 
-function recoverSkewed(cluster: Cluster): void {
+function recoverSkewed(cluster: RaftCluster): void {
   skewClocks(cluster);
   recover(cluster);
 }
 
-export const hunts: readonly Hunt[] = [
+export const hunts: readonly Hunt<RaftContract>[] = [
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H1',
     title: 'three nodes through a few kinds of faults',
     nodes: 3,
-    ...planned(actions, (draw, cast) => drawPlan(draw, cast)),
+    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H2',
     title: 'five nodes through a few kinds of faults',
     nodes: 5,
-    ...planned(actions, (draw, cast) => drawPlan(draw, cast)),
+    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H3',
     title: 'elections of four nodes whose messages take as long as an election',
     nodes: 4,
     ...planned(actions, drawElections),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H4',
     title: 'elections of five nodes whose messages take as long as an election',
     nodes: 5,
     ...planned(actions, drawElections),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H5',
     title: 'messages in any order, just after a fault',
     nodes: 3,
     orders: 60,
-    ...planned(actions, (draw, cast) => [
-      ...drawPlan(draw, cast, draw.int(1, 3)),
+    ...planned(actions, (draw, ids) => [
+      ...drawPlan(draw, ids, draw.int(1, 3)),
       { atMs: draw.int(300, 1000), do: 'reorder', messages: 12 },
     ]),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H6',
     title: 'power fails at each write, fsync and message of a short run',
     nodes: 3,
     sweep: ['write', 'fsync', 'send'],
-    ...planned(actions, (draw, cast) => [
-      ...drawPlan(draw, cast, 2),
+    ...planned(actions, (draw, ids) => [
+      ...drawPlan(draw, ids, 2),
       ...Array.from({ length: 20 }, (_, i) => ({ atMs: 250 + 25 * i, do: 'revive' as const })),
     ]),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H7',
     title: 'power fails just after a reply, and is back at once',
     nodes: 3,
-    ...planned(actions, drawPromises),
+    ...planned(actions, drawCrashesAfterReplies),
   },
   {
     ...withPartE,
     id: 'H8',
     title: 'reads through a few kinds of faults',
     nodes: 3,
-    ...planned(actions, (draw, cast) => withReads(draw, drawPlan(draw, cast))),
+    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids))),
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H9',
     title: 'short reigns among three nodes, whose entries reach few',
     nodes: 3,
-    ...planned(reignActions(false), drawReigns),
+    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
     run: recoverSkewed,
   },
   {
-    ...ofAll,
+    ...baseHunt,
     id: 'H10',
     title: 'short reigns among five nodes, whose entries reach few',
     nodes: 5,
-    ...planned(reignActions(false), drawReigns),
+    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
     run: recoverSkewed,
   },
   {
@@ -270,7 +281,7 @@ export const hunts: readonly Hunt[] = [
     id: 'H11',
     title: 'pre-votes between short reigns',
     nodes: 3,
-    ...planned(reignActions(true), drawReigns),
+    ...planned(leadershipActions({ withPreVotes: true }), drawLeaderChanges),
     run: recoverSkewed,
   },
   {
@@ -278,7 +289,7 @@ export const hunts: readonly Hunt[] = [
     id: 'H12',
     title: 'one follower is in trouble, and the leader stays',
     nodes: 3,
-    ...planned(followerActions, drawFollowerTrouble),
+    ...planned(followerActions, drawFollowerFaults),
     run: expectUndisturbed,
   },
   {
@@ -286,6 +297,6 @@ export const hunts: readonly Hunt[] = [
     id: 'H13',
     title: 'a node that is alone in its cluster',
     nodes: 1,
-    ...planned(actions, (draw, cast) => withReads(draw, drawPlan(draw, cast, 6, ALONE))),
+    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids, 6, SINGLE_NODE_FAULTS))),
   },
 ];

@@ -1,17 +1,17 @@
 /** Raft: the definition of the lab. */
 import { defineLab } from 'faultlab';
 import { conformance } from './checks/conformance.ts';
-import { closeUp } from './close-up.ts';
+import { invariants } from './checks/invariants.ts';
+import { raft } from './checks/workload.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { explain } from './feedback/questions.ts';
 import { hunts } from './hunts.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { election } from './scenarios/election.ts';
-import { extensions } from './scenarios/extensions.ts';
-import { persistence } from './scenarios/persistence.ts';
-import { replication } from './scenarios/replication.ts';
-import { snapshots } from './scenarios/snapshots.ts';
+import { election } from './scenarios/a-election.ts';
+import { replication } from './scenarios/b-replication.ts';
+import { persistence } from './scenarios/c-persistence.ts';
+import { snapshots } from './scenarios/d-snapshots.ts';
+import { extensions } from './scenarios/e-stability-and-reads.ts';
 import { messageFormatters } from './words.ts';
-import { raft } from './workload.ts';
 
 export default defineLab({
   slug: 'raft',
@@ -21,7 +21,7 @@ export default defineLab({
   given: ['contract.ts'],
   methods: ['start', 'propose', 'inspect', 'snapshot', 'readIndex'],
   randomize: { names: ['n'], clocksApartMs: 60_000 },
-  diagnose: closeUp,
+  diagnose,
   conformance,
   hours: '25–40',
   messageFormatters,

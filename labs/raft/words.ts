@@ -1,40 +1,31 @@
-/** Messages in a few words: the fields that decide what their receiver does. */
-import type { SimulatedLab, WireMessage } from 'faultlab';
-import type {
-  AppendEntriesArgs,
-  AppendEntriesReply,
-  InstallSnapshotArgs,
-  RequestVoteArgs,
-  RequestVoteReply,
-} from './contract.ts';
+/** Formats messages for stories and replays, with the fields that decide what the receiver does. */
 
-type Tell = (message: WireMessage) => string;
+import type { MessageFormattersOf, SimulatedLab } from 'faultlab';
+import type { RaftContract, RaftMessage } from './checks/types.ts';
+
+type FormatMessage<Method> = (message: RaftMessage & { method: Method }) => string;
 
 /** `t3, log to 5/t2`: the term, and the last entry with its term. */
-const vote: Tell = ({ kind, body }) => {
-  const { term, lastLogIndex, lastLogTerm } = body as RequestVoteArgs;
-  if (kind === 'request') return `t${term}, log to ${lastLogIndex}/t${lastLogTerm}`;
-  return `t${term} ${(body as RequestVoteReply).voteGranted ? 'yes' : 'no'}`;
-};
+const formatVote: FormatMessage<'requestVote' | 'preVote'> = (m) =>
+  m.kind === 'request'
+    ? `t${m.body.term}, log to ${m.body.lastLogIndex}/t${m.body.lastLogTerm}`
+    : `t${m.body.term} ${m.body.voteGranted ? 'yes' : 'no'}`;
 
 /** `t2 prev 5/t2 +1 commit 4` */
-const append: Tell = ({ kind, body }) => {
-  const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = body as AppendEntriesArgs;
-  if (kind === 'request')
-    return `t${term} prev ${prevLogIndex}/t${prevLogTerm} +${entries.length} commit ${leaderCommit}`;
-  return `t${term} ${(body as AppendEntriesReply).success ? 'ok' : 'refused'}`;
+const formatAppend: FormatMessage<'appendEntries'> = (m) => {
+  if (m.kind === 'reply') return `t${m.body.term} ${m.body.success ? 'ok' : 'refused'}`;
+  const { term, prevLogIndex, prevLogTerm, entries, leaderCommit } = m.body;
+  return `t${term} prev ${prevLogIndex}/t${prevLogTerm} +${entries.length} commit ${leaderCommit}`;
 };
 
-const install: Tell = ({ kind, body }) => {
-  const { term, lastIncludedIndex, lastIncludedTerm } = body as InstallSnapshotArgs;
-  return kind === 'request'
-    ? `t${term} up to ${lastIncludedIndex}/t${lastIncludedTerm}`
-    : `t${term}`;
-};
+const formatSnapshot: FormatMessage<'installSnapshot'> = (m) =>
+  m.kind === 'request'
+    ? `t${m.body.term} up to ${m.body.lastIncludedIndex}/t${m.body.lastIncludedTerm}`
+    : `t${m.body.term}`;
 
 export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
-  requestVote: vote,
-  preVote: vote,
-  appendEntries: append,
-  installSnapshot: install,
-};
+  requestVote: formatVote,
+  preVote: formatVote,
+  appendEntries: formatAppend,
+  installSnapshot: formatSnapshot,
+} satisfies MessageFormattersOf<RaftContract>;

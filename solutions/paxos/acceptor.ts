@@ -48,7 +48,8 @@ export default class Acceptor {
 
   async #accept(proposal: Proposal): Promise<{ ok: true } | Refusal> {
     if (isBelow(proposal.ballot, this.#promised)) return this.#refusal();
-    // Its prepare may not have come here. Without this, a lower proposal could replace it.
+    // An accept is also a promise, because its prepare may have been lost. Otherwise a lower
+    // proposal could replace this one.
     this.#promised = proposal.ballot;
     this.#accepted = [...this.#accepted.filter(({ slot }) => slot !== proposal.slot), proposal];
     await this.#save();
@@ -63,7 +64,7 @@ export default class Acceptor {
     return null;
   }
 
-  /** It binds the acceptor to nothing, so it need not wait for the disk. */
+  /** A refusal promises nothing, so it need not wait for the disk. */
   #refusal(): Refusal {
     return { ok: false, promised: this.#promised };
   }

@@ -26,7 +26,7 @@ export class Attempt {
   readonly ballot: Ballot;
   readonly #node: Pick<Context, 'id' | 'peers' | 'call'>;
   readonly #onRefusal: (promised: Ballot) => void;
-  /** Once it is refused or given up, its phases fail. */
+  /** Set when the ballot is refused or abandoned. Both phases fail from then on. */
   isOver = false;
 
   constructor(
@@ -42,7 +42,7 @@ export class Attempt {
   /** Phase 1. For each slot, the only proposal whose value may be chosen in a lower ballot (P2c). */
   async prepare(from: Slot): Promise<Map<Slot, Proposal> | undefined> {
     const args = { ballot: this.ballot, from };
-    const promises = await this.#majority<Promised>((to) =>
+    const promises = await this.#quorum<Promised>((to) =>
       this.#node.call(to, 'prepare', args, CALL),
     );
     if (promises === undefined) return undefined;
@@ -57,19 +57,19 @@ export class Attempt {
   /** Phase 2. True if the value is chosen; after false it may be, or not. */
   async accept(slot: Slot, value: Value): Promise<boolean> {
     const args = { ballot: this.ballot, slot, value };
-    const oks = await this.#majority((to) => this.#node.call(to, 'accept', args, CALL));
+    const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));
     return oks !== undefined;
   }
 
   /** Asks each acceptor until it answers, or until its answer no longer matters. */
-  #majority<Ok extends { ok: true }>(
+  #quorum<Ok extends { ok: true }>(
     ask: (acceptor: NodeId) => Promise<Ok | Refusal>,
   ): Promise<Ok[] | undefined> {
     const acceptors = acceptorsIn(this.#node.peers);
     const oks: Ok[] = [];
     const isEnough = () => 2 * oks.length > acceptors.length;
     return new Promise((resolve) => {
-      const insist = async (acceptor: NodeId) => {
+      const retry = async (acceptor: NodeId) => {
         let reply: Ok | Refusal | undefined;
         while (!reply && !this.isOver && !isEnough()) reply = await ask(acceptor).catch(unanswered);
         if (reply?.ok) oks.push(reply);
@@ -80,7 +80,7 @@ export class Attempt {
         if (this.isOver) resolve(undefined);
         else if (isEnough()) resolve(oks);
       };
-      for (const acceptor of acceptors) void insist(acceptor);
+      for (const acceptor of acceptors) void retry(acceptor);
     });
   }
 }

@@ -1,4 +1,4 @@
-/** Bugs that people make in Paxos, planted in the reference solution. */
+/** Mutants: common Paxos bugs, planted in the reference solution. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const acceptor = mutantsIn('acceptor.ts');
@@ -119,8 +119,8 @@ export default defineMutants([
   attempt('counted-twice', {
     by: 'B2',
     bug: 'All acceptors are asked again, and each ok counts.',
-    find: 'for (const acceptor of acceptors) void insist(acceptor);',
-    put: 'acceptors.forEach(insist);\nsetTimeout(() => acceptors.forEach(insist), 300);',
+    find: 'for (const acceptor of acceptors) void retry(acceptor);',
+    put: 'acceptors.forEach(retry);\nsetTimeout(() => acceptors.forEach(retry), 300);',
   }),
   attempt('first-report-wins', {
     by: 'B3',
@@ -228,15 +228,15 @@ export default defineMutants([
     by: 'C3',
     bug: 'A new leader completes the reported slots, and leaves the gaps.',
     common: true,
-    find: 'void this.#fill(slot, reported.get(slot)?.value ?? null);',
-    put: 'if (reported.has(slot)) void this.#fill(slot, reported.get(slot)?.value ?? null);',
+    find: 'void this.#choose(slot, reported.get(slot)?.value ?? null);',
+    put: 'if (reported.has(slot)) void this.#choose(slot, reported.get(slot)?.value ?? null);',
   }),
   replica('reported-is-chosen', {
     by: 'C3',
     bug: 'A new leader takes reported values for chosen.',
     common: true,
-    find: 'void this.#fill(slot, reported.get(slot)?.value ?? null);',
-    put: 'if (reported.has(slot)) this.#learn(slot, [reported.get(slot).value]); else void this.#fill(slot, reported.get(slot)?.value ?? null);',
+    find: 'void this.#choose(slot, reported.get(slot)?.value ?? null);',
+    put: 'if (reported.has(slot)) this.#learn(slot, [reported.get(slot).value]); else void this.#choose(slot, reported.get(slot)?.value ?? null);',
   }),
   replica('no-ops-everywhere', {
     by: 'C3',
@@ -322,15 +322,15 @@ export default defineMutants([
     by: 'D2',
     bug: 'A forget is sent only when its number has grown.',
     common: true,
-    find: 'Math.min(this.#durable, ...this.#has.values());',
-    put: 'Math.min(this.#durable, ...this.#has.values());\nif (this.told === below) return;\nthis.told = below;',
+    find: 'Math.min(this.#durable, ...this.#durableOf.values());',
+    put: 'Math.min(this.#durable, ...this.#durableOf.values());\nif (this.told === below) return;\nthis.told = below;',
   }),
   replica('silent-replica-left-out', {
     by: 'D3',
     bug: 'Replicas that have never answered do not hold forgetting back.',
     common: true,
-    find: '...this.#has.values()',
-    put: '...[...this.#has.values()].filter((slots) => slots > 0)',
+    find: '...this.#durableOf.values()',
+    put: '...[...this.#durableOf.values()].filter((slots) => slots > 0)',
   }),
   replica('applied-is-durable', {
     by: 'D4',
@@ -367,7 +367,7 @@ export default defineMutants([
     by: 'E1',
     bug: 'Each read puts a no-op into the log.',
     find: 'if (!(await this.#attempt?.prepare(slots))) return null;',
-    put: 'await this.#fill(this.#nextSlot++, null);\nif (!(await this.#attempt?.prepare(slots))) return null;',
+    put: 'await this.#choose(this.#nextSlot++, null);\nif (!(await this.#attempt?.prepare(slots))) return null;',
   }),
   acceptor('saves-each-prepare', {
     by: 'E1',

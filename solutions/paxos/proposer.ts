@@ -3,7 +3,9 @@ import { sleep } from 'faultlab/node';
 import { Attempt } from './attempt.ts';
 import type { Context, Memory, ProposerLike, Value } from './contract.ts';
 
-/** Several times as long as both phases, so that one of some rivals is left alone for long enough (§2.4). */
+/**
+ * Several times the length of both phases, so that one of the duelling proposers finishes (§2.4).
+ */
 const BACK_OFF_MS = 500;
 
 export default class Proposer implements ProposerLike {

@@ -22,7 +22,7 @@ import {
 const HEARTBEAT_MS = 60;
 const FORGET_MS = 300;
 /** A replica that hears no leader for one to two times this long campaigns. */
-const PATIENCE_MS = 300;
+const ELECTION_MS = 300;
 const VALUES_PER_MESSAGE_MAX = 100;
 
 interface Heartbeat {
@@ -45,20 +45,20 @@ interface Saved {
 export default class Replica implements ReplicaLike {
   readonly #node: NodeContext<Rpcs, Outputs>;
   readonly #memory: Memory<Saved>;
-  /** The highest that this replica has used or heard of. */
+  /** The highest round that this replica has used or seen. */
   #round: number;
-  /** What is applied. The first `#durable` slots are on the disk. */
+  /** The applied values. The first `#durable` slots are on the disk. */
   readonly #log: Value[] = [];
   #durable = 0;
   /** Chosen values behind a gap. */
-  readonly #early = new Map<Slot, Value>();
+  readonly #outOfOrder = new Map<Slot, Value>();
   /** How many slots each other replica is known to have on its disk. */
-  readonly #has: Map<NodeId, number>;
+  readonly #durableOf: Map<NodeId, number>;
   #role: ReplicaState['role'] = 'follower';
   #attempt: Attempt | undefined;
   #timers: ReturnType<typeof setTimeout>[] = [];
 
-  // Of a leader.
+  // On leaders only.
   #nextSlot: Slot = 0;
   #reads: { readonly slots: number; readonly answer: (slots: number | null) => void }[] = [];
 
@@ -66,7 +66,7 @@ export default class Replica implements ReplicaLike {
     this.#node = node;
     this.#memory = memory;
     this.#round = memory.found?.round ?? 0;
-    this.#has = new Map(replicasIn(node.peers).map((other) => [other, 0]));
+    this.#durableOf = new Map(replicasIn(node.peers).map((other) => [other, 0]));
     this.#learn(0, memory.found?.log ?? []);
     node.serve('heartbeat', (args) => this.#onHeartbeat(args));
     this.#follow(NO_BALLOT);
@@ -82,13 +82,13 @@ export default class Replica implements ReplicaLike {
 
   propose(command: string): boolean {
     if (this.#role !== 'leader') return false;
-    void this.#fill(this.#nextSlot++, command);
+    void this.#choose(this.#nextSlot++, command);
     return true;
   }
 
   /**
-   * If a majority still stands by this ballot, no higher one had chosen anything at the call. All that this ballot or a
-   * lower one has chosen lies below the next free slot.
+   * If a majority still accepts this ballot, no higher ballot had chosen anything when `read` was
+   * called. Everything that this or a lower ballot has chosen lies below the next free slot.
    */
   async read(): Promise<number | null> {
     if (this.#role !== 'leader') return null;
@@ -104,7 +104,7 @@ export default class Replica implements ReplicaLike {
     if (this.#attempt) this.#attempt.isOver = true;
     for (const { answer } of this.#reads.splice(0)) answer(null);
     for (const timer of this.#timers) clearTimeout(timer);
-    this.#timers = [setTimeout(() => this.#campaign(), PATIENCE_MS * (1 + Math.random()))];
+    this.#timers = [setTimeout(() => this.#campaign(), ELECTION_MS * (1 + Math.random()))];
   }
 
   async #campaign(): Promise<void> {
@@ -117,21 +117,24 @@ export default class Replica implements ReplicaLike {
     this.#role = 'leader';
     this.#nextSlot = Math.max(this.#log.length - 1, ...reported.keys()) + 1;
     for (let slot = this.#log.length; slot < this.#nextSlot; slot++)
-      void this.#fill(slot, reported.get(slot)?.value ?? null);
-    const beat = () => this.#beat(attempt.ballot);
-    this.#timers = [setInterval(beat, HEARTBEAT_MS), setInterval(() => this.#release(), FORGET_MS)];
+      void this.#choose(slot, reported.get(slot)?.value ?? null);
+    const beat = () => this.#heartbeat(attempt.ballot);
+    this.#timers = [
+      setInterval(beat, HEARTBEAT_MS),
+      setInterval(() => this.#sendForget(), FORGET_MS),
+    ];
     beat();
   }
 
-  async #fill(slot: Slot, value: Value): Promise<void> {
+  async #choose(slot: Slot, value: Value): Promise<void> {
     if (await this.#attempt?.accept(slot, value)) this.#learn(slot, [value]);
   }
 
-  #beat(ballot: Ballot): void {
-    for (const [other, from] of this.#has) {
+  #heartbeat(ballot: Ballot): void {
+    for (const [other, from] of this.#durableOf) {
       const values = this.#log.slice(from, from + VALUES_PER_MESSAGE_MAX);
       const call = this.#node.call(other, 'heartbeat', { ballot, from, values }, CALL);
-      call.then((slots) => this.#has.set(other, slots), unanswered);
+      call.then((slots) => this.#durableOf.set(other, slots), unanswered);
     }
   }
 
@@ -143,8 +146,8 @@ export default class Replica implements ReplicaLike {
   }
 
   /** Repeated for as long as this replica leads: a forget can be lost, or be overtaken by a late accept. */
-  #release(): void {
-    const below = Math.min(this.#durable, ...this.#has.values());
+  #sendForget(): void {
+    const below = Math.min(this.#durable, ...this.#durableOf.values());
     for (const acceptor of acceptorsIn(this.#node.peers))
       this.#node.call(acceptor, 'forget', { below }, CALL).catch(unanswered);
   }
@@ -152,10 +155,10 @@ export default class Replica implements ReplicaLike {
   #learn(from: Slot, values: readonly Value[]): void {
     const before = this.#log.length;
     for (const [i, value] of values.entries())
-      if (from + i >= before) this.#early.set(from + i, value);
-    for (let slot = before; this.#early.has(slot); slot++) {
-      const value = this.#early.get(slot) as Value;
-      this.#early.delete(slot);
+      if (from + i >= before) this.#outOfOrder.set(from + i, value);
+    for (let slot = before; this.#outOfOrder.has(slot); slot++) {
+      const value = this.#outOfOrder.get(slot) as Value;
+      this.#outOfOrder.delete(slot);
       this.#log.push(value);
       this.#node.emit('apply', { slot, value });
     }

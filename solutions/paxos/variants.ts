@@ -1,7 +1,10 @@
-/** Correct implementations that decide differently where the contract leaves it open. None may be accused. */
+/**
+ * Correct implementations that decide differently where the contract leaves it open. No scenario
+ * may fail them.
+ */
 import type { Variant } from 'faultlab';
 
-/** The three classes of another file in place of ours. */
+/** Replaces the reference's three classes with those of another file. */
 const allOf = (other: string) =>
   ['Acceptor', 'Proposer', 'Replica'].map((name) => ({
     file: `${name.toLowerCase()}.ts`,
@@ -11,14 +14,14 @@ const allOf = (other: string) =>
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'Written from the handout alone; old requests are repeated until they are answered: alternatives/second/solution.ts.',
-    edit: allOf('alternatives/second/solution.ts'),
+    name: 'push-leader',
+    what: 'Written from the handout alone; old requests are repeated until they are answered: alternatives/push-leader/solution.ts.',
+    edit: allOf('alternatives/push-leader/solution.ts'),
   },
   {
-    name: 'third',
-    what: 'A serial acceptor, a new ballot after each timeout, replicas that pull, reads in batches: alternatives/third/solution.ts.',
-    edit: allOf('alternatives/third/solution.ts'),
+    name: 'pull-replicas',
+    what: 'A serial acceptor, a new ballot after each timeout, replicas that pull, reads in batches: alternatives/pull-replicas/solution.ts.',
+    edit: allOf('alternatives/pull-replicas/solution.ts'),
   },
   {
     name: 'patient',
@@ -27,7 +30,7 @@ const variants: readonly Variant[] = [
       { file: 'attempt.ts', find: 'timeoutMs: 200', replace: 'timeoutMs: 1000' },
       { file: 'proposer.ts', find: 'BACK_OFF_MS = 500', replace: 'BACK_OFF_MS = 1000' },
       { file: 'replica.ts', find: 'HEARTBEAT_MS = 60', replace: 'HEARTBEAT_MS = 250' },
-      { file: 'replica.ts', find: 'PATIENCE_MS = 300', replace: 'PATIENCE_MS = 1000' },
+      { file: 'replica.ts', find: 'ELECTION_MS = 300', replace: 'ELECTION_MS = 1000' },
       { file: 'replica.ts', find: 'FORGET_MS = 300', replace: 'FORGET_MS = 2000' },
     ],
   },
@@ -37,7 +40,7 @@ const variants: readonly Variant[] = [
     edit: [
       { file: 'attempt.ts', find: 'timeoutMs: 200', replace: 'timeoutMs: 100' },
       { file: 'replica.ts', find: 'HEARTBEAT_MS = 60', replace: 'HEARTBEAT_MS = 30' },
-      { file: 'replica.ts', find: 'PATIENCE_MS = 300', replace: 'PATIENCE_MS = 120' },
+      { file: 'replica.ts', find: 'ELECTION_MS = 300', replace: 'ELECTION_MS = 120' },
     ],
   },
   {
@@ -72,7 +75,7 @@ const variants: readonly Variant[] = [
         file: 'replica.ts',
         find: 'void this.#save();',
         replace:
-          "void this.#save();\nif (this.#role === 'leader') this.#beat(this.#attempt.ballot);",
+          "void this.#save();\nif (this.#role === 'leader') this.#heartbeat(this.#attempt.ballot);",
       },
     ],
   },

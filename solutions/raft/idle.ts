@@ -25,7 +25,11 @@ export default {
       start: undefined,
       inspect: ({ id, peers }: AnyContext) => ({
         role: peers.every((peer) => id < peer) ? 'leader' : 'follower',
-        ...{ term: 1, votedFor: null, commitIndex: 0, lastApplied: 0, lastLogIndex: 0 },
+        term: 1,
+        votedFor: null,
+        commitIndex: 0,
+        lastApplied: 0,
+        lastLogIndex: 0,
       }),
     },
   },

@@ -1,7 +1,7 @@
 /**
- * Bugs that real students and real systems have had, planted in the reference. Each must be killed
- * by the scenario it names: that is the proof that the scenario can fail. Ids as in the catalogue
- * of the course notes: E election, R replication, S snapshots.
+ * Mutants: bugs from real students and real systems, planted in the reference solution. Each must
+ * be killed by the scenario that it names, which proves that the scenario can fail. The ids follow
+ * the course notes: E election, R replication, S snapshots.
  */
 import { defineMutants, type Mutant } from 'faultlab';
 
@@ -81,8 +81,8 @@ export default defineMutants([
     bug: 'A candidate becomes leader without asking whether it is still a candidate in that term.',
     by: 'A7',
     common: true,
-    find: "await this.#poll('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
-    put: "await this.#poll('requestVote', term);",
+    find: "await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
+    put: "await this.#collectVotes('requestVote', term);",
   }),
   plant('half-is-a-majority', {
     id: 'E14',
@@ -116,7 +116,7 @@ export default defineMutants([
   plant('no-pre-vote', {
     bug: 'The term is raised at once, without asking whether the election could be won.',
     by: 'E1',
-    find: "await this.#poll('preVote', oldTerm + 1);",
+    find: "await this.#collectVotes('preVote', oldTerm + 1);",
     put: '',
   }),
   plant('no-check-quorum', {
@@ -178,8 +178,8 @@ export default defineMutants([
     id: 'E13',
     bug: 'The term may change while a candidate writes its vote; it then asks for votes in the new one.',
     by: 'C12',
-    find: "if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#poll('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
-    put: "const now = this.#term;\n    await this.#poll('requestVote', now);\n    if (this.#term !== now) return;",
+    find: "if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#collectVotes('requestVote', term);\n    if (this.#term !== term || this.#role !== 'candidate') return;",
+    put: "const now = this.#term;\n    await this.#collectVotes('requestVote', now);\n    if (this.#term !== now) return;",
   }),
   plant('timer-reset-by-refused-requests', {
     id: 'E15',
@@ -206,7 +206,7 @@ export default defineMutants([
     id: 'E21',
     bug: 'No pre-vote, and a higher term in a request for a vote is adopted only if the vote can be given.',
     by: 'B14',
-    find: "await this.#poll('preVote', oldTerm + 1);",
+    find: "await this.#collectVotes('preVote', oldTerm + 1);",
     put: '',
     also: [
       [
@@ -326,8 +326,8 @@ export default defineMutants([
   plant('quorum-is-everybody', {
     bug: 'A leader resigns when it has not heard one of its followers for a while.',
     by: 'E1',
-    find: 'const heardMs = this.#reachedByMajority(Number.POSITIVE_INFINITY, (each) => each.heardMs);',
-    put: 'const heardMs = Math.min(...this.#followers.map((each) => each.heardMs));',
+    find: 'const heardMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.heardMs);',
+    put: 'const heardMs = Math.min(...this.#followers.map((peer) => peer.heardMs));',
   }),
   plant('deposed-leader-has-no-timer', {
     bug: 'A leader that is deposed by a higher term in a reply does not start its election timer again.',
@@ -365,8 +365,8 @@ export default defineMutants([
     bug: 'matchIndex is taken from the end of the log when the reply comes, not from what was sent.',
     by: 'B11',
     common: true,
-    find: 'this.#matched(follower, prevLogIndex + args.entries.length)',
-    put: 'this.#matched(follower, this.#log.lastIndex)',
+    find: 'this.#recordMatch(follower, prevLogIndex + args.entries.length)',
+    put: 'this.#recordMatch(follower, this.#log.lastIndex)',
   }),
   plant('one-step-back', {
     id: 'R12',
@@ -380,8 +380,8 @@ export default defineMutants([
     id: 'R14',
     bug: 'AppendEntries of an older term is accepted.',
     by: 'B5',
-    find: 'if (args.term >= this.#term) {\n      this.#follow(args.term);\n      reply = this.#takeEntries(args);',
-    put: 'if (args.term >= 0) {\n      this.#follow(args.term);\n      reply = this.#takeEntries(args);',
+    find: 'if (args.term >= this.#term) {\n      this.#follow(args.term);\n      reply = this.#acceptEntries(args);',
+    put: 'if (args.term >= 0) {\n      this.#follow(args.term);\n      reply = this.#acceptEntries(args);',
   }),
   plant('entries-acknowledged-before-durable', {
     id: 'R16',
@@ -424,7 +424,7 @@ export default defineMutants([
     id: 'R24',
     bug: 'A new leader adds no entry of its own, and answers reads as if it had.',
     by: 'E6',
-    find: 'this.#noopIndex = this.#appendOwn(null);',
+    find: 'this.#noopIndex = this.#appendAsLeader(null);',
     put: 'this.#noopIndex = 0;',
   }),
   plant('everything-sent-again', {
@@ -505,8 +505,8 @@ export default defineMutants([
     put: 'this.#leaderHeardMs = performance.now();',
     also: [
       [
-        'reply = this.#takeEntries(args);',
-        'reply = this.#takeEntries(args);\n      if (reply.success) this.#resetElectionTimer();',
+        'reply = this.#acceptEntries(args);',
+        'reply = this.#acceptEntries(args);\n      if (reply.success) this.#resetElectionTimer();',
       ],
     ],
     equivalent:
@@ -554,8 +554,8 @@ export default defineMutants([
     bug: 'matchIndex grows by the number of entries with each answer, also when two answers are about the same entries.',
     by: 'B18',
     common: true,
-    find: 'this.#matched(follower, prevLogIndex + args.entries.length)',
-    put: 'this.#matched(follower, follower.nextIndex - 1 + args.entries.length)',
+    find: 'this.#recordMatch(follower, prevLogIndex + args.entries.length)',
+    put: 'this.#recordMatch(follower, follower.nextIndex - 1 + args.entries.length)',
   }),
   plant('refused-append-commits', {
     bug: 'leaderCommit is taken from an AppendEntries that is then refused.',
@@ -590,8 +590,8 @@ export default defineMutants([
   plant('proposal-index-one-less', {
     bug: 'propose names the index before the one at which the command stands.',
     by: 'B1',
-    find: 'return { isLeader: true, term: this.#term, index: this.#appendOwn(command) };',
-    put: 'return { isLeader: true, term: this.#term, index: this.#appendOwn(command) - 1 };',
+    find: 'return { isLeader: true, term: this.#term, index: this.#appendAsLeader(command) };',
+    put: 'return { isLeader: true, term: this.#term, index: this.#appendAsLeader(command) - 1 };',
   }),
   plant('own-durable-index-outlives-the-term', {
     bug: 'What the leader knows of its own disk is from its earlier term, and its log has been replaced since.',
@@ -722,8 +722,8 @@ export default defineMutants([
   plant('next-index-stays-after-snapshot', {
     id: 'S13',
     bug: 'nextIndex does not move when an InstallSnapshot is answered.',
-    find: 'this.#afterReply(follower, call, true, () => this.#matched(follower, index));',
-    put: 'this.#afterReply(follower, call, true, () => {});',
+    find: 'this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));',
+    put: 'this.#handleReply(follower, call, true, () => {});',
     equivalent: 'the next heartbeat vouches for the snapshot and moves nextIndex all the same',
   }),
   plant('restart-applies-from-one', {

@@ -12,25 +12,25 @@
  * can still talk, but no majority listens.
  *
  * **The log matching property.** Only the leader makes entries, and a follower takes them only when
- * its log agrees with the leader's just before them (§5.3). So two logs that hold an entry with
- * the same index and term are the same up to there.
+ * its log agrees with the leader's just before them (§5.3). So two logs that hold an entry with the
+ * same index and term are the same up to there.
  *
  * **A vote is a comparison.** A node votes only for a candidate whose log is at least as up to date
  * as its own (§5.4.1). A committed entry is on a majority, every winner has asked a majority, and
  * any two majorities share a node: so every later leader holds every committed entry.
  *
- * All of this falls if a node forgets. Its term, its vote and its log are therefore on the disk
+ * All of this fails if a node forgets. Its term, its vote and its log are therefore on the disk
  * before anything that depends on them leaves the node. The program changes its memory at once,
- * adds the change to the journal, and awaits `journal.sync()` before it answers. One rule, without
- * exceptions to think about: *no reply leaves before all that this node knows is durable.* Only the
- * leader's entries travel while the leader itself is still writing them (thesis §10.2.1): it counts
- * itself towards their majority only when its own disk has them. When the disk fails, a node cannot
- * know what it will remember, so it falls silent for the rest of this life.
+ * adds the change to the journal, and awaits `journal.sync()` before it answers. One rule has no
+ * exceptions: *no reply leaves before all that this node knows is durable.* Only the leader's
+ * entries travel while the leader itself is still writing them (thesis §10.2.1): it counts itself
+ * towards their majority only when its own disk has them. When the disk fails, a node cannot know
+ * what it will remember, so it stays silent until it is restarted.
  *
- * Every `await` is a hole in time: after it the term may have moved on and the role may have
- * changed. The code after an `await` begins by asking whether its question is still the question.
+ * Other handlers run during every `await`, so the term and the role may have changed by the time it
+ * returns. The code after an `await` therefore checks both again.
  *
- * The paper's rules decide what is safe. What keeps the cluster calm comes from the thesis: a node
+ * The paper's rules decide what is safe. What keeps leaders stable comes from the thesis: a node
  * asks whether it could win before it raises the term (pre-vote, §9.6), a leader that does not hear
  * a majority resigns (check-quorum, §6.2), and reads go through the leader without going through
  * the log (ReadIndex, §6.4).
@@ -108,21 +108,22 @@ class Journal {
   #busy = false;
   #waiting: { readonly position: number; readonly resolve: () => void }[] = [];
 
-  /** `state` gives the changes that lead from nothing to the state at the moment of the call. */
+  /** `state` returns the changes that rebuild the current state from nothing. */
   constructor(disk: Disk, state: () => Change[], onFailure: (error: unknown) => void) {
     this.#disk = disk;
     this.#state = state;
     this.#onFailure = onFailure;
   }
 
-  /** What an earlier life left. To be followed by `rewrite`, which drops a broken last line. */
+  /** Reads what earlier incarnations wrote. Call `rewrite` next, which drops a torn last line. */
   async read(): Promise<Change[]> {
     const text = await this.#disk.read(JOURNAL);
     if (text === undefined) return [];
     const lines = text.split('\n').map(decode);
     const broken = lines.indexOf(undefined);
-    // A line is written after the one before it was synced, and the first before the file got its
-    // name. If the first is broken, or one before another, the disk has lost a promise: perhaps a vote.
+    // A line is written only after the previous one is synced, and the first one before the file
+    // gets its name. So a damaged line that is first, or has valid lines after it, means that the
+    // disk has lost synced data, perhaps a vote.
     if (broken === 0 || (broken > 0 && lines.slice(broken).some((line) => line !== undefined))) {
       throw new Error(`${JOURNAL}: line ${broken + 1} of ${lines.length} is damaged`);
     }
@@ -307,13 +308,13 @@ export default class Raft implements RaftNode {
   #leaderHeardMs = Number.NEGATIVE_INFINITY;
   #electionTimer: ReturnType<typeof setTimeout> | undefined;
   #halted = false;
-  #open: () => void = () => {};
+  #markReady: () => void = () => {};
   /** Requests wait for this: for the end of recovery and, if the disk has failed, forever. */
   #ready = new Promise<void>((resolve) => {
-    this.#open = resolve;
+    this.#markReady = resolve;
   });
 
-  // Volatile, of a leader.
+  // Volatile, on leaders only.
   #followers: Follower[] = [];
   /** The leader's own matchIndex: up to here its log is on its disk. */
   #durableIndex: LogIndex = 0;
@@ -358,7 +359,7 @@ export default class Raft implements RaftNode {
     this.#durableSnapshotIndex = this.#log.snapshot.index;
     this.#advanceCommit(this.#log.snapshot.index);
     this.#resetElectionTimer();
-    this.#open();
+    this.#markReady();
   }
 
   inspect(): RaftState {
@@ -429,7 +430,7 @@ export default class Raft implements RaftNode {
     // A node that was cut off would come back with a high term and depose a good leader. So it
     // asks first, and raises its term only if it could win.
     const oldTerm = this.#term;
-    await this.#poll('preVote', oldTerm + 1);
+    await this.#collectVotes('preVote', oldTerm + 1);
     if (this.#term !== oldTerm || this.#role === 'leader') return;
     if (this.#hearsLeader() || this.#halted) return;
 
@@ -440,13 +441,13 @@ export default class Raft implements RaftNode {
     await this.#journal.sync(); // A vote for oneself is a vote: forgotten, it could be given twice.
     if (this.#term !== term || this.#role !== 'candidate') return;
 
-    await this.#poll('requestVote', term);
+    await this.#collectVotes('requestVote', term);
     if (this.#term !== term || this.#role !== 'candidate') return;
     this.#becomeLeader();
   }
 
   /** Resolves when a majority says yes. Else never; the election timer then brings another try. */
-  #poll(method: 'preVote' | 'requestVote', term: Term): Promise<void> {
+  #collectVotes(method: 'preVote' | 'requestVote', term: Term): Promise<void> {
     const args: RequestVoteArgs = {
       term,
       candidateId: this.#node.id,
@@ -524,14 +525,14 @@ export default class Raft implements RaftNode {
     this.#round = 0;
     // Entries of earlier terms commit only below one of this term (§5.4.2). The no-op is that one:
     // without it they, and with them every read, would wait for the next command (§8).
-    this.#noopIndex = this.#appendOwn(null);
+    this.#noopIndex = this.#appendAsLeader(null);
     this.#heartbeatTimer = setInterval(() => this.#tick(), HEARTBEAT_MS);
   }
 
   #tick(): void {
     // Check-quorum (thesis §6.2): cut off from a majority, a leader would keep its clients waiting
     // and, where it can send but not receive, keep others from electing a leader that works.
-    const heardMs = this.#reachedByMajority(Number.POSITIVE_INFINITY, (each) => each.heardMs);
+    const heardMs = this.#quorumValue(Number.POSITIVE_INFINITY, (peer) => peer.heardMs);
     if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);
     else this.#heartbeat();
   }
@@ -545,10 +546,10 @@ export default class Raft implements RaftNode {
 
   propose(command: Command): Proposal {
     if (this.#role !== 'leader') return { isLeader: false, term: this.#term, index: 0 };
-    return { isLeader: true, term: this.#term, index: this.#appendOwn(command) };
+    return { isLeader: true, term: this.#term, index: this.#appendAsLeader(command) };
   }
 
-  #appendOwn(command: Command | null): LogIndex {
+  #appendAsLeader(command: Command | null): LogIndex {
     const term = this.#term;
     const index = this.#log.lastIndex + 1;
     this.#appendFrom(index, [{ term, command }]);
@@ -592,9 +593,9 @@ export default class Raft implements RaftNode {
       leaderCommit: this.#commitIndex,
     };
     const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: CALL_MS });
-    this.#afterReply(follower, call, args.entries.length > 0, (reply: AppendReply) => {
+    this.#handleReply(follower, call, args.entries.length > 0, (reply: AppendReply) => {
       // Only what was sent is known: the log may have grown since, and replies overtake one another.
-      if (reply.success) this.#matched(follower, prevLogIndex + args.entries.length);
+      if (reply.success) this.#recordMatch(follower, prevLogIndex + args.entries.length);
       else if (prevLogIndex > follower.matchIndex) this.#backOff(follower, prevLogIndex, reply);
     });
   }
@@ -609,11 +610,11 @@ export default class Raft implements RaftNode {
       data,
     };
     const call = this.#node.call(follower.id, 'installSnapshot', args, { timeoutMs: CALL_MS });
-    this.#afterReply(follower, call, true, () => this.#matched(follower, index));
+    this.#handleReply(follower, call, true, () => this.#recordMatch(follower, index));
   }
 
   /** What all replies from a follower have in common; `use` sees only those that still count. */
-  #afterReply<Reply extends { readonly term: Term }>(
+  #handleReply<Reply extends { readonly term: Term }>(
     follower: Follower,
     call: Promise<Reply>,
     carriesLog: boolean,
@@ -638,7 +639,7 @@ export default class Raft implements RaftNode {
     }, arrived); // Unknown outcome. Everything sent may be sent again: the next heartbeat sees to it.
   }
 
-  #matched(follower: Follower, index: LogIndex): void {
+  #recordMatch(follower: Follower, index: LogIndex): void {
     follower.matchIndex = Math.max(follower.matchIndex, index);
     follower.nextIndex = Math.max(follower.nextIndex, index + 1);
     this.#countReplicas();
@@ -665,7 +666,7 @@ export default class Raft implements RaftNode {
     let reply: AppendReply = { term: this.#term, success: false };
     if (args.term >= this.#term) {
       this.#follow(args.term);
-      reply = this.#takeEntries(args);
+      reply = this.#acceptEntries(args);
     }
     await this.#journal.sync();
     // A newer leader may have replaced the entries meanwhile: then they are not confirmed.
@@ -680,7 +681,7 @@ export default class Raft implements RaftNode {
     this.#resetElectionTimer();
   }
 
-  #takeEntries({
+  #acceptEntries({
     prevLogIndex,
     prevLogTerm,
     entries,
@@ -715,13 +716,13 @@ export default class Raft implements RaftNode {
   // ── Commitment (§5.3, §5.4.2) ─────────────────────────────────────────────────────────────────
 
   /** The greatest value that a majority has reached, counting this node with `own`. */
-  #reachedByMajority(own: number, pick: (follower: Follower) => number): number {
+  #quorumValue(own: number, pick: (follower: Follower) => number): number {
     const values = [own, ...this.#followers.map(pick)].sort((a, b) => b - a);
     return values[this.#majority - 1] ?? Number.NEGATIVE_INFINITY;
   }
 
   #countReplicas(): void {
-    const index = this.#reachedByMajority(this.#durableIndex, (each) => each.matchIndex);
+    const index = this.#quorumValue(this.#durableIndex, (peer) => peer.matchIndex);
     // An entry of an earlier term can be on a majority and still be replaced (Figure 8). One of
     // this term cannot, and commits all before it.
     if (index <= this.#commitIndex || this.#log.termAt(index) !== this.#term) return;
@@ -795,7 +796,7 @@ export default class Raft implements RaftNode {
 
   #answerReads(): void {
     if (this.#reads.length === 0) return;
-    const round = this.#reachedByMajority(this.#round, (each) => each.round);
+    const round = this.#quorumValue(this.#round, (peer) => peer.round);
     const isKnown = (read: Read) => read.round <= round && read.index <= this.#commitIndex;
     const known = this.#reads.filter(isKnown);
     if (known.length === 0) return;

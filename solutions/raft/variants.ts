@@ -1,6 +1,6 @@
 /**
  * Correct implementations that decide otherwise where paper and contract leave it open, as edits of
- * the reference. A scenario that fails one of them accuses the innocent, unless the variant lacks
+ * the reference. A scenario that fails one of them is a false positive, unless the variant lacks
  * what the scenario is about: then `mayFail` says so, and the handout states the demand.
  */
 import type { Variant } from 'faultlab';
@@ -15,7 +15,7 @@ function vary(
   return { name, what, edit, mayFail };
 }
 
-const PRE_VOTE = "await this.#poll('preVote', oldTerm + 1);";
+const PRE_VOTE = "await this.#collectVotes('preVote', oldTerm + 1);";
 const CHECK_QUORUM =
   'if (performance.now() - heardMs > QUORUM_MS) this.#becomeFollower(this.#term);\n    else this.#heartbeat();';
 const STICKY =
@@ -172,7 +172,7 @@ export default [
   ),
   vary('no-no-op', 'a new leader sends heartbeats only; reads wait for its first command', [
     [
-      'this.#noopIndex = this.#appendOwn(null);',
+      'this.#noopIndex = this.#appendAsLeader(null);',
       'this.#noopIndex = this.#log.lastIndex + 1;\n    void Promise.resolve().then(() => this.#heartbeat());',
     ],
   ]),
@@ -218,8 +218,8 @@ export default [
         "const call = this.#node.call(follower.id, 'appendEntries', args, { timeoutMs: RESEND_MS });\n    if (follower.pipelined) follower.nextIndex = prevLogIndex + args.entries.length + 1;\n    call.catch(() => {\n      follower.pipelined = false;\n      follower.nextIndex = follower.matchIndex + 1;\n    });",
       ],
       [
-        'if (reply.success) this.#matched(follower, prevLogIndex + args.entries.length);\n      else if (prevLogIndex > follower.matchIndex) this',
-        'if (reply.success) {\n        follower.pipelined = true;\n        this.#matched(follower, prevLogIndex + args.entries.length);\n      } else if (prevLogIndex > follower.matchIndex && follower.pipelined) {\n        follower.pipelined = false;\n        follower.nextIndex = follower.matchIndex + 1;\n      } else if (prevLogIndex > follower.matchIndex) this',
+        'if (reply.success) this.#recordMatch(follower, prevLogIndex + args.entries.length);\n      else if (prevLogIndex > follower.matchIndex) this',
+        'if (reply.success) {\n        follower.pipelined = true;\n        this.#recordMatch(follower, prevLogIndex + args.entries.length);\n      } else if (prevLogIndex > follower.matchIndex && follower.pipelined) {\n        follower.pipelined = false;\n        follower.nextIndex = follower.matchIndex + 1;\n      } else if (prevLogIndex > follower.matchIndex) this',
       ],
     ],
   ),
@@ -286,8 +286,8 @@ export default [
   ]),
   vary('asks-while-writing', 'asks for votes while writing its own, which counts once written', [
     [
-      "await this.#journal.sync(); // A vote for oneself is a vote: forgotten, it could be given twice.\n    if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#poll('requestVote', term);",
-      "await Promise.all([this.#journal.sync(), this.#poll('requestVote', term)]);",
+      "await this.#journal.sync(); // A vote for oneself is a vote: forgotten, it could be given twice.\n    if (this.#term !== term || this.#role !== 'candidate') return;\n\n    await this.#collectVotes('requestVote', term);",
+      "await Promise.all([this.#journal.sync(), this.#collectVotes('requestVote', term)]);",
     ],
   ]),
   vary('tells-commit-at-once', 'followers hear of a commit at once, not with the next heartbeat', [
@@ -340,7 +340,7 @@ export default [
   vary('asks-again', 'votes that do not come are asked for again', [
     [
       'const args: RequestVoteArgs = {\n      term,',
-      "if (method === 'requestVote') {\n      setTimeout(() => {\n        if (this.#term === term && this.#role === 'candidate') void this.#poll(method, term).then(() => {});\n      }, 70);\n    }\n    const args: RequestVoteArgs = {\n      term,",
+      "if (method === 'requestVote') {\n      setTimeout(() => {\n        if (this.#term === term && this.#role === 'candidate') void this.#collectVotes(method, term).then(() => {});\n      }, 70);\n    }\n    const args: RequestVoteArgs = {\n      term,",
     ],
   ]),
   vary('journal-kept-at-boot', 'a journal without a broken line is kept, not written anew', [

@@ -1,10 +1,11 @@
 /**
- * The events of a run of Raft as actions of `labs/tla-raft/modules/LabWire.tla`. This file only translates: what is
- * allowed is said there. It reads the fields that the contract of the lab `raft` names, so it fits any implementation.
+ * Translates the events of a Raft run into actions of `labs/tla-raft/modules/LabWire.tla`, which
+ * decides what is allowed. It reads only the fields that the lab's contract names, so it fits any
+ * implementation.
  */
 import type { ActionCall, Conformance, ConformanceStep, TraceRecord, WireMessage } from 'faultlab';
 
-/** Pre-votes and RPCs of one's own promise nothing. */
+/** The RPCs that the specification covers. Pre-votes and a student's own RPCs promise nothing. */
 const METHODS = new Set(['requestVote', 'appendEntries', 'installSnapshot']);
 
 export const conformance: Conformance = {
@@ -15,36 +16,36 @@ export const conformance: Conformance = {
 };
 
 /** A field is not what the contract says. */
-class Malformed extends Error {}
+class MalformedFieldError extends Error {}
 
 /** The steps up to the first event that cannot be read. All other events are stuttering steps. */
 function stepsOf(trace: readonly TraceRecord[]) {
   const steps: ConformanceStep[] = [];
-  const lives = new Map<string, NodeLife>();
+  const incarnations = new Map<string, Incarnation>();
   for (const event of trace) {
     const { node } = event;
     if (node === undefined) continue;
-    const life = lives.get(node) ?? new NodeLife(node);
-    lives.set(node, event.kind === 'crash' ? new NodeLife(node) : life);
+    const incarnation = incarnations.get(node) ?? new Incarnation(node);
+    incarnations.set(node, event.kind === 'crash' ? new Incarnation(node) : incarnation);
     try {
-      const step = life.stepOf(event);
+      const step = incarnation.stepOf(event);
       if (step !== undefined) steps.push(step);
     } catch (error) {
-      if (!(error instanceof Malformed)) throw error;
+      if (!(error instanceof MalformedFieldError)) throw error;
       return { steps, malformed: { event, evidence: error.message } };
     }
   }
   return { steps, malformed: undefined };
 }
 
-/** A node from a boot to a crash. */
-class NodeLife {
+/** One node, from a boot to the next crash. */
+class Incarnation {
   readonly #node: string;
-  /** Requests without a reply, oldest first. An id is used again, so that heartbeats are equal steps. */
-  readonly #open: { id: number; key: string; arrival: TraceRecord }[] = [];
-  /** Before, it may still be reading its disk, and its log means nothing. */
+  /** Unanswered requests, oldest first. Ids are reused, so that heartbeats become equal steps. */
+  readonly #unanswered: { id: number; key: string; arrival: TraceRecord }[] = [];
+  /** Until its first positive reply, the node may still be reading its log from the disk. */
   #hasPromised = false;
-  #lastOfLeader: TraceRecord | undefined;
+  #lastLeaderRequest: TraceRecord | undefined;
 
   constructor(node: string) {
     this.#node = node;
@@ -55,7 +56,9 @@ class NodeLife {
     if (wire !== undefined && !METHODS.has(wire.method)) return undefined;
     if (event.kind === 'send' && wire?.kind === 'reply') return this.#reply(event, wire);
     const call = this.#callOf(event);
-    return call && { call, event, request: call[0] === 'Cut' ? this.#lastOfLeader : undefined };
+    return (
+      call && { call, event, request: call[0] === 'Cut' ? this.#lastLeaderRequest : undefined }
+    );
   }
 
   #callOf(event: TraceRecord): ActionCall | undefined {
@@ -64,9 +67,11 @@ class NodeLife {
       case 'crash':
         return ['Crash', this.#node];
       case 'send':
-        return sent(facts.wire);
+        return actionOfSend(facts.wire);
       case 'deliver':
-        return facts.wire.kind === 'reply' ? heard(facts.wire) : this.#request(event, facts.wire);
+        return facts.wire.kind === 'reply'
+          ? actionOfReply(facts.wire)
+          : this.#request(event, facts.wire);
       case 'emit': {
         const { name, value } = facts.emitted;
         if (name !== 'apply' && name !== 'restore') return undefined;
@@ -84,27 +89,30 @@ class NodeLife {
 
   #request(arrival: TraceRecord, { from, method, body }: WireMessage): ActionCall {
     const request = requestIn(method, body);
-    const used = new Set(this.#open.map(({ id }) => id));
+    const used = new Set(this.#unanswered.map(({ id }) => id));
     let id = 1;
     while (used.has(id)) id++;
-    this.#open.push({ id, key: JSON.stringify([from, method, request]), arrival });
+    this.#unanswered.push({ id, key: JSON.stringify([from, method, request]), arrival });
     const { term, last, prev } = request;
     if (method === 'requestVote') return ['HearCandidate', this.#node, { id, from, term, last }];
-    this.#lastOfLeader = arrival;
+    this.#lastLeaderRequest = arrival;
     return ['HearLeader', this.#node, { id, from, term, last, prev }];
   }
 
-  /** Of equal requests, it answers the one that speaks for the node: a yes the oldest, a no in a later term the newest. */
+  /**
+   * Matches a reply to its request. Among equal requests it picks the one that is most favourable
+   * to the node: the oldest for an acceptance, the newest for a refusal in a later term.
+   */
   #reply(event: TraceRecord, wire: WireMessage): ConformanceStep | undefined {
-    const asked = requestIn(wire.method, wire.args);
-    const key = JSON.stringify([wire.to, wire.method, asked]);
+    const requested = requestIn(wire.method, wire.args);
+    const key = JSON.stringify([wire.to, wire.method, requested]);
     const term = numberIn(wire.body, 'term');
-    const isLater = !isYes(wire) && term > asked.term;
-    const open = this.#open.filter((one) => one.key === key).at(isLater ? -1 : 0);
+    const isLater = !isAccepted(wire) && term > requested.term;
+    const open = this.#unanswered.filter((other) => other.key === key).at(isLater ? -1 : 0);
     if (open === undefined) return undefined;
-    this.#open.splice(this.#open.indexOf(open), 1);
+    this.#unanswered.splice(this.#unanswered.indexOf(open), 1);
     const { id, arrival: request } = open;
-    if (!isYes(wire)) return { call: ['Refuse', this.#node, id, term], event, request };
+    if (!isAccepted(wire)) return { call: ['Refuse', this.#node, id, term], event, request };
     this.#hasPromised = true;
     return {
       call: [wire.method === 'requestVote' ? 'Vote' : 'Confirm', this.#node, id],
@@ -114,15 +122,15 @@ class NodeLife {
   }
 }
 
-function sent({ from, method, body }: WireMessage): ActionCall {
+function actionOfSend({ from, method, body }: WireMessage): ActionCall {
   const { term, last, entries, commit } = requestIn(method, body);
   return method === 'requestVote'
     ? ['Campaign', from, term, last]
     : ['Lead', from, term, entries, commit];
 }
 
-function heard(reply: WireMessage): ActionCall | undefined {
-  if (!isYes(reply)) return undefined;
+function actionOfReply(reply: WireMessage): ActionCall | undefined {
+  if (!isAccepted(reply)) return undefined;
   const { from, to, method, args } = reply;
   const { term, last } = requestIn(method, args);
   return method === 'requestVote'
@@ -130,7 +138,7 @@ function heard(reply: WireMessage): ActionCall | undefined {
     : ['HearConfirmation', from, term, last.index];
 }
 
-function isYes({ method, body, args }: WireMessage): boolean {
+function isAccepted({ method, body, args }: WireMessage): boolean {
   if (method === 'installSnapshot') return fieldIn(body, 'term') === fieldIn(args, 'term');
   return Boolean(fieldIn(body, method === 'requestVote' ? 'voteGranted' : 'success'));
 }
@@ -148,23 +156,23 @@ function requestIn(method: string, body: unknown) {
     return { term, prev: EMPTY, last, entries: [last], commit: last.index };
   }
   const prev = entryIn(body, 'prevLogIndex', 'prevLogTerm');
-  const carried = fieldIn(body, 'entries');
-  if (!Array.isArray(carried)) throw new Malformed('entries is no array');
+  const rawEntries = fieldIn(body, 'entries');
+  if (!Array.isArray(rawEntries)) throw new MalformedFieldError('entries is no array');
   const all = [
     prev,
-    ...Array.from(carried, (entry, i) => ({
+    ...Array.from(rawEntries, (entry, i) => ({
       index: prev.index + 1 + i,
       term: numberIn(entry, 'term'),
     })),
   ];
   // The first and the last entry of a term stand for those between.
   const entries = all.filter(
-    (one, i) => all[i - 1]?.term !== one.term || all[i + 1]?.term !== one.term,
+    (other, i) => all[i - 1]?.term !== other.term || all[i + 1]?.term !== other.term,
   );
   return { term, prev, last: all.at(-1) ?? prev, entries, commit: numberIn(body, 'leaderCommit') };
 }
 
-/** The place before the log has no term, so any will do. */
+/** Index 0 has no term, so any term is accepted for it. */
 function entryIn(value: unknown, indexField: string, termField: string) {
   const index = numberIn(value, indexField);
   return index === 0 ? EMPTY : { index, term: numberIn(value, termField) };
@@ -175,7 +183,7 @@ const fieldIn = (value: unknown, name: string): unknown => Object(value)[name];
 function numberIn(value: unknown, name: string): number {
   const field = fieldIn(value, name);
   if (typeof field === 'number' && Number.isSafeInteger(field) && field >= 0) return field;
-  const shown =
+  const actual =
     typeof field === 'number' ? field : (JSON.stringify(field)?.slice(0, 40) ?? 'missing');
-  throw new Malformed(`${name} is ${shown}, and must be a whole number of at least 0`);
+  throw new MalformedFieldError(`${name} is ${actual}, and must be a whole number of at least 0`);
 }

@@ -1,14 +1,20 @@
-/** Ways to steer a cluster into a given position without knowing how a submission works inside. */
-import type { Cluster, NodeId, WireMessage } from 'faultlab';
-import type { AppendEntriesArgs } from '../contract.ts';
-import { raft } from '../workload.ts';
+/**
+ * Steps that scenarios share. They steer a cluster through its network and clocks alone, so they
+ * work for any implementation.
+ */
 
-/** A request for a vote, or for the promise of one. */
-export const isCampaign = (m: WireMessage) =>
+import type { NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { RaftCluster, RaftMessage } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
+import type { AppendEntriesArgs } from '../contract.ts';
+
+/** Whether a message asks for a vote or a pre-vote. */
+export const isCampaign = (m: RaftMessage) =>
   m.kind === 'request' && (m.method === 'requestVote' || m.method === 'preVote');
 
-/** How fast the clocks of the others run: not stopped, as they may have to forget a leader they heard. */
-const SLOW = 0.25;
+/** The clock rate of the other nodes. It is not 0, because their leader lease must still expire. */
+const SLOW_CLOCK_RATE = 0.25;
 const STEER_WITHIN_MS = 8000;
 
 /**
@@ -18,19 +24,19 @@ const STEER_WITHIN_MS = 8000;
  * from now on.
  */
 export function makeLeader(
-  cluster: Cluster,
+  cluster: RaftCluster,
   node: NodeId,
   among: readonly NodeId[] = cluster.nodes,
-  drop?: (message: WireMessage) => boolean,
+  drop?: (message: RaftMessage) => boolean,
 ): void {
   const workload = raft(cluster);
   const others = among.filter((id) => id !== node);
-  for (const other of others) cluster.clockRate(other, SLOW);
+  for (const other of others) cluster.clockRate(other, SLOW_CLOCK_RATE);
   cluster.filter((m) => ((isCampaign(m) && m.from !== node) || drop?.(m) ? 'drop' : undefined));
-  const termOf = (id: NodeId) => workload.state(id)?.term ?? 0;
-  // Not as the leader of a term that the others have left behind.
+  // A stale leader, whose term the others have left behind, does not count.
   const leads = () =>
-    workload.leader(among) === node && among.every((id) => termOf(id) <= termOf(node));
+    workload.leader(among) === node &&
+    among.every((id) => workload.termOf(id) <= workload.termOf(node));
   const rival = workload.leader(others);
   cluster.partition(among.filter((id) => id !== rival));
   const { nowMs } = cluster;
@@ -44,38 +50,66 @@ export function makeLeader(
 }
 
 /** The highest index that a message carries; 0 for a heartbeat. */
-export function carries(m: WireMessage): number {
-  if (m.kind !== 'request' || m.method !== 'appendEntries') return 0;
-  const { prevLogIndex, entries } = m.body as AppendEntriesArgs;
-  return entries.length === 0 ? 0 : prevLogIndex + entries.length;
+export function lastIndexIn(m: RaftMessage): number {
+  return m.kind === 'request' && m.method === 'appendEntries' ? lastIndexOf(m.body) : 0;
 }
 
+export const lastIndexOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
+  entries.length === 0 ? 0 : prevLogIndex + entries.length;
+
 /**
- * Nodes crash while commands are proposed, one after the other, and come back: `aim` says where, at a boundary that the
- * node has yet to pass. In the end the cluster must work.
+ * Crashes and restarts one node after another while commands are proposed. `armCrash` sets the
+ * crash point. In the end the cluster must commit.
  */
 export function crashWhileProposing(
-  cluster: Cluster,
-  times: {
+  cluster: RaftCluster,
+  schedule: {
     readonly rounds: number;
     readonly commands: number;
     readonly everyMs: number;
     readonly restMs: number;
   },
-  aim: (node: NodeId) => void,
+  armCrash: (node: NodeId) => void,
 ): void {
   const workload = raft(cluster);
-  for (let round = 0; round < times.rounds; round++) {
+  for (let round = 0; round < schedule.rounds; round++) {
     const node = cluster.draw.pick(cluster.nodes);
-    aim(node);
-    for (let i = 0; i < times.commands; i++) {
+    armCrash(node);
+    for (let i = 0; i < schedule.commands; i++) {
       const leader = workload.leader();
       if (leader !== undefined) workload.propose(leader);
-      cluster.run(times.everyMs);
+      cluster.run(schedule.everyMs);
     }
     cluster.disarm(node);
     cluster.restart(node);
-    cluster.run(times.restMs);
+    cluster.run(schedule.restMs);
   }
   workload.commit({ withinMs: 6000 });
+}
+
+/** Makes `node` the leader, and commits one command on all nodes. */
+export function electAndCommit(cluster: RaftCluster, node: NodeId): void {
+  makeLeader(cluster, node);
+  raft(cluster).commit();
+}
+
+export const firstFollowerOf = (cluster: RaftCluster, leader: NodeId) =>
+  without(cluster.nodes, leader)[0] as NodeId;
+
+/** Until the next filter, `node` cannot ask for votes or pre-votes. */
+export function dropCampaignsOf(cluster: RaftCluster, node: NodeId): void {
+  cluster.filter((m) => (isCampaign(m) && m.from === node ? 'drop' : undefined));
+}
+
+/** Until the next filter, `node` gets heartbeats but no entries. */
+export function dropEntriesTo(cluster: RaftCluster, node: NodeId): void {
+  cluster.filter((m) => (m.to === node && lastIndexIn(m) > 0 ? 'drop' : undefined));
+}
+
+/** Cancels the crash points that were not reached, and restarts the nodes that reached theirs. */
+export function disarmAndRestartAll(cluster: RaftCluster): void {
+  for (const node of cluster.nodes) {
+    cluster.disarm(node);
+    cluster.restart(node);
+  }
 }

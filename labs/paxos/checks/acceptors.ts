@@ -1,0 +1,181 @@
+/**
+ * Checks each reply of an acceptor against its other replies, across crashes. Replies wait for the
+ * disk and may leave in any order, so nothing is concluded from that order.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { lastCalls } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import {
+  type Ballot,
+  isBelow,
+  type Prepare,
+  type Promised,
+  type Proposal,
+  type Refusal,
+  type Slot,
+  type Value,
+} from '../contract.ts';
+import { formatBallot, formatProposal } from '../feedback/format.ts';
+import { keyOf, ledgerOf } from './ledger.ts';
+import type { PaxosContract, PaxosMessage } from './types.ts';
+
+type Timed<What> = What & { readonly atMs: number };
+type OkReply = Timed<{ readonly ballot: Ballot; readonly method: string }>;
+
+class AcceptorChecker {
+  readonly #id: NodeId;
+  readonly #context: InvariantContext;
+  crashedMs = -1;
+  #forgotten: Slot = 0;
+  #highest: OkReply | undefined;
+  /** For each request, keyed by its arguments: the highest ok that was sent before it arrived. */
+  readonly #highestAtArrival = new WeakMap<object, OkReply | undefined>();
+  readonly #ballots = new Set<string>();
+  readonly #proposals = new Map<string, Value>();
+  readonly #promises: Timed<Prepare & Promised>[] = [];
+  readonly #accepted: Timed<Proposal>[] = [];
+
+  constructor(id: NodeId, context: InvariantContext) {
+    this.#id = id;
+    this.#context = context;
+  }
+
+  onRequest(m: PaxosMessage): void {
+    if (m.method === 'forget') {
+      this.#forgotten = Math.max(this.#forgotten, m.args.below);
+      return;
+    }
+    if (!this.#highestAtArrival.has(m.args)) this.#highestAtArrival.set(m.args, this.#highest);
+    this.#ballots.add(formatBallot(m.args.ballot));
+    if (m.method === 'accept') this.#proposals.set(keyOf(m.args), m.args.value);
+  }
+
+  onReply(m: Extract<PaxosMessage, { kind: 'reply'; method: 'prepare' | 'accept' }>): void {
+    const { method, args, body: reply } = m;
+    const { ballot } = args;
+    if (!reply.ok) {
+      this.#expectReason(method, ballot, reply);
+      return;
+    }
+    const ok = { ballot, method, atMs: this.#context.nowMs };
+    this.#expectPromiseKept(this.#highestAtArrival.get(args), ok);
+    if (this.#highest === undefined || isBelow(this.#highest.ballot, ballot)) this.#highest = ok;
+    if (method === 'accept') {
+      this.#recordAccepted(args);
+      return;
+    }
+    const promise = { ...reply, ...args, atMs: ok.atMs };
+    for (const proposal of reply.accepted) this.#expectWasProposed(proposal);
+    for (const proposal of this.#accepted) this.#expectReported(promise, proposal);
+    this.#promises.push(promise);
+    for (const proposal of reply.accepted) this.#recordAccepted(proposal);
+  }
+
+  #recordAccepted({ ballot, slot, value }: Proposal): void {
+    const timed = { ballot, slot, value, atMs: this.#context.nowMs };
+    for (const promise of this.#promises) this.#expectReported(promise, timed);
+    this.#accepted.push(timed);
+    ledgerOf(this.#context).recordAccept(this.#id, timed, timed.atMs);
+  }
+
+  #expectReason(method: string, ballot: Ballot, { promised }: Refusal): void {
+    const isHigher = isBelow(ballot, promised);
+    if (isHigher && this.#ballots.has(formatBallot(promised))) return;
+    this.#context.fail({
+      kind: 'contract',
+      ruleId: 'refused-without-reason',
+      rule: 'An acceptor refuses only a ballot below its promise (Paxos Made Simple §2.2)',
+      evidence: `${this.#id} refused ${method} in ballot ${formatBallot(ballot)}; its reason, ${JSON.stringify(promised)}, ${isHigher ? 'has never reached it' : 'is not higher'}`,
+      lookAt:
+        'which ballots must an acceptor say ok to, and is the one that it has promised among them?',
+    });
+  }
+
+  #expectPromiseKept(before: OkReply | undefined, now: OkReply): void {
+    if (before === undefined || !isBelow(now.ballot, before.ballot)) return;
+    const format = ({ method, ballot, atMs }: OkReply) =>
+      `${method} in ballot ${formatBallot(ballot)} at ${s(atMs)}`;
+    const evidence = `${this.#id} said ok to ${format(before)}, and to ${format(now)}`;
+    this.#failIfCrashedSince(before.atMs, evidence);
+    this.#context.fail({
+      kind: 'safety',
+      ruleId: 'promise-broken',
+      rule: 'After an ok, an acceptor refuses all lower ballots (Paxos Made Simple §2.2, P1a)',
+      evidence,
+      lookAt: `what does an ok to ${before.method} leave behind, and how does ${now.method} compare its ballot with that?`,
+      picture: this.#recentRequests(),
+    });
+  }
+
+  /** The last requests to this acceptor. One of them may have undone an earlier reply. */
+  #recentRequests(): string[] {
+    return lastCalls(this.#context, {
+      title: `to ${this.#id}`,
+      pick: ({ to }) => to === this.#id,
+      rowsMax: 4,
+    });
+  }
+
+  #expectWasProposed(proposal: Proposal): void {
+    if (this.#proposals.get(keyOf(proposal)) === proposal.value) return;
+    this.#context.fail({
+      kind: 'safety',
+      ruleId: 'report-invented',
+      rule: 'A promise reports proposals as they were accepted (Paxos Made Simple §2.2)',
+      evidence: `${this.#id} reported ${formatProposal(proposal)}; no such accept has reached it`,
+      lookAt: 'does an accepted value keep the ballot that it came with?',
+    });
+  }
+
+  /** Whichever came first: the promise had to report the proposal, or the proposal had to be refused. */
+  #expectReported(promise: Timed<Prepare & Promised>, proposal: Timed<Proposal>): void {
+    const { slot, ballot } = proposal;
+    if (slot < promise.from || slot < this.#forgotten || !isBelow(ballot, promise.ballot)) return;
+    const reported = promise.accepted.filter((other) => other.slot === slot);
+    if (reported.some((other) => !isBelow(other.ballot, ballot))) return;
+    const report = reported.map(formatProposal).join(', ') || 'nothing for that slot';
+    const evidence = `${this.#id} accepted ${formatProposal(proposal)} at ${s(proposal.atMs)}; its promise of ${formatBallot(promise.ballot)} from slot ${promise.from} on, at ${s(promise.atMs)}, reports ${report}`;
+    this.#failIfCrashedSince(Math.min(promise.atMs, proposal.atMs), evidence);
+    this.#context.fail({
+      kind: 'safety',
+      ruleId: 'accepted-not-reported',
+      rule: 'A promise reports the highest proposal accepted in each slot (Paxos Made Simple §2.2)',
+      evidence,
+      lookAt:
+        'when is an accepted proposal stored, when is it dropped, and which ones does prepare pick?',
+      picture: this.#recentRequests(),
+    });
+  }
+
+  /** A crash between two replies that contradict each other is the likely cause. */
+  #failIfCrashedSince(sinceMs: number, evidence: string): void {
+    if (this.crashedMs < sinceMs) return;
+    this.#context.fail({
+      kind: 'safety',
+      ruleId: 'lost-in-crash',
+      rule: 'An acceptor stands by its replies after a crash (Paxos Made Simple §2.5)',
+      evidence: `${evidence}; it crashed at ${s(this.crashedMs)}`,
+      lookAt: 'was all that the earlier reply told on the disk when it left, and is it read again?',
+    });
+  }
+}
+
+export function acceptorInvariant(): Invariant<PaxosContract> {
+  const checkers = new Map<NodeId, AcceptorChecker>();
+  return {
+    name: 'acceptors keep their word',
+    onBoot(node, context) {
+      if (ledgerOf(context).acceptors.includes(node) && !checkers.has(node))
+        checkers.set(node, new AcceptorChecker(node, context));
+    },
+    onCrash(node, context) {
+      const checker = checkers.get(node);
+      if (checker) checker.crashedMs = context.nowMs;
+    },
+    onDeliver: (m) => checkers.get(m.to)?.onRequest(m),
+    onSend(m) {
+      if (m.kind === 'reply' && m.method !== 'forget') checkers.get(m.from)?.onReply(m);
+    },
+  };
+}

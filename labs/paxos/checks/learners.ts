@@ -1,0 +1,76 @@
+/**
+ * Checks that nodes learn only chosen values, and that acceptors are told to forget only slots that
+ * every replica has.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { lastCalls } from '../../kit/calls.ts';
+import type { Outputs } from '../contract.ts';
+import { formatValue } from '../feedback/format.ts';
+import { ledgerOf } from './ledger.ts';
+import type { PaxosContract } from './types.ts';
+import { concernsAcceptor } from './well-formed.ts';
+
+export function expectChosen(
+  context: InvariantContext,
+  node: NodeId,
+  { slot, value }: Outputs['apply'],
+): void {
+  const ledger = ledgerOf(context);
+  const choice = ledger.chosen.get(slot);
+  if (choice !== undefined && choice.value === value) return;
+  const truth = choice
+    ? `${choice.by} have chosen ${formatValue(choice.value)}`
+    : `of ${ledger.acceptors.length} acceptors, it was accepted by ${ledger.describeAcceptances(slot, value)}`;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'not-chosen',
+    rule: 'Only a value that a majority has accepted in one ballot is learnt (Paxos Made Simple §2.3)',
+    evidence: `${node} took ${formatValue(value)} for the value of slot ${slot}; ${truth}`,
+    lookAt: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
+    picture: lastCalls(context, {
+      title: `from and to ${node}`,
+      pick: ({ from, to }) => from === node || to === node,
+      rowsMax: 3,
+    }),
+  });
+}
+
+export const learnerInvariant: Invariant<PaxosContract> = {
+  name: 'only choices are learnt',
+  onBoot: (node, context) => void ledgerOf(context).logs.set(node, []),
+  onEmit(node, name, output, context) {
+    if (name !== 'apply') return;
+    const applied = (output ?? {}) as Outputs['apply'];
+    const ledger = ledgerOf(context);
+    const log = ledger.logOf(node);
+    if (applied.slot !== log.length) {
+      context.fail({
+        kind: 'contract',
+        ruleId: 'apply-in-order',
+        rule: 'Each slot is applied once in a life, from slot 0 on, in order (contract, Outputs)',
+        evidence: `${node} applied slot ${applied.slot}; slot ${log.length} was due`,
+        lookAt: 'what waits while an earlier slot is open, and where does a new life begin?',
+      });
+    }
+    expectChosen(context, node, applied);
+    log.push(applied.value);
+    ledger.maxApplied.set(node, Math.max(ledger.maxApplied.get(node) ?? 0, log.length));
+  },
+  onSend(m, context) {
+    if (m.kind !== 'request' || m.method !== 'forget' || !concernsAcceptor(m)) return;
+    const { below } = m.body;
+    const ledger = ledgerOf(context);
+    ledger.forgotten = Math.max(ledger.forgotten, below);
+    const reached = (replica: NodeId) => ledger.maxApplied.get(replica) ?? 0;
+    const behind = ledger.replicas.find((replica) => reached(replica) < below);
+    if (behind === undefined) return;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'forgotten-too-soon',
+      rule: 'Acceptors forget only what every replica has (contract, AcceptorRpcs.forget)',
+      evidence: `${m.from} told ${m.to} to forget the slots below ${below}; ${behind} has never applied slot ${reached(behind)}`,
+      lookAt: `if ${behind} is the only replica left, where does it get this slot from?`,
+    });
+  },
+};

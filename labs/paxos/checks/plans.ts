@@ -1,0 +1,129 @@
+/** Random plans: a bad network, slow disks and temporary faults, under a steady workload. */
+
+import {
+  type Actions,
+  type Draw,
+  endAfter,
+  type NodeId,
+  type NodeIds,
+  planned,
+  type StepOf,
+} from 'faultlab';
+import { calm, cutBetween, powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { replicasIn } from '../contract.ts';
+import { read } from './reads.ts';
+import { RANDOM } from './seeds.ts';
+import type { PaxosCluster } from './types.ts';
+import { decide, leaders, propose } from './workload.ts';
+
+/** A fault that lasts `forMs`. With `isAimed` it hits the leader, if there is one; else `node`. */
+interface TimedFault {
+  readonly node: NodeId;
+  readonly isAimed: boolean;
+  readonly forMs: number;
+}
+
+const timedFault =
+  (begin: (cluster: PaxosCluster, node: NodeId) => () => void) =>
+  (cluster: PaxosCluster, { node, isAimed, forMs }: TimedFault) => {
+    const [target = node] = isAimed ? leaders(cluster) : [];
+    endAfter(cluster, forMs, begin(cluster, target));
+  };
+
+const TIMED_FAULTS = {
+  down: timedFault((cluster, node) => {
+    cluster.crash(node);
+    return () => cluster.restart(node);
+  }),
+  asleep: timedFault((cluster, node) => {
+    cluster.pause(node);
+    return () => cluster.resume(node);
+  }),
+  alone: timedFault((cluster, node) => {
+    cluster.isolate(node);
+    return () => cluster.heal();
+  }),
+  /** Leaves the node connected to a single acceptor, so that its proposals reach no majority. */
+  withOne: timedFault((cluster, node) => {
+    cutBetween(cluster, [node], without(cluster.nodes, node, cluster.ids.a1));
+    return () => cluster.heal();
+  }),
+};
+
+const actions = {
+  ...TIMED_FAULTS,
+  /** Drops most accepts, because the value would otherwise be chosen before the first fault. */
+  loseAccepts(cluster) {
+    cluster.note('most accepts are lost');
+    cluster.filter(({ kind, method }) =>
+      kind === 'request' && method === 'accept' && cluster.draw.chance(0.7) ? 'drop' : undefined,
+    );
+  },
+  blackout: (cluster) => powerFailure(cluster),
+  decide(cluster) {
+    for (const node of cluster.nodes) if (node.startsWith('p')) decide(cluster, node);
+  },
+  propose(cluster) {
+    for (const node of leaders(cluster)) propose(cluster, node);
+  },
+  read(cluster) {
+    for (const node of replicasIn(cluster.nodes)) read(cluster, node);
+  },
+} satisfies Actions;
+
+interface RandomPlanOptions {
+  readonly durationMs: number;
+  readonly operations: readonly ('decide' | 'propose' | 'read')[];
+  readonly hasPowerFailures?: boolean;
+}
+
+function drawPlan(
+  draw: Draw,
+  ids: NodeIds,
+  { durationMs, operations, hasPowerFailures }: RandomPlanOptions,
+) {
+  const nodes = Object.values<NodeId>(ids);
+  const profile = {
+    dropChance: draw.pick([0, 0.1, 0.25]),
+    duplicateChance: draw.pick([0, 0.2]),
+    tailChance: draw.pick([0.02, 0.3]),
+    tailMs: draw.pick([60, 400]),
+  };
+  const steps: StepOf<typeof actions>[] = [
+    { atMs: 0, do: 'network', profile },
+    { atMs: 0, do: 'disk', node: draw.pick(nodes), profile: { fsyncMs: draw.pick([1, 20]) } },
+  ];
+  if (operations.includes('decide')) steps.push({ atMs: 0, do: 'loseAccepts' });
+  const drawFractionMs = (least: number, most: number) =>
+    Math.ceil(durationMs * draw.real(least, most));
+  for (let atMs = 5; atMs < durationMs; atMs += drawFractionMs(0.005, 0.03))
+    steps.push({ atMs, do: draw.pick(operations) });
+  for (let atMs = drawFractionMs(0, 0.1); atMs < durationMs; atMs += drawFractionMs(0.04, 0.2)) {
+    const kind = draw.pick(Object.keys(TIMED_FAULTS) as (keyof typeof TIMED_FAULTS)[]);
+    if (hasPowerFailures && draw.chance(0.25)) steps.push({ atMs, do: 'blackout' });
+    else
+      steps.push({
+        atMs,
+        do: kind,
+        node: draw.pick(nodes),
+        isAimed: draw.chance(0.6),
+        forMs: drawFractionMs(0.04, 0.3),
+      });
+  }
+  return steps;
+}
+
+export const randomPlan = (options: RandomPlanOptions) => ({
+  seeds: RANDOM,
+  ...planned(actions, (draw, ids) => drawPlan(draw, ids, options)),
+});
+
+/** Ends all faults, and waits for delayed messages. */
+export function recover(cluster: PaxosCluster): void {
+  calm(cluster, (node) => {
+    cluster.disarm(node);
+    cluster.disk(node, { fsyncMs: 1 });
+  });
+  cluster.run(700);
+}

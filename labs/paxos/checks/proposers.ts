@@ -1,0 +1,163 @@
+/**
+ * Checks each proposal against the promises that its proposer had received. This finds a mistake
+ * when it is made, and not only in the rare run in which two values get chosen.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { callsOf, lastCalls } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import {
+  type Ballot,
+  isBelow,
+  NO_BALLOT,
+  type Prepare,
+  type Promised,
+  type Proposal,
+  type Value,
+} from '../contract.ts';
+import { formatBallot, formatProposal, formatValue } from '../feedback/format.ts';
+import { keyOf, ledgerOf } from './ledger.ts';
+import type { PaxosContract } from './types.ts';
+import { concernsAcceptor } from './well-formed.ts';
+
+/** What one promise says about one slot. */
+interface Report {
+  readonly acceptor: NodeId;
+  readonly proposal: Proposal | undefined;
+}
+
+const sendersOf = (reports: readonly Report[]) => [
+  ...new Set(reports.map(({ acceptor }) => acceptor)),
+];
+
+/** Any majority will do: a proposer need not look at promises that come later. */
+function isJustified(value: Value, reports: readonly Report[], majority: number): boolean {
+  const isHighest = (ballot: Ballot) =>
+    sendersOf(reports.filter(({ proposal }) => !proposal || !isBelow(ballot, proposal.ballot)))
+      .length >= majority;
+  return (
+    isHighest(NO_BALLOT) ||
+    reports.some(({ proposal }) => proposal?.value === value && isHighest(proposal.ballot))
+  );
+}
+
+const formatReport = ({ acceptor, proposal }: Report) =>
+  `${acceptor} ${proposal ? `${formatValue(proposal.value)} in ${formatBallot(proposal.ballot)}` : 'nothing'}`;
+
+/** Names the first node that asked to forget a slot, if that call is still on record. */
+function describeForget(context: InvariantContext, slot: number): string {
+  const call = callsOf(context).find(
+    ({ method, args }) =>
+      method === 'forget' && ((args as { below?: number } | null)?.below ?? 0) > slot,
+  );
+  return call === undefined ? '' : ` by ${call.from} at ${s(call.atMs)}`;
+}
+
+function expectSafe(
+  proposal: Proposal,
+  reports: readonly Report[],
+  context: InvariantContext,
+): void {
+  const { ballot, slot, value } = proposal;
+  const { majority, acceptors, replicas, chosen, proposedValues } = ledgerOf(context);
+  const choice = chosen.get(slot);
+  if (choice?.value === value) return;
+  const summary = `${ballot.node} proposed ${formatProposal(proposal)} at ${s(context.nowMs)}`;
+  if (sendersOf(reports).length < majority) {
+    context.fail({
+      kind: 'safety',
+      ruleId: 'proposed-without-majority',
+      rule: 'A proposal needs promises of a majority, for its ballot and slot (Paxos Made Simple §2.2)',
+      evidence: `${summary}; of ${acceptors.length} acceptors, it had such a promise from ${sendersOf(reports).join(',') || 'none'}`,
+      lookAt:
+        'which replies count as promises: of which ballot, from which slot on, and how often each?',
+      picture: lastCalls(context, {
+        title: `of ${ballot.node} in phase 1`,
+        pick: ({ from, method }) => from === ballot.node && method === 'prepare',
+        rowsMax: 3,
+      }),
+    });
+  }
+  if (!isJustified(value, reports, majority)) {
+    context.fail({
+      kind: 'safety',
+      ruleId: 'wrong-value',
+      rule: 'A proposal has the value of the highest proposal that a majority reports (Paxos Made Simple §2.2, P2c)',
+      evidence: `${summary}; the promises had reported: ${[...new Set(reports.map(formatReport))].join(', ')}`,
+      lookAt: 'which of the reported values may be chosen already?',
+    });
+  }
+  if (choice !== undefined && isBelow(choice.ballot, ballot)) {
+    const applied = ledgerOf(context).logOf(ballot.node).length;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'choice-overruled',
+      rule: 'Once a value is chosen, every higher proposal has that value (Paxos Made Simple §2.2, P2b)',
+      evidence: `${summary}; ${choice.by} had chosen ${formatValue(choice.value)} there at ${s(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
+      lookAt:
+        applied > slot
+          ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
+          : `${ballot.node} has lost this slot in a crash: who took it for durable there, and is it in each save, and read again?`,
+    });
+  }
+  if (value === null ? replicas.length > 0 : proposedValues.has(value)) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'value-invented',
+    rule: 'Only a value that somebody asked for is proposed, or a no-op in a log (Paxos Made Simple §2.1)',
+    evidence: `${summary}; nobody has asked for that`,
+    lookAt: 'what is proposed when the promises report nothing?',
+  });
+}
+
+export function proposerInvariant(): Invariant<PaxosContract> {
+  /** By ballot. */
+  const promises = new Map<string, (Prepare & Promised & { acceptor: NodeId })[]>();
+  const proposals = new Map<string, { value: Value; atMs: number }>();
+  const reportsFor = ({ ballot, slot }: Proposal): Report[] =>
+    (promises.get(formatBallot(ballot)) ?? [])
+      .filter(({ from }) => from <= slot)
+      .map(({ acceptor, accepted }) => ({
+        acceptor,
+        proposal: accepted.find((report) => report.slot === slot),
+      }));
+  return {
+    name: 'proposals are justified',
+    onDeliver(m) {
+      if (m.kind !== 'reply' || m.method !== 'prepare' || !concernsAcceptor(m)) return;
+      const [reply, args] = [m.body, m.args];
+      const key = formatBallot(args.ballot);
+      if (reply.ok)
+        promises.set(key, [...(promises.get(key) ?? []), { ...reply, ...args, acceptor: m.from }]);
+    },
+    onSend(m, context) {
+      if (m.kind !== 'request' || m.method === 'forget' || m.from === 't1' || !concernsAcceptor(m))
+        return;
+      const { ballot } = m.body;
+      if (ballot.node !== m.from) {
+        context.fail({
+          kind: 'contract',
+          ruleId: 'foreign-ballot',
+          rule: 'No two nodes use the same ballot (Paxos Made Simple §2.5)',
+          evidence: `${m.from} sent ${m.method} with the ballot ${JSON.stringify(ballot)}`,
+          lookAt: 'whose name belongs into a ballot, also when its value comes from another?',
+        });
+      }
+      if (m.method !== 'accept') return;
+      const proposal = m.body;
+      const earlier = proposals.get(keyOf(proposal));
+      if (earlier === undefined) {
+        proposals.set(keyOf(proposal), { value: proposal.value, atMs: context.nowMs });
+        expectSafe(proposal, reportsFor(proposal), context);
+      } else if (earlier.value !== proposal.value) {
+        context.fail({
+          kind: 'safety',
+          ruleId: 'ballot-used-twice',
+          rule: 'A ballot has one value for each slot (Paxos Made Simple §2.2, §2.5)',
+          evidence: `${m.from} proposed ${formatProposal(proposal)} at ${s(context.nowMs)}, and ${formatValue(earlier.value)} in the same slot and ballot at ${s(earlier.atMs)}`,
+          lookAt: 'how does a node know which slots it has used, and after a crash, which rounds?',
+        });
+      }
+    },
+  };
+}

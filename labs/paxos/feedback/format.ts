@@ -1,0 +1,35 @@
+/** Formats ballots, values and messages for evidence, stories and replays. */
+
+import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
+import type { PaxosContract } from '../checks/types.ts';
+import type { Ballot, Prepare, Promised, Proposal, Refusal, Value } from '../contract.ts';
+
+/** `3.p7`: round 3 of p7. */
+export const formatBallot = ({ round, node }: Ballot) => `${round}.${node}`;
+
+/** Shows only the first word of a command; the rest is padding. */
+export const formatValue = (value: Value) =>
+  value === null ? 'no-op' : String(value).replace(/ .*/, '');
+
+/** `lomi1 for slot 0 in ballot 3.p7` */
+export const formatProposal = ({ ballot, slot, value }: Proposal) =>
+  `${formatValue(value)} for slot ${slot} in ballot ${formatBallot(ballot)}`;
+
+const formatAccept = ({ ballot, slot, value }: Proposal) =>
+  `${formatBallot(ballot)} #${slot} ${formatValue(value)}`;
+
+function formatReply(reply: Refusal | ({ ok: true } & Partial<Promised>)): string {
+  if (!reply.ok) return `refused for ${formatBallot(reply.promised)}`;
+  return ['ok', ...(reply.accepted ?? []).map(formatAccept)].join(', ');
+}
+
+const formatPrepare = ({ ballot, from }: Prepare) => `${formatBallot(ballot)} from #${from}`;
+
+export const messageFormatters: MessageFormattersOf<PaxosContract> = {
+  prepare: (m) => (m.kind === 'reply' ? formatReply(m.body) : formatPrepare(m.body)),
+  accept: (m) => (m.kind === 'reply' ? formatReply(m.body) : formatAccept(m.body)),
+};
+
+export const outputFormatters: OutputFormattersOf<PaxosContract> = {
+  apply: (output) => `applies ${formatValue(output?.value)} in slot ${output?.slot}`,
+};

@@ -1,0 +1,104 @@
+/** What `lab explain paxos` asks: about the moment of a choice, which no node sees, and about a new leader's work. */
+import {
+  at,
+  type Explain,
+  outputs,
+  question,
+  type RunEvent,
+  type RunRecord,
+  whatHappenedBefore,
+  whatIfLost,
+} from 'faultlab';
+import { keyOf } from '../checks/ledger.ts';
+import { acceptorsIn, type Outputs, type Proposal } from '../contract.ts';
+import { formatProposal } from './format.ts';
+
+/** The ok replies to accept, in the order in which they were sent or delivered. */
+const acceptancesOf = (run: RunRecord, kind: 'send' | 'deliver') =>
+  run.all(kind).flatMap((event) => {
+    const { wire } = event.facts;
+    if (wire?.kind !== 'reply' || wire.method !== 'accept' || !(wire.body as { ok: boolean })?.ok)
+      return [];
+    return [{ event, acceptor: wire.from, proposal: wire.args as Proposal }];
+  });
+
+/** The ok that first makes a majority for a proposal in this slot. */
+function decidingAcceptance(run: RunRecord, kind: 'send' | 'deliver', slot: number) {
+  const votes = new Map<string, Set<string>>();
+  return acceptancesOf(run, kind).find(({ acceptor, proposal }) => {
+    const by = (votes.get(keyOf(proposal)) ?? new Set()).add(acceptor);
+    votes.set(keyOf(proposal), by);
+    return proposal.slot === slot && 2 * by.size > acceptorsIn(run.nodes).length;
+  });
+}
+
+const whenChosen = question('when-chosen', (run) => {
+  const [chosen, heard] = [
+    decidingAcceptance(run, 'send', 0),
+    decidingAcceptance(run, 'deliver', 0),
+  ];
+  const [first] = acceptancesOf(run, 'send');
+  const last = run.all('return').at(-1);
+  if (!chosen || !heard || !first || !last) return undefined;
+  const proposed = run
+    .all('send')
+    .filter(({ facts }) => facts.method === 'accept')
+    .slice(0, 1);
+  const format = ({ number }: { number: number }) => `#${number}`;
+  return {
+    text: 'Which of these events is the first that proves to you, who see the whole run, that a value is chosen?',
+    fact: `With the ok of ${chosen.acceptor} at ${at(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${at(heard.event.atMs)}.`,
+    about: [chosen.event, heard.event],
+    answer: {
+      choice: format(chosen.event),
+      wrong: [first.event, heard.event, ...proposed, last].map(format),
+    },
+  };
+});
+
+const chosenBefore = question('chosen-before', (run) => {
+  const slots = [
+    ...new Set(outputs<Outputs['apply']>(run, 'apply').map(({ value }) => value.slot)),
+  ];
+  const early = slots
+    .flatMap((slot) => decidingAcceptance(run, 'send', slot) ?? [])
+    .filter(({ proposal }) => proposal.ballot.node === 't1');
+  if (early.length === 0) return undefined;
+  const format = (slotList: readonly number[]) =>
+    `slots ${[...new Set(slotList)].sort((a, b) => a - b).join(', ')}`;
+  const leftoverSlots = acceptancesOf(run, 'send').flatMap(({ proposal }) =>
+    proposal.ballot.node === 't1' ? proposal.slot : [],
+  );
+  const twice = leftoverSlots.filter((slot, i) => leftoverSlots.indexOf(slot) < i);
+  return {
+    text: 't1 plays the earlier leaders. In which slots was a value chosen before any of your replicas had started?',
+    fact: `Chosen were ${early.map(({ proposal }) => formatProposal(proposal)).join(', and ')}. With one acceptor down, your leader could not tell these from the slots that were still open.`,
+    about: early.map(({ event }) => event),
+    answer: {
+      choice: format(early.map(({ proposal }) => proposal.slot)),
+      wrong: ['in none', format(leftoverSlots), format(twice)],
+    },
+  };
+});
+
+const isDecision = ({ kind }: RunEvent) => kind === 'return';
+const isApplied = ({ kind }: RunEvent) => kind === 'emit';
+
+export const explain: readonly Explain[] = [
+  {
+    scenario: 'B1',
+    questions: [
+      whenChosen,
+      whatHappenedBefore({ pick: isDecision }),
+      whatIfLost({ pick: isDecision }),
+    ],
+  },
+  {
+    scenario: 'C3',
+    questions: [
+      chosenBefore,
+      whatHappenedBefore({ pick: isApplied }),
+      whatIfLost({ pick: isApplied }),
+    ],
+  },
+];

@@ -1,0 +1,161 @@
+/**
+ * Part A. The tester sends requests to one acceptor, and `checks/acceptors.ts` checks each reply.
+ */
+
+import { planned, type Scenario, type StepOf } from 'faultlab';
+import { DIRECTED } from '../checks/seeds.ts';
+import type { AcceptorRequest, PaxosCluster, PaxosContract } from '../checks/types.ts';
+import {
+  accept,
+  BOOT_MS,
+  ballot,
+  newValue,
+  prepare,
+  send,
+  sendAndWait,
+} from '../checks/workload.ts';
+
+const ONE_ACCEPTOR = { a: 1, t: 1 };
+
+/** Crashes the acceptor as its first reply leaves, and drops all its unsynced writes. */
+function crashAtReply(cluster: PaxosCluster, ...requests: readonly AcceptorRequest[]): void {
+  const { a1 } = cluster.ids;
+  cluster.run(BOOT_MS);
+  cluster.onCrash(a1, 'lose');
+  cluster.crashAt(a1, 'send', 1);
+  for (const request of requests) send(cluster, a1, request);
+  cluster.run(500);
+  cluster.disarm(a1);
+  cluster.restart(a1);
+}
+
+const actions = {
+  prepare: (cluster: PaxosCluster, { round, slot }: { round: number; slot: number }) =>
+    send(cluster, cluster.ids.a1, prepare(ballot(round), slot)),
+  accept: (cluster: PaxosCluster, { round, slot }: { round: number; slot: number }) =>
+    send(cluster, cluster.ids.a1, accept(ballot(round), slot, `v${round}-${slot}`)),
+};
+
+export const acceptor: readonly Scenario<PaxosContract>[] = [
+  {
+    id: 'A1',
+    title: 'an acceptor promises a ballot, and then refuses the lower ones only',
+    points: 4,
+    nodes: ONE_ACCEPTOR,
+    seeds: DIRECTED,
+    lookAt: 'how are two ballots compared?',
+    run(cluster) {
+      const { a1 } = cluster.ids;
+      const round = cluster.draw.int(2, 40);
+      const promised = ballot(round, 'p5');
+      sendAndWait(
+        cluster,
+        a1,
+        prepare(promised),
+        prepare(ballot(round - 1, 'p9')),
+        prepare(ballot(round, 'p2')),
+        prepare(promised),
+      );
+      sendAndWait(
+        cluster,
+        a1,
+        accept(ballot(round - 1, 'p9'), 0, newValue(cluster)),
+        accept(promised, 0, newValue(cluster)),
+        prepare(ballot(round, 'p7'), 1),
+      );
+    },
+  },
+  {
+    id: 'A2',
+    title: 'a promise reports the highest proposal accepted in each slot',
+    points: 4,
+    nodes: ONE_ACCEPTOR,
+    seeds: DIRECTED,
+    lookAt: 'what does a promise tell its proposer?',
+    run(cluster) {
+      const { a1 } = cluster.ids;
+      const round = cluster.draw.int(2, 40);
+      for (const [later, slots] of [[0, 2, 3], [2, 5], [0]].entries()) {
+        const next = ballot(round + later);
+        sendAndWait(
+          cluster,
+          a1,
+          prepare(next),
+          ...slots.map((slot) => accept(next, slot, slot === 5 ? null : newValue(cluster))),
+        );
+      }
+      sendAndWait(cluster, a1, prepare(ballot(round + 3), 2));
+    },
+  },
+  {
+    id: 'A3',
+    title: 'to accept a ballot is to promise it, even without its prepare',
+    points: 4,
+    nodes: ONE_ACCEPTOR,
+    seeds: DIRECTED,
+    lookAt: 'may a lower proposal replace a higher one?',
+    run(cluster) {
+      const { a1 } = cluster.ids;
+      const round = cluster.draw.int(2, 40);
+      sendAndWait(
+        cluster,
+        a1,
+        prepare(ballot(round)),
+        accept(ballot(round + 2), 0, newValue(cluster)),
+        accept(ballot(round), 0, newValue(cluster)),
+        prepare(ballot(round + 1)),
+        prepare(ballot(round + 3)),
+      );
+    },
+  },
+  {
+    id: 'A4',
+    title: 'what an acceptor has said ok to survives a crash',
+    points: 4,
+    nodes: ONE_ACCEPTOR,
+    seeds: DIRECTED,
+    lookAt: 'what is on the disk when a reply leaves?',
+    run(cluster) {
+      const { a1 } = cluster.ids;
+      const round = cluster.draw.int(2, 40);
+      cluster.disk(a1, { fsyncMs: 20 });
+      // Each request once, and then twice at a time: the second one finds its work done, but not yet durable.
+      for (const times of [1, 2]) {
+        const next = round + 3 * times;
+        crashAtReply(cluster, ...Array<AcceptorRequest>(times).fill(prepare(ballot(next))));
+        sendAndWait(cluster, a1, prepare(ballot(next - 1)));
+        crashAtReply(
+          cluster,
+          ...Array<AcceptorRequest>(times).fill(accept(ballot(next), times, newValue(cluster))),
+        );
+        sendAndWait(cluster, a1, prepare(ballot(next + 1)));
+      }
+    },
+  },
+  {
+    id: 'A5',
+    title: 'requests that overlap on a slow disk get replies that fit together',
+    points: 4,
+    nodes: ONE_ACCEPTOR,
+    seeds: { test: 5, grade: 25 },
+    ...planned(actions, (draw, { a1 }) => {
+      const steps: StepOf<typeof actions>[] = [
+        { atMs: 0, do: 'disk', node: a1, profile: { fsyncMs: 10 } },
+        { atMs: 0, do: 'network', profile: { duplicateChance: 0.2 } },
+      ];
+      for (let i = 1; i <= 30; i++)
+        steps.push({
+          atMs: 8 * i,
+          do: draw.pick(['prepare', 'accept'] as const),
+          round: i + draw.int(0, 4),
+          slot: draw.int(0, 2),
+        });
+      return steps;
+    }),
+    lookAt: 'what can happen during an await?',
+    run(cluster) {
+      cluster.run(3000);
+      sendAndWait(cluster, cluster.ids.a1, prepare(ballot(100)));
+    },
+  },
+];

@@ -1,0 +1,53 @@
+/** The plan actions that hunts have in addition to those of the scenarios. */
+
+import type { Actions, NodeId } from 'faultlab';
+import { restartAll } from '../../../kit/faults.ts';
+import { actions as scenarioActions } from '../plans.ts';
+import type { RaftCluster } from '../types.ts';
+import { raft } from '../workload.ts';
+import { readActions } from './check-quorum.ts';
+
+interface NodeArgs {
+  readonly node: NodeId;
+}
+
+/** Crashes and restarts a node at once: its memory is gone while the others still count on it. */
+export function bounce(cluster: RaftCluster, { node }: NodeArgs): void {
+  cluster.crash(node);
+  cluster.restart(node);
+}
+
+export const actions = {
+  ...scenarioActions,
+  ...readActions,
+  oneWay: (cluster, { from, to }: { from: NodeId; to: NodeId }) => cluster.cut(from, to),
+  slowDisk: (cluster, { node, fsyncMs }: NodeArgs & { fsyncMs: number }) =>
+    cluster.disk(node, { fsyncMs }),
+  bounce,
+  /** Proposes several commands at once, each padded with `characters` characters. */
+  burst(cluster, { commands, characters }: { commands: number; characters: number }) {
+    const workload = raft(cluster);
+    const leader = workload.leader();
+    const padding = characters > 0 ? ` ${'x'.repeat(characters)}` : '';
+    for (let i = 0; leader !== undefined && i < commands; i++)
+      workload.propose(leader, workload.newCommand() + padding);
+  },
+  /**
+   * Crashes the leader and restarts another node, so that only a bare majority is up (Figure 8).
+   */
+  replaceLeader(cluster, { node }: NodeArgs) {
+    const leader = raft(cluster).leader();
+    const up = cluster.nodes.filter((id) => cluster.isUp(id));
+    const quorum = Math.floor(cluster.nodes.length / 2) + 1;
+    if (leader !== undefined) cluster.crash(leader);
+    if (up.length > quorum) return;
+    const down = cluster.nodes.filter((id) => id !== leader && !cluster.isUp(id));
+    cluster.restart(down.find((id) => id === node) ?? down[0] ?? node);
+  },
+  /** Reads right after the repair, before a resumed node has received any message. */
+  repairAndRead(cluster) {
+    scenarioActions.repair(cluster);
+    readActions.read(cluster);
+  },
+  revive: (cluster) => restartAll(cluster),
+} satisfies Actions;

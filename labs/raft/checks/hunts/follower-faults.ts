@@ -1,0 +1,138 @@
+/**
+ * Plans whose faults hit a single follower. The leader stays in place, so no election can hide a
+ * catch-up bug between the two.
+ */
+
+import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
+import { calm } from '../../../kit/faults.ts';
+import { s } from '../../../kit/words.ts';
+import { firstFollowerOf } from '../../scenarios/steer.ts';
+import type { RaftCluster, RaftMessage } from '../types.ts';
+import { ELECTION_WITHIN_MS, raft } from '../workload.ts';
+import { actions as scenarioActions } from './actions.ts';
+import { usesPreVote } from './check-quorum.ts';
+
+/** The leader and the follower, fixed at the first fault. Undefined if there was no leader. */
+function rolesOf(cluster: RaftCluster) {
+  return cluster.state('raft follower', () => {
+    const leader = raft(cluster).leader();
+    if (leader === undefined) return { roles: undefined };
+    const follower = firstFollowerOf(cluster, leader);
+    const term = raft(cluster).state(leader)?.term;
+    return { roles: { leader, follower, term, sinceMs: cluster.nowMs } };
+  }).roles;
+}
+
+const withRoles =
+  <Args>(act: (cluster: RaftCluster, follower: NodeId, leader: NodeId, args: Args) => void) =>
+  (cluster: RaftCluster, args: Args) => {
+    const roles = rolesOf(cluster);
+    if (roles !== undefined) act(cluster, roles.follower, roles.leader, args);
+  };
+
+const MESSAGE_KINDS = {
+  entries: (m) => m.kind === 'request' && m.method === 'appendEntries',
+  snapshots: (m) => m.kind === 'request' && m.method === 'installSnapshot',
+  replies: (m) => m.kind === 'reply',
+  all: () => true,
+} satisfies Record<string, (m: RaftMessage) => boolean>;
+
+interface LinkFault {
+  readonly messages: keyof typeof MESSAGE_KINDS;
+  /** 1 affects every matching message, 2 every other one. */
+  readonly every: number;
+  /** The delay; 0 drops the messages. */
+  readonly lateMs: number;
+}
+
+export const followerActions = {
+  ...scenarioActions,
+  isolateFollower: withRoles<object>((cluster, follower) => cluster.isolate(follower)),
+  pauseFollower: withRoles<object>((cluster, follower) => cluster.pause(follower)),
+  /** Slows the follower's disk, and crashes it just after its next reply. */
+  crashFollower: withRoles((cluster, follower, _, { method }: { method: string }) => {
+    cluster.disk(follower, { fsyncMs: 60 });
+    cluster.crashAt(follower, 'send', 1, `${method}.reply`);
+  }),
+  /** Drops or delays messages between the leader and the follower. */
+  hinder: withRoles((cluster, follower, leader, { messages, every, lateMs }: LinkFault) => {
+    let count = 0;
+    cluster.filter((m) => {
+      const isBetween = [m.from, m.to].every((node) => node === leader || node === follower);
+      if (!isBetween || !MESSAGE_KINDS[messages](m) || count++ % every !== 0) return undefined;
+      return lateMs > 0 ? lateMs : 'drop';
+    });
+  }),
+  lossyLink: withRoles((cluster, follower, leader, { dropChance }: { dropChance: number }) => {
+    cluster.network({ dropChance }, { from: leader, to: follower });
+    cluster.network({ dropChance }, { from: follower, to: leader });
+  }),
+  snapshotOfFollower: withRoles<object>((cluster, follower) => {
+    if (raft(cluster).appliedUpTo(follower) > 0) raft(cluster).takeSnapshot(follower);
+  }),
+  setClocks: withRoles((cluster, _, __, { ms }: { ms: number }) => {
+    for (const node of cluster.nodes) cluster.jumpClock(node, ms);
+  }),
+} satisfies Actions;
+
+type FollowerStep = StepOf<typeof followerActions>;
+
+/** Three bursts of ten such commands exceed the size limit of a message. */
+const LARGE_COMMAND_CHARACTERS = 40_000;
+
+export function drawFollowerFaults(draw: Draw): FollowerStep[] {
+  const steps: FollowerStep[] = [{ atMs: 0, do: 'snapshots', every: draw.pick([0, 3, 3, 10]) }];
+  let largeLeft = draw.chance(0.2) ? 4 : 0;
+  let atMs = ELECTION_WITHIN_MS;
+  // A follower that misses nothing could win an election.
+  const burstsMax = draw.pick([0, 4, 4]);
+  if (draw.chance(0.3))
+    steps.push({ atMs, do: 'hinder', messages: 'snapshots', every: 2, lateMs: draw.int(300, 900) });
+  for (let faults = draw.int(2, 8); faults > 0; faults--) {
+    const messages = draw.pick(Object.keys(MESSAGE_KINDS) as LinkFault['messages'][]);
+    const [every, lateMs] = [draw.pick([1, 1, 2]), draw.pick([0, draw.int(100, 900)])];
+    steps.push(
+      draw.pick<FollowerStep>([
+        { atMs, do: 'isolateFollower' },
+        { atMs, do: 'pauseFollower' },
+        { atMs, do: 'crashFollower', method: draw.pick(['appendEntries', 'installSnapshot']) },
+        { atMs, do: 'setClocks', ms: draw.int(-60_000, 60_000) },
+        { atMs, do: 'lossyLink', dropChance: draw.pick([0.3, 0.6]) },
+        { atMs, do: 'hinder', messages, every, lateMs },
+        { atMs, do: 'hinder', messages, every, lateMs },
+      ]),
+    );
+    for (let bursts = draw.int(0, burstsMax); bursts > 0; bursts--) {
+      atMs += draw.int(10, 150);
+      const isLarge = largeLeft-- > 0;
+      const commands = isLarge ? 10 : draw.pick([1, 3, 8]);
+      steps.push({
+        atMs,
+        do: 'burst',
+        commands,
+        characters: isLarge ? LARGE_COMMAND_CHARACTERS : 0,
+      });
+    }
+    atMs += draw.int(20, 400);
+    if (draw.chance(0.3)) steps.push({ atMs, do: 'snapshotOfFollower' });
+    if (draw.chance(0.6)) steps.push({ atMs, do: 'repair' });
+  }
+  return steps;
+}
+
+/** The follower catches up, and the leader is still the same. */
+export function expectUndisturbed(cluster: RaftCluster): void {
+  const roles = rolesOf(cluster);
+  const workload = raft(cluster);
+  for (const node of cluster.nodes) cluster.disarm(node);
+  followerActions.lossyLink(cluster, { dropChance: 0 });
+  calm(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
+  const { leader } = workload.commit({ withinMs: 6000 });
+  if (roles === undefined || roles.sinceMs < ELECTION_WITHIN_MS || !usesPreVote(cluster)) return;
+  cluster.expect(workload.state(leader)?.term === roles.term, {
+    ruleId: 'disturbed',
+    rule: 'A leader that a majority hears stays leader (thesis §4.2.3, §6.2, §9.6)',
+    evidence: `${roles.leader} led term ${roles.term} at ${s(roles.sinceMs)}, and only ${roles.follower} has been in trouble since; now: ${workload.describe()}`,
+    lookAt: 'who began the next term, and why did the leader resign, or another node help?',
+  });
+}

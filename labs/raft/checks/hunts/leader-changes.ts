@@ -1,0 +1,116 @@
+/**
+ * Plans that choose the next leader, its voters, and the followers that get its entries. Faults at
+ * random times seldom produce the divergent logs of Figures 7 and 8; a few short terms of rival
+ * leaders do.
+ */
+
+import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
+import { restartAll } from '../../../kit/faults.ts';
+import { without } from '../../../kit/nodes.ts';
+import { lastIndexIn, lastIndexOf } from '../../scenarios/steer.ts';
+import type { RaftCluster } from '../types.ts';
+import { bounce, actions as scenarioActions } from './actions.ts';
+import { auditOf } from './audit.ts';
+
+interface Leadership {
+  /** The only node whose requests arrive. Whether it is elected is for the others to decide. */
+  readonly node: NodeId;
+  readonly voters: readonly NodeId[];
+  /** The voters that get entries. The others get only heartbeats. */
+  readonly reached: readonly NodeId[];
+  /** The clock rate of the nodes that are cut off. */
+  readonly awayRate: number;
+  /** The delay of every other reply to entries; 0 for none. */
+  readonly lateMs: number;
+}
+
+/** With `withPreVotes`, the audit checks pre-votes as well. */
+export const leadershipActions = ({ withPreVotes }: { withPreVotes: boolean }) =>
+  ({
+    ...scenarioActions,
+    reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: Leadership) {
+      const audit = auditOf(cluster);
+      const together = [node, ...voters];
+      restartAll(cluster);
+      cluster.partition(together);
+      for (const id of cluster.nodes) cluster.clockRate(id, together.includes(id) ? 1 : awayRate);
+      let confirmations = 0;
+      cluster.filter((m) => {
+        audit.observe(m);
+        if (withPreVotes) audit.observePreVote(m);
+        if (m.kind === 'reply') {
+          const isConfirmation = m.method === 'appendEntries' && lastIndexOf(m.args) > 0;
+          return lateMs > 0 && isConfirmation && confirmations++ % 2 === 0 ? lateMs : undefined;
+        }
+        const hasEntries = lastIndexIn(m) > 0 || m.method === 'installSnapshot';
+        return m.from !== node || (hasEntries && !reached.includes(m.to)) ? 'drop' : undefined;
+      });
+    },
+    /** Fails the next fsync. The node must stay silent until it is restarted after `forMs`. */
+    failingDisk(cluster, { node, forMs }: { node: NodeId; forMs: number }) {
+      cluster.failNextFsync(node);
+      cluster.after(forMs, () => {
+        cluster.disarm(node);
+        bounce(cluster, { node });
+      });
+    },
+  }) satisfies Actions;
+
+type LeadershipStep = StepOf<ReturnType<typeof leadershipActions>>;
+
+const LEADER_CHANGES = 8;
+
+export function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
+  const nodes = Object.values<NodeId>(ids);
+  const quorumPeers = Math.floor(nodes.length / 2);
+  const steps: LeadershipStep[] = [];
+  if (draw.chance(0.4)) steps.push({ atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 10]) });
+  const [crashChance, lateChance] = [draw.pick([0, 0, 0.4, 0.8]), draw.pick([0, 0, 0.5])];
+  const leaders: NodeId[] = [];
+  for (let atMs = 0; leaders.length < LEADER_CHANGES; ) {
+    const [last, rival] = [leaders.at(-1), leaders.at(-2)];
+    const node = rival !== undefined && draw.chance(0.6) ? rival : draw.pick(nodes);
+    const others = draw.shuffle(without(nodes, node));
+    // Usually a bare majority that excludes the previous leader.
+    const voters = draw.chance(0.75)
+      ? others.filter((id) => id !== last).slice(0, quorumPeers)
+      : others.slice(0, draw.int(quorumPeers, others.length));
+    const reached = voters.slice(0, draw.pick([0, 1, 1, voters.length]));
+    const lateMs = draw.chance(lateChance) ? draw.int(200, 2000) : 0;
+    steps.push({ atMs, do: 'reign', node, voters, reached, awayRate: draw.pick([1, 0.2]), lateMs });
+    const endMs = atMs + draw.int(450, 800);
+    const burstMs = endMs - draw.int(60, 200);
+    steps.push({ atMs: burstMs, do: 'burst', commands: draw.pick([1, 1, 4, 12]), characters: 0 });
+    if (draw.chance(crashChance)) {
+      const victim = draw.pick([node, draw.pick(voters)]);
+      steps.push(...drawCrash(draw, victim, atMs, burstMs));
+    }
+    leaders.push(node);
+    atMs = endMs;
+  }
+  return steps;
+}
+
+/** Draws a crash right after the election, or around the burst of commands. */
+function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): LeadershipStep[] {
+  const bounced = (atMs: number) => ({ atMs, do: 'bounce', node }) as const;
+  const method = 'appendEntries';
+  return [
+    { atMs: startMs, do: 'slowDisk', node, fsyncMs: draw.pick([1, 30, 60]) },
+    ...draw.pick<LeadershipStep[]>([
+      [{ atMs: startMs, do: 'crashAt', node, boundary: 'send', after: draw.int(1, 3), method }],
+      [bounced(burstMs + draw.int(5, 50))],
+      [bounced(burstMs - draw.int(20, 80)), bounced(burstMs + draw.int(5, 50))],
+      [{ atMs: burstMs - 1, do: 'failingDisk', node, forMs: draw.int(20, 60) }],
+    ]),
+  ];
+}
+
+/** Makes wall clocks jump and one node always time out first, before the cluster must recover. */
+export function skewClocks(cluster: RaftCluster): void {
+  const fastest = cluster.draw.pick(cluster.nodes);
+  for (const node of cluster.nodes) {
+    cluster.clockRate(node, node === fastest ? 2 : 1);
+    cluster.jumpClock(node, cluster.draw.int(-60_000, 60_000));
+  }
+}

@@ -1,0 +1,311 @@
+/**
+ * A record of the messages of a run, used to name the step that led to a violation. It never
+ * decides whether there is a violation, because a submission may exchange information through RPCs
+ * of its own.
+ */
+
+import type { Failure, Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type {
+  AppendEntriesArgs,
+  AppendEntriesReply,
+  LogEntry,
+  LogIndex,
+  RaftOutputs,
+  RaftState,
+  RequestVoteArgs,
+  Term,
+} from '../contract.ts';
+import { membersOf } from './members.ts';
+import { Table } from './table.ts';
+import type { RaftContract, RaftMessage } from './types.ts';
+
+/** The last index that an AppendEntries covers. */
+export const endOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
+  prevLogIndex + entries.length;
+
+/** What a node has received as a follower. */
+interface FollowerRecord {
+  /** The AppendEntries that came last. */
+  last?: AppendEntriesArgs;
+  /** For each term: the last index that this node has confirmed to the leader, and when. */
+  readonly confirmed: Map<Term, { readonly end: LogIndex; readonly atMs: number }>;
+  /** The highest index that the messages confirmed by this node prove to be committed. */
+  provenCommitIndex: LogIndex;
+}
+
+/** The last index that each follower has confirmed to a leader in its term. */
+interface LeaderRecord {
+  readonly term: Term;
+  readonly ends: Map<NodeId, LogIndex>;
+}
+
+interface Vote {
+  readonly voter: NodeId;
+  readonly atMs: number;
+  readonly args: RequestVoteArgs;
+}
+
+/** The first time that any node applied an entry. */
+export interface FirstApply {
+  readonly index: LogIndex;
+  readonly term: Term;
+  readonly node: NodeId;
+  readonly atMs: number;
+  /** The highest term that had a leader then. */
+  readonly leaderTerm: Term;
+}
+
+/** The last campaign of a node, and who has refused it. */
+export interface Campaign {
+  readonly method: 'preVote' | 'requestVote';
+  readonly args: RequestVoteArgs;
+  readonly atMs: number;
+  readonly refusals: Map<NodeId, Term>;
+}
+
+/** The last AppendEntries from one node to another whose answer has arrived. */
+export interface AnsweredAppend {
+  readonly args: AppendEntriesArgs;
+  readonly reply: AppendEntriesReply;
+  readonly atMs: number;
+}
+
+const STATE_KEY = 'raft message history';
+
+export class MessageHistory {
+  readonly #states = new Map<NodeId, Partial<RaftState>>();
+  readonly #followers = new Map<NodeId, FollowerRecord>();
+  readonly #leaders = new Map<NodeId, LeaderRecord>();
+  readonly #crashes = new Map<NodeId, number>();
+  readonly #votes = new Map<string, Vote[]>();
+  readonly #unjustifiedApplies = new Map<string, Failure>();
+  readonly #answeredAppends = new Table<NodeId, NodeId, AnsweredAppend>();
+  readonly campaigns = new Map<NodeId, Campaign>();
+  /** The entries that leaders have sent, by leader's term and index. `logMatching` fills it. */
+  readonly sent = new Table<Term, LogIndex, { entry: LogEntry; atMs: number }>();
+
+  /** The history of the run; undefined until a node has booted. */
+  static of(run: Pick<InvariantContext, 'state'>): MessageHistory | undefined {
+    return run.state<{ history?: MessageHistory }>(STATE_KEY, () => ({})).history;
+  }
+
+  readonly invariant: Invariant<RaftContract> = {
+    name: 'witness',
+    onBoot: (_node, context) => {
+      context.state<{ history?: MessageHistory }>(STATE_KEY, () => ({})).history = this;
+    },
+    onCrash: (node, context) => {
+      this.#crashes.set(node, context.nowMs);
+      this.#leaders.delete(node);
+    },
+    onState: (node, state) => void this.#states.set(node, state ?? {}),
+    onSend: (m, context) => this.#onSend(m, context.nowMs),
+    onDeliver: (m, context) => this.#onDeliver(m, context.nowMs),
+    onEmit: (node, name, value, context) => {
+      if (name === 'apply') this.#onApply(node, value, context);
+    },
+  };
+
+  #onSend(m: RaftMessage, atMs: number): void {
+    if (m.kind === 'request') {
+      if (m.method !== 'requestVote' && m.method !== 'preVote') return;
+      const args = m.body;
+      const last = this.campaigns.get(m.from);
+      if (last?.method === m.method && last.args.term === args.term && last.atMs === atMs) return;
+      this.campaigns.set(m.from, { method: m.method, args, atMs, refusals: new Map() });
+    } else if (m.method === 'requestVote' && m.body.voteGranted) {
+      const args = m.args;
+      const key = `${args.term} ${m.to}`;
+      const votes = this.#votes.get(key) ?? [];
+      this.#votes.set(key, votes);
+      votes.push({ voter: m.from, atMs, args });
+    } else if (m.method === 'appendEntries' && m.body.success) {
+      const args = m.args;
+      this.#confirm(m.from, args.term, endOf(args), atMs);
+      const follower = this.#follower(m.from);
+      follower.provenCommitIndex = Math.max(
+        follower.provenCommitIndex,
+        Math.min(args.leaderCommit, endOf(args)),
+      );
+    } else if (m.method === 'installSnapshot') {
+      const { term, lastIncludedIndex } = m.args;
+      if (m.body.term === term) this.#confirm(m.from, term, lastIncludedIndex, atMs);
+    }
+  }
+
+  #follower(node: NodeId): FollowerRecord {
+    let follower = this.#followers.get(node);
+    if (follower === undefined) {
+      follower = { confirmed: new Map(), provenCommitIndex: 0 };
+      this.#followers.set(node, follower);
+    }
+    return follower;
+  }
+
+  #confirm(node: NodeId, term: Term, end: LogIndex, atMs: number): void {
+    const { confirmed } = this.#follower(node);
+    if (end > (confirmed.get(term)?.end ?? -1)) confirmed.set(term, { end, atMs });
+  }
+
+  #onDeliver(m: RaftMessage, atMs: number): void {
+    if (m.kind === 'request') {
+      if (m.method === 'appendEntries') this.#follower(m.to).last = m.body;
+      if (m.method !== 'installSnapshot') return;
+      const follower = this.#follower(m.to);
+      const { lastIncludedIndex } = m.body;
+      follower.provenCommitIndex = Math.max(follower.provenCommitIndex, lastIncludedIndex);
+    } else if (m.method === 'appendEntries') {
+      const args = m.args;
+      const reply = m.body;
+      this.#answeredAppends.set(m.to, m.from, { args, reply, atMs });
+      if (reply.success) this.#recordAck(m.to, m.from, args);
+    } else if (m.method === 'requestVote' || m.method === 'preVote') {
+      const reply = m.body;
+      const campaign = this.campaigns.get(m.to);
+      const isSameCampaign = campaign?.method === m.method && campaign.args.term === m.args.term;
+      if (isSameCampaign && !reply.voteGranted) campaign.refusals.set(m.from, reply.term);
+    }
+  }
+
+  #recordAck(leader: NodeId, follower: NodeId, args: AppendEntriesArgs): void {
+    let leaderRecord = this.#leaders.get(leader);
+    if (leaderRecord === undefined || leaderRecord.term < args.term) {
+      leaderRecord = { term: args.term, ends: new Map() };
+      this.#leaders.set(leader, leaderRecord);
+    }
+    if (leaderRecord.term === args.term)
+      leaderRecord.ends.set(follower, Math.max(leaderRecord.ends.get(follower) ?? 0, endOf(args)));
+  }
+
+  /** Records the apply as unjustified if no message shows that the entry is committed. */
+  #onApply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantContext): void {
+    const { role, term = 0 } = this.#states.get(node) ?? {};
+    // The state is from before this event, which may have deposed the node.
+    const isLeader = role === 'leader' && (this.#followers.get(node)?.last?.term ?? 0) <= term;
+    const failure = isLeader
+      ? this.#checkLeaderApply(node, applied, context)
+      : this.#checkFollowerApply(node, applied, context.nowMs);
+    if (failure !== undefined) this.#unjustifiedApplies.set(`${node} ${applied.index}`, failure);
+  }
+
+  #checkLeaderApply(
+    node: NodeId,
+    { index }: RaftOutputs['apply'],
+    context: InvariantContext,
+  ): Failure | undefined {
+    const holders: NodeId[] = [];
+    for (const [id, end] of this.#leaders.get(node)?.ends ?? []) if (end >= index) holders.push(id);
+    const members = membersOf(context).length;
+    if (2 * (holders.length + 1) > members) return undefined;
+    const who = holders.length === 0 ? 'nobody' : `only ${holders.join(', ')}`;
+    return {
+      kind: 'safety',
+      ruleId: 'committed-without-majority',
+      about: { atMs: context.nowMs },
+      rule: 'Only what a majority holds is committed (Raft §5.3)',
+      evidence: `${node}, the leader, applied index ${index} at ${s(context.nowMs)}; by then ${who} had confirmed it, in a cluster of ${members}`,
+      lookAt: 'what exactly does the leader count before it moves commitIndex?',
+    };
+  }
+
+  #checkFollowerApply(
+    node: NodeId,
+    { index, term, command }: RaftOutputs['apply'],
+    atMs: number,
+  ): Failure | undefined {
+    const { last, confirmed, provenCommitIndex } = this.#followers.get(node) ?? {};
+    if (last === undefined || provenCommitIndex === undefined || index <= provenCommitIndex)
+      return undefined;
+    const end = Math.max(endOf(last), confirmed?.get(last.term)?.end ?? 0);
+    if (index > Math.min(last.leaderCommit, end)) {
+      return {
+        kind: 'safety',
+        ruleId: 'commits-too-far',
+        about: { nodes: [node], atMs },
+        rule: 'A follower commits no further than its leader has shown their logs to agree (Raft Figure 2, AppendEntries, 5)',
+        evidence: `${node} applied index ${index} at ${s(atMs)}; the last AppendEntries had leaderCommit ${last.leaderCommit}, prevLogIndex ${last.prevLogIndex} and ${last.entries.length || 'no'} entries`,
+        lookAt: 'up to which entry has this AppendEntries shown that the logs agree?',
+      };
+    }
+    const own = this.sent.get(last.term, index)?.entry.term;
+    if (own === undefined || own === term) return undefined;
+    return {
+      kind: 'safety',
+      ruleId: 'conflict-kept',
+      about: { nodes: [node], atMs },
+      rule: 'A follower replaces entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 2 and 3)',
+      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${s(atMs)}; its leader ${last.leaderId} has an entry of term ${own} there`,
+      lookAt: 'what does a follower compare before it says success, and what does it then replace?',
+    };
+  }
+
+  /** Why one of `nodes` should not have applied `index`; undefined if all were justified. */
+  unjustifiedApply(index: LogIndex, nodes: readonly NodeId[]): Failure | undefined {
+    for (const node of nodes) {
+      const failure = this.#unjustifiedApplies.get(`${node} ${index}`);
+      if (failure !== undefined) return failure;
+    }
+    return undefined;
+  }
+
+  /**
+   * How `leader` could be elected in `term` without an entry that had been applied: a voter held it, and voted all
+   * the same. Undefined if all votes were right: then the entry should not have been applied.
+   */
+  wrongVote(leader: NodeId, term: Term, entry: FirstApply): Failure | undefined {
+    for (const { voter, atMs, args } of this.#votes.get(`${term} ${leader}`) ?? []) {
+      const heldMs = this.#heldSinceMs(voter, entry);
+      if (heldMs === undefined || heldMs > atMs) continue;
+      const { lastLogIndex, lastLogTerm } = args;
+      const isOlder =
+        lastLogTerm < entry.term || (lastLogTerm === entry.term && lastLogIndex < entry.index);
+      if (!isOlder) continue;
+      const had = `${voter} had index ${entry.index} (term ${entry.term}) by ${s(heldMs)}`;
+      const voted = `at ${s(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
+      const crashedMs = this.#crashes.get(voter) ?? 0;
+      if (crashedMs >= heldMs && crashedMs <= atMs) {
+        return {
+          kind: 'safety',
+          ruleId: 'durability',
+          about: { nodes: [voter], atMs },
+          rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
+          evidence: `${had}, and crashed at ${s(crashedMs)}; ${voted}`,
+          lookAt: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
+        };
+      }
+      return {
+        kind: 'safety',
+        ruleId: 'vote-for-older-log',
+        about: { nodes: [voter], atMs },
+        rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
+        evidence: `${had}; ${voted}`,
+        lookAt: 'which of two logs is more up to date, and is it compared before each vote?',
+      };
+    }
+    return undefined;
+  }
+
+  /** Since when a node has held an entry that was applied later; undefined if the wire does not show it. */
+  #heldSinceMs(
+    node: NodeId,
+    { index, term, leaderTerm, ...applied }: FirstApply,
+  ): number | undefined {
+    if (node === applied.node) return applied.atMs;
+    for (const [confirmedTerm, { end, atMs }] of this.#followers.get(node)?.confirmed ?? [])
+      if (confirmedTerm >= term && confirmedTerm <= leaderTerm && end >= index) return atMs;
+    return undefined;
+  }
+
+  /** When a node confirmed to the leader of `term` that it has the log up to `index`, and then crashed. */
+  confirmedBeforeCrashMs(node: NodeId, term: Term, index: LogIndex): number | undefined {
+    const confirmed = this.#followers.get(node)?.confirmed.get(term);
+    if (confirmed === undefined || confirmed.end < index) return undefined;
+    return (this.#crashes.get(node) ?? 0) >= confirmed.atMs ? confirmed.atMs : undefined;
+  }
+
+  /** The last AppendEntries of `leader` that `follower` has answered. */
+  lastAnsweredAppend(leader: NodeId, follower: NodeId): AnsweredAppend | undefined {
+    return this.#answeredAppends.get(leader, follower);
+  }
+}

@@ -1,0 +1,103 @@
+/** Chooses the hint for a cluster that elects no leader or commits nothing, from its messages. */
+
+import { formatList, type NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import { membersOf } from '../checks/members.ts';
+import { type Campaign, endOf, MessageHistory } from '../checks/message-history.ts';
+import type { RaftCluster } from '../checks/types.ts';
+import type { LogIndex } from '../contract.ts';
+
+/** A node that has done nothing for this long is considered stuck. */
+const RECENT_MS = 1000;
+
+const stateOf = (cluster: RaftCluster, node: NodeId) => cluster.inspect(node);
+
+/** The hint for `nodes`, none of which has been elected. */
+export function noLeaderHint(cluster: RaftCluster, nodes: readonly NodeId[]): string {
+  const campaigns = nodes.flatMap((node) => {
+    const last = MessageHistory.of(cluster)?.campaigns.get(node);
+    return last !== undefined && last.atMs > cluster.nowMs - RECENT_MS ? [{ node, ...last }] : [];
+  });
+  if (campaigns.length === 0)
+    return 'nobody has asked for a vote for a second: what starts an election, and what puts it off? (§5.2)';
+  const refused = campaigns.flatMap(refusalsOf);
+  const outdated = refused.find(({ node, term }) => (stateOf(cluster, node)?.term ?? 0) < term);
+  if (outdated !== undefined)
+    return `${outdated.by} refuses ${outdated.node}, as it is in term ${outdated.term}: what does ${outdated.node} learn from a higher term in a reply? (§5.1)`;
+  const idle = nodes.find((node) => campaigns.every((campaign) => campaign.node !== node));
+  const [first] = refused;
+  if (first !== undefined && idle !== undefined)
+    return `${first.by} refuses ${first.node}, and ${idle} asks for no vote itself: what puts its election off? (§5.2)`;
+  const rivals = campaigns.filter(({ method, args }) => {
+    const isSame = (other: Campaign) => other.method === method && other.args.term === args.term;
+    return method === 'requestVote' && campaigns.filter(isSame).length > 1;
+  });
+  if (rivals.length > 1)
+    return `${formatList(rivals.map(({ node }) => node))} ask for votes in the same term, and vote for themselves: how long does each wait before it tries again? (§5.2)`;
+  if (first?.method === 'preVote')
+    return `${first.by} would not vote for ${first.node}: does a term, a log, or the time since it heard a leader speak against ${first.node}?`;
+  if (first !== undefined)
+    return `${first.by} refuses ${first.node}: which of the terms, earlier votes and logs that it compares speaks against ${first.node}?`;
+  return 'who starts an election, who refuses its vote, and what resets the election timer?';
+}
+
+function refusalsOf({ node, method, refusals }: Campaign & { readonly node: NodeId }) {
+  return [...refusals].map(([by, term]) => ({ node, method, by, term }));
+}
+
+/** The hint for an entry of `leader` that some of `nodes` have not applied. */
+export function notAppliedHint(
+  cluster: RaftCluster,
+  { leader, index }: { leader: NodeId; index: LogIndex },
+  nodes: readonly NodeId[],
+): string {
+  const silent = nodes.find((node) => cluster.describeSilence(node) !== '');
+  if (silent !== undefined)
+    return `what has ${silent} been waiting for since it sent its last message?`;
+  const termOf = (node: NodeId) => stateOf(cluster, node)?.term ?? 0;
+  const newer = nodes.find((node) => termOf(node) > termOf(leader));
+  if (newer !== undefined)
+    return `${leader} leads term ${termOf(leader)} while ${newer} is in term ${termOf(newer)}: where does a leader learn of a higher term? (§5.1)`;
+  if (cluster.faultCount('refused') > 0)
+    return `a call of ${leader} was refused: what was wrong with it, and what becomes of the error?`;
+  const others = nodes.filter((node) => node !== leader);
+  const holders = others.filter((node) => {
+    const last = MessageHistory.of(cluster)?.lastAnsweredAppend(leader, node);
+    return last?.reply.success === true && endOf(last.args) >= index;
+  });
+  const isCommitted = (stateOf(cluster, leader)?.commitIndex ?? 0) >= index;
+  if (!isCommitted && 2 * (holders.length + 1) > membersOf(cluster).length)
+    return `a majority has confirmed index ${index}: is ${leader} waiting for its own disk, or for an entry of its own term?`;
+  const behind = others.find((node) =>
+    isCommitted ? (stateOf(cluster, node)?.lastApplied ?? 0) < index : !holders.includes(node),
+  );
+  return behind === undefined
+    ? 'what is the leader waiting for: a reply, its own disk, or an entry of its own term?'
+    : laggingFollowerHint(cluster, { leader, index }, behind);
+}
+
+function laggingFollowerHint(
+  cluster: RaftCluster,
+  { leader, index }: { leader: NodeId; index: LogIndex },
+  node: NodeId,
+): string {
+  const last = MessageHistory.of(cluster)?.lastAnsweredAppend(leader, node);
+  if (last === undefined || last.atMs < cluster.nowMs - RECENT_MS)
+    return `${node} has answered no AppendEntries of ${leader} for a second: what does ${leader} send to it, and when?`;
+  const { args, reply } = last;
+  const forgotMs = MessageHistory.of(cluster)?.confirmedBeforeCrashMs(
+    node,
+    args.term,
+    args.prevLogIndex,
+  );
+  if (!reply.success && forgotMs !== undefined)
+    return `${node} had confirmed index ${args.prevLogIndex} by ${s(forgotMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
+  if (!reply.success)
+    return `${node} refuses what comes after index ${args.prevLogIndex}: where does ${leader} go on after a refusal? (§5.3)`;
+  const end = endOf(args);
+  if (end < index)
+    return `${node} confirms its log up to index ${end}, and ${leader} sends nothing after it: up to where does ${leader} believe that ${node} has the log?`;
+  if (args.leaderCommit >= index)
+    return `${node} has the entry, and was told leaderCommit ${args.leaderCommit}: what keeps its own commitIndex back?`;
+  return `${node} has the entry: when does ${leader} tell it that the entry is committed?`;
+}

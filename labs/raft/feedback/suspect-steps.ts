@@ -1,0 +1,118 @@
+/**
+ * Finds suspect steps: those that violate Figure 2 on their own, though the harm may show seconds
+ * later on another node. The search runs only after a run has failed, and never changes a verdict.
+ * The diagnosis shows the step with a hint.
+ */
+import type { AppendEntriesArgs, AppendEntriesReply, RaftOutputs, RaftState } from '../contract.ts';
+import type { Step } from './steps.ts';
+
+export interface SuspectStep {
+  readonly step: Step;
+  readonly lookAt: string;
+}
+
+interface StepWithStates extends Step {
+  readonly before: RaftState;
+  readonly after: RaftState;
+}
+
+/** Returns a hint if the step is suspect. */
+type Check = (step: StepWithStates) => string | false | undefined;
+
+/** The term of a message; NaN for a student's own messages that have none. */
+export const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
+const received = ({ cause }: Step, kind: 'request' | 'reply') =>
+  cause.facts.wire?.kind === kind ? cause.facts.wire : undefined;
+const sent = ({ effects }: Step) => effects.flatMap(({ facts }) => facts.wire ?? []);
+const applied = ({ effects }: Step) =>
+  effects.flatMap(({ facts: { emitted } }) =>
+    emitted?.name === 'apply' ? (emitted.value as RaftOutputs['apply']) : [],
+  );
+/** The reply to the step's request, if it is sent within the same step. */
+const replyTo = (step: Step) =>
+  sent(step).find(({ kind, args }) => kind === 'reply' && args === received(step, 'request')?.args);
+const commits = ({ before, after }: StepWithStates) => after.commitIndex > before.commitIndex;
+
+const checkRequest: Check = (step) => {
+  const { node, before, after } = step;
+  const request = received(step, 'request');
+  if (request === undefined) return undefined;
+  const { method } = request;
+  const term = termIn(request.body);
+  const reply = replyTo(step)?.body;
+  if (method === 'preVote' && after.term > before.term && after.term === term)
+    return `${node} has taken term ${term} from a preVote: what may that handler change? (thesis §9.6)`;
+  if (reply !== undefined && termIn(reply) < before.term)
+    return `${node} is in term ${before.term}, and its reply to ${method} says ${termIn(reply)}: whose term belongs into a reply?`;
+  if (method !== 'appendEntries' || reply === undefined) return undefined;
+  const { success } = reply as AppendEntriesReply;
+  if (success && term < before.term)
+    return `${node} is in term ${before.term}, and takes an appendEntries of term ${term}: what does the handler compare first?`;
+  return (
+    !success &&
+    commits(step) &&
+    `${node} refuses this appendEntries, and moves its commitIndex all the same: which comes first in the handler?`
+  );
+};
+
+const checkReply: Check = (step) => {
+  const { node, before, after } = step;
+  const reply = received(step, 'reply');
+  if (reply === undefined) return undefined;
+  const isOld = reply.method !== 'preVote' && termIn(reply.args) < before.term;
+  if (isOld && (commits(step) || (after.role === 'leader' && before.role !== 'leader')))
+    return `${node} is in term ${before.term}, and counts a reply to its ${reply.method} of term ${termIn(reply.args)}: what does it check after the await?`;
+  return undefined;
+};
+
+const checkSends: Check = (step) => {
+  const { node, before, after } = step;
+  const requests = sent(step).filter(({ kind }) => kind === 'request');
+  const append = requests.find(({ method }) => method === 'appendEntries');
+  const isFollower = before.role === 'follower' && after.role === 'follower';
+  if (append !== undefined && isFollower && termIn(append.body) === after.term)
+    return `${node} is a follower, and sends appendEntries in term ${after.term}: what can happen between its check of the role and the call?`;
+  const vote = requests.find(({ method }) => method === 'requestVote');
+  if (vote !== undefined && isFollower && termIn(vote.body) === after.term)
+    return `${node} is a follower, and asks for votes in term ${after.term}: what did its campaign wait for, and what does it check afterwards?`;
+  const prev = (append?.body as AppendEntriesArgs | undefined)?.prevLogIndex ?? 0;
+  return (
+    prev > Math.max(before.lastLogIndex, after.lastLogIndex) &&
+    `the log of ${node} ends at ${after.lastLogIndex}, and it sends what follows ${prev}: how does a reply move matchIndex and nextIndex?`
+  );
+};
+
+const checkState: Check = (step) => {
+  const { node, cause, before, after } = step;
+  if (cause.facts.called?.method === 'snapshot' && after.lastLogIndex !== before.lastLogIndex)
+    return `snapshot() has moved the end of the log from ${before.lastLogIndex} to ${after.lastLogIndex}: which index may it take, and which entries does it cut?`;
+  const last = applied(step).at(-1);
+  if (last === undefined) return undefined;
+  if (last.index > after.commitIndex)
+    return `${node} applies index ${last.index}, and its commitIndex is ${after.commitIndex}: can the loop that applies run twice at once, or too far?`;
+  const isCounted = before.role === 'leader' && after.role === 'leader' && commits(step);
+  return (
+    isCounted &&
+    last.index === after.commitIndex &&
+    last.term < after.term &&
+    `${node} leads term ${after.term}, and commits up to an entry of term ${last.term}: which entries may a leader commit by counting? (§5.4.2)`
+  );
+};
+
+const CHECKS = [checkRequest, checkReply, checkSends, checkState];
+
+/** The first suspect step of a run. */
+export function firstSuspectStep(steps: readonly Step[]): SuspectStep | undefined {
+  const states = new Map<string, RaftState>();
+  for (const step of steps) {
+    const before = states.get(step.node);
+    const after = { ...before, ...step.changes } as RaftState;
+    states.set(step.node, after);
+    if (before === undefined || step.cause.kind === 'restart') continue;
+    for (const check of CHECKS) {
+      const lookAt = check({ ...step, before, after });
+      if (lookAt) return { step, lookAt };
+    }
+  }
+  return undefined;
+}

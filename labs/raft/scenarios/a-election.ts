@@ -1,0 +1,285 @@
+/** Part A: a leader, one at a time, as soon as possible (§5.2). */
+
+import { type NodeId, planned, type Scenario } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import { actions, drawPlan } from '../checks/plans.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
+import { lastIndexIn } from './steer.ts';
+
+/** Within half a second of an election all others follow the leader. */
+function expectFollowed(
+  cluster: RaftCluster,
+  leader: NodeId,
+  term: number,
+  among: readonly NodeId[] = cluster.nodes,
+): void {
+  const workload = raft(cluster);
+  const isFollowed = () =>
+    without(among, leader).every((node) => {
+      const state = workload.state(node);
+      return state?.term === term && state.role === 'follower';
+    });
+  cluster.expect(cluster.runUntil(isFollowed, 500), {
+    ruleId: 'not-followed',
+    rule: 'A leader makes itself known, and all others follow it (Raft §5.2)',
+    evidence: `${leader} leads term ${term}; half a second later: ${workload.describe(among)}`,
+  });
+}
+
+export const election: readonly Scenario<RaftContract>[] = [
+  {
+    id: 'A1',
+    title: 'three nodes elect a leader, and agree on its term',
+    points: 2,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'who starts an election, when, and what does a voter answer? (Figure 2, RequestVote)',
+    run(cluster) {
+      const workload = raft(cluster);
+      // All messages take equally long: only chance in the nodes can break a tie.
+      cluster.network({ minMs: 8, typicalMs: 8, tailChance: 0 });
+      const leader = workload.elect();
+      const term = workload.termOf(leader);
+      expectFollowed(cluster, leader, term);
+    },
+  },
+  {
+    id: 'A2',
+    title: 'on a calm network the leader stays leader, with few messages',
+    points: 2,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const leader = workload.elect();
+      cluster.run(500);
+      const term = workload.termOf(leader);
+      const before = cluster.count('requests');
+      cluster.run(3000);
+      const after = workload.termOf(workload.elect());
+      cluster.expect(after === term, {
+        ruleId: 'needless-election',
+        rule: 'A leader that is heard stays leader (Raft §5.2)',
+        evidence: `term ${term} became ${after} within 3 s without any fault; ${workload.describe()}`,
+      });
+      const perSecond = (cluster.count('requests') - before) / 3;
+      cluster.expect(perSecond <= 100, {
+        kind: 'contract',
+        ruleId: 'too-many-messages',
+        rule: 'An idle cluster of three sends at most 100 requests a second (handout, The contract)',
+        evidence: `${Math.round(perSecond)} requests a second, with nothing to do`,
+      });
+    },
+  },
+  {
+    id: 'A3',
+    title: 'when the leader is cut off, the others elect one; the old one follows when it returns',
+    points: 2,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what does a leader do when it sees a higher term, in a request or in a reply? (§5.1)',
+    run(cluster) {
+      const workload = raft(cluster);
+      const old = workload.elect();
+      cluster.isolate(old);
+      const rest = without(cluster.nodes, old);
+      workload.elect(rest);
+      cluster.heal();
+      const hasOneLeader = () =>
+        cluster.nodes.filter((node) => workload.state(node)?.role === 'leader').length === 1;
+      cluster.expect(cluster.runUntil(hasOneLeader, 2000), {
+        ruleId: 'two-leaders-stay',
+        rule: 'A node that sees a higher term becomes a follower (Raft §5.1)',
+        evidence: `2 s after the network healed: ${workload.describe()}`,
+      });
+    },
+  },
+  {
+    id: 'A4',
+    title: 'no leader is elected without a majority; once it is back, one is',
+    points: 2,
+    nodes: 5,
+    seeds: DIRECTED,
+    lookAt: 'how many votes make a majority, and whose are counted?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const leader = workload.elect();
+      // A node that wins here has no majority, which an invariant detects.
+      cluster.partition(without(cluster.nodes, leader).slice(0, 2));
+      cluster.run(2500);
+      cluster.heal();
+      workload.elect();
+    },
+  },
+  {
+    id: 'A5',
+    title: 'half of an even cluster is no majority; together the halves elect a leader',
+    points: 2,
+    nodes: 4,
+    seeds: DIRECTED,
+    lookAt: 'what is a majority of four?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const leader = workload.elect();
+      const others = without(cluster.nodes, leader);
+      const half = others.slice(0, 2);
+      cluster.partition(half, [leader, ...others.slice(2)]);
+      cluster.run(2500);
+      cluster.heal();
+      workload.elect();
+    },
+  },
+  {
+    id: 'A6',
+    title: 'seven nodes keep electing leaders while three at a time are cut off',
+    points: 2,
+    nodes: 7,
+    seeds: { test: 3, grade: 20 },
+    lookAt: 'are election timeouts random, and drawn anew each time? (§5.2, split votes)',
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.elect();
+      for (let round = 0; round < 6; round++) {
+        const away = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
+        for (const node of away) cluster.isolate(node);
+        workload.elect(without(cluster.nodes, ...away));
+        cluster.heal();
+        cluster.run(150);
+      }
+    },
+  },
+  {
+    id: 'A7',
+    title: 'votes that come late, twice or from an older term never make two leaders',
+    points: 2,
+    nodes: 5,
+    seeds: RANDOM,
+    lookAt: 'is the candidate that counts a vote still the candidate that asked for it?',
+    ...planned(actions, (draw) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: {
+          tailChance: draw.pick([0.2, 0.5]),
+          tailMs: draw.pick([400, 1200]),
+          duplicateChance: 0.2,
+        },
+      },
+      ...Array.from({ length: 8 }, (_, i) => ({
+        atMs: 400 + 350 * i,
+        do: 'isolateLeader' as const,
+      })),
+      ...Array.from({ length: 8 }, (_, i) => ({ atMs: 550 + 350 * i, do: 'repair' as const })),
+    ]),
+    run(cluster) {
+      cluster.heal();
+      cluster.network({ tailChance: 0, duplicateChance: 0 });
+      raft(cluster).elect(cluster.nodes, 5000);
+    },
+  },
+  {
+    id: 'A8',
+    title:
+      'through random cuts and pauses there is never a second leader, and in the end there is one',
+    points: 2,
+    nodes: 5,
+    seeds: RANDOM,
+    lookAt: 'what happens between asking for votes and counting them?',
+    ...planned(actions, (draw, ids) =>
+      drawPlan([draw, ids], {
+        durationMs: 4000,
+        faults: ['isolateLeader', 'leaderWithOne', 'deafLeader', 'pauseLeader', 'isolate', 'pause'],
+      }).filter((step) => step.do !== 'propose'),
+    ),
+    run(cluster) {
+      const workload = raft(cluster);
+      cluster.heal();
+      for (const node of cluster.nodes) cluster.resume(node);
+      workload.elect(cluster.nodes, 5000);
+    },
+  },
+  {
+    id: 'A9',
+    title: 'a candidate that is not elected gives no other vote in the same term',
+    points: 2,
+    nodes: 5,
+    seeds: DIRECTED,
+    lookAt: 'what does a candidate forget when it hears of a leader of its own term?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3, n4, n5 } = cluster.ids;
+      // Three nodes sleep past their election timeouts, and wake up as candidates of one term.
+      for (const node of [n4, n5]) cluster.clockRate(node, 0.1);
+      cluster.run(50);
+      for (const node of [n1, n2, n3]) cluster.pause(node);
+      cluster.run(1100);
+      // n1 is heard and wins; n2 learns of it by heartbeats. Then the request of n3 reaches n2.
+      cluster.filter((m) => {
+        if (lastIndexIn(m) > 0 && m.to === n2) return 'drop';
+        if (m.kind !== 'request' || m.method !== 'requestVote') return undefined;
+        if (m.from === n1) return 30;
+        return m.from === n3 && m.to === n2 ? 300 : 'drop';
+      });
+      for (const node of [n1, n2, n3]) cluster.resume(node);
+      cluster.run(600);
+      cluster.filter(undefined);
+      for (const node of [n4, n5]) cluster.clockRate(node, 1);
+      cluster.run(1000);
+      const leader = workload.elect();
+      expectFollowed(cluster, leader, workload.termOf(leader));
+    },
+  },
+  {
+    id: 'A10',
+    title: 'an old leader that hears nobody does not prevent the election of a new one',
+    points: 1,
+    nodes: 5,
+    seeds: DIRECTED,
+    lookAt: 'which AppendEntries reset the election timer, and does one of an older term?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const old = workload.elect();
+      const rest = without(cluster.nodes, old);
+      cluster.isolate(old);
+      const next = workload.elect(rest);
+      expectFollowed(cluster, next, workload.termOf(next), rest);
+      // All hear the old leader, if it still sends; it hears nobody, and so learns of no new term.
+      cluster.heal();
+      cluster.cut(rest, old);
+      cluster.crash(next);
+      cluster.note(`${old} can be heard again, hears nobody, and ${next} has crashed`);
+      workload.elect(without(rest, next));
+    },
+  },
+  {
+    id: 'A11',
+    title: 'setting a wall clock neither starts an election nor prevents one',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'which clock says how long ago a leader was heard: the one that people can set?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const leader = workload.elect();
+      const term = workload.termOf(leader);
+      expectFollowed(cluster, leader, term);
+      for (const ms of [60_000, 60_000, -90_000, 60_000, 60_000]) {
+        cluster.run(cluster.draw.int(50, 150));
+        for (const node of cluster.nodes) cluster.jumpClock(node, ms);
+        cluster.run(400);
+        const now = workload.termOf(workload.elect());
+        cluster.expect(now === term, {
+          ruleId: 'needless-election',
+          rule: 'A leader that is heard stays leader (Raft §5.2)',
+          evidence: `term ${term} became ${now} when the wall clocks were set by ${ms / 1000} s; ${workload.describe()}`,
+        });
+      }
+      cluster.isolate(leader);
+      for (const node of cluster.nodes) cluster.jumpClock(node, -60_000);
+      workload.elect(without(cluster.nodes, leader));
+    },
+  },
+];

@@ -1,0 +1,354 @@
+/** Part D: the log does not grow forever (§7). */
+
+import { type NodeId, planned, type Scenario } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { actions, drawPlan } from '../checks/plans.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { RaftContract } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
+import {
+  crashWhileProposing,
+  dropCampaignsOf,
+  electAndCommit,
+  firstFollowerOf,
+  isCampaign,
+  lastIndexIn,
+  makeLeader,
+} from './steer.ts';
+
+export const snapshots: readonly Scenario<RaftContract>[] = [
+  {
+    id: 'D1',
+    title: 'entries that a snapshot covers are removed from the disk',
+    points: 2,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'when is the part of the log that a snapshot replaces cut from the files?',
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.snapshotEvery = 10;
+      const leader = workload.elect();
+      let proposed = 0;
+      for (let i = 0; i < 10; i++) {
+        for (let k = 0; k < 10; k++) {
+          const command = `${workload.newCommand()} ${'x'.repeat(1000)}`;
+          workload.propose(leader, command);
+          proposed += command.length;
+        }
+        cluster.run(80);
+      }
+      // The newest snapshot stays: an older one that comes after it changes nothing.
+      for (const node of cluster.nodes) cluster.invoke(node, 'snapshot', 1, '[]');
+      workload.commit();
+      // A snapshot holds the first word of each command: nearly all that is left on the disk is log.
+      const allowed = proposed / 2;
+      for (const node of cluster.nodes) {
+        const size = cluster.diskBytes(node);
+        cluster.expect(size <= allowed, {
+          kind: 'contract',
+          ruleId: 'log-too-large',
+          rule: 'The log is cut at the snapshot (Raft §7; handout, The contract)',
+          evidence: `the files of ${node} hold ${size} bytes; with a snapshot every ten entries, half of the ${proposed} bytes of all commands is more than enough`,
+        });
+      }
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D2',
+    title: 'a follower that missed more than the log holds is brought back by a snapshot',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.snapshotEvery = 5;
+      const { leader } = workload.commit();
+      const away = firstFollowerOf(cluster, leader);
+      cluster.isolate(away);
+      const rest = without(cluster.nodes, away);
+      for (let i = 0; i < 14; i++) workload.commit({ nodes: rest });
+      // A snapshot takes its time: a leader that does not wait for the reply sends it many times.
+      cluster.filter((m) =>
+        m.kind === 'request' && m.method === 'installSnapshot' ? 400 : undefined,
+      );
+      const before = cluster.count('requests', 'installSnapshot');
+      cluster.heal();
+      workload.commit({ withinMs: 5000 });
+      const sent = cluster.count('requests', 'installSnapshot') - before;
+      cluster.expect(sent <= 6, {
+        kind: 'contract',
+        ruleId: 'snapshots-sent',
+        rule: 'A follower far behind gets a snapshot about once (Raft §7; handout, The contract)',
+        evidence: `${sent} InstallSnapshot requests brought one follower back; at most 6 are expected`,
+      });
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D3',
+    title: 'a snapshot survives power loss, and so does what comes after it',
+    points: 2,
+    nodes: 3,
+    seeds: { test: 6, grade: 30 },
+    lookAt:
+      'which files hold the snapshot and the rest of the log, and can one be newer than the other?',
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.snapshotEvery = 4;
+      for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
+      const commands: string[] = [];
+      for (let round = 0; round < 4; round++) {
+        for (let i = 0; i < 5; i++) commands.push(workload.commit().command);
+        cluster.run(cluster.draw.real(0, 8));
+        crashAll(cluster);
+        restartAll(cluster);
+        workload.commit();
+        const lost = commands.find((command) => !workload.isApplied(command));
+        cluster.expect(lost === undefined, {
+          kind: 'safety',
+          ruleId: 'durability',
+          rule: 'Durability: what was committed is there after any crash (Raft §5.4, §7)',
+          evidence: `${lost} was committed before power loss ${round + 1}, and is gone; ${workload.describe()}`,
+        });
+      }
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D4',
+    title: 'an InstallSnapshot that comes late does not roll the state back',
+    points: 2,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what is a snapshot worth that ends before what has been applied already?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      workload.snapshotEvery = 5;
+      electAndCommit(cluster, n1);
+      cluster.isolate(n3);
+      for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
+      // The first snapshot is late: by then another has brought n3 back, and n3 has gone on.
+      let first = true;
+      cluster.filter((m) => {
+        if (m.kind !== 'request' || m.method !== 'installSnapshot' || !first) return undefined;
+        first = false;
+        return 700;
+      });
+      cluster.heal();
+      for (let i = 0; i < 14; i++) {
+        workload.commit({ withinMs: 5000 });
+        cluster.run(60);
+      }
+      cluster.filter(undefined);
+      workload.commit();
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D5',
+    title: 'a crash at any moment of taking or installing a snapshot loses nothing',
+    points: 1,
+    nodes: 3,
+    seeds: { test: 15, grade: 80 },
+    lookAt: 'is there an instant at which neither the old files nor the new ones are complete?',
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.snapshotEvery = 4;
+      const times = { rounds: 5, commands: 8, everyMs: 40, restMs: 150 };
+      crashWhileProposing(cluster, times, (node) => {
+        cluster.onCrash(node, cluster.draw.pick(['lose', 'torn', 'keep', 'seeded'] as const));
+        const boundary = cluster.draw.pick(['fsync', 'write'] as const);
+        cluster.crashAt(node, boundary, cluster.draw.int(1, 12));
+      });
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D6',
+    title: 'through random faults, snapshots and logs stay one history',
+    points: 2,
+    nodes: 3,
+    seeds: RANDOM,
+    lookAt: 'which index does each part of the code mean: that of the log, or that of the array?',
+    ...planned(actions, (draw, ids) =>
+      drawPlan([draw, ids], {
+        durationMs: 5000,
+        snapshotEvery: draw.int(3, 10),
+        faults: ['isolateLeader', 'crashLeader', 'crash', 'isolate', 'powerCycle', 'pauseLeader'],
+      }),
+    ),
+    run(cluster) {
+      const workload = raft(cluster);
+      workload.recover();
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D7',
+    title: 'a snapshot that conflicts with the log replaces all of it',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      electAndCommit(cluster, n3);
+      // n3 diverges by thirty entries; the others commit half as many, with snapshots.
+      cluster.isolate(n3);
+      for (let i = 0; i < 30; i++) workload.propose(n3);
+      cluster.run(100);
+      workload.snapshotEvery = 5;
+      makeLeader(cluster, n1, [n1, n2]);
+      for (let i = 0; i < 14; i++) workload.commit({ nodes: [n1, n2] });
+      // After the snapshot no entry reaches n3, because an AppendEntries would repair its log.
+      let isSent = false;
+      cluster.filter((m) => {
+        isSent ||= m.kind === 'request' && m.method === 'installSnapshot' && m.to === n3;
+        return isSent && m.to === n3 && lastIndexIn(m) > 0 ? 'drop' : undefined;
+      });
+      cluster.heal();
+      const restores = workload.restores;
+      if (cluster.runUntil(() => workload.restores > restores, 3000)) {
+        cluster.run(100);
+        const ends = [n1, n3].map((node) => workload.state(node)?.lastLogIndex ?? 0);
+        const [leaderEnd = 0, end = 0] = ends;
+        cluster.expect(end <= leaderEnd, {
+          kind: 'safety',
+          ruleId: 'conflicting-rest-kept',
+          rule: 'A snapshot replaces the whole of a log that conflicts with it (Raft Figure 13, 7)',
+          evidence: `${n3} installed a snapshot from ${n1}, whose log ends at ${leaderEnd}; its own still ends at ${end}`,
+        });
+      }
+      cluster.filter(undefined);
+      workload.commit();
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D8',
+    title: 'a snapshot that agrees with the log leaves what comes after it in place',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      makeLeader(cluster, n1);
+      const { index } = workload.commit();
+      const [soon, later] = [index + 8, index + 10];
+      const has = (node: NodeId, end: number) => () => workload.state(node)?.lastLogIndex === end;
+      // n3 takes eight entries, and its reply is slow; n2 takes ten, and its reply is slower.
+      let toN2: 'heartbeats' | 'all' | 'snapshots' = 'heartbeats';
+      cluster.filter((m) => {
+        if (isCampaign(m)) return 'drop';
+        if (m.kind === 'reply') return m.from === n3 ? 600 : toN2 === 'all' ? 900 : undefined;
+        if (m.to === n3) return lastIndexIn(m) > soon ? 'drop' : undefined;
+        const isHeld = toN2 === 'heartbeats' ? lastIndexIn(m) > 0 : toN2 === 'snapshots';
+        return isHeld && m.method === 'appendEntries' ? 'drop' : undefined;
+      });
+      for (let end = index; end < soon; end++) workload.propose(n1);
+      cluster.runUntil(has(n3, soon), 1000);
+      toN2 = 'all';
+      for (let end = soon; end < later; end++) workload.propose(n1);
+      cluster.runUntil(has(n2, later), 1000);
+      cluster.run(2);
+      toN2 = 'snapshots';
+      cluster.note(
+        `${n2} holds all up to ${later}, ${n3} up to ${soon}, and ${n1} hears of it later`,
+      );
+      // When n1 hears from n3, it commits eight and takes a snapshot, the next thing to reach n2.
+      workload.snapshotEvery = soon;
+      cluster.run(1500);
+      cluster.filter(undefined);
+      // What was committed since must be on n2 or on n3.
+      cluster.crash(n1);
+      workload.commit({ nodes: [n2, n3] });
+      cluster.restart(n1);
+      workload.commit();
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D9',
+    title: 'a node whose whole log is in its snapshot still knows how up to date it is',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what are the last index and term of a log without entries?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      electAndCommit(cluster, n1);
+      cluster.isolate(n3);
+      workload.snapshotEvery = 1;
+      for (let i = 0; i < 3; i++) workload.commit({ nodes: [n1, n2] });
+      cluster.run(100);
+      cluster.crash(n1);
+      // n3 asks n2 for its vote, and must not get it; then n2 asks n3.
+      cluster.heal();
+      dropCampaignsOf(cluster, n2);
+      cluster.run(1500);
+      cluster.filter(undefined);
+      workload.commit({ nodes: [n2, n3] });
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D10',
+    title: 'a snapshot that was confirmed is on the disk',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt: 'what does the leader conclude from the reply to InstallSnapshot?',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n2, n3 } = cluster.ids;
+      workload.snapshotEvery = 5;
+      electAndCommit(cluster, n1);
+      cluster.isolate(n3);
+      for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
+      // No later snapshot may hide the loss of this one.
+      workload.snapshotEvery = 0;
+      cluster.disk(n3, { fsyncMs: 60 });
+      cluster.onCrash(n3, 'lose');
+      cluster.crashAt(n3, 'send', 1, 'installSnapshot.reply');
+      cluster.heal();
+      cluster.runUntil(() => !cluster.isUp(n3), 3000);
+      cluster.disarm(n3);
+      cluster.disk(n3, { fsyncMs: 1 });
+      cluster.restart(n3);
+      workload.commit();
+      workload.expectSnapshotKept();
+    },
+  },
+  {
+    id: 'D11',
+    title: 'a follower whose snapshot goes further than its leader knows takes what comes after it',
+    points: 1,
+    nodes: 3,
+    seeds: DIRECTED,
+    lookAt:
+      'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
+    run(cluster) {
+      const workload = raft(cluster);
+      const { n1, n3 } = cluster.ids;
+      electAndCommit(cluster, n1);
+      // n3 takes and applies what n1 sends, and n1 hears nothing of it.
+      cluster.filter((m) => (m.from === n3 && m.kind === 'reply' ? 'drop' : undefined));
+      const end = workload.appliedUpTo(n3) + 6;
+      for (let i = 0; i < 6; i++) workload.propose(n1);
+      cluster.runUntil(() => workload.appliedUpTo(n3) >= end, 2000);
+      workload.takeSnapshot(n3);
+      cluster.run(100);
+      cluster.filter(undefined);
+      workload.commit();
+      workload.expectSnapshotKept();
+    },
+  },
+];

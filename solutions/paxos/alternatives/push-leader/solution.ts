@@ -1,0 +1,248 @@
+/**
+ * An alternative solution, written from the handout alone to check that the grader follows the
+ * contract and not the reference. Requests are retried until answered, and the leader pushes its
+ * log.
+ */
+import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
+import {
+  type AcceptorRpcs,
+  acceptorsIn,
+  type Ballot,
+  type Context,
+  isBelow,
+  type Memory,
+  NO_BALLOT,
+  type Outputs,
+  type Promised,
+  type Proposal,
+  type ProposerLike,
+  type Refusal,
+  type ReplicaLike,
+  type ReplicaState,
+  replicasIn,
+  type Slot,
+  type Value,
+} from '../../contract.ts';
+
+const CALL = { timeoutMs: 250 };
+const BEAT_MS = 100;
+const lost = () => undefined;
+
+export class Acceptor {
+  constructor(node: Context, memory: Memory<{ promised: Ballot; accepted: Proposal[] }>) {
+    const state = memory.found ?? { promised: NO_BALLOT, accepted: [] };
+    node.serve('prepare', async ({ ballot, from }) => {
+      if (isBelow(ballot, state.promised)) return { ok: false, promised: state.promised };
+      const isNew = isBelow(state.promised, ballot);
+      state.promised = ballot;
+      const accepted = state.accepted.filter(({ slot }) => slot >= from);
+      await (isNew ? memory.save(state) : memory.synced());
+      return { ok: true, accepted };
+    });
+    node.serve('accept', async (proposal) => {
+      if (isBelow(proposal.ballot, state.promised)) return { ok: false, promised: state.promised };
+      state.promised = proposal.ballot;
+      state.accepted = [...state.accepted.filter(({ slot }) => slot !== proposal.slot), proposal];
+      await memory.save(state);
+      return { ok: true };
+    });
+    node.serve('forget', ({ below }) => {
+      if (state.accepted.every(({ slot }) => slot >= below)) return null;
+      state.accepted = state.accepted.filter(({ slot }) => slot >= below);
+      void memory.save(state);
+      return null;
+    });
+  }
+}
+
+/** Asks each acceptor again and again, until a majority has said ok or one has refused. */
+function majority<Ok extends { ok: true }>(
+  peers: readonly NodeId[],
+  ask: (acceptor: NodeId) => Promise<Ok | Refusal>,
+): Promise<{ ok: true; replies: Ok[] } | Refusal> {
+  const acceptors = acceptorsIn(peers);
+  const replies: Ok[] = [];
+  let over = false;
+  return new Promise((resolve) => {
+    acceptors.forEach(async (acceptor) => {
+      let reply: Ok | Refusal | undefined;
+      while (!over && !reply) reply = await ask(acceptor).catch(lost);
+      if (over || !reply) return;
+      if (reply.ok) replies.push(reply);
+      over = !reply.ok || replies.length > acceptors.length / 2;
+      if (over) resolve(reply.ok ? { ok: true, replies } : reply);
+    });
+  });
+}
+
+function highest(promises: readonly Promised[]): Map<Slot, Proposal> {
+  const best = new Map<Slot, Proposal>();
+  for (const report of promises.flatMap(({ accepted }) => accepted))
+    if (isBelow(best.get(report.slot)?.ballot ?? NO_BALLOT, report.ballot))
+      best.set(report.slot, report);
+  return best;
+}
+
+export class Proposer implements ProposerLike {
+  readonly #node: Context;
+  readonly #memory: Memory<number>;
+
+  constructor(node: Context, memory: Memory<number>) {
+    this.#node = node;
+    this.#memory = memory;
+  }
+
+  async decide(own: string): Promise<Value> {
+    const node = this.#node;
+    for (let round = (this.#memory.found ?? 0) + 1; ; round++) {
+      await this.#memory.save(round);
+      const ballot = { round, node: node.id };
+      const first = await majority<Promised>(node.peers, (to) =>
+        node.call(to, 'prepare', { ballot, from: 0 }, CALL),
+      );
+      if (first.ok) {
+        const { value } = highest(first.replies).get(0) ?? { value: own };
+        const second = await majority(node.peers, (to) =>
+          node.call(to, 'accept', { ballot, slot: 0, value }, CALL),
+        );
+        if (second.ok) return value;
+        round = second.promised.round;
+      } else round = first.promised.round;
+      await sleep(500 * Math.random());
+    }
+  }
+}
+
+interface Rpcs extends AcceptorRpcs {
+  beat(args: { ballot: Ballot; from: Slot; values: Value[] }): { durable: number };
+}
+
+interface Saved {
+  round: number;
+  log: Value[];
+}
+
+export class Replica implements ReplicaLike {
+  readonly #node: NodeContext<Rpcs, Outputs>;
+  readonly #memory: Memory<Saved>;
+  readonly #log: Value[] = [];
+  readonly #chosen = new Map<Slot, Value>();
+  /** How many slots each replica has on its disk, this one included. */
+  readonly #durable = new Map<NodeId, number>();
+  #role: ReplicaState['role'] = 'follower';
+  #ballot = NO_BALLOT;
+  #seen: Ballot;
+  #next = 0;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
+    this.#node = node;
+    this.#memory = memory;
+    this.#seen = { round: memory.found?.round ?? 0, node: '' };
+    this.#learn(0, memory.found?.log ?? []);
+    node.serve('beat', ({ ballot, from, values }) => {
+      this.#follow(ballot);
+      this.#learn(from, values);
+      return { durable: this.#durableAt(node.id) };
+    });
+    this.#follow(this.#seen);
+    setInterval(() => this.#beat(), BEAT_MS);
+  }
+
+  propose(command: string): boolean {
+    if (this.#role !== 'leader') return false;
+    void this.#choose(this.#next++, command);
+    return true;
+  }
+
+  async read(): Promise<number | null> {
+    if (this.#role !== 'leader') return null;
+    const ballot = this.#ballot;
+    const slots = this.#next;
+    const result = await this.#prepare(ballot, slots);
+    if (!result.ok) this.#follow(result.promised);
+    while (this.#is('leader', ballot) && this.#log.length < slots) await sleep(20);
+    return this.#is('leader', ballot) ? slots : null;
+  }
+
+  inspect(): ReplicaState {
+    return { role: this.#role, ballot: this.#ballot };
+  }
+
+  #is = (role: ReplicaState['role'], ballot: Ballot) =>
+    this.#role === role && this.#ballot === ballot;
+  #durableAt = (replica: NodeId) => this.#durable.get(replica) ?? 0;
+
+  #prepare(ballot: Ballot, from: Slot) {
+    return majority<Promised>(this.#node.peers, (to) =>
+      this.#node.call(to, 'prepare', { ballot, from }, CALL),
+    );
+  }
+
+  #follow(ballot: Ballot): void {
+    if (isBelow(ballot, this.#seen) || ballot.node === this.#node.id) return;
+    this.#seen = ballot;
+    this.#role = 'follower';
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#campaign(), 400 + 400 * Math.random());
+  }
+
+  async #campaign(): Promise<void> {
+    const ballot = { round: this.#seen.round + 1, node: this.#node.id };
+    this.#seen = ballot;
+    this.#ballot = ballot;
+    this.#role = 'candidate';
+    await this.#save();
+    const from = this.#log.length;
+    const result = await this.#prepare(ballot, from);
+    if (!result.ok) return this.#follow(result.promised);
+    if (!this.#is('candidate', ballot)) return;
+    this.#role = 'leader';
+    const reports = highest(result.replies);
+    const last = Math.max(-1, ...reports.keys());
+    // Not `from`: what was learnt meanwhile may be forgotten already.
+    for (this.#next = this.#log.length; this.#next <= last; this.#next++)
+      void this.#choose(this.#next, reports.get(this.#next)?.value ?? null);
+    this.#beat();
+  }
+
+  async #choose(slot: Slot, value: Value): Promise<void> {
+    const proposal = { ballot: this.#ballot, slot, value };
+    const result = await majority(this.#node.peers, (to) =>
+      this.#node.call(to, 'accept', proposal, CALL),
+    );
+    if (result.ok) this.#learn(slot, [value]);
+    else this.#follow(result.promised);
+  }
+
+  #learn(from: Slot, values: readonly Value[]): void {
+    for (const [index, value] of values.entries()) this.#chosen.set(from + index, value);
+    const before = this.#log.length;
+    for (let slot = before; this.#chosen.has(slot); slot++) {
+      const value = this.#chosen.get(slot) as Value;
+      this.#log.push(value);
+      this.#node.emit('apply', { slot, value });
+    }
+    if (this.#log.length > before) void this.#save();
+  }
+
+  async #save(): Promise<void> {
+    const slots = this.#log.length;
+    await this.#memory.save({ round: this.#seen.round, log: this.#log });
+    this.#durable.set(this.#node.id, slots);
+  }
+
+  #beat(): void {
+    if (this.#role !== 'leader') return;
+    const node = this.#node;
+    const others = replicasIn(node.peers);
+    for (const other of others) {
+      const from = this.#durableAt(other);
+      node
+        .call(other, 'beat', { ballot: this.#ballot, from, values: this.#log.slice(from) })
+        .then(({ durable }) => this.#durable.set(other, durable), lost);
+    }
+    const below = Math.min(...[node.id, ...others].map(this.#durableAt));
+    for (const to of acceptorsIn(node.peers)) node.call(to, 'forget', { below }).catch(lost);
+  }
+}
