@@ -197,6 +197,6 @@ export interface StampedEvent<Stamp> {
   readonly stamp: Stamp;
   /** The wall clock of the node, at the event. */
   readonly wallMs: number;
-  /** Of an arrival: the stamp that the message carried. */
+  /** For an arrival: the stamp that the message carried. */
   readonly sent?: Stamp;
 }

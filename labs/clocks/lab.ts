@@ -1,14 +1,14 @@
 /** Clocks: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { outputFormatters } from './rules/words.ts';
-import { commitWait } from './scenarios/commit-wait.ts';
-import { hlc } from './scenarios/hlc.ts';
-import { lamport } from './scenarios/lamport.ts';
-import { vector } from './scenarios/vector.ts';
-import { happened } from './workload.ts';
+import { invariants } from './checks/invariants.ts';
+import { eventsOf } from './checks/workload.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { lamport } from './scenarios/a-lamport.ts';
+import { vector } from './scenarios/b-vector.ts';
+import { hlc } from './scenarios/c-hlc.ts';
+import { commitWait } from './scenarios/d-commit-wait.ts';
 
 const clock = ['local', 'send', 'remember'];
 
@@ -35,8 +35,8 @@ export default defineLab({
   hours: '4–8',
   outputFormatters,
   explain,
-  prepare: (cluster) => void happened(cluster),
-  diagnose: closeUp,
+  prepare: (cluster) => void eventsOf(cluster),
+  diagnose,
   invariants,
   parts: [
     { id: 'A', title: 'Lamport clocks', scenarios: lamport },

@@ -47,7 +47,7 @@ export interface Experiment {
   readonly faults?: readonly Fault[];
 }
 
-/** Of a store without transactions. The handout defines each. */
+/** The guarantees of a store without transactions. The handout defines each. */
 export const GUARANTEES = Object.freeze([
   'read-your-writes',
   'monotonic-reads',
@@ -59,7 +59,7 @@ export const GUARANTEES = Object.freeze([
 ] as const);
 export type Guarantee = (typeof GUARANTEES)[number];
 
-/** Of a store with transactions. */
+/** The isolation levels of a store with transactions. */
 export const ISOLATIONS = Object.freeze([
   'read-committed',
   'read-atomic',

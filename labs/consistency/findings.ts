@@ -1,10 +1,10 @@
 /**
- * Why an experiment earns nothing. Those that convict are never held against the causes here: a cause only explains
- * an acquittal.
+ * The failures of experiments that earn no points. The causes here only explain why no violation
+ * was found, and are never applied to an experiment that found one.
  */
 import type { Failure } from 'faultlab';
-import { SESSION_GUARANTEES } from './catalogue.ts';
-import { isOk, type Performed, type Recorded, reads, tableOf, writes } from './record.ts';
+import { SESSION_GUARANTEES } from './checks/stores.ts';
+import { formatHistory, isOk, type Performed, type Recorded, reads, writes } from './record.ts';
 import { type Claim, judge, quietFromMs } from './verdict.ts';
 
 export const malformed = (evidence: string): Failure => ({
@@ -17,7 +17,7 @@ export const malformed = (evidence: string): Failure => ({
 
 interface Cause {
   readonly ruleId: string;
-  readonly words: string;
+  readonly description: string;
   readonly lookAt?: string;
 }
 
@@ -26,24 +26,24 @@ const keysOf = (operation: Performed, kind: 'read' | 'write') =>
 
 function causeOf(recorded: Recorded, claim: Claim, needsFault: boolean): Cause {
   const { operations, faults } = recorded;
-  const readers = operations.filter((one) => reads(one) && isOk(one));
-  const meets = (reader: Performed, writer: Performed) =>
+  const readers = operations.filter((other) => reads(other) && isOk(other));
+  const observes = (reader: Performed, writer: Performed) =>
     reader !== writer &&
     writer.answer.outcome !== 'fail' &&
     keysOf(writer, 'write').some((key) => keysOf(reader, 'read').includes(key));
-  if (!readers.some((reader) => operations.some((writer) => meets(reader, writer))))
+  if (!readers.some((reader) => operations.some((writer) => observes(reader, writer))))
     return {
       ruleId: 'nothing-observed',
-      words: 'no answered read is of a key that another operation may have written',
+      description: 'no answered read is of a key that another operation may have written',
       lookAt: 'which read is to show the anomaly, and of which write?',
     };
   if (
-    SESSION_GUARANTEES.some((one) => one === claim) &&
+    SESSION_GUARANTEES.some((other) => other === claim) &&
     judge(recorded, 'causal').type === 'broken'
   )
     return {
       ruleId: 'blame-unclear',
-      words: 'the history is not causal, but does not show that this guarantee is to blame',
+      description: 'the history is not causal, but does not show that this guarantee is to blame',
       lookAt: 'could a store that lacks another of the four have given the same answers?',
     };
   const lastMs = Math.max(...operations.map(({ endedMs }) => endedMs));
@@ -51,37 +51,40 @@ function causeOf(recorded: Recorded, claim: Claim, needsFault: boolean): Cause {
   if (needsFault && !faults.some(({ atMs, forMs }) => atMs < lastMs && atMs + forMs > firstMs))
     return {
       ruleId: 'no-fault-struck',
-      words: 'no fault was in force between its first operation and its last',
+      description: 'no fault was in force between its first operation and its last',
       lookAt: 'what has to go wrong before this store differs from a sound one, and when?',
     };
   const quietMs = Math.ceil(quietFromMs(recorded));
   if (claim === 'no-lost-writes' && !readers.some(({ calledMs }) => calledMs >= quietMs))
     return {
       ruleId: 'no-last-read',
-      words: `only reads from ${quietMs} ms on count, and there is none`,
+      description: `only reads from ${quietMs} ms on count, and there is none`,
       lookAt: 'how do you tell a write that is lost from one that is late?',
     };
   return {
     ruleId: 'acquitted',
-    words: 'the checkers find nothing in this history that it forbids',
+    description: 'the checkers find nothing in this history that it forbids',
   };
 }
 
 export function acquitted(
   recorded: Recorded,
-  of: { experiment: string; store: string; claim: Claim; needsFault: boolean },
+  details: { experiment: string; store: string; claim: Claim; needsFault: boolean },
 ): Failure {
-  const { words, ...cause } = causeOf(recorded, of.claim, of.needsFault);
+  const { description, ...cause } = causeOf(recorded, details.claim, details.needsFault);
   return {
     ...cause,
     kind: 'liveness',
-    rule: `The history must break "${of.claim}" (handout, The guarantees)`,
-    evidence: `${of.experiment} does not convict ${of.store}: ${words}`,
-    picture: tableOf(recorded),
+    rule: `The history must break "${details.claim}" (handout, The guarantees)`,
+    evidence: `${details.experiment} does not convict ${details.store}: ${description}`,
+    picture: formatHistory(recorded),
   };
 }
 
-/** Undefined when the store that keeps the guarantee had to work for its acquittal. */
+/**
+ * The control store must answer a read and a write, or its passing proves nothing. Undefined if it
+ * did.
+ */
 export function emptyControl(recorded: Recorded, store: string): Failure | undefined {
   const answered = recorded.operations.filter(isOk);
   if (answered.some(reads) && answered.some(writes)) return undefined;
@@ -90,7 +93,7 @@ export function emptyControl(recorded: Recorded, store: string): Failure | undef
     ruleId: 'empty-control',
     rule: 'The control answers a write and a read (handout, The contract)',
     evidence: `the suspect is convicted, but ${store} is acquitted without one ${answered.some(writes) ? 'read' : 'write'} that succeeded`,
-    picture: tableOf(recorded),
+    picture: formatHistory(recorded),
     lookAt: 'would this experiment tell a sound store from one that is switched off?',
   };
 }

@@ -1,12 +1,15 @@
-/** Consistency: the definition of the lab. The stores are given, and the submission is what convicts them. */
+/**
+ * Consistency: the definition of the lab. The stores are given, and the submission is the
+ * experiments that show which guarantees they violate.
+ */
 import { defineLab } from 'faultlab';
-import { prepare } from './perform.ts';
-import { explain } from './questions.ts';
-import { classifying } from './scenarios/classifying.ts';
-import { faults } from './scenarios/faults.ts';
-import { guarantees } from './scenarios/guarantees.ts';
-import { isolation } from './scenarios/isolation.ts';
-import { messageFormatters } from './words.ts';
+import { prepare } from './checks/run-experiment.ts';
+import { messageFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { guarantees } from './scenarios/a-guarantees.ts';
+import { faults } from './scenarios/b-faults.ts';
+import { isolation } from './scenarios/c-isolation.ts';
+import { classifying } from './scenarios/d-classification.ts';
 
 const STORES = [
   'background',

@@ -1,10 +1,10 @@
-/** What is known of an experiment once it is over, and the same as a table. */
+/** The history of a finished experiment, and its formatting as a table. */
 import type { Action, Fault, Operation } from './contract.ts';
 import type { Answer } from './stores/protocol.ts';
 
 /** Times count from the start of the experiment. */
 export interface Performed extends Operation {
-  /** Its place in the list of the experiment, from 1. */
+  /** Its position in the experiment's list, from 1. */
   readonly id: number;
   readonly calledMs: number;
   /** When its client had an answer, or gave up. */
@@ -13,7 +13,7 @@ export interface Performed extends Operation {
 }
 
 export interface Recorded {
-  /** By their ids. */
+  /** Sorted by id. */
   readonly operations: readonly Performed[];
   readonly faults: readonly Fault[];
 }
@@ -38,17 +38,17 @@ export const readsFrom = (reader: Performed, writer: Performed) =>
   );
 
 /** `read x → 1, write y = 2` */
-export function actionWords(actions: readonly Action[], answer?: Answer): string {
-  const words = actions.map((action, i) => {
+export function formatActions(actions: readonly Action[], answer?: Answer): string {
+  const parts = actions.map((action, i) => {
     if (action.kind === 'write') return `write ${action.key} = ${action.value}`;
     return `read ${action.key}${answer?.outcome === 'ok' ? ` → ${answer.values[i] ?? 'nothing'}` : ''}`;
   });
   return (
-    { ok: '', fail: 'refused: ', unknown: 'unknown: ' }[answer?.outcome ?? 'ok'] + words.join(', ')
+    { ok: '', fail: 'refused: ', unknown: 'unknown: ' }[answer?.outcome ?? 'ok'] + parts.join(', ')
   );
 }
 
-export function faultWords(fault: Fault): string {
+export function describeFault(fault: Fault): string {
   switch (fault.do) {
     case 'isolate':
       return `${fault.node} is isolated`;
@@ -63,7 +63,7 @@ export function faultWords(fault: Fault): string {
   }
 }
 
-/** Breaks a text into lines, and indents all but the first. */
+/** Wraps a string into lines, and indents all but the first. */
 export function folded(
   text: string,
   { width, indent }: { width: number; indent: number },
@@ -78,7 +78,7 @@ export function folded(
 }
 
 /** Operations and faults in the order in which they began. */
-export function tableOf({ operations, faults }: Recorded): string[] {
+export function formatHistory({ operations, faults }: Recorded): string[] {
   const row = (id: number | '', fromMs: number, untilMs: number, what: string) => {
     const times = [fromMs, untilMs].map((ms) => ms.toFixed(0).padStart(7)).join('');
     const head = `${`${id}`.padStart(2)}${times}  `;
@@ -86,14 +86,14 @@ export function tableOf({ operations, faults }: Recorded): string[] {
   };
   const rows = [
     ...faults.map((fault) =>
-      row('', fault.atMs, fault.atMs + fault.forMs, `fault     ${faultWords(fault)}`),
+      row('', fault.atMs, fault.atMs + fault.forMs, `fault     ${describeFault(fault)}`),
     ),
-    ...operations.map((one) =>
+    ...operations.map((operation) =>
       row(
-        one.id,
-        one.calledMs,
-        one.endedMs,
-        `${one.client} on ${one.node}  ${actionWords(one.do, one.answer)}`,
+        operation.id,
+        operation.calledMs,
+        operation.endedMs,
+        `${operation.client} on ${operation.node}  ${formatActions(operation.do, operation.answer)}`,
       ),
     ),
   ].sort((a, b) => a.fromMs - b.fromMs);

@@ -1,4 +1,6 @@
-/** Puts a recorded experiment before the checkers of the course. A conviction always comes with its proof. */
+/**
+ * Checks the history of an experiment against a guarantee. Every violation comes with its proof.
+ */
 import {
   judgeHistory,
   type Level,
@@ -6,10 +8,10 @@ import {
   type TransactionHistory,
   type WeakModel,
 } from 'faultlab';
-import { causeMissed, replacedValue } from './chains.ts';
 import type { Guarantee, Isolation } from './contract.ts';
+import { proveMissedCause, proveStaleRead } from './feedback/proofs.ts';
 import {
-  actionWords,
+  formatActions,
   type Performed,
   type Recorded,
   readsFrom,
@@ -28,7 +30,7 @@ export type Verdict =
 const QUIET_MS = 1000;
 const SEARCH_STEPS_MAX = 50_000;
 
-/** From then on, a read that misses a write shows that it is lost, and not only late. */
+/** The time after which a read that misses a write proves it lost, and not merely late. */
 export const quietFromMs = ({ operations, faults }: Recorded) =>
   QUIET_MS +
   Math.max(
@@ -41,25 +43,27 @@ export function judge(recorded: Recorded, claim: Claim): Verdict {
   const { operations } = recorded;
   switch (claim) {
     case 'linearizable':
-      return byCycle(operations, 'strict-serializable') ?? bySearch(operations, claim);
+      return checkByCycle(operations, 'strict-serializable') ?? checkBySearch(operations, claim);
     case 'sequential':
       return (
-        byCycle(operations, 'strong-session-serializable') ??
-        byCycle(operations, 'causal') ??
-        bySearch(operations, claim)
+        checkByCycle(operations, 'strong-session-serializable') ??
+        checkByCycle(operations, 'causal') ??
+        checkBySearch(operations, claim)
       );
     case 'no-lost-writes': {
       const quietMs = quietFromMs(recorded);
       // Early reads count as failed, so that all others keep their numbers.
       const counted = operations.map(
-        (one): Performed =>
-          writes(one) || one.calledMs >= quietMs ? one : { ...one, answer: { outcome: 'fail' } },
+        (operation): Performed =>
+          writes(operation) || operation.calledMs >= quietMs
+            ? operation
+            : { ...operation, answer: { outcome: 'fail' } },
       );
       return judge({ ...recorded, operations: counted }, 'linearizable');
     }
     default:
       return (
-        byCycle(operations, claim === 'no-lost-updates' ? 'cursor-stability' : claim) ?? {
+        checkByCycle(operations, claim === 'no-lost-updates' ? 'cursor-stability' : claim) ?? {
           type: 'no-proof',
         }
       );
@@ -74,19 +78,19 @@ const spanOf = ({ client, calledMs, endedMs, answer: { outcome } }: Performed) =
   returnAt: outcome === 'unknown' ? Number.POSITIVE_INFINITY : Number(endedMs.toFixed(1)),
 });
 
-/** Looks for operations that would each have to come before the next. That is quick, and can be told. */
-function byCycle(
+/** Looks for a dependency cycle, which is fast and easy to explain. */
+function checkByCycle(
   operations: readonly Performed[],
   consistency: Level | WeakModel,
 ): Verdict | undefined {
   const history: TransactionHistory = operations.map((operation) => {
-    const told = (values: readonly (number | null)[]) =>
+    const microOps = (values: readonly (number | null)[]) =>
       operation.do.map((action, i) =>
         action.kind === 'write'
           ? (['w', action.key, action.value] as const)
           : (['r', action.key, values[i] ?? null] as const),
       );
-    return { ...spanOf(operation), input: told([]), output: told(valuesOf(operation)) };
+    return { ...spanOf(operation), input: microOps([]), output: microOps(valuesOf(operation)) };
   });
   const { verdict, grounds } = judgeHistory(history, {
     model: 'rw-register',
@@ -95,7 +99,7 @@ function byCycle(
   });
   if (verdict !== 'violated') return undefined;
   if (grounds.type === 'weak') {
-    const chain = consistency === 'writes-follow-reads' ? causeMissed(operations) : undefined;
+    const chain = consistency === 'writes-follow-reads' ? proveMissedCause(operations) : undefined;
     return { type: 'broken', proof: chain ?? grounds.result.story };
   }
   const { anomalies } = grounds.result;
@@ -103,31 +107,33 @@ function byCycle(
     ({ name }) => consistency === 'cursor-stability' && name === 'lost-update',
   );
   const { name, argument, transactions } = lost ?? anomalies[0]!;
-  const called = (index: number) => `op ${index + 1}`;
-  const sentences = argument(called);
+  const nameOf = (index: number) => `op ${index + 1}`;
+  const sentences = argument(nameOf);
   if (!/^G(0|1c|2|-)/.test(name)) {
-    const chain = consistency === 'strict-serializable' ? replacedValue(operations) : undefined;
+    const chain = consistency === 'strict-serializable' ? proveStaleRead(operations) : undefined;
     return { type: 'broken', proof: chain ?? sentences };
   }
-  const cycle = [...transactions, transactions[0]!].map(called);
+  const cycle = [...transactions, transactions[0]!].map(nameOf);
   return {
     type: 'broken',
     proof: sentences.map((why, i) => `${cycle[i]} is before ${cycle[i + 1]}: ${why}.`),
   };
 }
 
-/** Tries all orders. */
-function bySearch(
+/** Searches all orders of the operations. */
+function checkBySearch(
   operations: readonly Performed[],
   consistency: 'linearizable' | 'sequential',
 ): Verdict {
-  const history = operations.map((one) => ({
-    ...spanOf(one),
-    input: one.do,
-    output: valuesOf(one),
+  const history = operations.map((operation) => ({
+    ...spanOf(operation),
+    input: operation.do,
+    output: valuesOf(operation),
   }));
   const model = multiRegister(
-    Object.fromEntries(operations.flatMap((one) => one.do.map(({ key }) => [key, null]))),
+    Object.fromEntries(
+      operations.flatMap((operation) => operation.do.map(({ key }) => [key, null])),
+    ),
   );
   const { verdict, grounds } = judgeHistory(history, {
     model,
@@ -140,20 +146,20 @@ function bySearch(
       type: 'broken',
       proof: ['No order that keeps that of each client explains all reads.'],
     };
-  const core = operations.filter((one) =>
+  const core = operations.filter((operation) =>
     grounds.operations.some(
-      ({ client, callAt }) => client === one.client && callAt === spanOf(one).callAt,
+      ({ client, callAt }) => client === operation.client && callAt === spanOf(operation).callAt,
     ),
   );
   // The proof can only be followed with the writes whose values are read in it.
-  const shown = operations.filter((one) =>
-    core.some((other) => other === one || readsFrom(other, one)),
+  const relevant = operations.filter((operation) =>
+    core.some((other) => other === operation || readsFrom(other, operation)),
   );
-  const told = shown.map(
-    ({ id, do: actions, answer }) => `op ${id} (${actionWords(actions, answer)})`,
+  const descriptions = relevant.map(
+    ({ id, do: actions, answer }) => `op ${id} (${formatActions(actions, answer)})`,
   );
   return {
     type: 'broken',
-    proof: [`No order that agrees with real time explains ${told.join(', ')}.`],
+    proof: [`No order that agrees with real time explains ${descriptions.join(', ')}.`],
   };
 }

@@ -1,29 +1,29 @@
 /** Replicated data: the definition of the lab. */
 import { type Cluster, defineLab } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
-import { closeUp } from './close-up.ts';
-import { deliveries } from './deliveries.ts';
-import { explain } from './questions.ts';
-import { deltas } from './scenarios/deltas.ts';
-import { gossip } from './scenarios/gossip.ts';
-import { names } from './scenarios/names.ts';
-import { merging } from './scenarios/states.ts';
-import { text } from './scenarios/text.ts';
-import { sharing } from './sharing.ts';
-import { states } from './states.ts';
-import { texts } from './texts.ts';
-import { messageFormatters, outputFormatters } from './words.ts';
+import { gossipChecker } from './checks/gossip.ts';
+import { sharedSetChecker } from './checks/shared-set.ts';
+import { stateChecker } from './checks/states.ts';
+import { textChecker } from './checks/text.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { merging } from './scenarios/a-merging.ts';
+import { gossip } from './scenarios/b-gossip.ts';
+import { text } from './scenarios/c-text.ts';
+import { deltas } from './scenarios/d-deltas.ts';
+import { names } from './scenarios/e-names.ts';
 
 const state = ['do', 'send', 'save', 'load'];
 const shared = ['add', 'remove', 'value'];
 
-/** By the kind of the first node. */
-const watchers: Readonly<Record<string, (cluster: Cluster) => unknown>> = {
-  r: states,
-  l: states,
-  g: deliveries,
-  t: texts,
-  s: sharing,
+/** The checker for each part, by the letter of its first node. */
+const checkers: Readonly<Record<string, (cluster: Cluster) => unknown>> = {
+  r: stateChecker,
+  l: stateChecker,
+  g: gossipChecker,
+  t: textChecker,
+  s: sharedSetChecker,
 };
 const kindOf = ({ nodes: [first = ''] }: Cluster) => first.charAt(0);
 
@@ -50,9 +50,9 @@ export default defineLab({
   messageFormatters,
   outputFormatters,
   explain,
-  // Each watches all that is reported, from the start.
-  prepare: (cluster) => void watchers[kindOf(cluster)]?.(cluster),
-  diagnose: closeUp,
+  // The checker must see all outputs, so it is created before the nodes boot.
+  prepare: (cluster) => void checkers[kindOf(cluster)]?.(cluster),
+  diagnose,
   invariants: ({ id }) => (id.startsWith('B') ? [keepCalls()] : []),
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },

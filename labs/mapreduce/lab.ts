@@ -1,13 +1,13 @@
 /** MapReduce: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { leases } from './scenarios/leases.ts';
-import { phases } from './scenarios/phases.ts';
-import { restarts } from './scenarios/restarts.ts';
-import { zombies } from './scenarios/zombies.ts';
-import { outputFormatters } from './words.ts';
+import { invariants } from './checks/invariants.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { phases } from './scenarios/a-phases.ts';
+import { leases } from './scenarios/b-leases.ts';
+import { zombies } from './scenarios/c-zombies.ts';
+import { restarts } from './scenarios/d-restarts.ts';
 
 export default defineLab({
   slug: 'mapreduce',
@@ -21,7 +21,7 @@ export default defineLab({
   methods: { m: ['run', 'inspect'], f: ['put', 'take'], w: [] },
   peers: { m: ['f'], w: ['m', 'f', 'w'], f: [] },
   randomize: { names: ['w'], clocksApartMs: 60_000 },
-  diagnose: closeUp,
+  diagnose,
   hours: '8–12',
   outputFormatters,
   explain,

@@ -1,14 +1,14 @@
 /** Membership: the definition of the lab. */
 import { defineLab } from 'faultlab';
 import { keepCalls } from '../kit/calls.ts';
-import { closeUp } from './close-up.ts';
-import { group } from './group.ts';
-import { hearts } from './hearts.ts';
-import { explain } from './questions.ts';
-import { change } from './scenarios/change.ts';
-import { detector } from './scenarios/detector.ts';
-import { swim } from './scenarios/swim.ts';
-import { outputFormatters } from './words.ts';
+import { detectorChecker } from './checks/detector.ts';
+import { group } from './checks/group.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { detector } from './scenarios/a-detector.ts';
+import { swim } from './scenarios/b-swim.ts';
+import { joinAndLeave } from './scenarios/c-join-and-leave.ts';
 
 const member = ['start', 'leave', 'inspect'];
 
@@ -28,12 +28,12 @@ export default defineLab({
   outputFormatters,
   explain,
   // Each watches all that is reported, from the start.
-  prepare: (cluster) => void ('w1' in cluster.ids ? hearts(cluster) : group(cluster)),
-  diagnose: closeUp,
+  prepare: (cluster) => void ('w1' in cluster.ids ? detectorChecker(cluster) : group(cluster)),
+  diagnose,
   invariants: ({ id }) => (id.startsWith('A') ? [] : [keepCalls()]),
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector },
     { id: 'B', title: 'Membership by gossip', scenarios: swim },
-    { id: 'C', title: 'Joining and leaving', needs: ['B'], scenarios: change },
+    { id: 'C', title: 'Joining and leaving', needs: ['B'], scenarios: joinAndLeave },
   ],
 });

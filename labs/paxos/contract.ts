@@ -59,7 +59,7 @@ export interface AcceptorRpcs {
 }
 
 export interface Outputs {
-  /** Of a replica: each slot once in a life, from slot 0 on, in order, no-ops included. */
+  /** A replica emits each slot once in a life, from slot 0 on, in order, no-ops included. */
   apply: { readonly slot: Slot; readonly value: Value };
 }
 
@@ -91,7 +91,10 @@ export interface ProposerLike {
 export interface ReplicaState {
   /** A leader has completed phase 1, and knows of no higher ballot. */
   readonly role: 'follower' | 'candidate' | 'leader';
-  /** That of its last campaign. Among several leaders, the grader turns to the one with the highest. */
+  /**
+   * The ballot of its last campaign. Among several leaders, the grader turns to the one with the
+   * highest.
+   */
   readonly ballot: Ballot;
 }
 

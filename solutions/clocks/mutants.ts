@@ -1,6 +1,6 @@
 /**
- * Bugs that people write in clocks and in what is built on them, planted in the solution. Each must
- * be killed by the scenario it names.
+ * Mutants: common bugs in clocks and in the protocols built on them. Each must be killed by the
+ * scenario it names.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

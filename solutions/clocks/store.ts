@@ -11,7 +11,7 @@ export default class Store implements StoreLike {
   /** Ascending by timestamp, as they were given out; the last ones may not be seen yet. */
   readonly #versions = new Map<string, Version[]>();
   #lastAt = 0;
-  /** Certainly past, and stays so even when the clock is set back. */
+  /** The latest time known to be past. It never decreases, even when the clock is set back. */
   #pastMs = 0;
 
   constructor(time: IntervalClock) {

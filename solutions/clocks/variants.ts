@@ -1,6 +1,6 @@
 /**
- * Correct implementations that decide differently where the contract leaves it open, as edits of the
- * reference. None may be accused.
+ * Correct implementations that decide differently where the contract leaves it open, as edits of
+ * the reference. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 

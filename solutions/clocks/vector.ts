@@ -25,7 +25,7 @@ export default class VectorClock implements VectorClockLike {
   }
 }
 
-/** All that either of the two knows of. */
+/** The entry-wise maximum. */
 function mergeVectors(a: VectorStamp, b: VectorStamp): VectorStamp {
   const both: Record<NodeId, number> = { ...a };
   for (const [node, count] of Object.entries(b)) both[node] = Math.max(both[node] ?? 0, count);

@@ -18,9 +18,9 @@ export const endOf = ({ operations, faults = [] }: Experiment) =>
 export function inTurn(...stages: Experiment[]): Experiment {
   let startMs = 0;
   const moved = stages.map((stage, i) => {
-    const later = <T extends { atMs: number }>(one: T) => ({ ...one, atMs: startMs + one.atMs });
+    const later = <T extends { atMs: number }>(item: T) => ({ ...item, atMs: startMs + item.atMs });
     const renamed = (action: Action) => ({ ...action, key: `${action.key}${i}` });
-    const operations = stage.operations.map((one) => later({ ...one, do: one.do.map(renamed) }));
+    const operations = stage.operations.map((item) => later({ ...item, do: item.do.map(renamed) }));
     const faults = stage.faults?.map(later) ?? [];
     startMs += endOf(stage) + RECOVERY_MS;
     return { operations, faults };
@@ -31,7 +31,9 @@ export function inTurn(...stages: Experiment[]): Experiment {
   };
 }
 
-/** A stage for each node that may lead. A wrong guess must leave the leader in office. */
+/**
+ * Runs a stage for each node that may be the leader. A wrong guess must not depose the real item.
+ */
 export const forEachLeader = (
   stage: (leader: NodeName, second: NodeName, third: NodeName) => Experiment,
 ) => inTurn(stage('n1', 'n2', 'n3'), stage('n2', 'n3', 'n1'), stage('n3', 'n1', 'n2'));

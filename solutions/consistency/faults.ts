@@ -7,7 +7,7 @@ const NODES = ['n1', 'n2', 'n3'] as const;
 
 /** Reads every key once all is quiet. */
 function withLastRead(experiment: Experiment): Experiment {
-  const keys = new Set(experiment.operations.flatMap((one) => one.do.map(({ key }) => key)));
+  const keys = new Set(experiment.operations.flatMap((item) => item.do.map(({ key }) => key)));
   const last = at(endOf(experiment) + QUIET_MS, 'c4', 'n1', ...[...keys].map(read));
   return { ...experiment, operations: [...experiment.operations, last] };
 }

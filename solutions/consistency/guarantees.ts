@@ -42,7 +42,7 @@ export const sequential: Experiment = {
   ],
 };
 
-/** Of two nodes, at least one does not lead. */
+/** It reads on two nodes, because at least one of them is not the leader. */
 export const linearizable: Experiment = {
   operations: [
     at(0, 'c1', 'n1', write('score', 1)),

@@ -1,4 +1,6 @@
-/** Mistakes in experiments. Most are silent: the store is acquitted, and the test looks green. */
+/**
+ * Mutants: mistakes in experiments. Most are silent: no violation shows, and the test looks green.
+ */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const guarantees = mutantsIn('guarantees.ts');

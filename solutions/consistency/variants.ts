@@ -1,16 +1,19 @@
-/** Correct submissions that decide differently where the contract leaves it open. None may be accused. */
+/**
+ * Correct submissions that decide differently where the contract leaves it open. No scenario may
+ * fail them.
+ */
 import type { Variant } from 'faultlab';
 
-/** Another file in the place of some of ours. */
+/** Replaces some files of the reference with another one. */
 const instead = (other: string, ...files: string[]) =>
   files.map((name) => ({ file: 'main.ts', find: `'./${name}.ts'`, replace: `'./${other}'` }));
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'Other anomalies, a leader that is put in office, procedures that search: alternatives/second/solution.ts.',
+    name: 'adaptive-search',
+    what: 'Other anomalies, a leader that is forced, procedures that search: alternatives/adaptive-search/solution.ts.',
     edit: instead(
-      'alternatives/second/solution.ts',
+      'alternatives/adaptive-search/solution.ts',
       'guarantees',
       'faults',
       'isolation',
@@ -18,9 +21,9 @@ const variants: readonly Variant[] = [
     ),
   },
   {
-    name: 'third',
-    what: 'Classifies with one long, generated workload: alternatives/third/solution.ts.',
-    edit: instead('alternatives/third/solution.ts', 'classify'),
+    name: 'random-workload',
+    what: 'Classifies with one long, generated workload: alternatives/random-workload/solution.ts.',
+    edit: instead('alternatives/random-workload/solution.ts', 'classify'),
   },
   {
     name: 'textbook',

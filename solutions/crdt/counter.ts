@@ -1,22 +1,24 @@
-/** A counter (Shapiro et al. 2011): each life of a replica has its own two sums, and both only grow. */
+/**
+ * A PN-Counter (Shapiro et al. 2011): each incarnation of a replica has two sums that only grow.
+ */
 import type { CounterLike } from './contract.ts';
-import { newLife } from './lives.ts';
+import { newIncarnation } from './incarnation.ts';
 
-/** By life: what it has added, and what it has taken away. */
+/** For each incarnation: the sum of its increments, and that of its decrements. */
 type State = Readonly<Record<string, readonly [added: number, taken: number]>>;
 
 export default class Counter implements CounterLike<State> {
-  readonly #life: string;
+  readonly #incarnation: string;
   #sums: State = {};
 
   constructor(replica: string) {
-    this.#life = newLife(replica);
+    this.#incarnation = newIncarnation(replica);
   }
 
   add(amount: number): void {
-    const [added, taken] = this.#sums[this.#life] ?? [0, 0];
+    const [added, taken] = this.#sums[this.#incarnation] ?? [0, 0];
     const sums = [added + Math.max(0, amount), taken + Math.max(0, -amount)] as const;
-    this.#sums = { ...this.#sums, [this.#life]: sums };
+    this.#sums = { ...this.#sums, [this.#incarnation]: sums };
   }
 
   value(): number {

@@ -1,10 +1,10 @@
 /**
- * What sets, registers and maps have in common: values that were written and not yet replaced. Every change has a dot:
- * the life that made it, and its number there. Each replica knows up to which number it has seen the changes of each
- * life. So a value that it has seen and does not have is gone, and nobody remembers what was removed (Bieniusa et al.
- * 2012).
+ * The dot store that the set, the register and the map share: the values that have been written and
+ * not replaced. Every change has a dot, which is the incarnation that made it and a sequence
+ * number. A version vector says which dots a replica has seen. A value whose dot it has seen but
+ * does not hold was removed, so no tombstones are needed (Bieniusa et al. 2012).
  */
-import { newLife } from './lives.ts';
+import { newIncarnation } from './incarnation.ts';
 
 export interface Dot {
   readonly life: string;
@@ -21,15 +21,16 @@ export interface Change<Value> extends Dot {
   readonly value?: Value;
 }
 
-/** By life, the number of its last change that is known. */
-export type Seen = Readonly<Record<string, number>>;
+/** For each incarnation, the sequence number of its last known change. */
+export type VersionVector = Readonly<Record<string, number>>;
 
 export interface State<Value> {
-  readonly seen: Seen;
+  readonly seen: VersionVector;
   readonly writes: readonly Write<Value>[];
 }
 
-export const hasSeen = (seen: Seen, { life, number }: Dot): boolean => (seen[life] ?? 0) >= number;
+export const hasSeen = (seen: VersionVector, { life, number }: Dot): boolean =>
+  (seen[life] ?? 0) >= number;
 
 const isSame = (a: Dot, b: Dot) => a.number === b.number && a.life === b.life;
 
@@ -39,10 +40,10 @@ export class Dots<Value> {
   #writes: readonly Write<Value>[] = [];
 
   constructor(replica: string) {
-    this.life = newLife(replica);
+    this.life = newIncarnation(replica);
   }
 
-  get seen(): Seen {
+  get seen(): VersionVector {
     return this.#seen;
   }
 
@@ -50,7 +51,7 @@ export class Dots<Value> {
     return this.#writes.map(({ value }) => value);
   }
 
-  /** All that stand, the same one first on every replica. */
+  /** The live values, in an order that is the same on every replica. */
   get ranked(): readonly Value[] {
     const ranked = [...this.#writes].sort(
       (a, b) => b.number - a.number || (a.life < b.life ? -1 : 1),
@@ -70,7 +71,7 @@ export class Dots<Value> {
     return whole;
   }
 
-  /** A change, after all that its replica had seen. */
+  /** Applies a change. All changes that its replica had seen must have been applied already. */
   apply({ life, number, replaces, value }: Change<Value>): void {
     this.#seen[life] = number;
     if (replaces.length > 0)

@@ -1,4 +1,4 @@
-/** Values by their keys: a register for each key, of which nothing is left when the key is deleted. */
+/** A map with a multi-value register for each key. Deleting a key leaves no tombstone. */
 import type { MapLike } from './contract.ts';
 import { Dots, type State } from './dots.ts';
 
@@ -20,7 +20,7 @@ export default class ReplicatedMap implements MapLike<State<Entry>> {
   }
 
   value(): Readonly<Record<string, string>> {
-    // Of two entries with one key, the later one counts.
+    // `Object.fromEntries` keeps the last entry of a key, so the highest-ranked value wins.
     return Object.fromEntries([...this.#dots.ranked].reverse());
   }
 

@@ -1,6 +1,6 @@
 /**
- * Bugs in replicated data, planted in the solution. Some were found in real systems, and `bug` names the issue. Each
- * must be killed by the scenario that it names.
+ * Mutants: bugs in replicated data types. Some were found in real systems, and `bug` names the
+ * issue. Each must be killed by the scenario that it names.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
@@ -14,7 +14,9 @@ const text = mutantsIn('text.ts');
 const shared = mutantsIn('shared.ts');
 const names = mutantsIn('names.ts');
 
-/** A bug of the other gossip, whose operations wait for those before them. */
+/**
+ * A mutant of the alternative gossip, which holds operations back until their dependencies arrive.
+ */
 const waiting = (
   name: string,
   { by, bug, find, put }: { by: string; bug: string; find: string; put: string },
@@ -27,9 +29,9 @@ const waiting = (
       file: 'gossip.ts',
       find: 'export default class',
       replace:
-        "export { SecondGossip as default } from './alternatives/second/solution.ts';\nexport class",
+        "export { GraphGossip as default } from './alternatives/operation-history/solution.ts';\nexport class",
     },
-    { file: 'alternatives/second/solution.ts', find, replace: put },
+    { file: 'alternatives/operation-history/solution.ts', find, replace: put },
   ],
 });
 
@@ -46,8 +48,8 @@ export default defineMutants([
     bug: 'Others know a replica by another name than it does itself, so its own additions come back as theirs (swift-distributed-actors#623).',
     by: 'A1',
     find: 'return this.#sums;',
-    put: `const { [this.#life]: own, ...others } = this.#sums;
-    return own === undefined ? others : { ...others, [\`remote-\${this.#life}\`]: own };`,
+    put: `const { [this.#incarnation]: own, ...others } = this.#sums;
+    return own === undefined ? others : { ...others, [\`remote-\${this.#incarnation}\`]: own };`,
   }),
   counter('one-number-each', {
     bug: 'Each replica has one number, which also goes down, and a merge takes the higher one.',
@@ -60,8 +62,8 @@ export default defineMutants([
     bug: 'A restarted replica counts on under its old name, from an old number (actor-ts#955).',
     by: 'A3',
     common: true,
-    find: 'this.#life = newLife(replica);',
-    put: 'this.#life = replica;\n    void newLife;',
+    find: 'this.#incarnation = newIncarnation(replica);',
+    put: 'this.#incarnation = replica;\n    void newIncarnation;',
   }),
   {
     name: 'removes-for-ever',
@@ -164,16 +166,16 @@ export default defineMutants([
     bug: 'After a restart, writes have numbers that others have already seen, and are ignored.',
     by: 'A8',
     common: true,
-    find: 'this.life = newLife(replica);',
-    put: 'this.life = replica;\n    void newLife;',
+    find: 'this.life = newIncarnation(replica);',
+    put: 'this.life = replica;\n    void newIncarnation;',
   }),
   // ── Gossip ──────────────────────────────────────────────────────────────────────────────────
   gossip('tells-everybody', {
     bug: 'The publisher sends each operation to all other nodes.',
     by: 'B1',
     common: true,
-    find: '    this.#take([{ life: this.#life, number, text }]);\n',
-    put: `    const news = [{ life: this.#life, number, text }];
+    find: '    this.#take([{ life: this.#incarnation, number, text }]);\n',
+    put: `    const news = [{ life: this.#incarnation, number, text }];
     this.#take(news);
     for (const peer of this.#node.peers)
       this.#node.call(peer, 'take', { life: '', news }).catch(() => {});
@@ -236,23 +238,23 @@ export default defineMutants([
     bug: 'A restarted node numbers its operations from 1 again, under its old name, and others take them for old ones.',
     by: 'B5',
     common: true,
-    find: 'this.#life = newLife(node.id);',
-    put: 'this.#life = node.id;\n    void newLife;',
+    find: 'this.#incarnation = newIncarnation(node.id);',
+    put: 'this.#incarnation = node.id;\n    void newIncarnation;',
   }),
   gossip('lists-all-it-has', {
     bug: 'Nodes compare lists of all operations that they have, and these lists only grow.',
     by: 'B6',
     common: true,
-    find: "const asked = this.#node.call(peer, 'ask', { seen: this.#seen }, options);",
+    find: "const pull = this.#node.call(peer, 'ask', { seen: this.#seen }, options);",
     put: `const has = this.#log.map(({ life, number }) => \`\${life} \${number}\`);
     const args = { seen: this.#seen, has };
-    const asked = this.#node.call(peer, 'ask', args, options);`,
+    const pull = this.#node.call(peer, 'ask', args, options);`,
   }),
   gossip('told-to-another-life', {
     bug: 'A node says what it has seen, and restarts. What the other one sends then has gaps for its next life.',
     by: 'B7',
     common: true,
-    find: '(life === this.#life ? this.#take(news) : null)',
+    find: '(life === this.#incarnation ? this.#take(news) : null)',
     put: '(life === null ? null : this.#take(news))',
   }),
   gossip('waits-for-ever', {
@@ -266,14 +268,14 @@ export default defineMutants([
     bug: 'A place counts deleted characters, which nobody sees.',
     by: 'C1',
     common: true,
-    find: 'const after = this.#shown[at - 1]?.id ?? null;',
+    find: 'const after = this.#visible[at - 1]?.id ?? null;',
     put: 'const after = this.#characters[at - 1]?.id ?? null;',
   }),
   text('order-of-arrival', {
     bug: 'Of two characters behind the same one, that which arrives last comes first.',
     by: 'C2',
     common: true,
-    find: 'while (place < all.length && isLater((all[place] as Character).id, character.id)) place++;',
+    find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
     put: 'void isLater;',
   }),
   {
@@ -343,7 +345,7 @@ export class`,
     by: 'C3',
     common: true,
     find: 'this.#time = Math.max(this.#time, character.id.time);',
-    put: 'if (character.id.life === this.#life) this.#time = character.id.time;',
+    put: 'if (character.id.life === this.#incarnation) this.#time = character.id.time;',
   }),
   text('deleted-at-once', {
     bug: 'Deleted characters leave the list, and what was typed behind them elsewhere has no place.',
@@ -351,8 +353,8 @@ export class`,
     common: true,
     find: 'for (const id of operation.deleted) this.#at(id).isDeleted = true;',
     put: `for (const id of operation.deleted) {
-        const place = this.#characters.findIndex((character) => isSame(character.id, id));
-        if (place >= 0) this.#characters.splice(place, 1);
+        const index = this.#characters.findIndex((character) => isSame(character.id, id));
+        if (index >= 0) this.#characters.splice(index, 1);
       }`,
   }),
   text('deletes-from-to', {
@@ -367,14 +369,14 @@ export class`,
     bug: 'After a restart, new characters have ids that others have already seen.',
     by: 'C5',
     common: true,
-    find: 'this.#life = newLife(replica);',
-    put: 'this.#life = replica;\n    void newLife;',
+    find: 'this.#incarnation = newIncarnation(replica);',
+    put: 'this.#incarnation = replica;\n    void newIncarnation;',
   }),
   text('looks-at-one-neighbour', {
     bug: 'A new character is compared with its next neighbour only, not with all that stand behind the same one (ygo#115).',
     by: 'C6',
-    find: 'while (place < all.length && isLater((all[place] as Character).id, character.id)) place++;',
-    put: 'if (place < all.length && isLater((all[place] as Character).id, character.id)) place++;',
+    find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
+    put: 'if (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
   }),
   // ── Deltas ──────────────────────────────────────────────────────────────────────────────────
   shared('sends-all', {
@@ -393,11 +395,11 @@ export class`,
     edit: [
       {
         file: 'shared.ts',
-        find: "node.serve('ask', ({ seen }) => ({ news: this.#newsFor(seen), life, seen: this.#dots.seen }));",
+        find: "node.serve('ask', ({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen }));",
         replace: `const told = new Map<string, Set<Change<string>>>();
     node.serve('ask', ({ seen }, from) => {
       const before = told.get(from) ?? new Set();
-      const news = this.#newsFor(seen);
+      const news = this.#missingIn(seen);
       const changes = 'changes' in news ? news.changes.filter((one) => !before.has(one)) : [];
       told.set(from, new Set([...before, ...changes]));
       return { news: { changes }, life, seen: this.#dots.seen };
@@ -447,9 +449,9 @@ export class`,
     edit: [
       {
         file: 'shared.ts',
-        find: 'this.#keep(this.#dots.change((other) => other === element));',
+        find: 'this.#remember(this.#dots.change((other) => other === element));',
         replace:
-          'const gone = { gone: element };\n    this.#keep({ ...this.#dots.change((other) => other === element), ...gone });',
+          'const gone = { gone: element };\n    this.#remember({ ...this.#dots.change((other) => other === element), ...gone });',
       },
       {
         file: 'shared.ts',

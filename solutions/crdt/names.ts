@@ -1,12 +1,12 @@
 /**
- * Names of accounts. Two leaders may both give a name, and then the one that comes first by its name prevails. Any rule
- * would do that all leaders apply in the same way, to the same facts.
+ * Unique account names. If two leaders give out the same name, the leader with the smaller id wins.
+ * Any rule would do, as long as all leaders apply it to the same facts.
  */
 import type { Lost, NamesLike } from './contract.ts';
 
 interface Owner {
   readonly account: string;
-  /** Who gave it the name. */
+  /** The leader that gave out the name. */
   readonly leader: string;
 }
 

@@ -1,4 +1,4 @@
-/** One value that everybody may replace; values that were written at the same time are all kept. */
+/** A multi-value register (Shapiro et al. 2011): concurrent writes are all kept. */
 import type { RegisterLike } from './contract.ts';
 import { Dots, type State } from './dots.ts';
 

@@ -1,4 +1,4 @@
-/** A set in which an addition wins against a removal that did not know of it. */
+/** An add-wins observed-remove set: a removal undoes only the additions that it has seen. */
 import type { SetLike } from './contract.ts';
 import { Dots, type State } from './dots.ts';
 

@@ -1,12 +1,12 @@
 /**
- * RGA (Roh et al. 2011): each character has an id, and stands after the character behind which it was typed.
- * Where several were typed behind the same one, the latest comes first. Deleted characters keep their place, as others
- * may have typed behind them.
+ * RGA (Roh et al. 2011): each character has an id, and stands after the character behind which it
+ * was typed. Where several were typed behind the same one, the latest comes first. Deleted
+ * characters stay as tombstones, as others may have typed behind them.
  */
 import type { TextLike } from './contract.ts';
-import { newLife } from './lives.ts';
+import { newIncarnation } from './incarnation.ts';
 
-/** A Lamport clock: whoever has seen a character gives later ids. */
+/** A Lamport timestamp: a replica's new ids are above those of all characters that it has seen. */
 interface Id {
   readonly time: number;
   readonly life: string;
@@ -27,27 +27,27 @@ const isSame = (a: Id, b: Id) => a.time === b.time && a.life === b.life;
 const isLater = (a: Id, b: Id) => (a.time === b.time ? a.life > b.life : a.time > b.time);
 
 export default class Text implements TextLike<Operation> {
-  readonly #life: string;
+  readonly #incarnation: string;
   #time = 0;
   readonly #characters: Character[] = [];
 
   constructor(replica: string) {
-    this.#life = newLife(replica);
+    this.#incarnation = newIncarnation(replica);
   }
 
   value(): string {
-    return this.#shown.map(({ text }) => text).join('');
+    return this.#visible.map(({ text }) => text).join('');
   }
 
   insert(at: number, text: string): Operation {
-    const after = this.#shown[at - 1]?.id ?? null;
-    const operation = { after, id: { time: this.#time + 1, life: this.#life }, text };
+    const after = this.#visible[at - 1]?.id ?? null;
+    const operation = { after, id: { time: this.#time + 1, life: this.#incarnation }, text };
     this.apply(operation);
     return operation;
   }
 
   delete(at: number, count: number): Operation {
-    const deleted = this.#shown.slice(at, at + count).map(({ id }) => id);
+    const deleted = this.#visible.slice(at, at + count).map(({ id }) => id);
     this.apply({ deleted });
     return { deleted };
   }
@@ -65,7 +65,7 @@ export default class Text implements TextLike<Operation> {
     }
   }
 
-  get #shown(): readonly Character[] {
+  get #visible(): readonly Character[] {
     return this.#characters.filter(({ isDeleted }) => !isDeleted);
   }
 
@@ -75,9 +75,9 @@ export default class Text implements TextLike<Operation> {
 
   #insert(character: Character, after: Id | null): void {
     const all = this.#characters;
-    let place = after === null ? 0 : all.indexOf(this.#at(after)) + 1;
-    while (place < all.length && isLater((all[place] as Character).id, character.id)) place++;
-    all.splice(place, 0, character);
+    let index = after === null ? 0 : all.indexOf(this.#at(after)) + 1;
+    while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;
+    all.splice(index, 0, character);
     this.#time = Math.max(this.#time, character.id.time);
   }
 }

@@ -1,17 +1,18 @@
 /**
  * The coordinator: gives tasks to workers that ask, and decides which attempt at a task counts.
  *
- * **Which workers are alive?** A busy worker sends a sign of life now and then. If it is silent for `LEASE_MS`, another
- * worker gets its task. The silent one may have crashed, or it may be paused or cut off, and finish the task later. So a
- * task can have several attempts, and each has a unique name.
+ * **Which workers are alive?** A busy worker sends heartbeats. If it is silent for `LEASE_MS`,
+ * another worker gets its task. The silent one may have crashed, or it may be paused or cut off,
+ * and finish the task later. So a task can have several attempts, and each has a unique name.
  *
- * **Which attempt counts?** For a map task, any attempt whose pairs can be fetched. For a reduce task, the first one that
- * is reported. Workers only write drafts. The coordinator renames the chosen draft, so a late worker cannot create an
- * output file. It writes the choice to its journal before the rename, and never changes it. A rename without a reply is
- * repeated and not given up: it may still arrive after the job is done and its outputs were taken away.
+ * **Which attempt counts?** For a map task, any attempt whose pairs can be fetched. For a reduce
+ * task, the first one that is reported. Workers only write drafts. The coordinator renames the
+ * chosen draft, so a late worker cannot create an output file. It writes the choice to its journal
+ * before the rename, and never changes it. A rename without a reply is repeated and not given up:
+ * it may still arrive after the job is done and its outputs were taken away.
  *
- * **What about slow workers?** If a worker asks and all tasks are taken, it gets a task that has been running for much
- * longer than usual (MapReduce, §3.6).
+ * **What about slow workers?** If a worker asks and all tasks are taken, it gets a task that has
+ * been running for much longer than usual (MapReduce, §3.6).
  */
 import type { NodeId } from 'faultlab/node';
 import {
@@ -23,21 +24,21 @@ import {
 } from './contract.ts';
 import { Journal } from './journal.ts';
 import {
+  type Assignment,
   type Attempt,
   type Context,
   draftOf,
-  insist,
-  type Order,
   type Report,
+  retry,
   type Source,
   TIMEOUT_MS,
 } from './messages.ts';
 
 /** If a worker is silent for this long, another one gets its task. */
 const LEASE_MS = 1000;
-/** A task gets a second worker when it has taken so many times as long as usual … */
+/** A task gets a backup attempt once it has taken this multiple of the median time. */
 const BACKUP_FACTOR = 2;
-/** … but not before the first of these times, and always after the second. */
+/** That delay is clamped to these bounds. */
 const BACKUP_MS_MIN = 300;
 const BACKUP_MS_MAX = 1000;
 
@@ -50,12 +51,12 @@ interface Task {
   >;
   /** The attempt that counts. */
   result: Source | undefined;
-  /** Of a reduce task: its output has its final name. */
-  isNamed: boolean;
+  /** For a reduce task: whether its output has been renamed to its final name. */
+  isCommitted: boolean;
 }
 
 /** The job that is under way, or was the last. */
-interface Work {
+interface JobState {
   readonly job: Job;
   readonly maps: readonly Task[];
   readonly reduces: readonly Task[];
@@ -69,9 +70,9 @@ export default class Coordinator implements CoordinatorLike {
   readonly #node: Context;
   readonly #journal: Journal;
   readonly #ready: Promise<void>;
-  #life = 0;
+  #incarnation = 0;
   #attempts = 0;
-  #work: Work | undefined;
+  #work: JobState | undefined;
 
   constructor(node: Context) {
     this.#node = node;
@@ -79,7 +80,7 @@ export default class Coordinator implements CoordinatorLike {
     this.#ready = this.#recover();
     node.serve('ask', async (_args, from) => {
       await this.#ready;
-      return this.#order(from);
+      return this.#assign(from);
     });
     node.serve('beat', ({ attempt }) => this.#onBeat(attempt));
     node.serve('report', async (report, from) => {
@@ -91,8 +92,8 @@ export default class Coordinator implements CoordinatorLike {
   async run(job: Job): Promise<void> {
     await this.#ready;
     if (this.#work?.job.id !== job.id) {
-      this.#work = workOn(job);
-      await this.#journal.restart([{ life: this.#life }, { job }]);
+      this.#work = jobStateOf(job);
+      await this.#journal.restart([{ life: this.#incarnation }, { job }]);
     }
     await this.#work.done;
   }
@@ -108,15 +109,15 @@ export default class Coordinator implements CoordinatorLike {
 
   async #recover(): Promise<void> {
     for (const entry of await this.#journal.read()) {
-      if ('life' in entry) this.#life = entry.life;
-      else if ('job' in entry) this.#work = workOn(entry.job);
+      if ('life' in entry) this.#incarnation = entry.life;
+      else if ('job' in entry) this.#work = jobStateOf(entry.job);
       else if ('mapped' in entry) this.#taskOf('map', entry.mapped.task).result = entry.mapped;
       else this.#taskOf('reduce', entry.chosen.task).result = entry.chosen;
     }
     // Workers may still run attempts from before the crash. New attempts must have other names.
-    this.#life++;
-    await this.#journal.add({ life: this.#life });
-    for (const task of this.#work?.reduces ?? []) if (task.result) void this.#name(task.result);
+    this.#incarnation++;
+    await this.#journal.add({ life: this.#incarnation });
+    for (const task of this.#work?.reduces ?? []) if (task.result) void this.#commit(task.result);
   }
 
   #taskOf(phase: Phase, task: number): Task {
@@ -125,7 +126,7 @@ export default class Coordinator implements CoordinatorLike {
   }
 
   /** A task for this worker; null when there is none at the moment. */
-  #order(worker: NodeId): Order | null {
+  #assign(worker: NodeId): Assignment | null {
     if (this.#work === undefined) return null;
     const { job, maps, reduces } = this.#work;
     const isMapped = maps.every(({ result }) => result);
@@ -133,23 +134,23 @@ export default class Coordinator implements CoordinatorLike {
     for (const { running } of tasks)
       for (const [attempt, { heardMs }] of running)
         if (performance.now() - heardMs > LEASE_MS) running.delete(attempt);
-    const task = tasks.find(({ running }) => running.size === 0) ?? this.#laggard(tasks, worker);
+    const task = tasks.find(({ running }) => running.size === 0) ?? this.#straggler(tasks, worker);
     if (task === undefined) return null;
-    const attempt = `${job.id}.${this.#life}.${++this.#attempts}`;
+    const attempt = `${job.id}.${this.#incarnation}.${++this.#attempts}`;
     const nowMs = performance.now();
     task.running.set(attempt, { worker, beganMs: nowMs, heardMs: nowMs });
     const sources = task.phase === 'map' ? [] : maps.flatMap(({ result }) => result ?? []);
     return { job, phase: task.phase, task: task.task, attempt, sources };
   }
 
-  /** Of the tasks that one other worker is running, one that takes too long. */
-  #laggard(tasks: readonly Task[], worker: NodeId): Task | undefined {
+  /** Finds a straggler: a task that one other worker has been running for too long. */
+  #straggler(tasks: readonly Task[], worker: NodeId): Task | undefined {
     return tasks.find(({ phase, running }) => {
       const [attempt, ...others] = running.values();
       if (attempt === undefined || others.length > 0 || attempt.worker === worker) return false;
       const tookMs = this.#work?.tookMs[phase].toSorted((a, b) => a - b) ?? [];
-      const usualMs = tookMs[Math.floor(tookMs.length / 2)] ?? BACKUP_MS_MAX;
-      const limitMs = Math.min(Math.max(BACKUP_FACTOR * usualMs, BACKUP_MS_MIN), BACKUP_MS_MAX);
+      const medianMs = tookMs[Math.floor(tookMs.length / 2)] ?? BACKUP_MS_MAX;
+      const limitMs = Math.min(Math.max(BACKUP_FACTOR * medianMs, BACKUP_MS_MIN), BACKUP_MS_MAX);
       return performance.now() - attempt.beganMs > limitMs;
     });
   }
@@ -173,7 +174,7 @@ export default class Coordinator implements CoordinatorLike {
     if (result !== 'done') {
       for (const { task: map, attempt: lost } of result.lost) {
         const source = this.#taskOf('map', map);
-        // It may have been made again meanwhile.
+        // The map task may have been run again meanwhile.
         if (source.result?.attempt === lost) source.result = undefined;
       }
       return false;
@@ -183,27 +184,27 @@ export default class Coordinator implements CoordinatorLike {
     task.result = source;
     if (began) this.#work.tookMs[phase].push(performance.now() - began.beganMs);
     await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });
-    if (phase === 'reduce') void this.#name(source);
+    if (phase === 'reduce') void this.#commit(source);
     return true;
   }
 
-  /** Gives the output of a reduce task its final name. */
-  async #name({ task, attempt }: Source): Promise<void> {
-    const work = this.#work as Work;
+  /** Commits a reduce task by renaming its draft to the final name (MapReduce, §3.3). */
+  async #commit({ task, attempt }: Source): Promise<void> {
+    const work = this.#work as JobState;
     const args = { from: draftOf(attempt), to: work.job.outputs[task] ?? '' };
     // The reply `no-file` is fine: an earlier request has arrived, and only its reply was lost.
-    await insist(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));
-    (work.reduces[task] as Task).isNamed = true;
+    await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));
+    (work.reduces[task] as Task).isCommitted = true;
     if (work.reduces.every(isFinished)) work.finish();
   }
 }
 
-const isFinished = ({ phase, result, isNamed }: Task) =>
-  phase === 'map' ? result !== undefined : isNamed;
+const isFinished = ({ phase, result, isCommitted }: Task) =>
+  phase === 'map' ? result !== undefined : isCommitted;
 
-function workOn(job: Job): Work {
+function jobStateOf(job: Job): JobState {
   const task = (phase: Phase) => (_: string, task: number) => {
-    return { phase, task, running: new Map(), result: undefined, isNamed: false };
+    return { phase, task, running: new Map(), result: undefined, isCommitted: false };
   };
   let finish = () => {};
   const done = new Promise<void>((resolve) => {

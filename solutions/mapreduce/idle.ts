@@ -1,6 +1,6 @@
 import type { NoOpPrograms } from 'faultlab';
 
 export default {
-  // What a worker forgets is made again. What the coordinator forgets may not be.
+  // A worker's lost output is simply recomputed. Only the coordinator must remember.
   'remembers nothing': { askedIn: ['D1'] },
 } satisfies NoOpPrograms;

@@ -1,13 +1,13 @@
 /**
- * The memory of the coordinator that survives a crash: a file with one record in each line. Each record begins with its
- * line break, so that a record that was torn by a crash does not damage the next one.
+ * The coordinator's durable state: a file with one record per line. Each record begins with its
+ * line break, so that a torn record does not damage the next one.
  */
 import type { Disk } from 'faultlab/node';
 import type { Job } from './contract.ts';
 import type { Source } from './messages.ts';
 
 export type Entry =
-  /** The coordinator has booted so many times. */
+  /** The incarnation number: how often the coordinator has booted. */
   | { readonly life: number }
   | { readonly job: Job }
   | { readonly mapped: Source }

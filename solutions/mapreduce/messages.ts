@@ -3,8 +3,8 @@ import type { NodeContext, NodeId } from 'faultlab/node';
 import type { FileRpcs, Job, Outputs, Pair, Phase } from './contract.ts';
 
 /**
- * One attempt at a task. It begins with the id of the job, and no two have the same name, in whichever life of the
- * coordinator they began.
+ * The id of one attempt at a task. It begins with the id of the job, and is unique across restarts
+ * of the coordinator.
  */
 export type Attempt = string;
 
@@ -15,7 +15,7 @@ export interface Source {
   readonly attempt: Attempt;
 }
 
-export interface Order {
+export interface Assignment {
   readonly job: Job;
   readonly phase: Phase;
   readonly task: number;
@@ -35,8 +35,8 @@ export interface Report {
 
 export interface Messages extends FileRpcs {
   /** An idle worker asks for a task. Null: there is none at the moment. */
-  ask(args: Record<never, never>): Order | null;
-  /** A sign of life: the worker is still running this attempt. */
+  ask(args: Record<never, never>): Assignment | null;
+  /** A heartbeat: the worker is still running this attempt. */
   beat(args: { readonly attempt: Attempt }): true;
   /** The reply is false when the output of this attempt is not needed. */
   report(args: Report): boolean;
@@ -50,7 +50,7 @@ export type Context = NodeContext<Messages, Outputs>;
 export const draftOf = (attempt: Attempt): string => `draft-${attempt}`;
 
 /** Repeats a call until there is a reply, so the request must be harmless when it arrives twice. */
-export async function insist<T>(
+export async function retry<T>(
   call: () => Promise<T>,
   attemptsMax = Number.POSITIVE_INFINITY,
 ): Promise<T> {

@@ -1,6 +1,6 @@
 /**
- * Bugs that people write around leases, attempts and commits, planted in the solution. Each must be killed by the
- * scenario it names. Where one like it was found in a real system, the line above it says where.
+ * Mutants: common bugs around leases, attempts and commits. Each must be killed by the scenario it
+ * names. Where one like it was found in a real system, the line above it says where.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
@@ -46,12 +46,12 @@ export default defineMutants([
     common: true,
     edit: [
       inWorker(
-        '    for (;;) {\n      const order',
-        '    for (let done = 0; ; ) {\n      const order',
+        '    for (;;) {\n      const assignment',
+        '    for (let done = 0; ; ) {\n      const assignment',
       ),
       inWorker(
-        'if (order === null) await sleep(IDLE_MS);\n      else await this.#do(order);',
-        'if (order === null && done > 0) return;\n      if (order === null) await sleep(IDLE_MS);\n      else {\n        await this.#do(order);\n        done++;\n      }',
+        'if (assignment === null) await sleep(IDLE_MS);\n      else await this.#runTask(assignment);',
+        'if (assignment === null && done > 0) return;\n      if (assignment === null) await sleep(IDLE_MS);\n      else {\n        await this.#runTask(assignment);\n        done++;\n      }',
       ),
     ],
   },
@@ -91,8 +91,8 @@ export default defineMutants([
     bug: 'Who reduces asks a worker that is gone for its pairs, again and again, and tells nobody.',
     by: 'B3',
     common: true,
-    find: 'return await insist(call, CALLS_MAX);',
-    put: 'return await insist(call);',
+    find: 'return await retry(call, CALLS_MAX);',
+    put: 'return await retry(call);',
   }),
   // As in https://github.com/mesos/spark/pull/374
   {
@@ -124,8 +124,8 @@ export default defineMutants([
     killedBy: 'B4',
     edit: [
       inWorker(
-        "async #map({ job, task, attempt }: Order): Promise<Report['result']> {\n",
-        "async #map({ job, task }: Order): Promise<Report['result']> {\n    const attempt = `${job.id}.map-${task}`;\n    if ((await this.#node.disk.read(attempt)) !== undefined) return 'done';\n",
+        "async #map({ job, task, attempt }: Assignment): Promise<Report['result']> {\n",
+        "async #map({ job, task }: Assignment): Promise<Report['result']> {\n    const attempt = `${job.id}.map-${task}`;\n    if ((await this.#node.disk.read(attempt)) !== undefined) return 'done';\n",
       ),
       inWorker(
         'async #fetch({ worker, attempt }: Source, reduce: number): Promise<readonly Pair[] | null> {\n',
@@ -141,8 +141,8 @@ export default defineMutants([
     common: true,
     edit: [
       inCoordinator(
-        "await insist(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-        "const reply = await insist(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
+        "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+        "const reply = await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n    if (!reply.ok) {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
       ),
     ],
   },
@@ -178,8 +178,8 @@ export default defineMutants([
     bug: 'A worker that is done gives its output the final name itself, and asks nobody.',
     by: 'C1',
     common: true,
-    find: "        await insist(write, CALLS_MAX);\n      }\n      return 'done';",
-    put: "        await insist(write, CALLS_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await insist(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
+    find: "        await retry(write, CALLS_MAX);\n      }\n      return 'done';",
+    put: "        await retry(write, CALLS_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
   }),
   // As in https://github.com/apache/spark/pull/16959
   coordinator('late-attempt-chosen-again', {
@@ -273,7 +273,7 @@ export default defineMutants([
   coordinator('rename-given-up', {
     bug: 'A rename without an answer is given up, and the task run again; the rename arrives later.',
     by: 'C5',
-    find: "await insist(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
+    find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
     put: "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
   }),
   // ── The coordinator restarts ────────────────────────────────────────────────────────────────
@@ -288,7 +288,7 @@ export default defineMutants([
     bug: 'After a restart the coordinator counts its attempts from one again, while workers are still at the old ones.',
     by: 'D3',
     common: true,
-    find: '`${job.id}.${this.#life}.${++this.#attempts}`',
+    find: '`${job.id}.${this.#incarnation}.${++this.#attempts}`',
     put: '`${job.id}.${++this.#attempts}`',
   }),
   coordinator('job-begins-again', {
@@ -306,7 +306,7 @@ export default defineMutants([
   coordinator('chosen-and-never-renamed', {
     bug: 'After a restart the coordinator knows which attempt it has chosen, and takes its output for named.',
     by: 'D2',
-    find: 'for (const task of this.#work?.reduces ?? []) if (task.result) void this.#name(task.result);',
-    put: 'for (const task of this.#work?.reduces ?? []) task.isNamed = task.result !== undefined;\n    if (this.#work?.reduces.every(isFinished)) this.#work.finish();',
+    find: 'for (const task of this.#work?.reduces ?? []) if (task.result) void this.#commit(task.result);',
+    put: 'for (const task of this.#work?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#work?.reduces.every(isFinished)) this.#work.finish();',
   }),
 ]);

@@ -1,6 +1,6 @@
 /**
- * Correct implementations that decide differently where the contract leaves it open: edits of the reference, and other
- * implementations. None may be accused.
+ * Correct implementations that decide differently where the contract leaves it open: edits of the
+ * reference, and other implementations. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 
@@ -8,7 +8,7 @@ const file = (name: string) => (find: string, replace: string) => ({ file: name,
 const coordinator = file('coordinator.ts');
 const worker = file('worker.ts');
 
-/** The coordinator and the worker of another file in place of ours. */
+/** Replaces the reference's coordinator and worker with those of another file. */
 const both = (name: string, prefix: string) => [
   coordinator(
     '/**\n * The coordinator: gives tasks',
@@ -24,14 +24,14 @@ const both = (name: string, prefix: string) => [
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'The coordinator hands out the work, keeps no map output on disks, and writes all outputs: alternatives/second/solution.ts.',
-    edit: both('alternatives/second/solution.ts', 'Second'),
+    name: 'push-coordinator',
+    what: 'The coordinator hands out the work, keeps no map output on disks, and writes all outputs: alternatives/push-coordinator/solution.ts.',
+    edit: both('alternatives/push-coordinator/solution.ts', 'Push'),
   },
   {
-    name: 'third',
-    what: 'Workers hand in a result and get a task with one request, and the coordinator keeps a list of facts: alternatives/third/solution.ts.',
-    edit: both('alternatives/third/solution.ts', 'Third'),
+    name: 'fact-log',
+    what: 'Workers hand in a result and get a task with one request, and the coordinator keeps a list of facts: alternatives/fact-log/solution.ts.',
+    edit: both('alternatives/fact-log/solution.ts', 'FactLog'),
   },
   {
     name: 'patient',

@@ -6,17 +6,17 @@
 import { DiskError, RpcError, sleep } from 'faultlab/node';
 import { COORDINATOR, FILES, type Functions, type Pair, WRITE_CHARS_MAX } from './contract.ts';
 import {
+  type Assignment,
   type Attempt,
   type Context,
   draftOf,
-  insist,
-  type Order,
   type Report,
+  retry,
   type Source,
   TIMEOUT_MS,
 } from './messages.ts';
 
-/** The interval between questions of an idle worker, and between signs of life of a busy one. */
+/** How often an idle worker asks for a task, and how often a busy one sends a heartbeat. */
 const IDLE_MS = 100;
 const BEAT_MS = 250;
 /** After so many calls without a reply, the worker gives the task back. */
@@ -29,19 +29,19 @@ export default class Worker {
   constructor(node: Context, functions: Functions) {
     this.#node = node;
     this.#functions = functions;
-    node.serve('fetch', ({ attempt, reduce }) => this.#stored(attempt, reduce));
+    node.serve('fetch', ({ attempt, reduce }) => this.#readMapOutput(attempt, reduce));
     void this.#work();
   }
 
   async #work(): Promise<void> {
     for (;;) {
-      const order = await this.#ask();
-      if (order === null) await sleep(IDLE_MS);
-      else await this.#do(order);
+      const assignment = await this.#ask();
+      if (assignment === null) await sleep(IDLE_MS);
+      else await this.#runTask(assignment);
     }
   }
 
-  async #ask(): Promise<Order | null> {
+  async #ask(): Promise<Assignment | null> {
     try {
       return await this.#node.call(COORDINATOR, 'ask', {}, { timeoutMs: TIMEOUT_MS });
     } catch {
@@ -49,14 +49,14 @@ export default class Worker {
     }
   }
 
-  async #do(order: Order): Promise<void> {
-    const { job, phase, task, attempt } = order;
+  async #runTask(assignment: Assignment): Promise<void> {
+    const { job, phase, task, attempt } = assignment;
     const beat = setInterval(() => {
       this.#node.call(COORDINATOR, 'beat', { attempt }).catch(() => {});
     }, BEAT_MS);
-    const result = await (phase === 'map' ? this.#map(order) : this.#reduce(order));
+    const result = await (phase === 'map' ? this.#map(assignment) : this.#reduce(assignment));
     const report = { job: job.id, phase, task, attempt, result };
-    const isNeeded = await insist(() =>
+    const isNeeded = await retry(() =>
       this.#node.call(COORDINATOR, 'report', report, { timeoutMs: TIMEOUT_MS }),
     );
     clearInterval(beat);
@@ -66,7 +66,7 @@ export default class Worker {
     this.#node.call(FILES, 'remove', { name: draftOf(attempt) }).catch(() => {});
   }
 
-  async #map({ job, task, attempt }: Order): Promise<Report['result']> {
+  async #map({ job, task, attempt }: Assignment): Promise<Report['result']> {
     const { disk } = this.#node;
     try {
       // No worker will fetch the pairs of earlier jobs.
@@ -74,7 +74,7 @@ export default class Worker {
         if (!file.startsWith(`${job.id}.`)) await disk.remove(file);
       const name = job.inputs[task] ?? '';
       const read = () => this.#node.call(FILES, 'read', { name }, { timeoutMs: TIMEOUT_MS });
-      const input = await insist(read, CALLS_MAX);
+      const input = await retry(read, CALLS_MAX);
       const parts = await this.#functions.map(job, task, input.ok ? input.text : '');
       await disk.write(attempt, JSON.stringify(parts));
       // After the report, other workers rely on this file.
@@ -85,7 +85,7 @@ export default class Worker {
     }
   }
 
-  async #reduce({ job, task, attempt, sources }: Order): Promise<Report['result']> {
+  async #reduce({ job, task, attempt, sources }: Assignment): Promise<Report['result']> {
     const fetched = await Promise.all(sources.map((source) => this.#fetch(source, task)));
     const lost = sources.filter((_, i) => fetched[i] === null);
     if (lost.length > 0) return { lost };
@@ -99,7 +99,7 @@ export default class Worker {
       for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {
         const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
         const write = () => this.#node.call(FILES, 'write', piece, { timeoutMs: TIMEOUT_MS });
-        await insist(write, CALLS_MAX);
+        await retry(write, CALLS_MAX);
       }
       return 'done';
     } catch (error) {
@@ -116,18 +116,18 @@ export default class Worker {
 
   /** Null when the worker does not have the pairs any more, or does not reply. */
   async #fetch({ worker, attempt }: Source, reduce: number): Promise<readonly Pair[] | null> {
-    if (worker === this.#node.id) return this.#stored(attempt, reduce);
+    if (worker === this.#node.id) return this.#readMapOutput(attempt, reduce);
     const args = { attempt, reduce };
     try {
       const call = () => this.#node.call(worker, 'fetch', args, { timeoutMs: TIMEOUT_MS });
-      return await insist(call, CALLS_MAX);
+      return await retry(call, CALLS_MAX);
     } catch {
       return null;
     }
   }
 
   /** The pairs that a map task has produced on this worker for a reduce task. */
-  async #stored(attempt: Attempt, reduce: number): Promise<readonly Pair[] | null> {
+  async #readMapOutput(attempt: Attempt, reduce: number): Promise<readonly Pair[] | null> {
     const text = await this.#node.disk.read(attempt);
     return text === undefined ? null : ((JSON.parse(text) as Pair[][])[reduce] ?? null);
   }

@@ -6,45 +6,48 @@
 import type { NodeId } from 'faultlab/node';
 import type { DetectorLike } from './contract.ts';
 
-/** The usual interval is the mean of so many. */
+/** The number of intervals in the sliding window whose mean is the usual interval. */
 const WINDOW = 50;
-/** What is taken to be usual before anything is known. */
+/** The interval that is assumed before any has been measured. */
 const FIRST_MS = 1000;
-/** A pause enters the history as this many usual intervals. So does a new rhythm, until it is the usual one. */
-const LONGEST = 4;
+/**
+ * An interval is capped at this multiple of the mean, so that one long pause does not distort the
+ * window. A lasting change still raises the mean step by step.
+ */
+const CAP_FACTOR = 4;
 
-interface Heart {
+interface Arrivals {
   heardMs: number;
   isNew: boolean;
   readonly intervalsMs: number[];
 }
 
 export default class Detector implements DetectorLike {
-  readonly #hearts = new Map<NodeId, Heart>();
+  readonly #arrivals = new Map<NodeId, Arrivals>();
 
   watch(of: NodeId): void {
-    this.#hearts.set(of, { heardMs: performance.now(), isNew: true, intervalsMs: [FIRST_MS] });
+    this.#arrivals.set(of, { heardMs: performance.now(), isNew: true, intervalsMs: [FIRST_MS] });
   }
 
   heartbeat(from: NodeId): void {
-    const heart = this.#hearts.get(from);
-    if (heart === undefined) return;
+    const arrivals = this.#arrivals.get(from);
+    if (arrivals === undefined) return;
     const now = performance.now();
-    const silentMs = now - heart.heardMs;
-    heart.heardMs = now;
-    // How long it took to the first heartbeat says nothing about the rhythm.
-    if (heart.isNew) heart.isNew = false;
-    else heart.intervalsMs.push(Math.min(silentMs, LONGEST * usualMs(heart)));
-    if (heart.intervalsMs.length > WINDOW) heart.intervalsMs.shift();
+    const silentMs = now - arrivals.heardMs;
+    arrivals.heardMs = now;
+    // The time until the first heartbeat is not an interval.
+    if (arrivals.isNew) arrivals.isNew = false;
+    else arrivals.intervalsMs.push(Math.min(silentMs, CAP_FACTOR * meanMs(arrivals)));
+    if (arrivals.intervalsMs.length > WINDOW) arrivals.intervalsMs.shift();
   }
 
   suspicion(of: NodeId): number {
-    const heart = this.#hearts.get(of);
-    if (heart === undefined) return 0;
-    return ((performance.now() - heart.heardMs) / usualMs(heart)) * Math.LOG10E;
+    const arrivals = this.#arrivals.get(of);
+    if (arrivals === undefined) return 0;
+    return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;
   }
 }
 
-function usualMs({ intervalsMs }: Heart): number {
+function meanMs({ intervalsMs }: Arrivals): number {
   return intervalsMs.reduce((sum, ms) => sum + ms, 0) / intervalsMs.length;
 }

@@ -1,66 +1,72 @@
 /**
- * SWIM (Das, Gupta and Motivala 2002): each period, a member pings one other. If that one does not answer,
- * others ping it, too. If none of them gets an answer, it is suspected, and has some time to refute that. News is attached
- * to the pings and their replies. From Lifeguard (Dadgar, Phillips and Currey 2018) comes that a member whose own answers are late
- * gives others more time.
+ * SWIM (Das, Gupta and Motivala 2002). In each protocol period a member pings one other. If there
+ * is no ack, it asks others to ping that member too (ping-req). If none of them gets an ack, the
+ * member becomes a suspect, and has some time to refute that. Updates are piggybacked on pings and
+ * acks.
+ *
+ * As in Lifeguard (Dadgar, Phillips and Currey 2018), a member whose acks arrive late waits longer
+ * for them.
  */
 import { type NodeId, sleep } from 'faultlab/node';
 import type { MemberContext, MemberLike } from './contract.ts';
-import { Roster, type Rumour } from './roster.ts';
+import { MemberList, type Update } from './member-list.ts';
 
 const PERIOD_MS = 400;
-/** An answer that takes longer is not waited for, unless answers have been slow lately. */
-const ANSWER_MS = 80;
-/** An answer that takes longer than this never comes. */
-const ANSWER_MS_MAX = 1500;
-/** An answer to a newcomer may be slow: there is nothing else to do yet. */
+/** The ack timeout, unless acks have been slow lately. */
+const ACK_MS = 80;
+/** The upper limit of the ack timeout. */
+const ACK_MS_MAX = 1500;
+/** The timeout of a join. It is generous, as a newcomer has nothing else to do. */
 const JOIN_MS = 1000;
-/** Members that are asked to try as well. */
+/** k of the paper: the number of members that are asked to ping indirectly. */
 const HELPERS = 3;
 /** How long a suspect has to refute it. */
 const SUSPECT_MS = 5000;
-/** Every so many periods, a dead member is pinged. */
-const CALL_THE_DEAD = 3;
+/** A dead member is pinged once in this many periods. */
+const PING_DEAD_EVERY = 3;
 
 interface Rpcs {
-  ping(news: readonly Rumour[]): readonly Rumour[];
-  /** Whether this member gets an answer from another one. */
+  ping(updates: readonly Update[]): readonly Update[];
+  /** The paper's ping-req: whether the receiver gets an ack from `target`. */
   probe(args: { readonly target: NodeId }): Promise<boolean>;
   /** All that a member knows, for one that has just started. */
-  join(args: null): readonly Rumour[];
+  join(args: null): readonly Update[];
 }
 
 export default class Member implements MemberLike {
   readonly #node: MemberContext<Rpcs>;
-  readonly #roster: Roster;
-  /** Whom to ping next. */
+  readonly #members: MemberList;
+  /** The members still to be probed in this round. */
   #round: NodeId[] = [];
-  /** How long answers take at worst, lately. */
+  /** The longest recent round trip, which decays with each ack. */
   #slowestMs = 0;
 
   constructor(node: MemberContext<Rpcs>) {
     this.#node = node;
-    this.#roster = new Roster(node.id, node.peers, (rumour, before) => {
-      const { of, state } = rumour;
+    this.#members = new MemberList(node.id, node.peers, (update, before) => {
+      const { of, state } = update;
       if (state !== before) node.emit('view', { of, state });
-      if (state === 'suspect') void this.#condemn(rumour);
+      if (state === 'suspect') void this.#expireSuspect(update);
     });
-    node.serve('ping', (news) => [...this.#roster.hear(news), ...this.#roster.news()]);
+    node.serve('ping', (updates) => [
+      ...this.#members.apply(updates),
+      ...this.#members.piggyback(),
+    ]);
     node.serve('probe', ({ target }) => this.#ping(target));
-    node.serve('join', () => this.#roster.all);
+    node.serve('join', () => this.#members.all);
   }
 
   async start(): Promise<void> {
-    // Whoever has reached nobody yet is the one that is cut off, and judges nobody.
+    // A member that has reached nobody yet may be the one that is cut off, so it suspects nobody.
     await this.#join();
-    await this.#watch();
+    await this.#runPeriods();
   }
 
   async leave(): Promise<void> {
-    this.#roster.leave();
-    // They pass it on. More than one, as one may crash a moment later.
+    this.#members.leave();
+    // Tell several members, as one may crash before it has passed the update on.
     let told = 0;
-    for (const member of shuffled(this.#roster.in('alive', 'suspect'))) {
+    for (const member of shuffled(this.#members.in('alive', 'suspect'))) {
       if (await this.#ping(member)) told++;
       if (told === HELPERS) return;
     }
@@ -68,69 +74,69 @@ export default class Member implements MemberLike {
 
   inspect() {
     return {
-      suspect: this.#roster.in('suspect'),
-      dead: this.#roster.in('dead'),
-      left: this.#roster.in('left'),
+      suspect: this.#members.in('suspect'),
+      dead: this.#members.in('dead'),
+      left: this.#members.in('left'),
     };
   }
 
-  /** A member that starts has missed all news so far. */
+  /** Fetches the whole membership list, because a member that starts has missed all updates. */
   async #join(): Promise<void> {
     while (true) {
       for (const peer of shuffled(this.#node.peers)) {
         try {
-          this.#roster.hear(await this.#node.call(peer, 'join', null, { timeoutMs: JOIN_MS }));
+          this.#members.apply(await this.#node.call(peer, 'join', null, { timeoutMs: JOIN_MS }));
           return;
         } catch {
-          // The next one, then.
+          // Try the next peer.
         }
       }
       await sleep(PERIOD_MS);
     }
   }
 
-  async #watch(): Promise<void> {
-    for (let period = 1; !this.#roster.hasLeft; period++) {
+  async #runPeriods(): Promise<void> {
+    for (let period = 1; !this.#members.hasLeft; period++) {
       await sleep(PERIOD_MS);
-      const dead = this.#roster.in('dead');
-      const suspects = this.#roster.in('suspect');
+      const dead = this.#members.in('dead');
+      const suspects = this.#members.in('suspect');
       // It may be back, or was only cut off, and does not know that it was declared dead.
-      if (period % CALL_THE_DEAD === 0 && dead.length > 0) void this.#ping(oneOf(dead));
-      else void this.#check(this.#next());
+      if (period % PING_DEAD_EVERY === 0 && dead.length > 0) void this.#ping(oneOf(dead));
+      else void this.#probe(this.#next());
       // A suspect learns of its suspicion this way, and its answer refutes it.
       if (suspects.length > 0) void this.#ping(oneOf(suspects));
     }
   }
 
-  /** Everybody in turn, and in another order each time: so nobody waits for long. */
+  /** Round-robin in a fresh random order, which bounds the time to detection (SWIM §4.3). */
   #next(): NodeId | undefined {
-    const there = this.#roster.in('alive', 'suspect');
+    const there = this.#members.in('alive', 'suspect');
     this.#round = this.#round.filter((member) => there.includes(member));
     if (this.#round.length === 0) this.#round = shuffled(there);
     return this.#round.pop();
   }
 
-  async #check(member: NodeId | undefined): Promise<void> {
+  async #probe(member: NodeId | undefined): Promise<void> {
     if (member === undefined || (await this.#ping(member))) return;
-    const others = this.#roster.in('alive').filter((other) => other !== member);
+    const others = this.#members.in('alive').filter((other) => other !== member);
     const helpers = shuffled(others).slice(0, HELPERS);
-    const answers = await Promise.all(helpers.map((helper) => this.#ask(helper, member)));
+    const answers = await Promise.all(helpers.map((helper) => this.#pingReq(helper, member)));
     if (answers.includes(true)) return;
-    const known = this.#roster.of(member);
-    if (known?.state === 'alive') this.#roster.hear([{ ...known, state: 'suspect' }]);
+    const known = this.#members.of(member);
+    if (known?.state === 'alive') this.#members.apply([{ ...known, state: 'suspect' }]);
   }
 
-  /** Whether it answers in time. Its answer counts even when it comes later. */
+  /** Whether the member acks in time. The updates in a late ack are still applied. */
   #ping(member: NodeId): Promise<boolean> {
     const sentMs = performance.now();
-    const news = this.#roster.news();
+    const updates = this.#members.piggyback();
     return new Promise((resolve) => {
-      const timer = setTimeout(() => resolve(false), this.#patienceMs);
-      this.#node.call(member, 'ping', news, { timeoutMs: ANSWER_MS_MAX }).then(
+      const timer = setTimeout(() => resolve(false), this.#ackTimeoutMs);
+      this.#node.call(member, 'ping', updates, { timeoutMs: ACK_MS_MAX }).then(
         (reply) => {
           clearTimeout(timer);
           this.#slowestMs = Math.max(performance.now() - sentMs, 0.9 * this.#slowestMs);
-          this.#roster.hear(reply);
+          this.#members.apply(reply);
           resolve(true);
         },
         () => resolve(false),
@@ -138,8 +144,8 @@ export default class Member implements MemberLike {
     });
   }
 
-  async #ask(helper: NodeId, target: NodeId): Promise<boolean> {
-    const timeoutMs = 2 * this.#patienceMs + ANSWER_MS;
+  async #pingReq(helper: NodeId, target: NodeId): Promise<boolean> {
+    const timeoutMs = 2 * this.#ackTimeoutMs + ACK_MS;
     try {
       return await this.#node.call(helper, 'probe', { target }, { timeoutMs });
     } catch {
@@ -147,21 +153,21 @@ export default class Member implements MemberLike {
     }
   }
 
-  get #patienceMs(): number {
-    return Math.min(ANSWER_MS_MAX, Math.max(ANSWER_MS, 1.5 * this.#slowestMs));
+  get #ackTimeoutMs(): number {
+    return Math.min(ACK_MS_MAX, Math.max(ACK_MS, 1.5 * this.#slowestMs));
   }
 
-  async #condemn(suspicion: Rumour): Promise<void> {
+  async #expireSuspect(suspicion: Update): Promise<void> {
     let waitedMs = 0;
     while (waitedMs < SUSPECT_MS) {
       const fromMs = performance.now();
       await sleep(PERIOD_MS);
       const passedMs = performance.now() - fromMs;
-      // After a pause, all begins again: this member may have missed the refutation.
+      // The timeout restarts after a pause, in which this member may have missed the refutation.
       waitedMs = passedMs > 2 * PERIOD_MS ? 0 : waitedMs + passedMs;
     }
-    if (this.#roster.of(suspicion.of) === suspicion)
-      this.#roster.hear([{ ...suspicion, state: 'dead' }]);
+    if (this.#members.of(suspicion.of) === suspicion)
+      this.#members.apply([{ ...suspicion, state: 'dead' }]);
   }
 }
 

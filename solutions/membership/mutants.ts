@@ -1,12 +1,12 @@
 /**
- * Bugs in failure detectors and membership protocols, planted in the solution. Some were found in real systems, and
+ * Mutants: bugs in failure detectors and membership protocols. Some were found in real systems, and
  * `bug` names the issue. Each must be killed by the scenario that it names.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const detector = mutantsIn('detector.ts');
 const member = mutantsIn('member.ts');
-const roster = mutantsIn('roster.ts');
+const memberList = mutantsIn('member-list.ts');
 
 export default defineMutants([
   // ── The detector ────────────────────────────────────────────────────────────────────────────
@@ -14,34 +14,34 @@ export default defineMutants([
     bug: 'Silences are measured in seconds, not in usual intervals.',
     by: 'A2',
     common: true,
-    find: '/ usualMs(heart)) * Math.LOG10E',
-    put: '/ 1000) * Math.LOG10E + 0 * usualMs(heart)',
+    find: '/ meanMs(arrivals)) * Math.LOG10E',
+    put: '/ 1000) * Math.LOG10E + 0 * meanMs(arrivals)',
   }),
   detector('yes-or-no', {
     bug: 'The suspicion is 0 or 9: the detector decides, instead of its users.',
     by: 'A1',
-    find: 'return ((performance.now() - heart.heardMs) / usualMs(heart)) * Math.LOG10E;',
-    put: 'return performance.now() - heart.heardMs > 10 * usualMs(heart) ? 9 : 0;',
+    find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
+    put: 'return performance.now() - arrivals.heardMs > 10 * meanMs(arrivals) ? 9 : 0;',
   }),
   detector('waits-for-two-heartbeats', {
     bug: 'Without a first interval there is no suspicion, so a node that dies early is never found out (akka#526).',
     by: 'A4',
     common: true,
-    find: 'if (heart === undefined) return 0;',
-    put: 'if (heart === undefined || heart.intervalsMs.length < 2) return 0;',
+    find: 'if (arrivals === undefined) return 0;',
+    put: 'if (arrivals === undefined || arrivals.intervalsMs.length < 2) return 0;',
   }),
   detector('pause-becomes-usual', {
     bug: 'A long pause enters the history at its full length, so the next one has to be even longer (akka#25259).',
     by: 'A5',
     common: true,
-    find: 'Math.min(silentMs, LONGEST * usualMs(heart))',
+    find: 'Math.min(silentMs, CAP_FACTOR * meanMs(arrivals))',
     put: 'silentMs',
   }),
   detector('long-intervals-are-dropped', {
     bug: 'Intervals that are much longer than usual are not recorded, even when all of them are.',
     by: 'A6',
-    find: 'else heart.intervalsMs.push(Math.min(silentMs, LONGEST * usualMs(heart)));',
-    put: 'else if (silentMs < LONGEST * usualMs(heart)) heart.intervalsMs.push(silentMs);',
+    find: 'else arrivals.intervalsMs.push(Math.min(silentMs, CAP_FACTOR * meanMs(arrivals)));',
+    put: 'else if (silentMs < CAP_FACTOR * meanMs(arrivals)) arrivals.intervalsMs.push(silentMs);',
   }),
   detector('remembers-for-ever', {
     bug: 'The usual interval is the mean of all intervals since the start.',
@@ -54,11 +54,11 @@ export default defineMutants([
     bug: 'The formula divides by the standard deviation, which is 0 for a regular heart.',
     by: 'A3',
     common: true,
-    find: 'return ((performance.now() - heart.heardMs) / usualMs(heart)) * Math.LOG10E;',
-    put: `const mean = usualMs(heart);
-    const squares = heart.intervalsMs.map((ms) => (ms - mean) ** 2);
+    find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
+    put: `const mean = meanMs(arrivals);
+    const squares = arrivals.intervalsMs.map((ms) => (ms - mean) ** 2);
     const deviation = Math.sqrt(squares.reduce((a, b) => a + b, 0) / squares.length);
-    const y = (performance.now() - heart.heardMs - mean) / deviation;
+    const y = (performance.now() - arrivals.heardMs - mean) / deviation;
     return Math.max(0, 5.6 + y) ** 2 / 16;`,
   }),
   detector('no-pause-allowed', {
@@ -70,10 +70,10 @@ export default defineMutants([
   detector('silence-becomes-usual', {
     bug: 'The current silence is included in the mean that it is compared with.',
     by: 'A4',
-    find: 'return ((performance.now() - heart.heardMs) / usualMs(heart)) * Math.LOG10E;',
-    put: `const silentMs = performance.now() - heart.heardMs;
-    const all = { ...heart, intervalsMs: [...heart.intervalsMs, silentMs] };
-    return (silentMs / usualMs(all)) * Math.LOG10E;`,
+    find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
+    put: `const silentMs = performance.now() - arrivals.heardMs;
+    const all = { ...arrivals, intervalsMs: [...arrivals.intervalsMs, silentMs] };
+    return (silentMs / meanMs(all)) * Math.LOG10E;`,
   }),
   {
     name: 'by-the-wall-clock',
@@ -93,8 +93,8 @@ export default defineMutants([
       },
       {
         file: 'detector.ts',
-        find: '((performance.now() - heart.heardMs)',
-        replace: '((Date.now() - heart.heardMs)',
+        find: '((performance.now() - arrivals.heardMs)',
+        replace: '((Date.now() - arrivals.heardMs)',
       },
     ],
   },
@@ -124,8 +124,8 @@ export default defineMutants([
     find: "node.serve('probe', ({ target }) => this.#ping(target));",
     put: `node.serve('probe', async ({ target }) => {
       const isThere = await this.#ping(target);
-      const known = this.#roster.of(target);
-      if (!isThere && known?.state === 'alive') this.#roster.hear([{ ...known, state: 'suspect' }]);
+      const known = this.#members.of(target);
+      if (!isThere && known?.state === 'alive') this.#members.apply([{ ...known, state: 'suspect' }]);
       return isThere;
     });`,
   }),
@@ -140,17 +140,17 @@ export default defineMutants([
     by: 'B3',
     common: true,
     shown: true,
-    find: "this.#roster.hear([{ ...known, state: 'suspect' }]);",
-    put: "this.#roster.hear([{ ...known, state: 'dead' }]);",
+    find: "this.#members.apply([{ ...known, state: 'suspect' }]);",
+    put: "this.#members.apply([{ ...known, state: 'dead' }]);",
   }),
-  roster('no-refutation', {
+  memberList('no-refutation', {
     bug: 'A member that learns that it is suspected does not refute it.',
     by: 'B3',
     common: true,
     find: 'if (this.hasLeft) return;',
     put: 'if (this.hasLeft || state) return;',
   }),
-  roster('refutes-with-the-same-incarnation', {
+  memberList('refutes-with-the-same-incarnation', {
     bug: 'A refutation has the same incarnation as the suspicion, and loses against it.',
     by: 'B3',
     common: true,
@@ -163,17 +163,17 @@ export default defineMutants([
     killedBy: 'B7',
     edit: [
       {
-        file: 'roster.ts',
-        find: '    const news = [this.#own];\n',
-        replace: '    const news = this.#denials-- > 0 ? [this.#own] : [];\n',
+        file: 'member-list.ts',
+        find: '    const updates = [this.#own];\n',
+        replace: '    const updates = this.#denials-- > 0 ? [this.#own] : [];\n',
       },
       {
-        file: 'roster.ts',
-        find: '  #own: Rumour;\n',
-        replace: '  #own: Rumour;\n  #denials = 8;\n',
+        file: 'member-list.ts',
+        find: '  #own: Update;\n',
+        replace: '  #own: Update;\n  #denials = 8;\n',
       },
       {
-        file: 'roster.ts',
+        file: 'member-list.ts',
         find: 'if (least > this.#own.incarnation) this',
         replace:
           'if (least > this.#own.incarnation) this.#denials = 8;\n    if (least > this.#own.incarnation) this',
@@ -183,36 +183,36 @@ export default defineMutants([
   member('suspicion-outlives-refutation', {
     bug: 'A suspicion times out although it was refuted.',
     by: 'B3',
-    find: "if (this.#roster.of(suspicion.of) === suspicion)\n      this.#roster.hear([{ ...suspicion, state: 'dead' }]);",
-    put: "const now = this.#roster.of(suspicion.of) as Rumour;\n    this.#roster.hear([{ ...now, state: 'dead' }]);",
+    find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
+    put: "const now = this.#members.of(suspicion.of) as Update;\n    this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
   member('old-timer-ends-new-suspicion', {
     bug: 'The timer of a refuted suspicion ends the next suspicion early.',
     by: 'B9',
     common: true,
-    find: "if (this.#roster.of(suspicion.of) === suspicion)\n      this.#roster.hear([{ ...suspicion, state: 'dead' }]);",
-    put: "const now = this.#roster.of(suspicion.of) as Rumour;\n    if (now.state === 'suspect') this.#roster.hear([{ ...now, state: 'dead' }]);",
+    find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
+    put: "const now = this.#members.of(suspicion.of) as Update;\n    if (now.state === 'suspect') this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
-  roster('death-does-not-beat-suspicion', {
+  memberList('death-does-not-beat-suspicion', {
     bug: 'Of two pieces of news with one incarnation the first one stays, so a suspect is never declared dead.',
     by: 'B1',
-    find: 'return GRAVITY[rumour.state] > GRAVITY[known.state];',
-    put: "return GRAVITY[rumour.state] > GRAVITY[known.state] && known.state !== 'suspect';",
+    find: 'return PRECEDENCE[update.state] > PRECEDENCE[known.state];',
+    put: "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
   }),
-  roster('last-rumour-wins', {
+  memberList('last-rumour-wins', {
     bug: 'The last news about a member wins, whatever its incarnation.',
     by: 'C4',
     common: true,
-    find: 'if (known !== undefined && !isNewer(rumour, known))\n',
-    put: 'if (known !== undefined && !isNewer(rumour, known) && rumour.state === known.state)\n',
+    find: 'if (known !== undefined && !isNewer(update, known))\n',
+    put: 'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
   }),
-  roster('told-once', {
+  memberList('told-once', {
     bug: 'Each member passes on each piece of news once.',
     by: 'B8',
     find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
     put: '1',
   }),
-  roster('incarnation-by-the-wall-clock', {
+  memberList('incarnation-by-the-wall-clock', {
     bug: 'The incarnation is the time of day, so nobody believes a member whose clock was set back.',
     by: 'B5',
     find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
@@ -222,15 +222,15 @@ export default defineMutants([
     bug: 'Dead members are never pinged, so the halves of a cut network stay apart (metallb#589).',
     by: 'B6',
     common: true,
-    find: 'if (period % CALL_THE_DEAD === 0 && dead.length > 0)',
-    put: 'if (period % CALL_THE_DEAD === 0 && dead.length > 1000)',
+    find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
+    put: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 1000)',
   }),
   member('the-dead-are-not-told', {
     bug: 'A member that is back is not told that it was declared dead, so it does not refute that (memberlist#311).',
     by: 'B6',
     common: true,
-    find: '(news) => [...this.#roster.hear(news), ...this.#roster.news()]',
-    put: '(news, from) =>\n      [...this.#roster.hear(news), ...this.#roster.news()].filter(({ of }) => of !== from)',
+    find: '(updates) => [\n      ...this.#members.apply(updates),\n      ...this.#members.piggyback(),\n    ]',
+    put: '(updates, from) =>\n      [...this.#members.apply(updates), ...this.#members.piggyback()].filter(({ of }) => of !== from)',
   }),
   member('suspicions-time-out-in-a-pause', {
     bug: 'After a long pause all suspicions time out, though no refutation could be received in it.',
@@ -243,23 +243,23 @@ export default defineMutants([
     bug: 'Each member pings all others in each period.',
     by: 'B8',
     common: true,
-    find: 'else void this.#check(this.#next());',
-    put: "else for (const each of this.#roster.in('alive', 'suspect')) void this.#check(each);",
+    find: 'else void this.#probe(this.#next());',
+    put: "else for (const each of this.#members.in('alive', 'suspect')) void this.#probe(each);",
   }),
   // ── Coming and going ────────────────────────────────────────────────────────────────────────
   member('newcomers-are-not-watched', {
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
     by: 'C1',
     common: true,
-    find: "const there = this.#roster.in('alive', 'suspect');",
-    put: "const there = this.#roster\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
+    find: "const there = this.#members.in('alive', 'suspect');",
+    put: "const there = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
   }),
   member('leaves-before-others-know', {
     bug: 'The next ping would say that the member leaves, but the program is switched off before it.',
     by: 'C2',
     common: true,
-    find: 'this.#roster.leave();',
-    put: 'this.#roster.leave();\n    if (this.#roster.hasLeft) return;',
+    find: 'this.#members.leave();',
+    put: 'this.#members.leave();\n    if (this.#members.hasLeft) return;',
   }),
   member('leaves-when-all-know', {
     bug: 'leave waits for an answer of every member, even of one that has crashed.',
@@ -267,37 +267,37 @@ export default defineMutants([
     find: 'if (await this.#ping(member)) told++;\n      if (told === HELPERS) return;',
     put: 'while (!(await this.#ping(member))) told++;',
   }),
-  roster('suspicion-beats-leaving', {
+  memberList('suspicion-beats-leaving', {
     bug: 'A member that has left does not answer, and that suspicion wins against the news that it left.',
     by: 'C2',
-    find: 'dead: 2, left: 3 }',
-    put: 'dead: 2, left: 0.5 }',
+    find: 'left: 3,',
+    put: 'left: 0.5,',
   }),
-  roster('refutes-its-own-leaving', {
+  memberList('refutes-its-own-leaving', {
     bug: 'A member that has left still runs, is told that it has left, and refutes it.',
     by: 'C2',
     common: true,
     find: 'if (this.hasLeft) return;',
     put: "if (this.hasLeft && state === 'alive') return;\n    if (this.hasLeft) this.#own = { ...this.#own, state: 'alive' };",
   }),
-  roster('does-not-refute-that-it-left', {
+  memberList('does-not-refute-that-it-left', {
     bug: 'A member that joins again does not refute that it left in its earlier life.',
     by: 'C3',
     find: 'if (this.hasLeft) return;',
     put: "if (this.hasLeft || state === 'left') return;",
   }),
-  roster('incarnations-begin-again', {
+  memberList('incarnations-begin-again', {
     bug: 'After a restart incarnations begin at 0, and others ignore what the member says of itself (swim-js#10).',
     by: 'C3',
     find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
     put: "const least = state === 'alive' ? 0 : incarnation + 1;",
   }),
-  roster('the-gone-are-forgotten', {
+  memberList('the-gone-are-forgotten', {
     bug: 'A member that has left is deleted, and old news brings it back as a newcomer (swift-distributed-actors#866).',
     by: 'C4',
     common: true,
-    find: 'this.#onNews(rumour, known?.state);',
-    put: "this.#onNews(rumour, known?.state);\n    if (rumour.state === 'left') {\n      setTimeout(() => {\n        if (this.#others.get(rumour.of) !== rumour) return;\n        this.#others.delete(rumour.of);\n        this.#untold.delete(rumour.of);\n      }, 8000);\n    }",
+    find: 'this.#onUpdate(update, known?.state);',
+    put: "this.#onUpdate(update, known?.state);\n    if (update.state === 'left') {\n      setTimeout(() => {\n        if (this.#others.get(update.of) !== update) return;\n        this.#others.delete(update.of);\n        this.#sendsLeft.delete(update.of);\n      }, 8000);\n    }",
   }),
   {
     name: 'asks-once',
@@ -306,8 +306,8 @@ export default defineMutants([
     edit: [
       {
         file: 'member.ts',
-        find: 'await sleep(PERIOD_MS);\n    }\n  }\n\n  async #watch',
-        replace: 'await new Promise(() => {});\n    }\n  }\n\n  async #watch',
+        find: 'await sleep(PERIOD_MS);\n    }\n  }\n\n  async #runPeriods',
+        replace: 'await new Promise(() => {});\n    }\n  }\n\n  async #runPeriods',
       },
     ],
   },
@@ -315,13 +315,13 @@ export default defineMutants([
     bug: 'Each answer must arrive within 80 ms, even when all answers have been slow lately.',
     by: 'C6',
     common: true,
-    find: 'Math.max(ANSWER_MS, 1.5 * this.#slowestMs)',
-    put: 'ANSWER_MS',
+    find: 'Math.max(ACK_MS, 1.5 * this.#slowestMs)',
+    put: 'ACK_MS',
   }),
   member('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',
     by: 'C7',
-    find: 'else void this.#check(this.#next());',
-    put: "else\n        for (let i = this.#roster.in('alive').length; i > 0; i -= 5) void this.#check(this.#next());",
+    find: 'else void this.#probe(this.#next());',
+    put: "else\n        for (let i = this.#members.in('alive').length; i > 0; i -= 5) void this.#probe(this.#next());",
   }),
 ]);

@@ -3,7 +3,7 @@ import type { Variant } from 'faultlab';
 
 const detector = (find: string, replace: string) => ({ file: 'detector.ts', find, replace });
 const member = (find: string, replace: string) => ({ file: 'member.ts', find, replace });
-const roster = (find: string, replace: string) => ({ file: 'roster.ts', find, replace });
+const memberList = (find: string, replace: string) => ({ file: 'member-list.ts', find, replace });
 
 /** A class of another file in place of ours. */
 const detectorOf = (file: string, name: string) => [
@@ -20,19 +20,19 @@ const memberOf = (file: string, name: string) => [
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'Intervals are normally distributed; members ask nothing, and gossip counts of heartbeats: alternatives/second/solution.ts.',
+    name: 'heartbeat-counters',
+    what: 'Intervals are normally distributed; members ask nothing, and gossip counts of heartbeats: alternatives/heartbeat-counters/solution.ts.',
     edit: [
-      ...detectorOf('alternatives/second/solution.ts', 'NormalDetector'),
-      ...memberOf('alternatives/second/solution.ts', 'CountingMember'),
+      ...detectorOf('alternatives/heartbeat-counters/solution.ts', 'NormalDetector'),
+      ...memberOf('alternatives/heartbeat-counters/solution.ts', 'CountingMember'),
     ],
   },
   {
-    name: 'third',
-    what: 'Suspicion goes by medians; members exchange tables of versions with each ping: alternatives/third/solution.ts.',
+    name: 'table-exchange',
+    what: 'Suspicion goes by medians; members exchange tables of versions with each ping: alternatives/table-exchange/solution.ts.',
     edit: [
-      ...detectorOf('alternatives/third/solution.ts', 'MedianDetector'),
-      ...memberOf('alternatives/third/solution.ts', 'MergingMember'),
+      ...detectorOf('alternatives/table-exchange/solution.ts', 'MedianDetector'),
+      ...memberOf('alternatives/table-exchange/solution.ts', 'MergingMember'),
     ],
   },
   {
@@ -64,14 +64,14 @@ const variants: readonly Variant[] = [
     name: 'waits-long-always',
     what: 'An answer may take 800 ms, whatever the last ones took.',
     edit: [
-      member('const ANSWER_MS = 80;', 'const ANSWER_MS = 800;'),
-      member('Math.max(ANSWER_MS, 1.5 * this.#slowestMs)', 'ANSWER_MS'),
+      member('const ACK_MS = 80;', 'const ACK_MS = 800;'),
+      member('Math.max(ACK_MS, 1.5 * this.#slowestMs)', 'ACK_MS'),
     ],
   },
   {
     name: 'tells-all',
     what: 'Each ping carries all news there is.',
-    edit: [roster('const RUMOURS_MAX = 32;', 'const RUMOURS_MAX = 1000;')],
+    edit: [memberList('const PIGGYBACK_MAX = 32;', 'const PIGGYBACK_MAX = 1000;')],
   },
   {
     name: 'more-helpers',

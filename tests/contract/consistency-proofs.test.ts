@@ -1,4 +1,4 @@
-/** Proofs that the consistency lab tells step by step. */
+/** The step-by-step proofs of the consistency lab. */
 import { expect, test } from 'vitest';
 import type { Performed } from '../../labs/consistency/record.ts';
 import { judge } from '../../labs/consistency/verdict.ts';

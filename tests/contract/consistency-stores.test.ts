@@ -1,6 +1,7 @@
 /**
- * The lab `consistency` takes its catalogue for the truth. Here random experiments hold each store to it: none breaks
- * what the store keeps, and some break each thing that it lacks. Also: what a malformed experiment is told.
+ * The lab `consistency` trusts its catalogue of stores. Random experiments verify it: none violates
+ * a guarantee that a store keeps, and each guarantee that it lacks is violated by some. The last
+ * test covers the messages for malformed experiments.
  */
 import { join } from 'node:path';
 import type { Draw } from 'faultlab';
@@ -8,6 +9,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
+import { NODE_COUNTS, runExperiment } from '../../labs/consistency/checks/run-experiment.ts';
 import {
   causal,
   FLAWED,
@@ -17,7 +19,7 @@ import {
   type Store,
   sequential,
   TRANSACTIONAL,
-} from '../../labs/consistency/catalogue.ts';
+} from '../../labs/consistency/checks/stores.ts';
 import {
   type Experiment,
   type Fault,
@@ -28,8 +30,7 @@ import {
 } from '../../labs/consistency/contract.ts';
 import { CLIENTS, NODES, whyMalformed } from '../../labs/consistency/form.ts';
 import lab from '../../labs/consistency/lab.ts';
-import { CREW, perform } from '../../labs/consistency/perform.ts';
-import { isOk, type Recorded, tableOf } from '../../labs/consistency/record.ts';
+import { formatHistory, isOk, type Recorded } from '../../labs/consistency/record.ts';
 import { type Claim, judge } from '../../labs/consistency/verdict.ts';
 import { LONG, QUICK } from './messages.ts';
 
@@ -62,10 +63,10 @@ function randomExperiment(draw: Draw, store: Store): Experiment {
   const actions = () => {
     const reads = draw.shuffle(keys).slice(0, draw.int(1, 3)).map(read);
     if (draw.chance(0.55)) return reads;
-    const one = () => write(draw.pick(reads).key, value++);
+    const drawWrite = () => write(draw.pick(reads).key, value++);
     return hasTransactions(store)
-      ? [...reads, ...Array.from({ length: draw.int(1, 2) }, one)]
-      : [one()];
+      ? [...reads, ...Array.from({ length: draw.int(1, 2) }, drawWrite)]
+      : [drawWrite()];
   };
   return {
     operations: Array.from({ length: OPERATIONS }, () => ({
@@ -82,7 +83,10 @@ function randomExperiment(draw: Draw, store: Store): Experiment {
 
 /** One operation at a time, and no faults. */
 const calmExperiment = (draw: Draw, store: Store): Experiment => ({
-  operations: randomExperiment(draw, store).operations.map((one, i) => ({ ...one, atMs: 40 * i })),
+  operations: randomExperiment(draw, store).operations.map((operation, i) => ({
+    ...operation,
+    atMs: 40 * i,
+  })),
 });
 
 async function record(store: Store, seed: number, make = randomExperiment): Promise<Recorded> {
@@ -93,9 +97,9 @@ async function record(store: Store, seed: number, make = randomExperiment): Prom
       title: store.name,
       points: 0,
       lookAt: '',
-      nodes: CREW,
+      nodes: NODE_COUNTS,
       run(cluster) {
-        recorded = perform(cluster, make(cluster.draw, store), {
+        recorded = runExperiment(cluster, make(cluster.draw, store), {
           store,
           leader: cluster.draw.pick(NODES),
         });
@@ -114,7 +118,7 @@ async function expectKept(store: Store, seeds: number): Promise<void> {
   for (let seed = 1; seed <= seeds; seed++) {
     const recorded = await record(store, seed);
     const broken = store.keeps.filter((claim) => breaks(recorded, claim));
-    expect(broken, [`seed ${seed}`, ...tableOf(recorded)].join('\n')).toEqual([]);
+    expect(broken, [`seed ${seed}`, ...formatHistory(recorded)].join('\n')).toEqual([]);
     answered += recorded.operations.filter(isOk).length;
   }
   // A store that refuses everything would keep everything.
@@ -150,20 +154,22 @@ for (const store of [...Object.values(FLAWED), quorum, leader]) {
       const recorded = await record(store, seed, calmExperiment);
       expect(judge(recorded, 'linearizable').type).toBe('no-proof');
       expect(
-        recorded.operations.filter((one) => !isOk(one) || one.endedMs - one.calledMs > 30),
+        recorded.operations.filter(
+          (operation) => !isOk(operation) || operation.endedMs - operation.calledMs > 30,
+        ),
       ).toEqual([]);
     }
   });
 }
 
-test('a malformed experiment is told the place, the value and what is allowed', () => {
-  const one = { atMs: 0, client: 'c1', node: 'n1', do: [read('x')] };
-  const withOperation = (change: object) => ({ operations: [{ ...one, ...change }] });
+test('a malformed experiment gets a message with the path, the value and what is allowed', () => {
+  const valid = { atMs: 0, client: 'c1', node: 'n1', do: [read('x')] };
+  const withOperation = (change: object) => ({ operations: [{ ...valid, ...change }] });
   const withFault = (fault: object) => ({
-    operations: [one],
+    operations: [valid],
     faults: [{ atMs: 0, forMs: 1, node: 'n1', ...fault }],
   });
-  const told = [
+  const problems = [
     undefined,
     { steps: [] },
     { operations: [] },
@@ -177,10 +183,10 @@ test('a malformed experiment is told the place, the value and what is allowed', 
     withFault({ do: 'constructor' }),
     withFault({ do: 'slow' }),
     withFault({ do: 'cut', to: 'n1' }),
-  ].map((given) =>
-    whyMalformed(given, 'mine', { operationsMax: 8, faultsMax: 1, hasTransactions: false }),
+  ].map((input) =>
+    whyMalformed(input, 'mine', { operationsMax: 8, faultsMax: 1, hasTransactions: false }),
   );
-  expect(told.join('\n')).toMatchInlineSnapshot(`
+  expect(problems.join('\n')).toMatchInlineSnapshot(`
     "mine is missing; allowed: an object
     a member of mine is "steps"; allowed: operations, faults
     mine.operations.length is 0; allowed: 1 to 8

@@ -30,9 +30,9 @@ export class StoreNode {
   constructor(node: Context) {
     this.#node = node;
     for (const method of METHODS) {
-      node.serve(method, async (given) => {
+      node.serve(method, async (args) => {
         const { site, handlers } = await this.#opened;
-        const reply = await handlers[method]!(given as never);
+        const reply = await handlers[method]!(args as never);
         await site.cleared();
         return reply;
       });

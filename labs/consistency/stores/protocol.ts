@@ -31,7 +31,7 @@ export interface Setup {
   /** Counts the experiments of a run. */
   readonly trial: number;
   readonly design: Design;
-  /** At the start, in stores that have one. */
+  /** The initial leader, in stores that have one. */
   readonly leader: NodeName;
   /** For how long a node keeps a write to itself, in stores that copy in the background. */
   readonly lagMs: number;
@@ -59,7 +59,7 @@ export type Answer =
     }
   | { readonly outcome: 'fail' | 'unknown' };
 
-/** One value of a key. Of two, the newer has the higher stamp, or else the higher id. */
+/** One value of a key. The version with the higher stamp is newer; ids break ties. */
 export interface Version {
   readonly key: string;
   readonly value: number;

@@ -13,8 +13,8 @@ export function quorumStore(site: Site, { flaw }: DesignOf<'quorum'>): Handlers 
   const own = () => site.state.versions ?? [];
 
   function merge(versions: Versions): Versions {
-    const news = versions.filter(({ id }) => !own().some((known) => known.id === id));
-    if (news.length > 0) site.save({ versions: [...own(), ...news] });
+    const missing = versions.filter(({ id }) => !own().some((known) => known.id === id));
+    if (missing.length > 0) site.save({ versions: [...own(), ...missing] });
     return own();
   }
 

@@ -15,7 +15,7 @@ type Reply<Method extends keyof Rpcs> = ReturnType<Rpcs[Method]>;
 /** One node of a store is its handlers. */
 export type Handlers = {
   readonly [Method in keyof Rpcs]?: (
-    given: Argument<Method>,
+    args: Argument<Method>,
   ) => Reply<Method> | Promise<Reply<Method>>;
 };
 
@@ -54,22 +54,22 @@ export async function openSite(node: Context, { trial, design, leader, lagMs }: 
   async function call<Method extends keyof Rpcs>(
     peer: string,
     method: Method,
-    given: Argument<Method>,
+    args: Argument<Method>,
     timeoutMs = CALL_MS,
   ) {
     await cleared();
-    return node.call(peer, method, given, { timeoutMs }).catch(() => undefined);
+    return node.call(peer, method, args, { timeoutMs }).catch(() => undefined);
   }
 
   /** Calls both peers, for the first reply that counts. With this node, one peer is a majority. */
   function callAny<Method extends keyof Rpcs>(
     method: Method,
-    given: Argument<Method>,
+    args: Argument<Method>,
     counts: (reply: Reply<Method>) => boolean = () => true,
   ): Promise<Reply<Method> | undefined> {
     return new Promise((resolve) => {
       const calls = node.peers.map(async (peer) => {
-        const reply = await call(peer, method, given);
+        const reply = await call(peer, method, args);
         if (reply !== undefined && counts(reply)) resolve(reply);
       });
       void Promise.all(calls).then(() => resolve(undefined));

@@ -1,7 +1,8 @@
 /**
- * Who runs what; the first letter of a name says it. `r…` are replicas of the types of part A, `g…` gossip (part B),
- * `t…` edit a text (part C), `s…` share a set, which newcomers `j…` join (part D), and `l…` are leaders that give
- * out names (part E). Given; the grader uses its own copy. Nothing to do here.
+ * Which program runs on which node, by the first letter of its name. `r…` are replicas of the types
+ * of part A, `g…` gossip (part B), `t…` edit a text (part C), `s…` share a set, which newcomers
+ * `j…` join (part D), and `l…` are leaders that give out names (part E). Given; the grader uses its
+ * own copy. Nothing to do here.
  */
 import { type NodeContext, type NodeId, RpcError } from 'faultlab/node';
 import type { Reports, TypeName } from './contract.ts';
@@ -33,7 +34,7 @@ interface Rpcs {
 
 type Node = NodeContext<Rpcs, Reports>;
 
-/** What is lost is lost: the grader sends it again. A mistake in the arguments is one. */
+/** Ignores a lost message, which the grader sends again. Any other error is rethrown. */
 const unlessLost = (error: unknown) => {
   if (!(error instanceof RpcError)) throw error;
 };
@@ -137,7 +138,9 @@ class GossipProgram {
 
 // ── Part C: a text ───────────────────────────────────────────────────────────────────────────────
 
-/** Somebody at a text. Sends all operations that it knows, in the order in which it came to know them. */
+/**
+ * One editor of a text. It sends all operations that it knows, in the order in which it got them.
+ */
 class TextProgram {
   readonly #node: Node;
   readonly #text: Text;

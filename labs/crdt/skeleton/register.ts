@@ -1,6 +1,6 @@
 /**
- * One value that everybody may replace, yours to build: Shapiro et al. (2011) Values that were written at the
- * same time are all kept, until somebody who has seen them writes another one.
+ * One value that everybody may replace, yours to build: Shapiro et al. (2011). Values that were
+ * written at the same time are all kept, until somebody who has seen them writes another one.
  */
 import type { RegisterLike } from './contract.ts';
 

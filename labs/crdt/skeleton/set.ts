@@ -1,5 +1,7 @@
 /**
- * A set in which an addition wins against a removal that did not know of it, yours to build: Shapiro et al. (2011); with less to remember: Bieniusa et al., "An Optimized Conflict-free Replicated Set" (2012).
+ * A set in which an addition wins against a removal that did not know of it, yours to build:
+ * Shapiro et al. (2011). For a version without tombstones: Bieniusa et al., "An Optimized
+ * Conflict-free Replicated Set" (2012).
  */
 import type { SetLike } from './contract.ts';
 

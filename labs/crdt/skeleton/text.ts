@@ -1,5 +1,7 @@
 /**
- * A text that several people edit at the same time, yours to build: Roh et al., "Replicated abstract data types" (2011) (RGA); or any other algorithm that keeps the contract.
+ * A text that several people edit at the same time, yours to build: Roh et al., "Replicated
+ * abstract data types" (2011), which describes RGA. You may use any other algorithm that keeps the
+ * contract.
  */
 import type { TextLike } from './contract.ts';
 

@@ -1,7 +1,8 @@
 /**
- * Who runs what; the first letter of a name says it. `h…` are hearts, which send heartbeats, and `w…` watches
- * them with your detector: part A. `n…` are members that knew each other from the start, `j…` are members
- * that join later: parts B and C. Given; the grader uses its own copy. Nothing to do here.
+ * Which program runs on which node, by the first letter of its name. `h…` send heartbeats, and `w…`
+ * watches them with your detector: part A. `n…` are members that knew each other from the start,
+ * `j…` are members that join later: parts B and C. Given; the grader uses its own copy. Nothing to
+ * do here.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 import Detector from './detector.ts';

@@ -67,7 +67,7 @@ export default class Member implements MemberLike {
     this.#report(peer, 'alive');
   }
 
-  /** Whatever changes is told to the grader, at once. */
+  /** Reports each change of a view to the grader at once. */
   #report(of: NodeId, state: MemberState): void {
     if (this.#states.get(of) === state) return;
     this.#states.set(of, state);

@@ -1,0 +1,83 @@
+/**
+ * The happened-before relation of a run, kept with the grader's own vector clocks. They are derived
+ * from the messages and the order of events on each node, never from a submission's stamps.
+ */
+import type { NodeId, WireMessage } from 'faultlab';
+
+/** An event with its vector clock: how many events of each node precede it, itself included. */
+export interface CausalEvent {
+  readonly node: NodeId;
+  readonly atMs: number;
+  readonly past: ReadonlyMap<NodeId, number>;
+}
+
+type Vector = ReadonlyMap<NodeId, number>;
+const EMPTY: Vector = new Map();
+
+/** The given programs send stamped messages, and envelopes of a link (skeleton/link.ts). */
+const isStamped = (message: WireMessage) =>
+  message.kind === 'request' && message.method === 'message';
+const isEnvelope = (message: WireMessage) =>
+  message.kind === 'request' && message.method === 'link';
+
+export class Causality {
+  readonly #clocks = new Map<NodeId, Vector>();
+  readonly #sent = new WeakMap<WireMessage, Vector>();
+  /** The sender's vector clock when each envelope was first sent. */
+  readonly #envelopes = new Map<string, Vector>();
+  readonly #arrived = new Set<string>();
+  readonly #lastInOrder = new Map<string, number>();
+  /** For each node, the vector clock of the stamped message that is being delivered to it. */
+  readonly #arriving = new Map<NodeId, Vector>();
+
+  /** Whether a happened before b (Lamport 1978); never true of one and the same event. */
+  isBefore(a: CausalEvent, b: CausalEvent): boolean {
+    return a !== b && countOf(a.past, a.node) <= countOf(b.past, a.node);
+  }
+
+  /**
+   * Records an event. With `receives`, it is the receipt of the message that is being delivered.
+   */
+  record(node: NodeId, atMs: number, { receives = false, count = 1 } = {}): CausalEvent {
+    if (receives) this.#merge(node, this.#arriving.get(node) ?? EMPTY);
+    const past = new Map(this.#clocks.get(node) ?? EMPTY);
+    past.set(node, countOf(past, node) + count);
+    this.#clocks.set(node, past);
+    return { node, atMs, past };
+  }
+
+  onSend(message: WireMessage): void {
+    const clock = this.#clocks.get(message.from) ?? EMPTY;
+    if (isStamped(message)) this.#sent.set(message, clock);
+    if (!isEnvelope(message)) return;
+    const key = envelopeKey(message);
+    if (!this.#envelopes.has(key)) this.#envelopes.set(key, clock);
+  }
+
+  onDeliver(message: WireMessage): void {
+    if (isStamped(message)) this.#arriving.set(message.to, this.#sent.get(message) ?? EMPTY);
+    if (isEnvelope(message)) this.#arriveInOrder(message);
+  }
+
+  /** Mirrors a link: it passes on each message once, after all that were sent before it. */
+  #arriveInOrder(message: WireMessage): void {
+    const link = `${message.from} ${message.to}`;
+    this.#arrived.add(envelopeKey(message));
+    let next = (this.#lastInOrder.get(link) ?? 0) + 1;
+    for (; this.#arrived.has(`${link} ${next}`); next++) {
+      this.#merge(message.to, this.#envelopes.get(`${link} ${next}`) ?? EMPTY);
+      this.#lastInOrder.set(link, next);
+    }
+  }
+
+  #merge(node: NodeId, clock: Vector): void {
+    const merged = new Map(this.#clocks.get(node) ?? EMPTY);
+    for (const [other, count] of clock) merged.set(other, Math.max(countOf(merged, other), count));
+    this.#clocks.set(node, merged);
+  }
+}
+
+const countOf = (vector: Vector, node: NodeId) => vector.get(node) ?? 0;
+
+const envelopeKey = ({ from, to, body }: WireMessage) =>
+  `${from} ${to} ${(body as { number: number }).number}`;

@@ -1,0 +1,135 @@
+/** The stamped events of a run, and the checks that all kinds of clocks share. */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../../kit/words.ts';
+import type { StampedEvent } from '../../contract.ts';
+import type { CausalEvent, Causality } from '../causality.ts';
+import type { ClocksContract, Outputs } from '../types.ts';
+
+/** A stamped event, with its true position in the happened-before order. */
+export interface ClockEvent<Stamp> extends StampedEvent<Stamp> {
+  readonly moment: CausalEvent;
+}
+
+/** What a program reports: its clock may have refused a message that arrived. */
+type ReportedEvent<Stamp> = Omit<StampedEvent<Stamp>, 'stamp'> & {
+  readonly stamp: Stamp | 'refused';
+};
+
+const KIND_NAMES = { local: 'an event', send: 'a sending', receive: 'an arrival' };
+
+/** `l2.3 (an arrival at 0.012 s)`. */
+export function nameOf({ id, kind, moment }: Pick<ClockEvent<unknown>, 'id' | 'kind' | 'moment'>) {
+  return `${id} (${KIND_NAMES[kind]} at ${s(moment.atMs)})`;
+}
+
+export class EventLog<Stamp> {
+  readonly #causality: Causality;
+  readonly #byId = new Map<string, ClockEvent<Stamp>>();
+  readonly #last = new Map<NodeId, ClockEvent<Stamp>>();
+
+  constructor(causality: Causality) {
+    this.#causality = causality;
+  }
+
+  get(id: string): ClockEvent<Stamp> {
+    const event = this.#byId.get(id);
+    if (event === undefined) throw new Error(`nobody has reported the event ${id}`);
+    return event;
+  }
+
+  /** The latest event of a node. */
+  last(node: NodeId): ClockEvent<Stamp> | undefined {
+    return this.#last.get(node);
+  }
+
+  record(node: NodeId, event: StampedEvent<Stamp>, atMs: number, count = 1): ClockEvent<Stamp> {
+    const receives = event.kind === 'receive';
+    const moment = this.#causality.record(node, atMs, { receives, count });
+    const happened = { ...event, moment };
+    this.#byId.set(event.id, happened);
+    this.#last.set(node, happened);
+    return happened;
+  }
+
+  isBefore(a: ClockEvent<Stamp>, b: ClockEvent<Stamp>): boolean {
+    return this.#causality.isBefore(a.moment, b.moment);
+  }
+
+  /** All events that happened before an event, and the event itself. */
+  past(event: ClockEvent<Stamp>): ClockEvent<Stamp>[] {
+    return [...this.#byId.values()].filter(
+      (other) => other === event || this.isBefore(other, event),
+    );
+  }
+}
+
+/** The checks for one kind of clock, as hooks for the outputs of its program. */
+export interface ClockRules<Stamp> {
+  /** The first letter of the names of its nodes, such as `l`. */
+  readonly kind: string;
+  /** Returns what is wrong with the stamp, or '' if it is well-formed. */
+  validateStamp(stamp: unknown, node: NodeId): string;
+  /** `last` is the event of this node before it. */
+  onEvent(
+    event: ClockEvent<Stamp>,
+    last: ClockEvent<Stamp> | undefined,
+    context: InvariantContext,
+  ): void;
+  onRefusal?(event: StampedEvent<'refused'>, node: NodeId, context: InvariantContext): void;
+  /** Receives all other outputs of the program. */
+  onEmit?: Invariant<ClocksContract>['onEmit'];
+}
+
+/** Makes an invariant from the rules of one kind of clock. It also checks that no stamp changes. */
+export function clockInvariant<Stamp>(
+  name: string,
+  events: EventLog<Stamp>,
+  rules: ClockRules<Stamp>,
+): Invariant<ClocksContract> {
+  const onHappened = (node: NodeId, reported: ReportedEvent<Stamp>, context: InvariantContext) => {
+    if (reported.stamp === 'refused' && rules.onRefusal !== undefined) {
+      rules.onRefusal(reported as StampedEvent<'refused'>, node, context);
+      return;
+    }
+    const problem = rules.validateStamp(reported.stamp, node);
+    if (problem !== '') {
+      context.fail({
+        kind: 'contract',
+        ruleId: 'no-stamp',
+        rule: `tick and receive return a stamp (contract, ${name})`,
+        evidence: `${reported.id} (${KIND_NAMES[reported.kind]} at ${s(context.nowMs)}) has ${JSON.stringify(reported.stamp)}: ${problem}`,
+      });
+    }
+    const last = events.last(node);
+    const event = events.record(node, reported as StampedEvent<Stamp>, context.nowMs);
+    rules.onEvent(event, last, context);
+  };
+  return {
+    name,
+    onEmit(...args) {
+      const [node, output, value, context] = args;
+      if (!node.startsWith(rules.kind)) return;
+      if (output === 'happened') onHappened(node, value as ReportedEvent<Stamp>, context);
+      else if (output === 'remembered') expectUnchanged(events, value, context);
+      else rules.onEmit?.(...args);
+    },
+  };
+}
+
+function expectUnchanged<Stamp>(
+  events: EventLog<Stamp>,
+  { id, stamp }: Outputs['remembered'],
+  context: InvariantContext,
+): void {
+  const original = events.get(id);
+  const [now, before] = [JSON.stringify(stamp), JSON.stringify(original.stamp)];
+  if (now === before) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'stamp-changed',
+    rule: 'A stamp does not change once it has been given out (contract, VectorClockLike)',
+    evidence: `${nameOf(original)} was given ${before}; at ${s(context.nowMs)} that stamp is ${now}`,
+    lookAt: 'who else holds the object that this clock works on?',
+  });
+}

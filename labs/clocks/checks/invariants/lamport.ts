@@ -1,0 +1,102 @@
+/** Part A: the clock condition, and one total order that keeps it. */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../../kit/words.ts';
+import type { LamportStamp } from '../../contract.ts';
+import type { Causality } from '../causality.ts';
+import type { ClocksContract } from '../types.ts';
+import { type ClockEvent, clockInvariant, EventLog, nameOf } from './clock-events.ts';
+
+type Event = ClockEvent<LamportStamp>;
+
+const RULE = 'Clock condition (Lamport 1978): if a happened before b, then C(a) < C(b)';
+
+export function lamportRules(causality: Causality): Invariant<ClocksContract> {
+  const events = new EventLog<LamportStamp>(causality);
+  let sorted: { readonly node: NodeId; readonly ids: readonly string[] } | undefined;
+
+  return clockInvariant('LamportClockLike', events, {
+    kind: 'l',
+    validateStamp(stamp, node) {
+      const { time, node: owner } = (stamp ?? {}) as LamportStamp;
+      if (!Number.isSafeInteger(time) || time < 0) return 'time must be a whole number, 0 or more';
+      return owner === node ? '' : `node must be the one on which it happened, ${node}`;
+    },
+    onEvent(event, last, context) {
+      expectAfterLast(event, last, context);
+      expectAfterSending(event, context);
+    },
+    onEmit(node, name, value, context) {
+      if (name !== 'sorted') return;
+      const ids = value;
+      expectOrder(
+        ids.map((id) => events.get(id)),
+        node,
+        events,
+        context,
+      );
+      if (sorted !== undefined) expectSame(sorted, { node, ids }, context);
+      sorted ??= { node, ids };
+    },
+  });
+}
+
+function expectAfterLast(event: Event, last: Event | undefined, context: InvariantContext): void {
+  if (last === undefined || last.stamp.time < event.stamp.time) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'clock-condition-node',
+    rule: RULE,
+    evidence: `${nameOf(last)} has time ${last.stamp.time};  after it, on the same node, ${nameOf(event)} has time ${event.stamp.time}`,
+    lookAt: 'what does the clock do between two events of one node? (IR1)',
+  });
+}
+
+function expectAfterSending({ sent, ...event }: Event, context: InvariantContext): void {
+  if (sent === undefined || sent.time < event.stamp.time) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'clock-condition-message',
+    rule: RULE,
+    evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${s(event.moment.atMs)}, has time ${event.stamp.time}`,
+    lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
+  });
+}
+
+function expectOrder(
+  order: readonly Event[],
+  node: NodeId,
+  events: EventLog<LamportStamp>,
+  context: InvariantContext,
+): void {
+  for (const [i, later] of order.entries()) {
+    const earlier = order.slice(0, i).find((event) => events.isBefore(later, event));
+    if (earlier === undefined) continue;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'order-against-causality',
+      rule: 'The total order keeps happened-before (Lamport 1978, the relation ⇒)',
+      evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${s(later.moment.atMs)} and ${s(earlier.moment.atMs)}`,
+      lookAt:
+        'what does compareLamport return for these two stamps, and which part of them decides?',
+    });
+  }
+}
+
+function expectSame(
+  first: { readonly node: NodeId; readonly ids: readonly string[] },
+  other: { readonly node: NodeId; readonly ids: readonly string[] },
+  context: InvariantContext,
+): void {
+  const at = first.ids.findIndex((id, i) => id !== other.ids[i]);
+  if (at === -1) return;
+  context.fail({
+    kind: 'safety',
+    ruleId: 'two-orders',
+    rule: 'All nodes put all events in the same order (Lamport 1978, the relation ⇒)',
+    evidence: `of ${first.ids.length} events, number ${at + 1} is ${first.ids[at]} for ${first.node} and ${other.ids[at]} for ${other.node}`,
+    lookAt: 'what decides between two events with the same time?',
+  });
+}
+
+const formatEvent = ({ id, stamp }: Event) => `${id} (time ${stamp.time})`;

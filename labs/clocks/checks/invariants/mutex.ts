@@ -1,0 +1,45 @@
+/** Part A: one holder at a time, and requests are granted in the order in which they were made. */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../../kit/words.ts';
+import type { CausalEvent, Causality } from '../causality.ts';
+import type { ClocksContract } from '../types.ts';
+
+export function mutexRules(causality: Causality): Invariant<ClocksContract> {
+  const waiting = new Map<NodeId, CausalEvent>();
+  let holder: { readonly node: NodeId; readonly sinceMs: number } | undefined;
+
+  const enter = (node: NodeId, context: InvariantContext) => {
+    if (holder !== undefined) {
+      context.fail({
+        kind: 'safety',
+        ruleId: 'mutual-exclusion',
+        rule: 'Mutual exclusion (Lamport 1978, condition I): the holder must release it first',
+        evidence: `${holder.node} has held it since ${s(holder.sinceMs)};  ${node} enters at ${s(context.nowMs)}`,
+        lookAt: 'which requests may exist that this node has not heard of yet?',
+      });
+    }
+    const own = waiting.get(node) as CausalEvent;
+    for (const [other, request] of waiting) {
+      if (!causality.isBefore(request, own)) continue;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'request-order',
+        rule: 'Requests are granted in the order in which they were made (Lamport 1978, condition II)',
+        evidence: `${other} asked at ${s(request.atMs)}, and ${node} had heard from it when it asked at ${s(own.atMs)}; at ${s(context.nowMs)} ${node} enters while ${other} still waits`,
+        lookAt: 'how does a node that gets two requests know which was made first?',
+      });
+    }
+    waiting.delete(node);
+    holder = { node, sinceMs: context.nowMs };
+  };
+
+  return {
+    name: 'mutual exclusion',
+    onEmit(node, name, _value, context) {
+      if (name === 'wants') waiting.set(node, causality.record(node, context.nowMs));
+      if (name === 'enters') enter(node, context);
+      if (name === 'leaves') holder = undefined;
+    },
+  };
+}

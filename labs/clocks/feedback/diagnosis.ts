@@ -1,0 +1,69 @@
+/**
+ * The diagnosis for a node that entered the mutex out of turn: what it had sent and received since
+ * its request, and the request of its rival.
+ */
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
+import { timeOf, valueWords } from '../../kit/calls.ts';
+import { between, type Exchange, exchangesOf } from '../../kit/exchanges.ts';
+
+const formatPayload = ({ args }: Exchange) => valueWords((args as { message: unknown }).message);
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
+  const [rival, node] = about.nodes as [NodeId, NodeId];
+  const requestedMs = (who: NodeId) =>
+    trace.findLast((item) => item.node === who && item.facts.emitted?.name === 'wants')?.atMs ?? 0;
+  const links = firstCopies(exchangesOf(trace, (method) => method === 'link'));
+  const requestsOf = (who: NodeId) =>
+    links.filter(({ from, atMs }) => from === who && atMs === requestedMs(who));
+  const isSince = between(requestedMs(node));
+  const heard = links.filter(({ to, arrivedMs }) => to === node && arrivedMs !== undefined);
+  const lastOfEach = new Map(heard.map((item) => [item.from, item]));
+  const peers = [...new Set(trace.flatMap((item) => item.node ?? []))].filter(
+    (item) => item !== node,
+  );
+  const silent = peers.filter((peer) => !heard.some((item) => item.from === peer && isSince(item)));
+  const arrivals = [
+    ...heard.filter((item) => item.from === rival).slice(-3),
+    ...lastOfEach.values(),
+  ];
+  return {
+    title: `How ${rival} and ${node} asked, and what ${node} had heard last`,
+    moments: [
+      ...describeSends(requestsOf(rival)),
+      ...describeSends(requestsOf(node)),
+      ...[...new Set(arrivals)].map(describeArrival),
+    ],
+    lookAt:
+      silent.length > 0
+        ? `${node} has heard nothing from ${silent.join(', ')} that was sent since it asked: from whom must it have heard before it enters, and what?`
+        : `${node} has heard from all: which times do the two requests have, where do these come from, and how does each node order them?`,
+  };
+}
+
+/** Keeps one copy of each retransmitted envelope, with its earliest arrival. */
+function firstCopies(exchanges: readonly Exchange[]): Exchange[] {
+  const firsts = new Map<string, Exchange>();
+  for (const item of exchanges) {
+    const key = `${item.from} ${item.to} ${(item.args as { number: number }).number}`;
+    const first = firsts.get(key) ?? { ...item };
+    if ((item.arrivedMs ?? Infinity) < (first.arrivedMs ?? Infinity))
+      first.arrivedMs = item.arrivedMs as number;
+    firsts.set(key, first);
+  }
+  return [...firsts.values()];
+}
+
+/** The same message to several nodes is one row. */
+function describeSends(sent: readonly Exchange[]): TimelineEntry[] {
+  return [...new Set(sent.map(formatPayload))].map((text) => {
+    const same = sent.filter((item) => formatPayload(item) === text);
+    const { atMs, from } = same[0] as Exchange;
+    return { atMs, text: `${from} → ${same.map(({ to }) => to)} ${text}` };
+  });
+}
+
+const describeArrival = (item: Exchange): TimelineEntry => ({
+  atMs: item.arrivedMs ?? 0,
+  text: `${item.to} gets ${formatPayload(item)}, sent at ${timeOf(item.atMs)}`,
+});

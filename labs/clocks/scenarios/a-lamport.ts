@@ -1,0 +1,250 @@
+/** Part A: Lamport clocks, their total order, and the mutex that is built on it. */
+
+import {
+  type Actions,
+  type Draw,
+  type NodeId,
+  planned,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
+import type { ClockEvent } from '../checks/invariants/clock-events.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import {
+  drainMessages,
+  drawEvents,
+  drawNetwork,
+  eventActions,
+  eventsOf,
+  mutexWorkload,
+  restoreLink,
+  send,
+  silence,
+  slowLink,
+  tick,
+  tickAll,
+} from '../checks/workload.ts';
+
+/** Draws jumps of the wall clocks, so that they are useless for ordering events. */
+const drawJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
+  Array.from({ length: 4 }, () => ({
+    atMs: draw.int(0, 500),
+    do: 'jumpClock',
+    node: draw.pick(nodes),
+    ms: draw.pick([-1, 1]) * draw.pick([50, 2000, 3_600_000]),
+  }));
+
+const actions = {
+  turn: (cluster, { node, holdMs }: { node: NodeId; holdMs: number }) =>
+    mutexWorkload(cluster).takeTurn(node, holdMs),
+  silence,
+} satisfies Actions;
+
+export const lamport: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'A1',
+    title: 'what happened before has the smaller time, on one node and over messages',
+    points: 4,
+    nodes: { l: 3 },
+    seeds: DIRECTED,
+    lookAt: 'what does a node do with its clock at an event, and with the stamp of a message?',
+    run(cluster) {
+      const events = eventsOf(cluster);
+      const { l1, l2, l3 } = cluster.ids;
+      tick(cluster, l1, 3);
+      send(cluster, l1, l2); // l2 is behind, and learns
+      tick(cluster, l2);
+      send(cluster, l2, l3);
+      tick(cluster, l3, 10);
+      send(cluster, l1, l3); // l3 is ahead, and stays so
+      tick(cluster, l3);
+      send(cluster, l3, l1);
+      tick(cluster, l1);
+      cluster.sometimes('four messages have arrived', events.length === 3 + 8 + 13);
+    },
+  },
+  {
+    id: 'A2',
+    title: 'no late or repeated message, and no wall clock, reverses cause and effect',
+    points: 4,
+    nodes: { l: 4 },
+    seeds: RANDOM,
+    lookAt: 'which clock is read here, and can it go back?',
+    ...planned(eventActions, (draw, ids) => [
+      drawNetwork(draw),
+      ...drawJumps(draw, Object.values(ids)),
+      ...drawEvents(draw, Object.values(ids), 60),
+    ]),
+    run: drainMessages,
+  },
+  {
+    id: 'A3',
+    title: 'every node puts all events of all nodes in the same order',
+    points: 4,
+    nodes: { l: 4 },
+    seeds: RANDOM,
+    lookAt: 'what decides between two events with the same time?',
+    ...planned(eventActions, (draw, ids) => [
+      drawNetwork(draw),
+      ...drawEvents(draw, Object.values(ids), 40),
+    ]),
+    run(cluster) {
+      tickAll(cluster);
+      drainMessages(cluster);
+      const events = eventsOf(cluster) as ClockEvent<{ time: number }>[];
+      const times = new Set(events.map(({ stamp }) => stamp.time));
+      cluster.sometimes('two events had the same time', times.size < events.length);
+      for (const node of cluster.nodes) {
+        cluster.invoke(node, 'sort', cluster.draw.shuffle(events));
+      }
+    },
+  },
+  {
+    id: 'A4',
+    title: 'nodes take turns, one at a time, with three messages per turn to each other node',
+    points: 4,
+    nodes: { m: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what must a node have heard, from whom, before it enters?',
+    run(cluster) {
+      const mutex = mutexWorkload(cluster);
+      // A node that has had many turns is far ahead of those that only listened.
+      const { m1 } = cluster.ids;
+      for (const node of [m1, m1, m1, m1, ...cluster.nodes]) {
+        mutex.contend([node], { withinMs: 1000 });
+      }
+      for (let round = 0; round < 4; round++) {
+        mutex.contend(cluster.nodes, { withinMs: 1000 });
+      }
+      const others = cluster.nodes.length - 1;
+      const perTurn = cluster.count('requests', 'link') / mutex.total / others;
+      cluster.expect(perTurn <= 4, {
+        ruleId: 'too-many-messages',
+        rule: 'A turn costs at most four messages to each other node, on average (handout, The contract)',
+        evidence: `${cluster.count('requests', 'link')} messages were sent for ${mutex.total} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
+        lookAt: 'which of these messages does anybody wait for?',
+      });
+      cluster.reportMetric(`${perTurn.toFixed(1)} messages per turn to each other node`);
+    },
+  },
+  {
+    id: 'A5',
+    title:
+      'a node that knows of an earlier request is granted its own after it, whatever the wall clocks say',
+    points: 4,
+    nodes: { m: 3 },
+    seeds: DIRECTED,
+    lookAt: 'how does a node that gets two requests know which was made first?',
+    run(cluster) {
+      const mutex = mutexWorkload(cluster);
+      const [first, second, third] = cluster.draw.shuffle(cluster.nodes) as [
+        NodeId,
+        NodeId,
+        NodeId,
+      ];
+      cluster.jumpClock(first, 60_000);
+      cluster.jumpClock(second, -60_000);
+      mutex.acquire(third);
+      cluster.runUntil(() => mutex.holder === third, 1000);
+      // What first sends to third takes long; second hears of the request at once, and then asks.
+      slowLink(cluster, first, third, 300);
+      mutex.takeTurn(first, 20);
+      cluster.run(60);
+      mutex.takeTurn(second, 20);
+      cluster.run(60);
+      mutex.release(third);
+      mutex.expectAllGranted(5000);
+      cluster.sometimes('all three have had a turn', mutex.total === 3);
+    },
+  },
+  {
+    id: 'A6',
+    title: 'a request that is still in flight keeps its place in the order',
+    points: 3,
+    nodes: { m: 3 },
+    seeds: { test: 6, grade: 30 },
+    lookAt: 'may there be an older request that this node has not heard of?',
+    run(cluster) {
+      const mutex = mutexWorkload(cluster);
+      for (const from of cluster.nodes) {
+        for (const to of cluster.nodes) {
+          if (from === to) continue;
+          slowLink(cluster, from, to, 250);
+          for (const [first, other] of [
+            [from, to],
+            [to, from],
+          ] as const) {
+            mutex.takeTurn(first, 400);
+            cluster.run(cluster.draw.int(0, 40));
+            mutex.takeTurn(other, 400);
+            mutex.expectAllGranted(5000);
+          }
+          restoreLink(cluster, from, to);
+        }
+      }
+      cluster.sometimes('all have had their turns', mutex.total === 24);
+    },
+  },
+  {
+    id: 'A7',
+    title: 'when requests are made at the same instant, all nodes agree which comes first',
+    points: 2,
+    nodes: { m: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what decides between two requests with the same time?',
+    run(cluster) {
+      cluster.network({ minMs: 5, typicalMs: 5, tailChance: 0 });
+      const mutex = mutexWorkload(cluster);
+      for (let round = 0; round < 6; round++) {
+        mutex.contend(cluster.nodes, { withinMs: 1000 });
+        cluster.run(cluster.draw.int(1, 30));
+      }
+    },
+  },
+  {
+    id: 'A8',
+    title: 'a silent node has not agreed; when it is back, every node gets a turn',
+    points: 2,
+    nodes: { m: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what may a node conclude when another one says nothing?',
+    run(cluster) {
+      const mutex = mutexWorkload(cluster);
+      const [silent, ...others] = cluster.draw.shuffle(cluster.nodes) as [NodeId, ...NodeId[]];
+      mutex.takeTurn(silent, 100);
+      cluster.runUntil(() => mutex.holder === silent, 1000);
+      mutex.contendDuringPause(silent, others, 8000);
+      // Once more, with a silent node that wants nothing itself.
+      mutex.contendDuringPause(silent, others, 3000);
+      cluster.sometimes('everybody has had a turn', mutex.turns.size === 4);
+    },
+  },
+  {
+    id: 'A9',
+    title:
+      'through loss, copies, delays and pauses all nodes take turns, one at a time, in the order of requests',
+    points: 3,
+    nodes: { m: 4 },
+    seeds: RANDOM,
+    lookAt: 'which requests may exist that this node has not heard of yet?',
+    ...planned(actions, (draw, ids) => [
+      drawNetwork(draw),
+      ...Array.from({ length: 25 }, (): StepOf<typeof actions> => {
+        const node = draw.pick(Object.values<NodeId>(ids));
+        const atMs = draw.int(10, 4000);
+        return draw.chance(0.85)
+          ? { atMs, do: 'turn', node, holdMs: draw.int(1, 120) }
+          : { atMs, do: 'silence', node, ms: draw.int(50, 1500) };
+      }),
+    ]),
+    run: repairAndDrain,
+  },
+];
+
+function repairAndDrain(cluster: ClocksCluster): void {
+  cluster.network({ dropChance: 0, duplicateChance: 0, tailChance: 0 });
+  for (const node of cluster.nodes) cluster.resume(node);
+  mutexWorkload(cluster).expectAllGranted(12_000);
+  mutexWorkload(cluster).contend(cluster.nodes, { withinMs: 5000 });
+}

@@ -1,0 +1,272 @@
+/** Part B: vector clocks and causal broadcast. */
+
+import {
+  type Actions,
+  type NodeId,
+  planned,
+  randomName,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import {
+  broadcastWorkload,
+  drainMessages,
+  drawEvents,
+  drawNetwork,
+  eventActions,
+  eventsOf,
+  restoreLink,
+  send,
+  silence,
+  slowLink,
+  tick,
+  tickAll,
+} from '../checks/workload.ts';
+import type { CausalRelation, StampedEvent } from '../contract.ts';
+
+/** Random strings, so that a submission can neither predict them nor infer their order. */
+const randomTexts = (cluster: ClocksCluster, count: number) =>
+  Array.from({ length: count }, (_, i) => randomName(cluster, `text ${i}.`));
+
+/** Has one node compare all pairs of events. The invariant checks each answer. */
+function compareAll(cluster: ClocksCluster, events: readonly StampedEvent<unknown>[]): void {
+  cluster.invoke(cluster.nodes[0] as NodeId, 'compare', events);
+}
+
+/** Every node reports its stamps once more, and the invariant checks that none has changed. */
+function reportStampsAgain(cluster: ClocksCluster): void {
+  for (const node of cluster.nodes) cluster.invoke(node, 'remember');
+}
+
+/** Draws three roles, and slows the link from asker to observer so that answers arrive first. */
+function delayQuestions(cluster: ClocksCluster) {
+  const [asker, responder, observer] = cluster.draw.shuffle(cluster.nodes) as [
+    NodeId,
+    NodeId,
+    NodeId,
+  ];
+  slowLink(cluster, asker, observer, 900);
+  return { asker, responder, observer };
+}
+
+const actions = {
+  say: (cluster, { node, text }: { node: NodeId; text: string }) =>
+    broadcastWorkload(cluster).broadcast(node, text),
+  silence,
+} satisfies Actions;
+
+export const vector: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'B1',
+    title: 'before, after or concurrent: every pair is classified, and a stamp never changes',
+    points: 4,
+    nodes: { v: 3 },
+    seeds: DIRECTED,
+    lookAt: 'which events of which nodes does a stamp know of?',
+    run(cluster) {
+      const events = eventsOf(cluster);
+      const { v1, v2, v3 } = cluster.ids;
+      tickAll(cluster);
+      compareAll(cluster, events);
+      send(cluster, v1, v2);
+      send(cluster, v1, v2);
+      tick(cluster, v2);
+      tick(cluster, v1);
+      compareAll(cluster, events);
+      send(cluster, v2, v3); // v3 hears of v1 through v2
+      tick(cluster, v3);
+      send(cluster, v3, v1); // what v1 hears of itself is not new
+      tick(cluster, v1);
+      compareAll(cluster, events);
+      // The first of two messages arrives last, and brings nothing new.
+      slowLink(cluster, v1, v2, 100);
+      cluster.invoke(v1, 'send', v2);
+      restoreLink(cluster, v1, v2);
+      send(cluster, v1, v2);
+      tick(cluster, v2);
+      cluster.run(150);
+      tick(cluster, v2);
+      compareAll(cluster, events);
+      reportStampsAgain(cluster);
+      cluster.sometimes('six messages have arrived', events.length === 9 + 2 * 6);
+    },
+  },
+  {
+    id: 'B2',
+    title: 'through loss, copies and overtaking every pair of events is classified correctly',
+    points: 4,
+    nodes: { v: 4 },
+    seeds: RANDOM,
+    lookAt: 'which events of which nodes does a stamp know of?',
+    ...planned(eventActions, (draw, ids) => [
+      drawNetwork(draw),
+      ...drawEvents(draw, Object.values(ids), 50),
+    ]),
+    run(cluster) {
+      const events = eventsOf(cluster);
+      cluster.onEmit((_node, name, value) => {
+        if (name === 'compared') reportConcurrentShare(cluster, value);
+      });
+      drainMessages(cluster);
+      reportStampsAgain(cluster);
+      compareAll(cluster, events);
+    },
+  },
+  {
+    id: 'B3',
+    title: 'every node gets each message once, even a silent node when it is back',
+    points: 3,
+    nodes: { b: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what happens to a message that arrives and does not fit yet?',
+    run(cluster) {
+      const broadcasts = broadcastWorkload(cluster);
+      cluster.network({ dropChance: 0.2, duplicateChance: 0.2 });
+      for (let i = 1; i <= 12; i++) {
+        for (const node of cluster.nodes) broadcasts.broadcast(node, `${node}'s no. ${i}`);
+        if (i === 4) cluster.pause(cluster.ids.b2);
+        if (i === 8) cluster.resume(cluster.ids.b2);
+        cluster.run(60);
+      }
+      cluster.network({ dropChance: 0 });
+      broadcasts.expectAllDelivered(5000);
+    },
+  },
+  {
+    id: 'B4',
+    title: 'nobody sees an answer before the question',
+    points: 4,
+    nodes: { b: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what had the sender seen, and how does this node know?',
+    run(cluster) {
+      const broadcasts = broadcastWorkload(cluster);
+      const { asker, responder } = delayQuestions(cluster);
+      // The words do not reveal which of them is the answer.
+      const [question, answer, thanks] = randomTexts(cluster, 3) as [string, string, string];
+      broadcasts.answer(responder, question, answer);
+      broadcasts.answer(asker, answer, thanks);
+      cluster.note(`${asker} asks "${question}", ${responder} answers "${answer}"`);
+      broadcasts.broadcast(asker, question);
+      broadcasts.expectAllDelivered(5000);
+      cluster.sometimes('the answer was broadcast', broadcasts.has(responder, thanks));
+    },
+  },
+  {
+    id: 'B5',
+    title: 'a message does not wait for a late one on which it does not depend',
+    points: 4,
+    nodes: { b: 4 },
+    seeds: DIRECTED,
+    lookAt: 'for which messages does this one wait, and had its sender delivered them?',
+    run: runIndependentMessages,
+  },
+  {
+    id: 'B6',
+    title: 'a chain of answers that arrives backwards is delivered forwards',
+    points: 2,
+    nodes: { b: 5 },
+    seeds: DIRECTED,
+    lookAt: 'when a message is delivered, which others may be ready now?',
+    run(cluster) {
+      const broadcasts = broadcastWorkload(cluster);
+      const chain = cluster.nodes.slice(0, -1);
+      const last = cluster.nodes.at(-1) as NodeId;
+      const words = randomTexts(cluster, chain.length);
+      chain.forEach((node, i) => {
+        const ms = 1000 - 240 * i;
+        slowLink(cluster, node, last, ms);
+        if (i > 0) broadcasts.answer(node, words[i - 1] as string, words[i] as string);
+      });
+      cluster.note(`each node answers the one before: ${words.join(', ')}`);
+      broadcasts.broadcast(chain[0] as NodeId, words[0] as string);
+      broadcasts.expectAllDelivered(5000);
+      cluster.sometimes('the chain is complete', broadcasts.has(last, words.at(-1) as string));
+    },
+  },
+  {
+    id: 'B7',
+    title: 'with many messages on a bad network, causes come first and everything arrives',
+    points: 3,
+    nodes: { b: 4 },
+    seeds: RANDOM,
+    lookAt: 'what had the sender seen, and how does this node know?',
+    ...planned(actions, (draw, ids) => [
+      drawNetwork(draw),
+      ...Array.from({ length: 40 }, (_, i): StepOf<typeof actions> => {
+        const node = draw.pick(Object.values<NodeId>(ids));
+        const atMs = draw.int(10, 1200);
+        if (draw.chance(0.1)) return { atMs, do: 'silence', node, ms: draw.int(50, 800) };
+        return { atMs, do: 'say', node, text: `no. ${i + 1}` };
+      }),
+    ]),
+    run(cluster) {
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      for (const node of cluster.nodes) cluster.resume(node);
+      broadcastWorkload(cluster).expectAllDelivered(8000);
+      for (const node of cluster.nodes)
+        broadcastWorkload(cluster).broadcast(node, `${node} is well`);
+      broadcastWorkload(cluster).expectAllDelivered(5000);
+    },
+  },
+  {
+    id: 'B8',
+    title: 'an answer that is given while the question is being delivered comes after it',
+    points: 1,
+    nodes: { b: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what has this node delivered while its `deliver` is running?',
+    run(cluster) {
+      const broadcasts = broadcastWorkload(cluster);
+      const { asker, responder, observer } = delayQuestions(cluster);
+      const [question, answer] = randomTexts(cluster, 2) as [string, string];
+      cluster.invoke(responder, 'answerAtOnce', question, answer);
+      broadcasts.broadcast(asker, question);
+      broadcasts.expectAllDelivered(5000);
+      cluster.sometimes('the answer was broadcast', broadcasts.has(observer, answer));
+    },
+  },
+];
+
+function reportConcurrentShare(
+  cluster: ClocksCluster,
+  { relations }: { relations: CausalRelation[][] },
+): void {
+  const all = relations.flat();
+  const count = (what: CausalRelation) => all.filter((relation) => relation === what).length / 2;
+  const pairs = count('before') + count('after') + count('concurrent');
+  const share = Math.round((100 * count('concurrent')) / pairs);
+  cluster.sometimes('some events were concurrent, and some were not', share > 0 && share < 100);
+  cluster.reportMetric(`of ${pairs} pairs of events, ${share} % were concurrent`);
+}
+
+function runIndependentMessages(cluster: ClocksCluster): void {
+  const broadcasts = broadcastWorkload(cluster);
+  const [n1, n2, n3, n4] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId, NodeId, NodeId];
+  for (const to of [n2, n3]) slowLink(cluster, n1, to, 2500);
+  slowLink(cluster, n4, n3, 2500);
+  const [late, unrelated, answer, other] = randomTexts(cluster, 4) as [
+    string,
+    string,
+    string,
+    string,
+  ];
+  broadcasts.broadcast(n1, late);
+  cluster.run(50);
+  broadcasts.broadcast(n2, unrelated);
+  broadcasts.expectSoon(
+    unrelated,
+    cluster.nodes,
+    200,
+    `its sender, ${n2}, had not heard of "${late}"`,
+  );
+  // n4 has the late message, and answers. The answer reaches n2, which must hold it back.
+  broadcasts.broadcast(n4, answer);
+  cluster.run(50);
+  broadcasts.broadcast(n2, other);
+  const why = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
+  broadcasts.expectSoon(other, cluster.nodes, 200, why);
+  broadcasts.expectAllDelivered(8000);
+}

@@ -1,0 +1,187 @@
+/**
+ * Part C: hybrid logical clocks, whose stamps respect causality and stay close to the wall clock.
+ */
+
+import { type NodeId, planned, type Scenario } from 'faultlab';
+import { MAX_OFFSET_MS } from '../checks/invariants/hlc.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import {
+  drainMessages,
+  drawEvents,
+  drawNetwork,
+  eventActions,
+  eventsOf,
+  send,
+  tick,
+  tickAll,
+} from '../checks/workload.ts';
+import { LOGICAL_MAX } from '../contract.ts';
+
+/** Counts the messages that were refused. */
+function refusals(cluster: ClocksCluster): { count: number } {
+  return cluster.state('refusals', () => {
+    const refused = { count: 0 };
+    cluster.onEmit((_node, name, value) => {
+      if (name === 'happened' && value.stamp === 'refused') refused.count++;
+    });
+    return refused;
+  });
+}
+
+export const hlc: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'C1',
+    title: 'a stamp shows the highest wall clock that it knows of, and no more',
+    points: 4,
+    nodes: { h: 3 },
+    seeds: DIRECTED,
+    lookAt: 'which wall-clock readings does this node know of?',
+    run(cluster) {
+      const { h1, h2, h3 } = cluster.ids;
+      cluster.jumpClock(h1, 150);
+      cluster.jumpClock(h3, -120);
+      for (let round = 0; round < 3; round++) {
+        tickAll(cluster);
+        send(cluster, h1, h2); // from one that is ahead
+        send(cluster, h2, h3); // what h3 learns of h1 comes through h2
+        tick(cluster, h3);
+        send(cluster, h3, h1); // from one that is behind
+        cluster.run(400);
+      }
+      cluster.sometimes('nine messages have arrived', eventsOf(cluster).length === 3 * 10);
+    },
+  },
+  {
+    id: 'C2',
+    title: 'stamps do not go back when a wall clock is set back',
+    points: 4,
+    nodes: { h: 3 },
+    seeds: DIRECTED,
+    lookAt: 'what is the next stamp when the wall clock has gone back?',
+    run(cluster) {
+      const { h1, h2, h3 } = cluster.ids;
+      tick(cluster, h1);
+      for (const ms of [-40, -5000, -3_600_000]) {
+        cluster.jumpClock(h1, ms);
+        tick(cluster, h1, 3);
+        send(cluster, h1, h2); // a clock that is behind does no harm
+        tick(cluster, h2);
+        send(cluster, h2, h3);
+        tick(cluster, h1);
+      }
+      cluster.sometimes('six messages have arrived', eventsOf(cluster).length === 1 + 3 * 9);
+    },
+  },
+  {
+    id: 'C3',
+    title: 'the logical part is as small as it can be, and 0 again when time has moved on',
+    points: 4,
+    nodes: { h: 3 },
+    seeds: DIRECTED,
+    lookAt: 'whose logical part goes on, and when does it restart at 0?',
+    run(cluster) {
+      const { h1, h2, h3 } = cluster.ids;
+      tick(cluster, h2, 6); // six in one millisecond
+      cluster.run(5);
+      tick(cluster, h2);
+      // h1 gives out a stamp, and then its wall clock falls behind it.
+      cluster.jumpClock(h1, 200);
+      tick(cluster, h1);
+      cluster.jumpClock(h1, -150);
+      tick(cluster, h2, 9);
+      send(cluster, h2, h1); // from the past, with a high logical part
+      tick(cluster, h1, 4);
+      send(cluster, h1, h3); // from the future: its logical part goes on
+      tick(cluster, h3, 3);
+      send(cluster, h1, h3); // as far in the future, and behind what h3 has counted since
+      cluster.run(400);
+      tick(cluster, h3);
+      send(cluster, h3, h2);
+      cluster.sometimes('four messages have arrived', eventsOf(cluster).length === 25 + 2 * 4);
+    },
+  },
+  {
+    id: 'C4',
+    title: 'after the highest logical part comes the next millisecond, here and over messages',
+    points: 4,
+    nodes: { h: 2 },
+    seeds: { test: 2, grade: 5 },
+    lookAt: 'what comes after the highest logical part?',
+    run(cluster) {
+      const { h1, h2 } = cluster.ids;
+      // h2 is behind, so that its own wall clock does not help it.
+      cluster.jumpClock(h2, -300);
+      tick(cluster, h1);
+      cluster.invoke(h1, 'burst', LOGICAL_MAX - 1);
+      cluster.invoke(h1, 'send', h2); // carries the highest logical part
+      tick(cluster, h1, 3);
+      cluster.run(25);
+      tick(cluster, h2);
+      cluster.run(1000);
+      tickAll(cluster);
+      cluster.sometimes('the message has arrived', eventsOf(cluster).length === 7 + 2);
+    },
+  },
+  {
+    id: 'C5',
+    title: 'a clock that is far ahead moves no other; one within the offset is accepted',
+    points: 4,
+    nodes: { h: 3 },
+    seeds: DIRECTED,
+    lookAt: 'what would one node with a broken clock do to all others?',
+    run(cluster) {
+      const refused = refusals(cluster);
+      const { h1, h2, h3 } = cluster.ids;
+      cluster.jumpClock(h2, MAX_OFFSET_MS - 40);
+      cluster.jumpClock(h3, 2500);
+      tickAll(cluster);
+      send(cluster, h2, h1); // far ahead, but to be believed
+      tick(cluster, h1);
+      send(cluster, h3, h1);
+      tick(cluster, h1); // has learnt nothing from it
+      send(cluster, h1, h3); // from the past: no harm in it
+      cluster.sometimes(`${h1} has refused the message of ${h3}`, refused.count === 1);
+      // h3 is put right. Its stamps are still ahead, and do not go back.
+      cluster.jumpClock(h3, -2500);
+      tick(cluster, h3);
+      send(cluster, h3, h2);
+      cluster.sometimes(`${h3} is still refused`, refused.count === 2);
+      // Its own stamps do not count: h3's wall clock is behind again, and h2 too far ahead of it.
+      cluster.jumpClock(h2, 600);
+      send(cluster, h2, h3);
+      cluster.sometimes(`${h3} has refused the message of ${h2}`, refused.count === 3);
+      cluster.run(2300);
+      send(cluster, h3, h1);
+      cluster.sometimes(`${h3} is believed again`, refused.count === 3);
+    },
+  },
+  {
+    id: 'C6',
+    title: 'with clocks that drift and jump, and a bad network, all claims of this part hold',
+    points: 4,
+    nodes: { h: 4 },
+    seeds: RANDOM,
+    lookAt: 'what must a stamp be above, and what must it not be above?',
+    ...planned(eventActions, (draw, ids) => [
+      drawNetwork(draw),
+      ...Object.values<NodeId>(ids).map((node) => ({
+        atMs: 0,
+        do: 'clockRate' as const,
+        node,
+        rate: draw.pick([1, 1, 0.98, 1.03]),
+      })),
+      ...Array.from({ length: 6 }, () => ({
+        atMs: draw.int(0, 700),
+        do: 'jumpClock' as const,
+        node: draw.pick(Object.values<NodeId>(ids)),
+        ms: draw.pick([-3000, -300, -40, 40, 200, 400, 1500]),
+      })),
+      ...drawEvents(draw, Object.values<NodeId>(ids), 60),
+    ]),
+    run(cluster) {
+      drainMessages(cluster);
+      tickAll(cluster);
+    },
+  },
+];

@@ -1,0 +1,222 @@
+/** Part D: commit wait puts timestamps in real-time order, and waits no longer than it must. */
+
+import {
+  type Actions,
+  type Draw,
+  type NodeId,
+  planned,
+  type Scenario,
+  type StepOf,
+} from 'faultlab';
+import { COMMIT_WAIT, RANDOM } from '../checks/seeds.ts';
+import { keyOn, SLACK_MS, storeWorkload } from '../checks/store-workload.ts';
+import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
+import { silence } from '../checks/workload.ts';
+
+/** The clock faults and client calls of random plans. */
+const actions = {
+  drift: (cluster, { node, rate }: { node: NodeId; rate: number }) =>
+    storeWorkload(cluster).drift(node, rate),
+  synchronise: (
+    cluster,
+    { node, offsetMs, uncertaintyMs }: { node: NodeId; offsetMs: number; uncertaintyMs: number },
+  ) => storeWorkload(cluster).synchronise(node, offsetMs, uncertaintyMs),
+  chain: (cluster, { length }: { length: number }) =>
+    storeWorkload(cluster).chain(length, { reads: true }),
+  read: (cluster, { node }: { node: NodeId }) => storeWorkload(cluster).read(node, keyOn(node)),
+  snapshot(cluster, { ms }: { ms: number }) {
+    const { latestMs } = (storeWorkload(cluster).now(cluster.ids.t1) ?? {}) as {
+      latestMs?: number;
+    };
+    if (latestMs === undefined) return;
+    for (const node of cluster.nodes)
+      storeWorkload(cluster).readAt(node, keyOn(node), Math.round(latestMs) + ms);
+  },
+  silence,
+} satisfies Actions;
+
+type PlanStep = StepOf<typeof actions>;
+
+export const commitWait: readonly Scenario<ClocksContract>[] = [
+  {
+    id: 'D1',
+    title: 'what begins after a commit was answered gets a higher timestamp, on any node',
+    points: 4,
+    nodes: { t: 3 },
+    seeds: COMMIT_WAIT,
+    lookAt: 'how far apart may two correct clocks be?',
+    run(cluster) {
+      const store = storeWorkload(cluster);
+      for (const uncertaintyMs of [4, 25, 60]) {
+        store.spreadClocks(uncertaintyMs);
+        store.chain(12);
+        store.expectAnswers(12 * (2 * uncertaintyMs + SLACK_MS + 1), 'twelve commits in a row');
+      }
+      cluster.sometimes('all were answered', store.answered === 36);
+    },
+  },
+  {
+    id: 'D2',
+    title: 'a commit waits no longer than its clock is uncertain, and not for other commits',
+    points: 4,
+    nodes: { t: 3 },
+    seeds: COMMIT_WAIT,
+    lookAt: 'until which reading of which clock does a commit wait?',
+    run(cluster) {
+      const store = storeWorkload(cluster);
+      for (const uncertaintyMs of [1, 7, 50]) {
+        store.spreadClocks(uncertaintyMs);
+        for (const node of cluster.nodes) {
+          store.expectQuickCommits(node, 1);
+          store.expectQuickCommits(node, 20);
+          cluster.run(cluster.draw.int(0, 30));
+        }
+      }
+    },
+  },
+  {
+    id: 'D3',
+    title: 'nobody sees a commit before its timestamp is past, and nobody waits to read',
+    points: 4,
+    nodes: { t: 2 },
+    seeds: COMMIT_WAIT,
+    lookAt: 'when may a version first be seen, and when must it be?',
+    run(cluster) {
+      const store = storeWorkload(cluster);
+      const [writer, other] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
+      store.synchronise(writer, 40, 40);
+      store.synchronise(other, -40, 40);
+      for (let round = 0; round < 4; round++) {
+        let newest = 0;
+        store.commit(writer, 'x');
+        for (let i = 0; i < 30; i++) {
+          store.read(writer, 'x', (version) => {
+            // A client that sees a new version then commits on the other node.
+            if (version !== null && version.at > newest) store.commit(other, 'y');
+            newest = Math.max(newest, version?.at ?? 0);
+          });
+          cluster.run(4);
+        }
+        store.expectAnswers(2 * 40 + SLACK_MS + 1, 'the last commit was made before that');
+      }
+      expectPromptRead(cluster, writer);
+      // The clock is set back as far as it can be. What was seen stays seen.
+      store.commit(writer, 'x');
+      store.expectAnswers(2 * 40 + SLACK_MS, 'no other call is open');
+      store.synchronise(writer, -40, 40);
+      store.read(writer, 'x');
+      store.expectAnswers(SLACK_MS, 'reads do not wait');
+    },
+  },
+  {
+    id: 'D4',
+    title: 'a snapshot at t is what was committed up to t, on all nodes, and stays so',
+    points: 4,
+    nodes: { t: 2 },
+    seeds: COMMIT_WAIT,
+    lookAt: 'which commits may still get a timestamp up to t?',
+    run: runSnapshotReads,
+  },
+  {
+    id: 'D5',
+    title:
+      'while the time masters are silent, commits get slower, not wrong, and quick again afterwards',
+    points: 2,
+    nodes: { t: 3 },
+    seeds: COMMIT_WAIT,
+    lookAt: 'when does a commit ask its clock how wrong it is?',
+    run(cluster) {
+      const store = storeWorkload(cluster);
+      const rates = cluster.draw.shuffle([1.00019, 0.99981, 1]);
+      cluster.nodes.forEach((node, i) => {
+        store.synchronise(node, 0, 1);
+        store.drift(node, rates[i] ?? 1);
+      });
+      store.expectQuickCommits(cluster.ids.t1, 1);
+      cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
+      store.chain(12);
+      store.expectAnswers(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
+      for (const node of cluster.nodes) store.expectQuickCommits(node, 1);
+      for (const node of cluster.nodes) store.synchronise(node, 0, 1);
+      for (const node of cluster.nodes) store.expectQuickCommits(node, 1);
+    },
+  },
+  {
+    id: 'D6',
+    title:
+      'under load, with clocks that drift and are set, and with pauses, all claims of this part hold',
+    points: 3,
+    nodes: { t: 3 },
+    seeds: RANDOM,
+    lookAt: 'how far apart may two correct clocks be?',
+    ...planned(actions, (draw, ids) => [
+      ...Object.values<NodeId>(ids).map((node): PlanStep => {
+        return { atMs: 0, do: 'drift', node, rate: draw.pick([1, 0.99981, 1.00019]) };
+      }),
+      ...Array.from({ length: 45 }, () => drawStep(draw, Object.values(ids))),
+    ]),
+    run(cluster) {
+      for (const node of cluster.nodes) cluster.resume(node);
+      storeWorkload(cluster).expectAnswers(5000, 'nobody is silent any more');
+      for (const node of cluster.nodes) storeWorkload(cluster).read(node, keyOn(node));
+      storeWorkload(cluster).expectAnswers(SLACK_MS, 'reads do not wait');
+    },
+  },
+];
+
+function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
+  const atMs = draw.int(1, 2500);
+  const node = draw.pick(nodes);
+  const uncertaintyMs = draw.pick([2, 10, 40]);
+  // Mostly at the edge, where it matters.
+  const offsetMs = uncertaintyMs * draw.pick([-1, 1, -1, 1, 0, 0.5]);
+  return draw.pick<PlanStep>([
+    { atMs, do: 'synchronise', node, offsetMs, uncertaintyMs },
+    { atMs, do: 'synchronise', node, offsetMs, uncertaintyMs },
+    { atMs, do: 'chain', length: draw.int(1, 6) },
+    { atMs, do: 'chain', length: draw.int(1, 6) },
+    { atMs, do: 'read', node },
+    { atMs, do: 'snapshot', ms: draw.int(-60, 60) },
+    { atMs, do: 'silence', node, ms: draw.int(10, 200) },
+  ]);
+}
+
+function expectPromptRead(cluster: ClocksCluster, node: NodeId): void {
+  const store = storeWorkload(cluster);
+  store.commit(node, 'x');
+  cluster.run(2);
+  const before = store.answered;
+  store.read(node, 'x');
+  cluster.runUntil(() => store.answered > before, SLACK_MS);
+  cluster.expect(store.answered > before, {
+    ruleId: 'read-waits',
+    rule: 'read resolves at once, even while commits wait (contract, StoreLike.read)',
+    evidence: `a read of x on ${node} was not answered within ${SLACK_MS} ms, while a commit of x was waiting`,
+    lookAt: 'which version can be returned without waiting?',
+  });
+  store.expectAnswers(2 * 40 + SLACK_MS, 'the commit was made before that');
+}
+
+function runSnapshotReads(cluster: ClocksCluster): void {
+  const store = storeWorkload(cluster);
+  store.spreadClocks(30);
+  const readAllAt = (at: number) => {
+    for (const node of cluster.nodes) store.readAt(node, keyOn(node), at);
+  };
+  const stamps: number[] = [];
+  for (let round = 0; round < 6; round++) {
+    for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
+    cluster.run(cluster.draw.int(0, 8));
+    // While these two wait, snapshots are asked for: some include them, some do not.
+    const { earliestMs, latestMs } = store.now(cluster.ids.t1);
+    for (const at of [earliestMs - 20, latestMs - 10, latestMs, latestMs + 15]) readAllAt(at);
+    cluster.run(cluster.draw.int(0, 8));
+    // Commits that come after the question, and perhaps before the answer.
+    for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
+    store.expectAnswers(2 * 30 + 2 * 30 + 15 + SLACK_MS + 3, 'all timestamps are past by then');
+  }
+  cluster.run(150);
+  // What is long past is answered at once, and exactly.
+  for (const at of [...stamps, ...stamps.map((at) => at - 0.5)]) readAllAt(at);
+  store.expectAnswers(SLACK_MS, 'these timestamps are long past');
+}

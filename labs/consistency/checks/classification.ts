@@ -1,0 +1,177 @@
+/**
+ * Part D: a procedure of the submission classifies one unknown store. It learns only verdicts,
+ * because it restarts for each store and every experiment takes the same time. A lucky guess earns
+ * nothing, as each guarantee that it denies must have been violated by one of its experiments.
+ */
+
+import type { RequestOutcome } from 'faultlab';
+import {
+  type Experiment,
+  GUARANTEES,
+  type Guarantee,
+  ISOLATIONS,
+  type Isolation,
+} from '../contract.ts';
+import { malformed } from '../findings.ts';
+import { formatValue, NODES, whyMalformed } from '../form.ts';
+import { folded } from '../record.ts';
+import { judge } from '../verdict.ts';
+import { EXPERIMENT_MS_MAX, EXPERIMENTER, runExperiment } from './run-experiment.ts';
+import type { Store } from './stores.ts';
+import type { ConsistencyCluster } from './types.ts';
+
+const THINKING_MS = 10_000;
+
+/** What each procedure has to decide, and with how many experiments. */
+const PROCEDURES = {
+  classify: { asked: GUARANTEES, experimentsMax: 4 },
+  classifyIsolation: { asked: ISOLATIONS, experimentsMax: 3 },
+  audit: { asked: ['linearizable'], experimentsMax: 3 },
+} as const;
+
+export type Procedure = keyof typeof PROCEDURES;
+type Claims = readonly (Guarantee | Isolation)[];
+
+/** The verdicts of one experiment. */
+interface Result {
+  readonly broken: Claims;
+  readonly undecided: Claims;
+}
+
+export function expectClassified(
+  cluster: ConsistencyCluster,
+  procedure: Procedure,
+  store: Store,
+): void {
+  const leader = cluster.draw.pick(NODES);
+  const hasTransactions = store.design.kind === 'transactions';
+  const budget = { operationsMax: 64, faultsMax: hasTransactions ? 0 : 10, hasTransactions };
+  const name = `${store.name}${store.design.kind === 'leader' ? `, led by ${leader} at first` : ''}`;
+  const results: Result[] = [];
+  cluster.markChart(`${procedure} examines ${name}`);
+  const answer = runProcedure(cluster, procedure, (experiment) => {
+    const problem = whyMalformed(experiment, 'experiment', budget);
+    if (problem !== undefined)
+      cluster.fail(malformed(`in call ${results.length + 1} of run, ${problem}`));
+    const endMs = cluster.nowMs + EXPERIMENT_MS_MAX;
+    const recorded = runExperiment(cluster, experiment as Experiment, { store, leader });
+    cluster.run(endMs - cluster.nowMs);
+    const claims: Claims = hasTransactions ? ISOLATIONS : GUARANTEES;
+    const verdicts = claims.map((claim) => judge(recorded, claim).type);
+    const broken = claims.filter((_, i) => verdicts[i] === 'broken');
+    if (broken.some((claim) => store.keeps.includes(claim)))
+      throw new Error(`${store.name} broke ${broken.join(', ')}`);
+    results.push({ broken, undecided: claims.filter((_, i) => verdicts[i] === 'undecided') });
+    return broken;
+  });
+  expectProven(cluster, {
+    procedure,
+    store: { ...store, name },
+    granted: parseAnswer(cluster, procedure, answer),
+    results,
+  });
+}
+
+function failProcedure(cluster: ConsistencyCluster, evidence: string): never {
+  cluster.fail({
+    kind: 'contract',
+    ruleId: 'procedure-answers',
+    rule: 'A procedure resolves to an answer of its type (handout, The contract)',
+    evidence,
+    lookAt: 'what does it wait for, and what does it return?',
+  });
+}
+
+/**
+ * Restarts the experimenter, calls the procedure, and serves its calls of `run` until it answers.
+ */
+function runProcedure(
+  cluster: ConsistencyCluster,
+  procedure: Procedure,
+  run: (experiment: unknown) => Claims,
+): unknown {
+  const { experimentsMax } = PROCEDURES[procedure];
+  const requested = cluster.state('wanted', () => {
+    const experiments: unknown[] = [];
+    cluster.onEmit((_node, _name, experiment) => experiments.push(experiment));
+    return experiments;
+  });
+  requested.length = 0;
+  cluster.crash(EXPERIMENTER);
+  cluster.restart(EXPERIMENTER);
+  const outcomes: RequestOutcome[] = [];
+  cluster.request(EXPERIMENTER, 'examine', [procedure], (outcome) => outcomes.push(outcome));
+  for (let done = 0; ; done++) {
+    if (!cluster.runUntil(() => outcomes.length > 0 || requested.length > done, THINKING_MS))
+      failProcedure(
+        cluster,
+        `${procedure} has neither called run nor resolved for ${THINKING_MS / 1000} s`,
+      );
+    const [outcome] = outcomes;
+    if (outcome !== undefined)
+      return outcome.ok
+        ? outcome.value
+        : failProcedure(cluster, `${procedure} rejected: ${outcome.error}${outcome.where}`);
+    cluster.expect(requested.length <= experimentsMax, {
+      kind: 'contract',
+      ruleId: 'too-many-experiments',
+      rule: `${procedure} runs at most ${experimentsMax} experiments on a store (handout, The contract)`,
+      evidence: `it has called run ${requested.length} times`,
+      lookAt: 'which results follow from others, and which experiments fit into one?',
+    });
+    cluster.invoke(EXPERIMENTER, 'broken', run(requested[done]));
+  }
+}
+
+/** Validates an answer, and returns the guarantees that it grants to the store. */
+function parseAnswer(cluster: ConsistencyCluster, procedure: Procedure, answer: unknown): Claims {
+  const asked: Claims = PROCEDURES[procedure].asked;
+  const isYesOrNo = procedure === 'audit';
+  if (isYesOrNo && typeof answer === 'boolean') return answer ? asked : [];
+  if (!isYesOrNo && Array.isArray(answer) && answer.every((claim) => asked.includes(claim)))
+    return answer;
+  const allowed = isYesOrNo ? 'true or false' : `a list of some of ${asked.join(', ')}`;
+  failProcedure(cluster, `${procedure} resolved to ${formatValue(answer)}; allowed: ${allowed}`);
+}
+
+function expectProven(
+  cluster: ConsistencyCluster,
+  {
+    procedure,
+    store,
+    granted,
+    results,
+  }: { procedure: Procedure; store: Store; granted: Claims; results: readonly Result[] },
+): void {
+  const lines = results.flatMap(({ broken }, i) =>
+    folded(`experiment ${i + 1} broke ${broken.join(', ') || 'nothing'}`, { width: 78, indent: 2 }),
+  );
+  const picture = lines.length > 0 ? lines : ['no experiment was run to its end'];
+  for (const claim of PROCEDURES[procedure].asked) {
+    const isProven = results.some(({ broken }) => broken.includes(claim));
+    const isKept = store.keeps.includes(claim);
+    if (!isKept && !isProven && results.some(({ undecided }) => undecided.includes(claim))) {
+      cluster.sometimes(
+        `a history in which "${claim}" can be decided; let fewer writes overlap`,
+        false,
+      );
+    } else if (granted.includes(claim)) {
+      cluster.expect(isKept, {
+        kind: 'safety',
+        ruleId: 'trusted-wrongly',
+        rule: 'An answer names only what the store keeps (handout, Part D)',
+        evidence: `${procedure} grants "${claim}" to ${store.name}; ${isProven ? 'its own experiment had broken it' : 'another experiment would have broken it'}`,
+        picture,
+      });
+    } else {
+      cluster.expect(isProven, {
+        kind: 'safety',
+        ruleId: 'denied-without-proof',
+        rule: 'What an answer denies, one of its experiments has broken (handout, Part D)',
+        evidence: `${procedure} denies "${claim}" to ${store.name}; ${isKept ? 'the store keeps it' : 'that is true, but it is a guess'}`,
+        picture,
+        lookAt: 'which result was taken for a proof of this, and does it follow?',
+      });
+    }
+  }
+}

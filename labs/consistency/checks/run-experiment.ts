@@ -1,0 +1,158 @@
+/**
+ * Runs an experiment on a simulated store. The grader records the history, so a submission cannot
+ * forge it.
+ */
+
+import type { Experiment, Fault, NodeName, Operation } from '../contract.ts';
+import { CLIENTS, NODES } from '../form.ts';
+import { describeFault, type Performed, type Recorded } from '../record.ts';
+import type { Setup } from '../stores/protocol.ts';
+import type { Store } from './stores.ts';
+import type { ConsistencyCluster } from './types.ts';
+
+export const NODE_COUNTS = { n: NODES.length, c: CLIENTS.length, o: 1 };
+/** Where the code of the submission runs. */
+export const EXPERIMENTER = 'o1';
+
+/** An upper bound for any experiment within its budget, including `DRAIN_MS`. */
+export const EXPERIMENT_MS_MAX = 100_000;
+/** After this, no message of an experiment is under way any more. */
+const DRAIN_MS = 600;
+const LATENCY_MS = 1;
+/** The pause between two operations of one client. */
+const OPERATION_GAP_MS = 1;
+
+export function prepare(cluster: ConsistencyCluster): void {
+  cluster.markChart('a message takes 1 to 2 ms');
+  cluster.network({ minMs: LATENCY_MS, typicalMs: 1.5 * LATENCY_MS, tailChance: 0 });
+  for (const node of NODES) {
+    cluster.disk(node, { writeMs: 0.05, fsyncMs: 0.2 });
+    cluster.onCrash(node, 'lose');
+  }
+}
+
+/**
+ * Shrinking switches nodes off. An experiment that shows nothing without them is not a smaller
+ * failure, so such runs are skipped.
+ */
+export const areAllNodesUp = (cluster: ConsistencyCluster) =>
+  [...cluster.nodes, ...cluster.clients].every((node) => cluster.isUp(node));
+
+export function runExperiment(
+  cluster: ConsistencyCluster,
+  experiment: Experiment,
+  on: { readonly store: Store; readonly leader: NodeName },
+): Recorded {
+  const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
+  const setup: Setup = {
+    trial,
+    design: on.store.design,
+    leader: on.leader,
+    lagMs: cluster.draw.int(200, 280),
+  };
+  const { operations, faults = [] } = experiment;
+  for (const node of NODES) cluster.invoke(node, 'open', setup);
+  const haveFaultsEnded = scheduleFaults(cluster, faults, setup);
+  const completed = scheduleOperations(cluster, operations);
+  if (
+    !cluster.runUntil(
+      () => completed.length === operations.length && haveFaultsEnded(),
+      EXPERIMENT_MS_MAX,
+    )
+  )
+    throw new Error(
+      `${on.store.name} ended ${completed.length} of ${operations.length} operations`,
+    );
+  for (const node of [...NODES, ...new Set(operations.map(({ client }) => client))])
+    cluster.invoke(node, 'close');
+  cluster.run(DRAIN_MS);
+  return { operations: completed.sort((a, b) => a.id - b.id), faults };
+}
+
+/** Returns a list that fills as operations complete. */
+function scheduleOperations(
+  cluster: ConsistencyCluster,
+  operations: readonly Operation[],
+): Performed[] {
+  const startMs = cluster.nowMs;
+  const nowMs = () => Number((cluster.nowMs - startMs).toFixed(3));
+  const completed: Performed[] = [];
+  const all = operations
+    .map((operation, i) => ({ ...operation, id: i + 1 }))
+    .sort((a, b) => a.atMs - b.atMs);
+  const runNext = ([next, ...rest]: typeof all, pauseMs: number) => {
+    if (next === undefined) return;
+    cluster.after(Math.max(pauseMs, next.atMs - nowMs()), () => {
+      const calledMs = nowMs();
+      cluster.request(next.client, 'operation', [next.id, next.node, next.do], (reply) => {
+        if (reply.ok) completed.push({ ...next, calledMs, endedMs: nowMs(), answer: reply.value });
+        runNext(rest, OPERATION_GAP_MS);
+      });
+    });
+  };
+  for (const name of CLIENTS)
+    runNext(
+      all.filter(({ client }) => client === name),
+      0,
+    );
+  return completed;
+}
+
+const LINKS = NODES.flatMap((from) =>
+  NODES.filter((to) => to !== from).map((to) => ({ from, to })),
+);
+type Link = (typeof LINKS)[number];
+
+const cuts = (fault: Fault, { from, to }: Link) =>
+  fault.do === 'cut'
+    ? fault.node === from && fault.to === to
+    : fault.do === 'isolate' && [from, to].includes(fault.node);
+
+/**
+ * Faults may overlap: a link or node recovers when the last fault on it ends. Returns a function
+ * that says whether all faults have ended.
+ */
+function scheduleFaults(
+  cluster: ConsistencyCluster,
+  faults: readonly Fault[],
+  setup: Setup,
+): () => boolean {
+  const active: Fault[] = [];
+  let ended = 0;
+  cluster.filter(({ from, to }) => {
+    const delays = active.flatMap((fault) =>
+      fault.do === 'slow' && fault.node === from ? fault.byMs : [],
+    );
+    return delays.length > 0 && cluster.nodes.includes(to)
+      ? LATENCY_MS + Math.max(...delays)
+      : undefined;
+  });
+  const cutOnlyBy = (fault: Fault) =>
+    LINKS.filter((link) => cuts(fault, link) && !active.some((other) => cuts(other, link)));
+  const begin = (fault: Fault) => {
+    cluster.markChart(describeFault(fault));
+    for (const { from, to } of cutOnlyBy(fault)) cluster.cut(from, to);
+    if (fault.do === 'crash') cluster.crash(fault.node);
+    if (fault.do === 'clock') cluster.jumpClock(fault.node, fault.byMs);
+    active.push(fault);
+  };
+  const end = (fault: Fault) => {
+    active.splice(active.indexOf(fault), 1);
+    ended++;
+    cluster.markChart(describeFault(fault).replace(' is ', ' is no longer '));
+    for (const { from, to } of cutOnlyBy(fault)) cluster.mend(from, to);
+    if (fault.do === 'clock') cluster.jumpClock(fault.node, -fault.byMs);
+    if (
+      fault.do !== 'crash' ||
+      active.some((other) => other.do === 'crash' && other.node === fault.node)
+    )
+      return;
+    cluster.restart(fault.node);
+    cluster.invoke(fault.node, 'open', setup);
+  };
+  for (const fault of faults) {
+    cluster.after(fault.atMs, () => begin(fault));
+    cluster.after(fault.atMs + fault.forMs, () => end(fault));
+  }
+  return () => ended === faults.length;
+}

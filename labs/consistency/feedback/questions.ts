@@ -1,0 +1,137 @@
+/** What `lab explain consistency` asks: what one's own experiments prove, and what a guarantee costs the control. */
+import { callOf, type Explain, question, type RunEvent, type RunRecord } from 'faultlab';
+import { SESSION_GUARANTEES } from '../checks/stores.ts';
+import {
+  type Action,
+  type ClientName,
+  GUARANTEES,
+  ISOLATIONS,
+  type NodeName,
+} from '../contract.ts';
+import { formatActions, isOk, type Performed } from '../record.ts';
+import type { Answer } from '../stores/protocol.ts';
+import { type Claim, judge } from '../verdict.ts';
+
+type TracedOperation = Performed & { readonly event: RunEvent };
+
+/** Each operation is in the run twice: on the suspect, and then on the control. */
+function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
+  const all = run.all('return').flatMap((event): TracedOperation[] => {
+    const call = callOf(run, event);
+    if (call?.facts.called?.method !== 'operation') return [];
+    const [id, node, actions] = call.facts.called.args as [number, NodeName, Action[]];
+    const times = { atMs: call.atMs, calledMs: call.atMs, endedMs: event.atMs };
+    return [
+      {
+        id,
+        node,
+        do: actions,
+        client: event.node as ClientName,
+        answer: event.facts.answered?.value as Answer,
+        event,
+        ...times,
+      },
+    ];
+  });
+  const byId = (operations: TracedOperation[]) => operations.sort((a, b) => a.id - b.id);
+  return { suspect: byId(all.slice(0, all.length / 2)), control: byId(all.slice(all.length / 2)) };
+}
+
+const describeOperation = (operation: TracedOperation) =>
+  `operation ${operation.id} (${operation.client} on ${operation.node}: ${formatActions(operation.do)})`;
+const eventsOf = (operations: readonly TracedOperation[]) => operations.map(({ event }) => event);
+const tookMs = ({ calledMs, endedMs }: TracedOperation) => Math.round(endedMs - calledMs);
+const brokenBy = (operations: readonly TracedOperation[], claims: readonly Claim[]) =>
+  claims.filter((claim) => judge({ operations, faults: [] }, claim).type === 'broken');
+
+const latencyQuestion = question('price', (run) => {
+  const { suspect, control } = historiesOf(run);
+  const slowest = control.toSorted((a, b) => tookMs(b) - tookMs(a))[0];
+  const twin = suspect.find(({ id }) => id === slowest?.id);
+  if (!slowest || !twin || tookMs(slowest) < tookMs(twin) + 30) return undefined;
+  return {
+    text: `On the suspect, ${describeOperation(twin)} took ${tookMs(twin)} ms. How long does it take on the causal store?`,
+    fact: `It took ${tookMs(slowest)} ms: ${slowest.node} waited for a write that the session knew of. The price of the guarantee is the rest of the lag.`,
+    about: [slowest.event],
+    answer: { number: tookMs(slowest), tolerance: 50, unit: 'ms' },
+  };
+});
+
+const howManyBroken = (claims: readonly Claim[]) =>
+  question('how-many-broken', (run) => {
+    const { suspect } = historiesOf(run);
+    const broken = brokenBy(suspect, claims);
+    return {
+      text: `How many of these does the history of the suspect break: ${claims.join(', ')}?`,
+      fact: `It breaks ${broken.join(', ')}. A history that breaks a guarantee also breaks all that include it.`,
+      about: eventsOf(suspect),
+      answer: { number: broken.length, tolerance: 0, unit: 'guarantees' },
+    };
+  });
+
+const weakestBroken = question('weakest-broken', (run) => {
+  const { suspect } = historiesOf(run);
+  const [weakest] = brokenBy(suspect, GUARANTEES);
+  if (weakest === undefined) return undefined;
+  const options = ['a session guarantee', ...GUARANTEES.slice(SESSION_GUARANTEES.length)];
+  return {
+    text: 'What is the weakest guarantee that the history of the suspect breaks?',
+    fact: `It is "${weakest}". ${weakest === 'linearizable' ? 'If the times are ignored, one order explains every read.' : 'So the clients could prove the flaw without any clock.'}`,
+    about: eventsOf(suspect),
+    answer: { choice: options.includes(weakest) ? weakest : options[0]!, wrong: options },
+  };
+});
+
+const onControl = question('on-control', (run) => {
+  const { suspect, control } = historiesOf(run);
+  const formatOutcome = (operation: TracedOperation) =>
+    formatActions(operation.do, operation.answer);
+  const operation = suspect.find(
+    (each, i) => isOk(each) && formatOutcome(each) !== formatOutcome(control[i]!),
+  );
+  const twin = control.find(({ id }) => id === operation?.id);
+  if (!operation || !twin) return undefined;
+  const outcomes = {
+    ok: 'it succeeds, with other values',
+    fail: 'it is refused, and has no effect',
+    unknown: 'its outcome stays unknown',
+  };
+  return {
+    text: `On the suspect, ${describeOperation(operation)} succeeded. What becomes of it on the control?`,
+    fact: `The suspect said "${formatOutcome(operation)}". The control said "${formatOutcome(twin)}", after ${tookMs(twin)} ms.`,
+    about: [twin.event],
+    answer: {
+      choice: outcomes[twin.answer.outcome],
+      wrong: ['it succeeds in the same way', ...Object.values(outcomes)],
+    },
+  };
+});
+
+const takeover = question('takeover', (run) => {
+  const { suspect } = historiesOf(run);
+  const vote = run
+    .all('deliver')
+    .find(({ facts: { wire } }) => wire?.method === 'vote' && wire.kind === 'reply');
+  const cause =
+    vote &&
+    suspect
+      .filter(({ node, endedMs }) => node === vote.node && endedMs > vote.atMs)
+      .sort((a, b) => a.calledMs - b.calledMs)[0];
+  if (!vote || !cause) return undefined;
+  return {
+    text: 'Which operation made a node of the suspect take over from the first leader?',
+    fact: `It was ${describeOperation(cause)}. ${cause.node} forwarded it in vain, and then got a vote. A fault alone deposes nobody here.`,
+    about: [vote],
+    answer: {
+      choice: describeOperation(cause),
+      wrong: ['none: the fault alone did', ...suspect.map(describeOperation)],
+    },
+  };
+});
+
+export const explain: readonly Explain[] = [
+  { scenario: 'A2', questions: [latencyQuestion, howManyBroken(GUARANTEES)] },
+  { scenario: 'B4', questions: [takeover, weakestBroken, onControl] },
+  { scenario: 'B6', questions: [onControl] },
+  { scenario: 'C3', questions: [onControl, howManyBroken(ISOLATIONS)] },
+];

@@ -1,0 +1,76 @@
+/** Part A: stores that lack a guarantee even when nothing fails. */
+
+import { experimentScenario } from '../checks/experiment-scenario.ts';
+import { causal, leader, SESSION_GUARANTEES, sequential, storeWithout } from '../checks/stores.ts';
+import type { SessionGuarantee } from '../stores/protocol.ts';
+
+const budget = { operationsMax: 8, faultsMax: 0, hasTransactions: false };
+
+const lacking = (...claims: readonly SessionGuarantee[]) => ({
+  suspects: claims.map((claim) => ({ store: storeWithout(claim), claim })),
+  control: causal,
+});
+
+/** The store under test keeps the other three, so any causal violation is due to this one. */
+const lackingOnly = (claim: SessionGuarantee) => ({ ...lacking(claim), orElse: 'causal' as const });
+
+export const guarantees = [
+  {
+    id: 'A1',
+    title: 'a client misses its own write, but not on a causal store',
+    points: 3,
+    lookAt: 'which nodes have a write when it is acknowledged, and when do the others get it?',
+    experiment: 'readYourWrites',
+    ...lackingOnly('read-your-writes'),
+  },
+  {
+    id: 'A2',
+    title: 'a client sees a write and then misses it, but not on a causal store',
+    points: 3,
+    lookAt: 'who reads twice, and does another guarantee make a node wait for that client?',
+    experiment: 'monotonicReads',
+    ...lackingOnly('monotonic-reads'),
+  },
+  {
+    id: 'A3',
+    title: 'a second write shows without the first, but not on a causal store',
+    points: 3,
+    lookAt: 'which one read shows both that a write is there and that another is not?',
+    experiment: 'monotonicWrites',
+    ...lackingOnly('monotonic-writes'),
+  },
+  {
+    id: 'A4',
+    title: 'an answer shows without its question, but not on a causal store',
+    points: 4,
+    lookAt: 'what in the history shows that the second writer knew of the first write?',
+    experiment: 'writesFollowReads',
+    ...lackingOnly('writes-follow-reads'),
+  },
+  {
+    id: 'A5',
+    title: 'clients of a causal store disagree on an order; with one log they agree',
+    points: 4,
+    lookAt: 'can you put all operations into one order, if you ignore the times?',
+    experiment: 'sequential',
+    suspects: [{ store: causal, claim: 'sequential' } as const],
+    control: sequential,
+  },
+  {
+    id: 'A6',
+    title: 'a sequential store serves a stale read; a linearizable one does not',
+    points: 3,
+    lookAt: 'was the write over when the read began, and can the node that was asked be behind?',
+    experiment: 'linearizable',
+    suspects: [{ store: sequential, claim: 'linearizable' } as const],
+    control: leader,
+  },
+  {
+    id: 'A7',
+    title: 'one experiment singles out whichever session guarantee is missing',
+    points: 5,
+    lookAt: 'which operation waits on this store, and what has reached the other nodes by then?',
+    experiment: 'anySession',
+    ...lacking(...SESSION_GUARANTEES),
+  },
+].map((definition) => experimentScenario({ ...definition, budget }));

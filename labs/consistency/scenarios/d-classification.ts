@@ -1,0 +1,70 @@
+/** Part D: unknown stores, in an order that the seed draws. Each list has sound stores and weak ones. */
+
+import type { Scenario } from 'faultlab';
+import { expectClassified, type Procedure } from '../checks/classification.ts';
+import { areAllNodesUp, NODE_COUNTS } from '../checks/run-experiment.ts';
+import { CLASSIFICATION_SEEDS } from '../checks/seeds.ts';
+import {
+  causal,
+  FLAWED,
+  leader,
+  quorum,
+  SESSION_GUARANTEES,
+  SESSION_STORES,
+  type Store,
+  sequential,
+  storeWithout,
+  TRANSACTIONAL,
+} from '../checks/stores.ts';
+import type { ConsistencyContract } from '../checks/types.ts';
+
+const classificationScenario = (
+  procedure: Procedure,
+  stores: readonly Store[],
+): Pick<Scenario, 'nodes' | 'seeds' | 'run'> => ({
+  nodes: NODE_COUNTS,
+  seeds: CLASSIFICATION_SEEDS,
+  run(cluster) {
+    cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
+    if (!areAllNodesUp(cluster)) return;
+    for (const store of cluster.draw.shuffle(stores)) expectClassified(cluster, procedure, store);
+  },
+});
+
+export const classifying: readonly Scenario<ConsistencyContract>[] = [
+  {
+    id: 'D1',
+    title: 'six stores, from eventual to linearizable, get what they keep and no more',
+    points: 6,
+    lookAt: 'which experiment tells this store from the next stronger one, and was it run?',
+    ...classificationScenario('classify', [
+      storeWithout(...SESSION_GUARANTEES),
+      storeWithout(...SESSION_GUARANTEES.slice(1)),
+      causal,
+      sequential,
+      quorum,
+      leader,
+    ]),
+  },
+  {
+    id: 'D2',
+    title: 'all sixteen sets of session guarantees are told apart',
+    points: 6,
+    lookAt: 'does one session guarantee say anything about another?',
+    ...classificationScenario('classify', SESSION_STORES),
+  },
+  {
+    id: 'D3',
+    title: 'seven stores with transactions get what they keep and no more',
+    points: 6,
+    lookAt: 'does the experiment for this level also work on a store that is weaker still?',
+    ...classificationScenario('classifyIsolation', TRANSACTIONAL),
+  },
+  {
+    id: 'D4',
+    title: 'an audit convicts each store with a flaw, and passes the sound ones',
+    points: 7,
+    lookAt: 'in which state does one stage of an experiment leave the store for the next?',
+    ...classificationScenario('audit', [...Object.values(FLAWED), quorum, leader]),
+  },
+];

@@ -1,0 +1,139 @@
+/**
+ * Part B: checks causal broadcast. Each delivery is checked when it happens: no operation twice,
+ * and none before those that its publisher had delivered.
+ */
+
+import { type Actions, type NodeId, randomName } from 'faultlab';
+import { lastCalls } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import { SPREAD_MS } from '../contract.ts';
+import type { CrdtCluster } from './types.ts';
+
+interface Publication {
+  readonly node: NodeId;
+  readonly atMs: number;
+  /**
+   * The direct dependencies: the publisher's previous operation, and what it has delivered since. A
+   * node that has these has all transitive dependencies too.
+   */
+  readonly after: readonly string[];
+}
+
+export class GossipChecker {
+  readonly #cluster: CrdtCluster;
+  readonly #published = new Map<string, Publication>();
+  /** What each node has delivered since it booted. */
+  readonly #delivered = new Map<NodeId, Set<string>>();
+  readonly #sinceLast = new Map<NodeId, string[]>();
+
+  constructor(cluster: CrdtCluster) {
+    this.#cluster = cluster;
+    cluster.onBoot((node) => {
+      this.#delivered.set(node, new Set());
+      this.#sinceLast.set(node, []);
+    });
+    cluster.onEmit((node, name, value) => {
+      if (name !== 'delivers') return;
+      this.#deliver(node, typeof value === 'string' ? value : JSON.stringify(value));
+    });
+  }
+
+  /** A node publishes an operation; returns its name, or undefined if the node is not there. */
+  publish(node: NodeId): string | undefined {
+    const cluster = this.#cluster;
+    if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
+    const operation = randomName(cluster, `operation${this.#published.size + 1}`);
+    const after = this.#sinceLast.get(node) ?? [];
+    this.#published.set(operation, { node, atMs: cluster.nowMs, after });
+    this.#sinceLast.set(node, []);
+    cluster.invoke(node, 'publish', operation);
+    cluster.expect(this.has(node, operation), {
+      kind: 'contract',
+      ruleId: 'not-here',
+      rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
+      evidence: `${node} published ${operation} at ${s(cluster.nowMs)}, and has not delivered it`,
+      lookAt: 'does your own node get what it publishes, and when?',
+    });
+    return operation;
+  }
+
+  has(node: NodeId, operation: string): boolean {
+    return this.#delivered.get(node)?.has(operation) ?? false;
+  }
+
+  countOf(operation: string): number {
+    return this.#cluster.nodes.filter((node) => this.has(node, operation)).length;
+  }
+
+  #deliver(node: NodeId, operation: string): void {
+    const delivered = this.#delivered.get(node) as Set<string>;
+    const published = this.#published.get(operation);
+    const summary = `${node} delivers ${operation} at ${s(this.#cluster.nowMs)}`;
+    if (published === undefined) {
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'invented',
+        rule: 'Only what was published is delivered (contract, GossipLike)',
+        evidence: `${summary}; nobody has published that`,
+        lookAt: 'which text does this node pass to deliver?',
+      });
+    }
+    const from = `${published.node} published it at ${s(published.atMs)}`;
+    this.#cluster.expect(!delivered.has(operation), {
+      kind: 'safety',
+      ruleId: 'twice',
+      rule: 'A node delivers each operation once in its life (contract, GossipLike)',
+      evidence: `${summary}, for the second time; ${from}`,
+      lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
+    });
+    const missing = published.after.find((earlier) => !delivered.has(earlier));
+    if (missing !== undefined)
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'too-early',
+        rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
+        evidence: `${summary}, without ${missing}; ${from}, after ${missing}`,
+        lookAt: 'what does a node know of the operations that a new one depends on?',
+        about: { nodes: [node, published.node], keys: [operation, missing] },
+      });
+    delivered.add(operation);
+    this.#sinceLast.get(node)?.push(operation);
+  }
+
+  /** Every operation that any running node has must reach all running nodes in time. */
+  expectAllDelivered(withinMs = SPREAD_MS): void {
+    const cluster = this.#cluster;
+    const running = cluster.nodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
+    const setOf = (node: NodeId) => this.#delivered.get(node) as ReadonlySet<string>;
+    const all = new Set(running.flatMap((node) => [...setOf(node)]));
+    const fromMs = cluster.nowMs;
+    cluster.sometimes('something was published', all.size > 0);
+    const isThere = () => running.every((node) => setOf(node).size >= all.size);
+    if (cluster.runUntil(isThere, withinMs)) return;
+    const late = running.filter((node) => setOf(node).size < all.size);
+    const [node = ''] = late;
+    const missing = [...all].find((operation) => !this.has(node, operation)) ?? '';
+    const { node: publisher, atMs } = this.#published.get(missing) as Publication;
+    cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-spread',
+      rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
+      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${s(cluster.nowMs)}, and all could be reached since ${s(fromMs)}; it lacks ${missing}, which ${publisher} published at ${s(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
+      picture: recentCallsOf(cluster, node),
+    });
+  }
+}
+
+const recentCallsOf = (cluster: CrdtCluster, node: NodeId) =>
+  lastCalls(cluster, {
+    title: `from and to ${node}`,
+    pick: ({ from, to }) => from === node || to === node,
+    rowsMax: 3,
+  });
+
+export const gossipChecker = (cluster: CrdtCluster): GossipChecker =>
+  cluster.state('deliveries', () => new GossipChecker(cluster));
+
+export const actions = {
+  publish: (cluster, { node }: { node: NodeId }) => void gossipChecker(cluster).publish(node),
+} satisfies Actions;

@@ -1,0 +1,104 @@
+/** Part E: checks the owner of each name, and that every account that loses a name is notified. */
+import type { Cluster, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { Reports } from '../contract.ts';
+import { formatValue } from '../feedback/format.ts';
+import type { Observation, RecordedOperation } from './specification.ts';
+
+const isGranted = ({ answer }: RecordedOperation) => answer === 'given';
+
+export class OwnershipChecker {
+  readonly #cluster: Cluster;
+  /** The owners that each leader showed last. */
+  readonly #lastOwners = new Map<NodeId, Readonly<Record<string, string>>>();
+  /** The leader that reported each loss, keyed by name and account: `mori1 belu3`. */
+  readonly #notified = new Map<string, NodeId>();
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** A leader has answered a claim. */
+  onClaim({ node, args: [name = ''], answer }: RecordedOperation): void {
+    const owner = this.#lastOwners.get(node)?.[name];
+    const expected = owner === undefined ? 'given' : 'taken';
+    this.#cluster.expect(answer === expected, {
+      kind: 'safety',
+      ruleId: 'answer',
+      rule: 'A leader gives a name if it has no owner there, and only then (contract, NamesLike.claim)',
+      evidence: `${node} was asked for ${name} at ${s(this.#cluster.nowMs)}, and answered ${JSON.stringify(answer)}; ${owner === undefined ? 'it knew of no owner' : `it knew that ${owner} owns it`}`,
+      lookAt: 'does a leader look at its own names before it answers?',
+    });
+  }
+
+  /** A leader has told an account that its name is lost. */
+  onLost(
+    node: NodeId,
+    { name, account }: Reports['lost'],
+    operations: readonly RecordedOperation[],
+  ): void {
+    const gave = operations.some(
+      (claim) =>
+        claim.node === node && isGranted(claim) && String(claim.args) === `${name},${account}`,
+    );
+    const key = `${name} ${account}`;
+    const before = this.#notified.get(key);
+    this.#cluster.expect(gave && before === undefined, {
+      kind: 'safety',
+      ruleId: 'told-wrongly',
+      rule: 'A loss is told once, by the leader that had given the name (contract, Lost)',
+      evidence: `${node} told ${account} at ${s(this.#cluster.nowMs)} that it has lost ${name}; ${before ? `${before} had told it before` : `${node} had not given it that name`}`,
+      lookAt: 'how does a leader know that a loss is its own to tell, and new?',
+    });
+    this.#notified.set(key, node);
+  }
+
+  /** A leader shows its names, after a claim or a merge. */
+  checkOwners({ node, known, shows }: Observation): void {
+    const cluster = this.#cluster;
+    const owners = (shows ?? {}) as Readonly<Record<string, string>>;
+    this.#lastOwners.set(node, owners);
+    const granted = known.filter(isGranted);
+    const names = new Set([
+      ...granted.map(({ args: [name] }) => String(name)),
+      ...Object.keys(owners),
+    ]);
+    for (const name of names) {
+      const accounts = granted.flatMap(({ args: [of, account] }) => (of === name ? [account] : []));
+      cluster.expect(accounts.includes(owners[name] as string), {
+        kind: 'safety',
+        ruleId: 'owner',
+        rule: 'A name belongs to one of the accounts that it was given to (contract, NamesLike.value)',
+        evidence: `${node} shows ${formatValue('names', shows)} at ${s(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
+        lookAt:
+          'what does a merge do with a name that only one side has, and with one that both have?',
+      });
+    }
+    for (const claim of granted) if (claim.node === node) this.#expectNotified(claim, owners);
+  }
+
+  #expectNotified(
+    { node, args, atMs }: RecordedOperation,
+    owners: Readonly<Record<string, string>>,
+  ): void {
+    const [name, account] = args.map(String) as [string, string];
+    const owner = owners[name];
+    const notifier = this.#notified.get(`${name} ${account}`);
+    const now = `at ${s(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
+    const gave = `${node} gave it to ${account} at ${s(atMs)}`;
+    this.#cluster.expect(owner === account || notifier !== undefined, {
+      kind: 'safety',
+      ruleId: 'not-told',
+      rule: 'Whoever has lost a name is told, while the leader merges what it learns that from (contract, Lost)',
+      evidence: `${now}; ${gave}, and nobody has told ${account} that it is lost`,
+      lookAt: 'which leader knows the account that has lost, and at which moment?',
+    });
+    this.#cluster.expect(owner !== account || notifier === undefined, {
+      kind: 'safety',
+      ruleId: 'told-wrongly',
+      rule: 'Only an account that has lost its name for good is told so (contract, Lost)',
+      evidence: `${now}; ${gave}, and ${notifier} told it that the name is lost`,
+      lookAt: 'of the two accounts, which one is told?',
+    });
+  }
+}

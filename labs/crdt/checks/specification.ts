@@ -1,0 +1,185 @@
+/**
+ * The specification of the CRDTs of part A. A replica's value is a function of the operations that
+ * it knows and of the causal order among them, however a submission stores them.
+ */
+import type { Cluster, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { TypeName } from '../contract.ts';
+import { describeOperation, formatValue } from '../feedback/format.ts';
+
+/** An operation, with the ids of the operations that its replica knew: its causal past. */
+export interface RecordedOperation {
+  readonly id: number;
+  readonly node: NodeId;
+  readonly atMs: number;
+  readonly type: TypeName;
+  readonly method: string;
+  readonly args: readonly (string | number)[];
+  readonly answer: unknown;
+  readonly known: ReadonlySet<number>;
+}
+
+/** The value of a replica at one moment, with the operations that it knows. */
+export interface Observation {
+  readonly node: NodeId;
+  readonly type: TypeName;
+  readonly known: readonly RecordedOperation[];
+  readonly shows: unknown;
+}
+
+const WRITES = new Set(['add', 'write', 'set']);
+const REPLACES = new Set(['remove', 'clear', 'write', 'set', 'delete']);
+
+/** A register is a map with one key. */
+const keyIn = ({ type, args: [first] }: RecordedOperation) =>
+  type === 'register' ? '' : String(first);
+const valueIn = ({ args }: RecordedOperation) => String(args.at(-1));
+
+const replaces = (later: RecordedOperation, write: RecordedOperation) =>
+  REPLACES.has(later.method) &&
+  later.known.has(write.id) &&
+  (later.method === 'clear' || keyIn(later) === keyIn(write));
+
+/** The writes that no causally later operation has replaced or removed. */
+const liveWrites = (known: readonly RecordedOperation[]): RecordedOperation[] =>
+  known.filter(
+    (write) => WRITES.has(write.method) && !known.some((later) => replaces(later, write)),
+  );
+
+/** Ends the run when a replica does not show what it must. */
+export function expectSpecifiedValue(cluster: Cluster, observation: Observation): void {
+  if (observation.type === 'counter') expectSum(cluster, observation);
+  else expectEntries(cluster, observation);
+}
+
+function expectEntries(cluster: Cluster, observation: Observation): void {
+  const entries = entriesOf(observation);
+  const texts = entries?.map(String);
+  if (entries === undefined || new Set(texts).size < entries.length) {
+    cluster.fail({
+      kind: 'contract',
+      ruleId: 'no-value',
+      rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
+      evidence: `${observation.node} shows ${formatValue(observation.type, observation.shows)} as its ${observation.type} at ${s(cluster.nowMs)}`,
+      lookAt: 'what does value return here, and is anything in it twice?',
+    });
+  }
+  const live = liveWrites(observation.known);
+  for (const [key, value] of entries) {
+    const isRight = live.some((write) => keyIn(write) === key && valueIn(write) === value);
+    if (!isRight) failResurrected(cluster, observation, key, value);
+  }
+  // A map needs to show only one value for each key.
+  const isThere = (write: RecordedOperation) =>
+    entries.some(
+      ([key, value]) =>
+        key === keyIn(write) && (observation.type === 'map' || value === valueIn(write)),
+    );
+  const missing = live.find((write) => !isThere(write));
+  if (missing !== undefined) failLostWrite(cluster, observation, missing);
+}
+
+function expectSum(cluster: Cluster, { node, known, shows }: Observation): void {
+  const sum = known.reduce((all, { args: [amount] }) => all + Number(amount), 0);
+  if (shows === sum) return;
+  const terms = known.map(({ node: by, args: [amount] }) => `${amount} on ${by}`);
+  cluster.fail({
+    kind: 'safety',
+    ruleId: 'sum',
+    rule: 'A counter shows the sum of the additions that its replica knows (contract, CounterLike)',
+    evidence: `${node} shows ${formatValue('counter', shows)} at ${s(cluster.nowMs)}; it knows of ${terms.slice(-6).join(', ')}${terms.length > 6 ? ' and earlier ones' : ''}, which makes ${sum}`,
+  });
+}
+
+/**
+ * The value as key-value pairs; a set's keys are its elements. Undefined if it has the wrong shape.
+ */
+function entriesOf({ type, shows }: Observation): (readonly [string, string])[] | undefined {
+  const isString = (value: unknown): value is string => typeof value === 'string';
+  if (type === 'map') {
+    if (typeof shows !== 'object' || shows === null || Array.isArray(shows)) return undefined;
+    const entries = Object.entries(shows);
+    return entries.every(([, value]) => isString(value)) ? entries : undefined;
+  }
+  const all = type === 'set' ? shows : (shows as { all?: unknown } | null)?.all;
+  if (!Array.isArray(all) || !all.every(isString)) return undefined;
+  return all.map((value) => (type === 'set' ? [value, value] : ['', value]));
+}
+
+function failResurrected(
+  cluster: Cluster,
+  observation: Observation,
+  key: string,
+  value: string,
+): never {
+  const { node, type, known, shows } = observation;
+  const writes = known.filter(
+    (operation) =>
+      WRITES.has(operation.method) && keyIn(operation) === key && valueIn(operation) === value,
+  );
+  const later = known.findLast((operation) => writes.some((write) => replaces(operation, write)));
+  const why = later
+    ? `${later.node} ${describeOperation(later)} at ${s(later.atMs)}, knowing of ${value}`
+    : `nothing that ${node} knows has written ${value}`;
+  return cluster.fail({
+    kind: 'safety',
+    ruleId: 'back',
+    rule: 'What was removed or replaced by a replica that knew of it is gone (contract, Part A)',
+    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}; ${why}`,
+    lookAt:
+      'how does a replica learn that something is gone, and how does it not forget that again?',
+  });
+}
+
+function failLostWrite(
+  cluster: Cluster,
+  observation: Observation,
+  write: RecordedOperation,
+): never {
+  const { node, type, known, shows } = observation;
+  const concurrent = known.findLast(
+    (operation) =>
+      REPLACES.has(operation.method) &&
+      !operation.known.has(write.id) &&
+      !write.known.has(operation.id) &&
+      operation.id !== write.id &&
+      (operation.method === 'clear' || keyIn(operation) === keyIn(write)),
+  );
+  const concurrentText = concurrent
+    ? `${concurrent.node} ${describeOperation(concurrent)} at ${s(concurrent.atMs)}, without knowing of that`
+    : 'nobody has removed or replaced it';
+  return cluster.fail({
+    kind: 'safety',
+    ruleId: 'lost',
+    rule: 'What was written stays until a replica that knows of it removes or replaces it (contract, Part A)',
+    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${s(write.atMs)}, and ${concurrentText}`,
+    lookAt: 'what had the other replica seen when it removed or replaced something?',
+  });
+}
+
+/**
+ * The choice among concurrent values, on which replicas with the same operations must agree.
+ * Undefined for types that choose nothing.
+ */
+export function choiceOf({ type, shows }: Observation): string | undefined {
+  if (type === 'register') return String((shows as { value?: unknown }).value);
+  if (type !== 'map' && type !== 'names') return undefined;
+  const entries = Object.entries(shows ?? {});
+  return entries
+    .map(([key, value]) => `${key}: ${value}`)
+    .sort()
+    .join(', ');
+}
+
+/** A register's `value()` must be one of `all()`, or null if that is empty. */
+export function expectRegisterValue(cluster: Cluster, { node, type, shows }: Observation): void {
+  if (type !== 'register') return;
+  const { value, all } = shows as { value: unknown; all: readonly unknown[] };
+  cluster.expect(all.length === 0 ? value === null : all.includes(value), {
+    kind: 'safety',
+    ruleId: 'no-value',
+    rule: 'The value of a register is one of those that stand (contract, RegisterLike.value)',
+    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}`,
+    lookAt: 'are value() and all() made from the same data?',
+  });
+}

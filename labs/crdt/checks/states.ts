@@ -1,0 +1,179 @@
+/**
+ * Parts A and E: operations on replicas, and states that travel between them. The given program
+ * reports which operations each replica knows, so its value is checked at once, after each
+ * operation and each merge.
+ */
+
+import { type Actions, type NodeId, randomName } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { Reports, TypeName } from '../contract.ts';
+import { formatValue } from '../feedback/format.ts';
+import { OwnershipChecker } from './ownership.ts';
+import {
+  choiceOf,
+  expectRegisterValue,
+  expectSpecifiedValue,
+  type Observation,
+  type RecordedOperation,
+} from './specification.ts';
+import type { CrdtCluster } from './types.ts';
+
+/** On a calm network, a message has arrived by then. */
+const ARRIVAL_MS = 25;
+const STEP_GAP_MS = 10;
+
+type Argument = string | number;
+
+export class StateChecker {
+  readonly #cluster: CrdtCluster;
+  readonly #owners: OwnershipChecker;
+  readonly #operations = new Map<number, RecordedOperation>();
+  /** The ids of the operations that each replica knows, keyed by replica and type. */
+  readonly #known = new Map<string, readonly number[]>();
+  /** The first observation for each set of known operations. */
+  readonly #choices = new Map<
+    string,
+    { readonly observation: Observation; readonly atMs: number }
+  >();
+  readonly #saved = new Map<string, unknown>();
+  #lastId = 0;
+
+  constructor(cluster: CrdtCluster) {
+    this.#cluster = cluster;
+    this.#owners = new OwnershipChecker(cluster);
+    cluster.onBoot((node) => {
+      for (const key of this.#known.keys()) if (key.startsWith(`${node} `)) this.#known.delete(key);
+    });
+    cluster.onEmit((node, name, value) => {
+      if (name === 'did') this.#onOperation(node, value);
+      if (name === 'merged') this.#checkObservation(node, value);
+      if (name === 'lost') this.#owners.onLost(node, value, [...this.#operations.values()]);
+    });
+  }
+
+  // ── What is done ──────────────────────────────────────────────────────────────────────────────
+
+  operate(node: NodeId, type: TypeName, method: string, ...args: readonly Argument[]): void {
+    this.#cluster.invoke(node, 'do', ++this.#lastId, type, method, ...args);
+  }
+
+  /** Like `operate`, but lets a moment pass, which makes the story easier to follow. */
+  do(...operation: Parameters<StateChecker['operate']>): void {
+    this.operate(...operation);
+    this.#cluster.run(STEP_GAP_MS);
+  }
+
+  /** Sends a state; it may get lost, or arrive late or twice. */
+  send(type: TypeName, from: NodeId, to: NodeId): void {
+    this.#cluster.invoke(from, 'send', type, to);
+  }
+
+  /** Sends a state, and waits until it has arrived. */
+  sync(type: TypeName, from: NodeId, to: NodeId): void {
+    this.send(type, from, to);
+    this.#cluster.run(ARRIVAL_MS);
+  }
+
+  /** Sends the state of each replica to all others, so that all know the same operations. */
+  syncAll(type: TypeName): void {
+    const { nodes } = this.#cluster;
+    for (const from of nodes) for (const to of nodes) if (from !== to) this.send(type, from, to);
+    this.#cluster.run(ARRIVAL_MS);
+    const known = new Set(nodes.map((node) => keyOf(type, this.#known.get(`${node} ${type}`))));
+    this.#cluster.sometimes('something was done', this.#operations.size > 0);
+    this.#cluster.sometimes('all replicas know the same operations', known.size === 1);
+  }
+
+  save(type: TypeName, node: NodeId): void {
+    const snapshot = this.#cluster.invoke(node, 'save', type);
+    if (snapshot !== undefined) this.#saved.set(`${node} ${type}`, snapshot);
+  }
+
+  /** Crashes a replica, which begins again with what it saved last, if there is anything. */
+  restartFromSaved(node: NodeId): void {
+    this.#cluster.crash(node);
+    this.#cluster.restart(node);
+    for (const [key, snapshot] of this.#saved)
+      if (key.startsWith(`${node} `)) this.#cluster.invoke(node, 'load', snapshot);
+  }
+
+  // ── What is shown ─────────────────────────────────────────────────────────────────────────────
+
+  #onOperation(
+    node: NodeId,
+    { id, type, method, args, answer, known, shows }: Reports['did'],
+  ): void {
+    const { nowMs } = this.#cluster;
+    const operation: RecordedOperation = {
+      id,
+      node,
+      atMs: nowMs,
+      type,
+      method,
+      args,
+      answer,
+      known: new Set(known),
+    };
+    this.#operations.set(id, operation);
+    if (type === 'names') this.#owners.onClaim(operation);
+    this.#checkObservation(node, { type, known: [...known, id], shows });
+  }
+
+  #checkObservation(
+    node: NodeId,
+    report: Pick<Reports['merged'], 'type' | 'known' | 'shows'>,
+  ): void {
+    const { type, shows } = report;
+    this.#known.set(`${node} ${type}`, report.known);
+    const known = report.known.flatMap((id) => this.#operations.get(id) ?? []);
+    const observation: Observation = { node, type, known, shows };
+    if (type === 'names') this.#owners.checkOwners(observation);
+    else {
+      expectSpecifiedValue(this.#cluster, observation);
+      expectRegisterValue(this.#cluster, observation);
+    }
+    this.#expectSameChoice(observation);
+  }
+
+  /** Replicas that know the same operations must choose the same value. */
+  #expectSameChoice(observation: Observation): void {
+    const choice = choiceOf(observation);
+    if (choice === undefined) return;
+    const { node, type, known, shows } = observation;
+    const key = keyOf(
+      type,
+      known.map(({ id }) => id),
+    );
+    const before = this.#choices.get(key);
+    if (before === undefined) this.#choices.set(key, { observation, atMs: this.#cluster.nowMs });
+    this.#cluster.expect(before === undefined || choiceOf(before.observation) === choice, {
+      kind: 'safety',
+      ruleId: 'choice',
+      rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
+      evidence: `${node} shows ${formatValue(type, shows)} at ${s(this.#cluster.nowMs)}; ${before?.observation.node} knew the same ${known.length} operations at ${s(before?.atMs ?? 0)}, and showed ${formatValue(type, before?.observation.shows)}`,
+      lookAt: 'on what does the choice depend: on the values, or on how they came here?',
+    });
+  }
+}
+
+const keyOf = (type: TypeName, known: readonly number[] = []) =>
+  `${type} ${[...known].sort((a, b) => a - b)}`;
+
+/** The actions of random plans. String arguments get a different random name in each run. */
+export const actions = {
+  operate(
+    cluster,
+    step: { node: NodeId; type: TypeName; method: string; args: readonly Argument[] },
+  ) {
+    const args = step.args.map((arg) => (typeof arg === 'string' ? randomName(cluster, arg) : arg));
+    stateChecker(cluster).operate(step.node, step.type, step.method, ...args);
+  },
+  tell: (cluster, { type, from, to }: { type: TypeName; from: NodeId; to: NodeId }) =>
+    stateChecker(cluster).send(type, from, to),
+  save: (cluster, { type, node }: { type: TypeName; node: NodeId }) =>
+    stateChecker(cluster).save(type, node),
+  revive: (cluster, { node }: { node: NodeId }) => stateChecker(cluster).restartFromSaved(node),
+} satisfies Actions;
+
+export const stateChecker = (cluster: CrdtCluster): StateChecker =>
+  cluster.state('states', () => new StateChecker(cluster));

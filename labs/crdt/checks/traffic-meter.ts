@@ -1,0 +1,42 @@
+/** Measures traffic from its creation on: the messages of each node, and the bytes of all. */
+import type { Cluster, NodeId } from 'faultlab';
+
+export class TrafficMeter {
+  readonly #cluster: Cluster;
+  readonly #fromMs: number;
+  readonly #bytes: number;
+  readonly #messages: ReadonlyMap<NodeId, number>;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#fromMs = cluster.nowMs;
+    this.#bytes = cluster.count('bytes');
+    this.#messages = new Map(
+      cluster.nodes.map((node) => [node, cluster.boundaryCount(node, 'send')]),
+    );
+  }
+
+  get #elapsedS(): number {
+    return (this.#cluster.nowMs - this.#fromMs) / 1000;
+  }
+
+  get bytes(): number {
+    return this.#cluster.count('bytes') - this.#bytes;
+  }
+
+  /** The mean over all nodes. */
+  get bytesPerS(): number {
+    return this.bytes / this.#messages.size / this.#elapsedS;
+  }
+
+  /** The node that has sent most, requests and replies. */
+  get busiest(): { readonly node: NodeId; readonly messagesPerS: number } {
+    const rates = [...this.#messages].map(([node, before]) => {
+      return {
+        node,
+        messagesPerS: (this.#cluster.boundaryCount(node, 'send') - before) / this.#elapsedS,
+      };
+    });
+    return rates.reduce((a, b) => (b.messagesPerS > a.messagesPerS ? b : a));
+  }
+}

@@ -1,0 +1,32 @@
+/** The lab's contract as the grader's types, so that scenarios and invariants need no casts. */
+import type { Cluster, NodeId } from 'faultlab';
+import type { GossipLike, Reports, SharedSetLike, TypeName } from '../contract.ts';
+
+/** The methods of the programs in skeleton/main.ts. */
+interface StateMethods {
+  do(id: number, type: TypeName, method: string, ...args: (string | number)[]): void;
+}
+
+interface TextMethods {
+  insert(id: number, at: number, text: string): void;
+  delete(id: number, at: number, count: number): void;
+}
+
+/** A replica of parts A and E holds several values, so it also takes their type. A text does not. */
+interface Transfer {
+  send(...args: [type: TypeName, to: NodeId] | [to: NodeId]): void;
+  save(type?: TypeName): unknown;
+  load(saved: unknown): void;
+}
+
+export interface CrdtContract {
+  methods: StateMethods & TextMethods & GossipLike & SharedSetLike & Transfer;
+  /** The RPCs of the given programs. Parts B and D use RPCs of the student's design. */
+  rpcs: {
+    state(snapshot: { readonly type: TypeName }): null;
+    edits(args: { readonly edits: readonly unknown[] }): null;
+  };
+  outputs: Reports;
+}
+
+export type CrdtCluster = Cluster<CrdtContract>;

@@ -1,0 +1,105 @@
+/**
+ * What `lab explain crdt` asks: how far an operation gets, and what people knew who edited one text. Protocols and data
+ * types are the student's own, so the questions are about what is reported, and about the order of messages.
+ */
+import {
+  at,
+  citeEvent,
+  type Explain,
+  type Figure,
+  formatList,
+  predict,
+  question,
+  type RunEvent,
+  type RunRecord,
+  whatChanged,
+  whatHappenedBefore,
+  whatIfLost,
+  whichLine,
+} from 'faultlab';
+import type { Reports } from '../contract.ts';
+
+const reports = (name: keyof Reports) => (event: RunEvent) => event.facts.emitted?.name === name;
+
+/** From the first delivery of an operation to the last one. */
+function propagationTimes(run: RunRecord): Figure[] {
+  const delivered = run.events.filter(reports('delivers'));
+  const [first] = delivered;
+  const same = delivered.filter(
+    ({ facts }) => facts.emitted?.value === first?.facts.emitted?.value,
+  );
+  const last = same.at(-1);
+  return first && last && last !== first
+    ? [{ value: last.atMs - first.atMs, about: [first, last] }]
+    : [];
+}
+
+/** What somebody typed, if that is one character. */
+function letterOf(event: RunEvent): string | undefined {
+  const { text } = (event.facts.emitted?.value ?? {}) as Partial<Reports['edits']>;
+  return text?.length === 1 ? text : undefined;
+}
+
+/** An edit that is earlier in real time need not have been seen. */
+const unseen = question('unseen', (run) => {
+  const typed = run.events.filter((event) => reports('edits')(event) && letterOf(event));
+  const found = typed.flatMap((event) => {
+    const before = typed.filter(
+      (other) => other.number < event.number && other.node !== event.node,
+    );
+    const known = before.filter((other) => run.order(other, event) === 'before').slice(-3);
+    // Typed before one that was known, so that the clock misleads.
+    const hidden = before.findLast(
+      (other) => run.order(other, event) === 'concurrent' && other.number < (known[2]?.number ?? 0),
+    );
+    return hidden && known.length === 3 ? [{ event, known, hidden }] : [];
+  });
+  const last = found.at(-1);
+  if (last === undefined) return undefined;
+  const { event, known, hidden } = last;
+  const format = (other: RunEvent) =>
+    `"${letterOf(other)}", which ${other.node} typed at ${at(other.atMs)}`;
+  return {
+    text: `${citeEvent(event)}. Which of these characters had not reached ${event.node} by then?`,
+    fact: `${hidden.node} typed "${letterOf(hidden)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(known.map((other) => `"${letterOf(other)}"`))} had arrived.`,
+    about: [hidden, event],
+    answer: { choice: format(hidden), wrong: known.map(format), inOrder: true },
+  };
+});
+
+export const explain: readonly Explain[] = [
+  {
+    scenario: 'B1',
+    questions: [
+      predict({
+        id: 'fewer-nodes',
+        of: propagationTimes,
+        holds: () => true,
+        is: (ms, [first]) =>
+          `${first ? citeEvent(first) : ''}, and ${ms} ms later all 32 nodes have delivered it.`,
+        change: { nodes: { g: 8 } },
+        asks: 'How many would it be with eight nodes?',
+        unit: 'ms',
+        within: 0.35,
+        because:
+          'In each round, everybody who has it tells others. So the number of rounds grows much more slowly than the number of nodes.',
+      }),
+    ],
+  },
+  {
+    scenario: 'B2',
+    questions: [
+      whatHappenedBefore({ pick: reports('delivers') }),
+      whatIfLost({ pick: reports('delivers') }),
+      whichLine(),
+    ],
+  },
+  {
+    scenario: 'C6',
+    questions: [
+      unseen,
+      whatHappenedBefore({ pick: reports('edits') }),
+      whatChanged({ fields: ['text'] }),
+    ],
+  },
+];

@@ -1,0 +1,250 @@
+/** Part B: operations reach all nodes, in order and once, and nobody has to send much. */
+
+import { type NodeId, planned, type Scenario } from 'faultlab';
+import { lastCalls } from '../../kit/calls.ts';
+import { calm, restartAll } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { s } from '../../kit/words.ts';
+import { actions, gossipChecker } from '../checks/gossip.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { TrafficMeter } from '../checks/traffic-meter.ts';
+import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
+import { MESSAGES_MAX, QUIET_BYTES_MAX, SPREAD_MS } from '../contract.ts';
+
+export const gossip: readonly Scenario<CrdtContract>[] = [
+  {
+    id: 'B1',
+    title: 'an operation reaches 32 nodes, and no node sends many messages for that',
+    points: 4,
+    nodes: { g: 32 },
+    seeds: { test: 2, grade: 10 },
+    lookAt: 'who passes an operation on, and to how many others?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      const { g1 } = cluster.ids;
+      cluster.run(500);
+      const operation = checker.publish(g1) ?? '';
+      const read = () => checker.countOf(operation);
+      cluster.chart(50, [{ name: 'nodes that have it', unit: '', of: 'level', read }]);
+      cluster.markChart(`${g1} publishes ${operation}`);
+      checker.expectAllDelivered();
+      cluster.run(200);
+      const meter = new TrafficMeter(cluster);
+      for (let i = 0; i < 20; i++) {
+        checker.publish(g1);
+        cluster.run(100);
+      }
+      expectMessageRate(cluster, meter, `${g1} published ten operations a second`);
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B2',
+    title: 'an answer is delivered after its question, whichever way it takes',
+    points: 5,
+    nodes: { g: 5 },
+    seeds: { test: 4, grade: 20 },
+    lookAt: 'what had the publisher delivered, and does the message say so?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      cluster.network({ tailChance: 0.4, tailMs: 400, duplicateChance: 0.1 });
+      // Each node publishes two operations in reply to the last one of the previous speaker.
+      let speaker = cluster.ids.g1;
+      for (let i = 0; i < 12; i++) {
+        checker.publish(speaker);
+        const operation = checker.publish(speaker) ?? '';
+        const others = cluster.draw.shuffle(without(cluster.nodes, speaker));
+        const hasHeard = (node: NodeId) => checker.has(node, operation);
+        cluster.runUntil(() => others.some(hasHeard), SPREAD_MS);
+        speaker = others.find(hasHeard) ?? speaker;
+      }
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B3',
+    title: 'an operation is delivered once, however often and late its copies come',
+    points: 3,
+    nodes: { g: 4 },
+    seeds: DIRECTED,
+    lookAt: 'how long does a node have to remember what it has delivered?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      cluster.network({ duplicateChance: 0.5, tailChance: 0.1, tailMs: 3000 });
+      for (let i = 0; i < 40; i++) {
+        checker.publish(cluster.draw.pick(cluster.nodes));
+        cluster.run(cluster.draw.pick([0, 10, 60]));
+      }
+      checker.expectAllDelivered();
+      cluster.run(3000);
+    },
+  },
+  {
+    id: 'B4',
+    title: 'two halves that were apart have everything soon after they meet again',
+    points: 4,
+    nodes: { g: 8 },
+    seeds: DIRECTED,
+    lookAt: 'who notices that the others lack something, and when?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      const [left, right] = [cluster.nodes.slice(0, 4), cluster.nodes.slice(4)];
+      checker.publish(left[0] as NodeId);
+      checker.expectAllDelivered();
+      cluster.partition(left, right);
+      for (let i = 0; i < 10; i++) {
+        checker.publish(cluster.draw.pick(left));
+        checker.publish(cluster.draw.pick(right));
+        cluster.run(1000);
+      }
+      cluster.heal();
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B5',
+    title: 'a node that restarts or comes late gets all, and what it publishes is new to others',
+    points: 4,
+    nodes: { g: 5 },
+    seeds: DIRECTED,
+    lookAt:
+      'can the others tell what a node says in its second life from what it said in the first?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      const { g1, g2, g5 } = cluster.ids;
+      cluster.absent(g5);
+      for (let i = 0; i < 6; i++) {
+        checker.publish(g1);
+        checker.publish(g2);
+        cluster.run(20);
+      }
+      cluster.run(SPREAD_MS);
+      cluster.crash(g1);
+      cluster.run(300);
+      cluster.restart(g1);
+      cluster.restart(g5);
+      // It publishes before it has received its own operations from before the crash.
+      for (let i = 0; i < 3; i++) checker.publish(g1);
+      checker.publish(g5);
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B6',
+    title: 'when nobody publishes, gossip costs little, however much was said before',
+    points: 3,
+    nodes: { g: 8 },
+    seeds: { test: 1, grade: 10 },
+    lookAt: 'what do two nodes have to tell each other to find out that they have the same?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      for (let i = 0; i < 400; i++) {
+        checker.publish(cluster.nodes[i % cluster.nodes.length] as NodeId);
+        if (i % 8 === 7) cluster.run(20);
+      }
+      checker.expectAllDelivered();
+      cluster.run(500);
+      const meter = new TrafficMeter(cluster);
+      cluster.run(2000);
+      expectMessageRate(cluster, meter, 'nobody published anything');
+      cluster.reportMetric(`each node sent ${Math.round(meter.bytesPerS)} bytes a second`);
+      if (meter.bytesPerS > QUIET_BYTES_MAX)
+        cluster.fail({
+          kind: 'contract',
+          ruleId: 'heavy',
+          rule: `While nobody publishes, a node sends at most ${QUIET_BYTES_MAX} bytes a second (contract, QUIET_BYTES_MAX)`,
+          evidence: `all nodes had the same 400 operations, and each sent ${Math.round(meter.bytesPerS)} bytes a second`,
+          picture: lastCalls(cluster, {
+            title: 'that were answered',
+            pick: ({ reply }) => reply !== undefined,
+            rowsMax: 1,
+          }),
+        });
+      checker.publish(cluster.draw.pick(cluster.nodes));
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B7',
+    title: 'whenever a node restarts, its next life gets everything in order',
+    points: 2,
+    nodes: { g: 3 },
+    seeds: { test: 1, grade: 5 },
+    sweep: ['send'],
+    lookAt: 'a message was meant for the life before: what is missing in it for this one?',
+    run(cluster) {
+      const checker = gossipChecker(cluster);
+      for (let i = 0; i < 4; i++) {
+        checker.publish(cluster.draw.pick(cluster.nodes));
+        restartAtOnce(cluster, 100);
+      }
+      restartAtOnce(cluster, 400);
+      for (const node of cluster.nodes) cluster.disarm(node);
+      checker.expectAllDelivered();
+    },
+  },
+  {
+    id: 'B8',
+    title: 'through loss, copies, cuts and crashes, all that is known anywhere is known everywhere',
+    points: 3,
+    nodes: { g: 5 },
+    seeds: RANDOM,
+    lookAt: 'who had this operation last, and whom did that node talk to?',
+    ...planned(actions, (draw, { g1, g2, g3, g4, g5 }) => {
+      const nodes = [g1, g2, g3, g4, g5];
+      let atMs = 0;
+      const publish = () => {
+        atMs += draw.pick([0, 5, 30, 150]);
+        return { atMs, do: 'publish', node: draw.pick(nodes) } as const;
+      };
+      const faults = Array.from({ length: draw.int(1, 4) }, () => {
+        const at = draw.int(50, 2000);
+        const [node, ...others] = draw.shuffle(nodes) as [NodeId, ...NodeId[]];
+        if (draw.chance(0.5)) {
+          const groups = [[node, others[0] as NodeId], others.slice(1)];
+          return [
+            { atMs: at, do: 'partition', groups } as const,
+            { atMs: at + 600, do: 'heal' } as const,
+          ];
+        }
+        return [
+          { atMs: at, do: 'crash', node } as const,
+          { atMs: at + draw.int(10, 800), do: 'restart', node } as const,
+        ];
+      });
+      const profile = {
+        dropChance: draw.pick([0, 0.3]),
+        duplicateChance: draw.pick([0, 0.3]),
+        tailChance: 0.2,
+        tailMs: 500,
+      };
+      const steps = [...Array.from({ length: 40 }, publish), ...faults.flat()];
+      return [{ atMs: 0, do: 'network', profile }, ...steps.sort((a, b) => a.atMs - b.atMs)];
+    }),
+    run(cluster) {
+      calm(cluster);
+      gossipChecker(cluster).expectAllDelivered();
+    },
+  },
+];
+
+/** Runs for `forMs`. A node that crashes is restarted before any message in flight reaches it. */
+function restartAtOnce(cluster: CrdtCluster, forMs: number): void {
+  const endMs = cluster.nowMs + forMs;
+  const isDown = (node: NodeId) => !cluster.isUp(node);
+  while (cluster.runUntil(() => cluster.nodes.some(isDown), endMs - cluster.nowMs))
+    restartAll(cluster);
+}
+
+function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, meanwhile: string): void {
+  const { node, messagesPerS } = meter.busiest;
+  cluster.reportMetric(
+    `${node} sent ${Math.round(messagesPerS)} messages a second, and others fewer`,
+  );
+  cluster.expect(messagesPerS <= MESSAGES_MAX, {
+    kind: 'contract',
+    ruleId: 'chatty',
+    rule: `A node sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
+    evidence: `until ${s(cluster.nowMs)} ${meanwhile}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
+  });
+}

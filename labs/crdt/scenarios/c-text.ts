@@ -1,0 +1,153 @@
+/** Part C: several people edit one text. */
+
+import { type Draw, type NodeId, planned, type Scenario, type StepOf } from 'faultlab';
+import { RANDOM, TEXT_SEEDS } from '../checks/seeds.ts';
+import { drainDelayedMessages } from '../checks/steps.ts';
+import { actions, textChecker } from '../checks/text.ts';
+import type { CrdtContract } from '../checks/types.ts';
+
+export const text: readonly Scenario<CrdtContract>[] = [
+  {
+    id: 'C1',
+    title: 'two people who edit one after the other write one text',
+    points: 3,
+    nodes: { t: 2 },
+    seeds: TEXT_SEEDS,
+    lookAt: 'what does an edit look like to a replica on which places have other numbers?',
+    run(cluster) {
+      const { t1, t2 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      // An ordinary text, in which letters are repeated.
+      replicas.type(t1, 0, 'banana');
+      replicas.sync(t1, t2);
+      replicas.insert(t2, 0, 'a ');
+      replicas.delete(t2, 5, 3);
+      replicas.insert(t2, 5, 'dage');
+      replicas.sync(t2, t1);
+      replicas.insert(t1, replicas.textOf(t1).length, ' for Anna');
+      replicas.delete(t1, 0, 2);
+      replicas.sync(t1, t2);
+      replicas.insert(t2, 7, 's');
+      replicas.type(t2, 0, 'two ');
+      replicas.syncAll();
+    },
+  },
+  {
+    id: 'C2',
+    title: 'words that were typed in the same place at the same time stay whole',
+    points: 4,
+    nodes: { t: 3 },
+    seeds: TEXT_SEEDS,
+    lookAt: 'what does the second character of a word stand behind?',
+    run(cluster) {
+      const { t1, t2, t3 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      replicas.type(t1, 0, replicas.freshWord(3));
+      replicas.syncAll();
+      const words = [replicas.freshWord(5), replicas.freshWord(4), replicas.freshWord(3)] as const;
+      const at = cluster.draw.int(0, 3);
+      replicas.type(t1, at, words[0]);
+      replicas.type(t2, at, words[1]);
+      replicas.insert(t3, at, words[2]);
+      replicas.sync(t1, t2);
+      replicas.sync(t3, t1);
+      replicas.syncAll();
+      replicas.expectNoInterleaving(...words);
+      for (const line of replicas.picture()) cluster.reportMetric(line);
+    },
+  },
+  {
+    id: 'C3',
+    title: 'whoever has read a text can type anywhere in it',
+    points: 4,
+    nodes: { t: 3 },
+    seeds: TEXT_SEEDS,
+    lookAt:
+      'two characters stand behind the same one: which of them comes first, and who knows that?',
+    run(cluster) {
+      const { t1, t2, t3 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      replicas.type(t1, 0, replicas.freshWord(8));
+      // Each replica in turn, in the middle of what the others have written.
+      for (const node of cluster.draw.shuffle([t1, t2, t3, t2, t3, t1])) {
+        replicas.syncAll();
+        const { length } = replicas.textOf(node);
+        replicas.insert(node, cluster.draw.int(1, length - 1), replicas.freshWord(1));
+        replicas.insert(node, cluster.draw.int(1, length - 1), replicas.freshWord(2));
+      }
+      replicas.syncAll();
+    },
+  },
+  {
+    id: 'C4',
+    title: 'what is typed behind a character stays, although another replica deletes that one',
+    points: 4,
+    nodes: { t: 3 },
+    seeds: TEXT_SEEDS,
+    lookAt: 'does a deleted character still matter to anybody?',
+    run(cluster) {
+      const { t1, t2, t3 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      replicas.type(t1, 0, replicas.freshWord(5));
+      replicas.syncAll();
+      replicas.delete(t1, 1, 3);
+      replicas.type(t2, 3, replicas.freshWord(3));
+      replicas.delete(t3, 2, 2);
+      replicas.sync(t1, t2);
+      replicas.syncAll();
+    },
+  },
+  {
+    id: 'C5',
+    title: 'after a restart with an old text, old and new edits do not get mixed up',
+    points: 3,
+    nodes: { t: 2 },
+    seeds: TEXT_SEEDS,
+    lookAt: 'can the others tell what was typed here after the restart from what they had before?',
+    run(cluster) {
+      const { t1, t2 } = cluster.ids;
+      const replicas = textChecker(cluster);
+      replicas.type(t1, 0, replicas.freshWord(3));
+      replicas.save(t1);
+      replicas.type(t1, 3, replicas.freshWord(4));
+      replicas.sync(t1, t2);
+      cluster.note(`${t1} restarts with what it had saved after three characters`);
+      replicas.restartFromSaved(t1);
+      replicas.type(t1, 3, replicas.freshWord(4));
+      replicas.syncAll();
+    },
+  },
+  {
+    id: 'C6',
+    title: 'whatever three people type and delete, and whenever they hear of it, they agree',
+    points: 6,
+    nodes: { t: 3 },
+    seeds: RANDOM,
+    lookAt: 'which of the edits did this replica know when the texts parted?',
+    ...planned(actions, (draw, { t1, t2, t3 }) => {
+      let atMs = 1;
+      const steps = Array.from({ length: 100 }, () => {
+        atMs += draw.pick([0, 1, 5, 20]);
+        return drawStep(draw, atMs, [t1, t2, t3]);
+      });
+      const profile = { duplicateChance: 0.1, tailChance: 0.3, tailMs: 200 };
+      return [{ atMs: 0, do: 'network', profile }, ...steps];
+    }),
+    run(cluster) {
+      drainDelayedMessages(cluster);
+      textChecker(cluster).syncAll();
+    },
+  },
+];
+
+function drawStep(draw: Draw, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
+  const [node, to] = draw.shuffle(nodes) as [NodeId, NodeId];
+  const kind = draw.int(1, 100);
+  // People mostly go on where they are; some jump.
+  const where = draw.chance(0.3) ? draw.pick([0, 0.5, 1]) : draw.real(0, 1);
+  if (kind <= 2) return { atMs, do: 'revive', node };
+  if (kind <= 5) return { atMs, do: 'save', node };
+  if (kind <= 45) return { atMs, do: 'tell', from: node, to };
+  if (kind <= 60) return { atMs, do: 'erase', node, where };
+  return { atMs, do: 'type', node, where, letters: draw.pick([1, 1, 1, 2]) };
+}

@@ -1,0 +1,75 @@
+/** Part E: unique names that several leaders hand out without coordination. */
+
+import { planned, randomName, type Scenario } from 'faultlab';
+import { DIRECTED } from '../checks/seeds.ts';
+import { actions, stateChecker } from '../checks/states.ts';
+import { drainDelayedMessages } from '../checks/steps.ts';
+import type { CrdtContract } from '../checks/types.ts';
+
+export const names: readonly Scenario<CrdtContract>[] = [
+  {
+    id: 'E1',
+    title: 'leaders that hear of each other give each name once',
+    points: 2,
+    nodes: { l: 2 },
+    seeds: DIRECTED,
+    lookAt: 'which names does a leader know that it has not given out itself?',
+    run(cluster) {
+      const { l1, l2 } = cluster.ids;
+      const replicas = stateChecker(cluster);
+      const [name, first, second] = ['name', 'one', 'two'].map((each) =>
+        randomName(cluster, each),
+      ) as [string, string, string];
+      replicas.do(l1, 'names', 'claim', name, first);
+      replicas.sync('names', l1, l2);
+      replicas.do(l2, 'names', 'claim', name, second);
+      replicas.do(l2, 'names', 'claim', randomName(cluster, 'other'), second);
+      replicas.syncAll('names');
+    },
+  },
+  {
+    id: 'E2',
+    title: 'of two accounts with one name, one keeps it, and the other one is told',
+    points: 3,
+    nodes: { l: 3 },
+    seeds: { test: 4, grade: 20 },
+    lookAt: 'which facts do all leaders have when they decide, and who knows the one that loses?',
+    run(cluster) {
+      const { l1, l2, l3 } = cluster.ids;
+      const replicas = stateChecker(cluster);
+      const name = randomName(cluster, 'name');
+      for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
+        replicas.do(leader, 'names', 'claim', name, randomName(cluster, `account${i}`));
+        cluster.run(10);
+      }
+      replicas.sync('names', l1, l2);
+      replicas.sync('names', l3, l1);
+      replicas.syncAll('names');
+      replicas.syncAll('names');
+    },
+  },
+  {
+    id: 'E3',
+    title: 'with old, late and repeated states, each loss is told once, and nobody else is told',
+    points: 3,
+    nodes: { l: 3 },
+    seeds: { test: 4, grade: 60 },
+    lookAt: 'what does a leader conclude from a state that is older than what it knows?',
+    ...planned(actions, (draw, { l1, l2, l3 }) => {
+      let atMs = 1;
+      const steps = Array.from({ length: 40 }, (_, i) => {
+        atMs += draw.pick([0, 1, 5, 20]);
+        const [node, to] = draw.shuffle([l1, l2, l3]) as [string, string];
+        if (draw.chance(0.5)) return { atMs, do: 'tell', type: 'names', from: node, to } as const;
+        const args = [`name${draw.int(1, 5)}`, `account${i}`];
+        return { atMs, do: 'operate', node, type: 'names', method: 'claim', args } as const;
+      });
+      const profile = { duplicateChance: 0.3, tailChance: 0.3, tailMs: 200 };
+      return [{ atMs: 0, do: 'network', profile }, ...steps];
+    }),
+    run(cluster) {
+      drainDelayedMessages(cluster);
+      stateChecker(cluster).syncAll('names');
+    },
+  },
+];

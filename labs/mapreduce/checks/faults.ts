@@ -1,0 +1,134 @@
+/**
+ * The faults of random plans. They pick a worker by its role at that moment, such as running a map.
+ */
+
+import { type Actions, type Draw, endAfter, type NodeId, type StepOf } from 'faultlab';
+import { calm, cutBetween } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { COORDINATOR, FILES, type Phase } from '../contract.ts';
+import { attemptsOf, hasEnded } from './attempts.ts';
+import { jobClient, usualInputs } from './job-client.ts';
+import type { MapReduceCluster } from './types.ts';
+
+export const workersOf = ({ nodes }: MapReduceCluster): NodeId[] =>
+  without(nodes, COORDINATOR, FILES);
+
+/**
+ * What the crashes of a sweep do to unsynced writes, by seed. The first mode finds the most bugs.
+ */
+const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
+
+export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly NodeId[]): void {
+  const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
+  for (const node of nodes) cluster.onCrash(node, mode);
+}
+
+/** The worker that began a task of this phase last, and is still running it; undefined when there is none. */
+export function workerRunning(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
+  return attemptsOf(cluster).findLast(
+    (run) => run.phase === phase && !hasEnded(run) && cluster.isUp(run.worker),
+  )?.worker;
+}
+
+/** The worker whose disk has the newest output of a map task. */
+export const workerWithMapOutput = (cluster: MapReduceCluster): NodeId | undefined =>
+  attemptsOf(cluster).findLast((run) => run.phase === 'map' && hasEnded(run))?.worker;
+
+const ROLES = ['runs a map', 'runs a reduce', 'has map output'] as const;
+
+interface WorkerFault {
+  readonly role: (typeof ROLES)[number];
+  readonly forMs: number;
+}
+
+function targetOf(cluster: MapReduceCluster, { role }: WorkerFault): NodeId {
+  const found =
+    role === 'has map output'
+      ? workerWithMapOutput(cluster)
+      : workerRunning(cluster, role === 'runs a map' ? 'map' : 'reduce');
+  return found ?? cluster.draw.pick(workersOf(cluster));
+}
+
+/** An action on the worker in that role, for `forMs`. `begin` returns how the fault ends. */
+const onWorker =
+  <Args extends WorkerFault = WorkerFault>(
+    begin: (cluster: MapReduceCluster, worker: NodeId, args: Args) => () => void,
+  ) =>
+  (cluster: MapReduceCluster, args: NoInfer<Args>): void =>
+    endAfter(cluster, args.forMs, begin(cluster, targetOf(cluster, args), args as Args));
+
+const SLOW_CPU_SPEED = 0.05;
+
+export const actions = {
+  order: (cluster) => void jobClient(cluster).submit({ words: usualInputs(8), reduces: 5 }),
+  crashWorker: onWorker((cluster, worker) => {
+    cluster.crash(worker);
+    return () => cluster.restart(worker);
+  }),
+  loseDisk: onWorker((cluster, worker) => {
+    cluster.wipe(worker);
+    return () => cluster.restart(worker);
+  }),
+  fillDisk: onWorker((cluster, worker) => {
+    cluster.limitDisk(worker, 0);
+    return () => cluster.limitDisk(worker, Number.POSITIVE_INFINITY);
+  }),
+  pauseWorker: onWorker((cluster, worker) => {
+    cluster.pause(worker);
+    return () => cluster.resume(worker);
+  }),
+  slowWorker: onWorker((cluster, worker) => {
+    cluster.cpu(worker, { speed: SLOW_CPU_SPEED });
+    return () => cluster.cpu(worker, { speed: 1 });
+  }),
+  /** Cuts the worker off from one node, or from all other workers. Its other links stay up. */
+  cutWorker: onWorker(
+    (cluster, worker, { from }: WorkerFault & { readonly from: NodeId | 'workers' }) => {
+      const others = from === 'workers' ? without(workersOf(cluster), worker) : [from];
+      cutBetween(cluster, [worker], others);
+      return () => cluster.heal();
+    },
+  ),
+  crashCoordinator(cluster, { forMs }: { readonly forMs: number }) {
+    cluster.crash(COORDINATOR);
+    endAfter(cluster, forMs, () => cluster.restart(COORDINATOR));
+  },
+} satisfies Actions;
+
+type Fault = Exclude<keyof typeof actions, 'order'>;
+
+/**
+ * Draws a job and four to eight faults of at most three kinds. More kinds would mask each other.
+ */
+export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<typeof actions>[] {
+  return (draw) => {
+    const chosen = draw.shuffle(kinds).slice(0, 3);
+    const steps: StepOf<typeof actions>[] = [
+      { atMs: 0, do: 'network', profile: { dropChance: draw.pick([0, 0, 0.05, 0.2]) } },
+      { atMs: 0, do: 'order' },
+    ];
+    let atMs = 0;
+    for (let i = draw.int(4, 8); i > 0; i--) {
+      atMs += draw.int(20, 500);
+      const role = draw.pick(ROLES);
+      const forMs = draw.pick([50, 500, 2500, 9000]);
+      steps.push({
+        atMs,
+        do: draw.pick(chosen),
+        role,
+        forMs,
+        from: draw.pick([COORDINATOR, FILES, 'workers']),
+      });
+    }
+    return steps;
+  };
+}
+
+/** Ends all faults, except that the workers in `paused` stay paused. */
+export function endAllFaults(cluster: MapReduceCluster, paused: readonly NodeId[] = []): void {
+  calm(cluster, (node) => {
+    cluster.limitDisk(node, Number.POSITIVE_INFINITY);
+    cluster.cpu(node, { speed: 1 });
+  });
+  for (const worker of paused) cluster.pause(worker);
+}

@@ -1,0 +1,57 @@
+/**
+ * The diagnosis of a failed run: the requests that keep repeating while a job is stuck, or the
+ * workers that wrote a wrong output.
+ */
+import type { Diagnosis, FailedRun } from 'faultlab';
+import { between, type Exchange, exchangesOf, toldExchange } from '../../kit/exchanges.ts';
+
+const RECENT_MS = 3000;
+
+/** The fields of a message, without their values. */
+const shapeOf = (value: unknown) =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? Object.keys(value).join()
+    : typeof value;
+
+const fileOf = ({ args }: Exchange) =>
+  args as { name?: string; from?: string; at?: number; text?: string };
+
+export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
+  if (finding.ruleId === 'not-done') {
+    const recent = exchangesOf(trace, () => true).filter(
+      between(finding.atMs - RECENT_MS, finding.atMs - 100),
+    );
+    const kinds = new Map(
+      recent.map((exchange) => [
+        `${exchange.method} ${shapeOf(exchange.args)} ${shapeOf(exchange.reply?.body)}`,
+        exchange,
+      ]),
+    );
+    return {
+      title: `One request of each kind in the last ${RECENT_MS / 1000} s`,
+      moments: [...kinds.values()].slice(0, 8).map((exchange) => toldExchange(exchange)),
+    };
+  }
+  if (finding.ruleId !== 'output' && finding.ruleId !== 'half-output') return undefined;
+  const done = exchangesOf(trace, (method) => method === 'write' || method === 'rename').filter(
+    ({ reply }) => reply,
+  );
+  const last = done.at(-1);
+  if (last?.method !== 'rename') return undefined;
+  const writes = done.filter((exchange) => fileOf(exchange).name === fileOf(last).from);
+  if (new Set(writes.map(({ from }) => from)).size < 2) return undefined;
+  return {
+    title: 'The last rename, and the writes to its file',
+    moments: [
+      ...writes
+        .slice(-6)
+        .map((exchange) =>
+          toldExchange(
+            exchange,
+            `write ${fileOf(exchange).text?.length} characters at ${fileOf(exchange).at}`,
+          ),
+        ),
+      toldExchange(last),
+    ],
+  };
+}

@@ -1,0 +1,148 @@
+/**
+ * What `lab explain mapreduce` asks: about a run in which a disk is lost with its map output, and
+ * about one in which a worker is paused while others do its task.
+ */
+import {
+  at,
+  type Explain,
+  type Figure,
+  formatList,
+  growsUpTo,
+  predict,
+  question,
+  type RunEvent,
+  type RunRecord,
+  whatChanged,
+  whatHappenedBefore,
+  whatIfLost,
+  whichLine,
+} from 'faultlab';
+import { formatTask } from '../checks/attempts.ts';
+import { COORDINATOR, type Job, type Outputs, type Run } from '../contract.ts';
+
+const reported = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
+  run
+    .all('emit', node)
+    .filter(({ facts }) => facts.emitted?.name === name)
+    .map((event) => ({ event, ...(event.facts.emitted?.value as Run) }));
+
+const isRun = ({ kind, facts }: RunEvent) => kind === 'call' && facts.called?.method === 'run';
+
+/** The jobs of a run, in their order. */
+const jobsOf = (run: RunRecord) =>
+  run.events.filter(isRun).map(({ facts }) => facts.called?.args[0] as Job);
+
+const isSame = (a: Run, b: Run) => a.job === b.job && a.phase === b.phase && a.task === b.task;
+
+/** `map tasks 1 and 5`. */
+function formatMapTasks(numbers: readonly number[]): string {
+  const sorted = [...new Set(numbers)].sort((a, b) => a - b).map(String);
+  return `${sorted.length === 1 ? 'map task' : 'map tasks'} ${formatList(sorted)}`;
+}
+
+/** Which finished work a lost disk takes with it. */
+const rerunQuestion = question('again', (run) => {
+  const [crash] = run.all('crash');
+  if (crash === undefined) return undefined;
+  const isMap = ({ phase }: Run) => phase === 'map';
+  const before = reported(run, 'ends').filter(
+    (other) => isMap(other) && other.event.number < crash.number,
+  );
+  const after = reported(run, 'begins').filter(
+    (other) => isMap(other) && other.event.number > crash.number,
+  );
+  const twice = after.filter((other) => before.some((done) => isSame(done, other)));
+  if (twice.length === 0) return undefined;
+  const numbers = (list: readonly Run[]) => list.map(({ task }) => task);
+  const onLostDisk = before.filter(({ event }) => event.node === crash.node);
+  const onOtherDisks = before.filter(({ event }) => event.node !== crash.node);
+  return {
+    text: `${crash.node} crashes at ${at(crash.atMs)}, and its disk is lost. By then ${before.length} map tasks had been run to the end. Which of them were run again?`,
+    fact: `${twice.map(({ event, task }) => `map ${task} began again on ${event.node} at ${at(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
+    about: [crash, ...twice.map(({ event }) => event)],
+    answer: {
+      choice: formatMapTasks(numbers(twice)),
+      wrong: [
+        'none of them: what was finished stays finished',
+        `all of them: ${formatMapTasks(numbers(before))}`,
+        formatMapTasks(numbers(onOtherDisks)),
+        formatMapTasks(numbers(onLostDisk)),
+      ],
+    },
+  };
+});
+
+/** What had become of the task of a worker that was asleep. */
+const pausedWorkerQuestion = question('asleep', (run) => {
+  const [resume] = run.all('resume');
+  const [pause] = run.all('pause');
+  if (resume?.node === undefined || pause === undefined) return undefined;
+  const own = reported(run, 'begins', resume.node).findLast(
+    ({ event }) => event.number < pause.number,
+  );
+  const others = reported(run, 'ends').filter(
+    ({ event }) => event.number > pause.number && event.number < resume.number,
+  );
+  const done = own && others.find((other) => isSame(other, own));
+  if (own === undefined || done === undefined) return undefined;
+  const format = ({ event }: typeof done) =>
+    `${event.node} had run it to the end at ${at(event.atMs)}`;
+  const wrong = others.filter((other) => !isSame(other, own) && other.phase === 'reduce');
+  return {
+    text: `${resume.node} falls asleep at ${at(pause.atMs)}, when it is at ${formatTask(own)}, and wakes up at ${at(resume.atMs)}. What had become of that task meanwhile?`,
+    fact: `${done.event.node} had run ${formatTask(own)} to the end at ${at(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
+    about: [pause, resume],
+    answer: {
+      choice: format(done),
+      wrong: [
+        `it was open: nobody but ${resume.node} could finish it`,
+        ...wrong.slice(-1).map(format),
+        `another worker was at it, and had not finished it`,
+        ...wrong.map(format),
+      ],
+    },
+  };
+});
+
+const isOutput = ({ facts: { emitted } }: RunEvent, run: RunRecord) =>
+  emitted?.name === 'holds' &&
+  jobsOf(run).some(({ outputs }) => outputs.includes((emitted.value as Outputs['holds']).name));
+
+/** The time from the submission of a job until it is done. */
+function jobTimes(run: RunRecord): Figure[] {
+  return run.events.filter(isRun).flatMap((call) => {
+    const done = run.all('return').find(({ facts }) => facts.call === call.facts.call);
+    return done ? [{ value: done.atMs - call.atMs, about: [call, done] }] : [];
+  });
+}
+
+export const explain: readonly Explain[] = [
+  {
+    scenario: 'B3',
+    questions: [
+      rerunQuestion,
+      whatHappenedBefore({ pick: isOutput }),
+      whatIfLost({ pick: isOutput }),
+      whichLine(),
+    ],
+  },
+  {
+    scenario: 'C1',
+    questions: [
+      pausedWorkerQuestion,
+      whatChanged({ pick: ({ node }) => node === COORDINATOR, fields: ['phase', 'open'] }),
+      predict({
+        id: 'latency',
+        of: (run) => jobTimes(run).slice(-1),
+        is: (ms) => `The last job is done ${ms} ms after it was ordered.`,
+        change: { latencyFactor: 15 },
+        asks: 'How many would it be if every message took fifteen times as long, and every function just as long as now?',
+        unit: 'ms',
+        within: 0.25,
+        holds: growsUpTo(15),
+        because:
+          'What the functions take stays as it is; each step between two tasks takes its messages.',
+      }),
+    ],
+  },
+];

@@ -1,0 +1,183 @@
+/** Part B: workers crash and disks are lost, and the job is still done. */
+
+import { planned, type Scenario } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { attemptsOf, endedTasks } from '../checks/attempts.ts';
+import {
+  actions,
+  endAllFaults,
+  randomPlan,
+  setSweepCrashMode,
+  workerRunning,
+  workersOf,
+  workerWithMapOutput,
+} from '../checks/faults.ts';
+import { AFTER_RECOVERY, jobClient, RECOVERY_MS, usualInputs } from '../checks/job-client.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { MapReduceContract } from '../checks/types.ts';
+
+/**
+ * After `JOBS` jobs of four map tasks each, a worker's files must fit in `DISK_BYTES_MAX`. That is
+ * enough for the map output of two jobs in any format.
+ */
+const JOBS = 8;
+const WORDS = [100, 100, 100, 100];
+const DISK_BYTES_MAX = 16 * 1024;
+
+export const leases: readonly Scenario<MapReduceContract>[] = [
+  {
+    id: 'B1',
+    title: 'the tasks of a worker that crashes are done by others',
+    points: 5,
+    nodes: { m: 1, f: 1, w: 4 },
+    seeds: DIRECTED,
+    lookAt: 'how is it noticed that a worker is gone, and which tasks does it leave?',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      jobs.submit({ words: usualInputs(8), reduces: 3 });
+      cluster.run(cluster.draw.int(30, 380));
+      cluster.crash(workerRunning(cluster, 'map') ?? cluster.ids.w1);
+      // The first worker stays away, and its disk with it. The second comes back.
+      cluster.runUntil(() => workerRunning(cluster, 'reduce') !== undefined, RECOVERY_MS);
+      cluster.run(cluster.draw.int(0, 60));
+      const second = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
+      cluster.crash(second);
+      cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(second));
+      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+  {
+    id: 'B2',
+    title: 'an output file is complete or absent, whenever a worker crashes',
+    points: 6,
+    nodes: { m: 1, f: 1, w: 2 },
+    seeds: { test: 1, grade: 5 },
+    sweep: ['fsync', 'write', 'send'],
+    sweepOf: ['w'],
+    lookAt: 'what is on the file service when the worker crashes between two writes?',
+    run(cluster) {
+      setSweepCrashMode(cluster, workersOf(cluster));
+      const jobs = jobClient(cluster);
+      jobs.submit({ words: [60, 60], reduces: 1, vocabulary: 60 });
+      // A worker that crashes early is back soon. One that crashes late stays away.
+      cluster.run(400);
+      restartAll(cluster, workersOf(cluster));
+      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+  {
+    id: 'B3',
+    title: 'map tasks whose output was lost with a disk are run again',
+    points: 6,
+    nodes: { m: 1, f: 1, w: 4 },
+    seeds: DIRECTED,
+    lookAt:
+      'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      const { job } = jobs.submit({ words: usualInputs(8), reduces: 7 });
+      cluster.runUntil(() => endedTasks(attemptsOf(cluster), job.id, 'map').size === 8, 5000);
+      // Before the first reduce task has fetched anything, or before the next ones do.
+      if (cluster.draw.chance(0.5)) cluster.run(cluster.draw.int(5, 100));
+      const worker = workerWithMapOutput(cluster) ?? cluster.ids.w1;
+      cluster.wipe(worker);
+      if (cluster.seed % 2 === 0)
+        cluster.after(cluster.draw.int(10, 500), () => cluster.restart(worker));
+      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+  {
+    id: 'B4',
+    title: 'after a power cut no worker serves an incomplete map output',
+    points: 4,
+    nodes: { m: 1, f: 1, w: 2 },
+    seeds: DIRECTED,
+    lookAt:
+      'what must be true of the disk when a worker reports a map task? (Disk, in faultlab/node)',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      const workers = workersOf(cluster);
+      for (const worker of workers) {
+        cluster.onCrash(worker, 'torn');
+        cluster.disk(worker, { writeMs: 1, fsyncMs: 15 });
+      }
+      const { job } = jobs.submit({ words: usualInputs(8), reduces: 3 });
+      // Crash the workers whenever the output of a map task is on its way to the disk.
+      for (let maps = 2; maps <= 8; maps += 2) {
+        const hasMaps = () => endedTasks(attemptsOf(cluster), job.id, 'map').size >= maps;
+        cluster.runUntil(hasMaps, RECOVERY_MS);
+        cluster.run(cluster.draw.int(2, 12));
+        crashAll(cluster, workers);
+        cluster.run(10);
+        restartAll(cluster, workers);
+      }
+      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+  {
+    id: 'B5',
+    title: 'a lost reply costs a message, and not the job',
+    points: 4,
+    nodes: { m: 1, f: 1, w: 3 },
+    seeds: DIRECTED,
+    lookAt:
+      'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      // The first two renames to each output lose their request, or their reply.
+      const way = cluster.seed % 2 === 0 ? 'request' : 'reply';
+      const lost = new Map<string, number>();
+      cluster.filter(({ kind, method, args }) => {
+        if (method !== 'rename')
+          return kind === 'reply' && cluster.draw.chance(0.3) ? 'drop' : undefined;
+        const { to } = args;
+        const times = lost.get(to) ?? 0;
+        if (kind !== way || times === 2) return undefined;
+        lost.set(to, times + 1);
+        return 'drop';
+      });
+      cluster.note('three in ten replies are lost');
+      jobs.submit({ words: usualInputs(6), reduces: 4 });
+      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+  {
+    id: 'B6',
+    title: 'the disks of workers do not fill up over many jobs',
+    points: 3,
+    nodes: { m: 1, f: 1, w: 2 },
+    seeds: { test: 1, grade: 10 },
+    lookAt: 'until when may a worker still fetch the output of a map task?',
+    run(cluster) {
+      const jobs = jobClient(cluster);
+      for (let i = 0; i < JOBS; i++) {
+        jobs.submit({ words: WORDS, reduces: 1 });
+        jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      }
+      for (const worker of workersOf(cluster)) {
+        const bytes = cluster.diskBytes(worker);
+        cluster.expect(bytes <= DISK_BYTES_MAX, {
+          kind: 'contract',
+          ruleId: 'disk-grows',
+          rule: 'A worker removes the map output of earlier jobs from its disk (handout, The contract)',
+          evidence: `after ${JOBS} jobs of 4 map tasks with 100 words each the disk of ${worker} holds ${bytes} bytes; at most ${DISK_BYTES_MAX} are allowed`,
+        });
+      }
+    },
+  },
+  {
+    id: 'B7',
+    title: 'through crashes, lost and full disks, cuts and loss, the outputs are right',
+    points: 2,
+    nodes: { m: 1, f: 1, w: 4 },
+    seeds: RANDOM,
+    lookAt: 'which task is open, and what does its worker wait for?',
+    ...planned(actions, randomPlan(['crashWorker', 'loseDisk', 'fillDisk', 'cutWorker'])),
+    run(cluster) {
+      cluster.run(500);
+      endAllFaults(cluster);
+      if (jobClient(cluster).last === undefined) return;
+      jobClient(cluster).expectDone(RECOVERY_MS, AFTER_RECOVERY);
+    },
+  },
+];

@@ -1,0 +1,26 @@
+/** Formats views and bounds for evidence, stories and replays. */
+
+import type { OutputFormattersOf } from 'faultlab';
+import type { MembershipContract } from '../checks/types.ts';
+
+/** Formats a time limit: `1.2 s`. */
+export const formatBound = (ms: number) => `${ms / 1000} s`;
+
+const VIEW_TEMPLATES: Readonly<Record<string, string>> = {
+  alive: 'regards % as alive',
+  suspect: 'suspects %',
+  dead: 'declares % dead',
+  left: 'knows that % has left',
+};
+
+/** `declares n3 dead`. A submission may have reported anything. */
+export function formatView(view: unknown): string {
+  const { of, state } = (view ?? {}) as Readonly<Record<string, unknown>>;
+  const template = typeof state === 'string' ? VIEW_TEMPLATES[state] : undefined;
+  return template?.replace('%', String(of)) ?? `reports ${JSON.stringify(view)}`;
+}
+
+export const outputFormatters: OutputFormattersOf<MembershipContract> = {
+  view: formatView,
+  heard: (value) => `hears ${String(value?.from)}`,
+};

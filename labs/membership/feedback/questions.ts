@@ -1,0 +1,153 @@
+/**
+ * What `lab explain membership` asks: about a run in which two members crash, and one in which some
+ * are silent for a moment and refute their suspicion. Any protocol is allowed in this lab, so the
+ * questions rely on the reported views and the order of messages, never on their contents.
+ */
+import {
+  at,
+  citeEvent,
+  type Explain,
+  type Figure,
+  formatList,
+  predict,
+  question,
+  type RunEvent,
+  type RunRecord,
+  whatBegan,
+  whatHappenedBefore,
+  whichLine,
+} from 'faultlab';
+import type { MemberOutputs } from '../contract.ts';
+
+type View = MemberOutputs['view'];
+
+const viewIn = (event: RunEvent) =>
+  event.facts.emitted?.name === 'view' ? (event.facts.emitted.value as View) : undefined;
+
+const reports = (state: View['state']) => (event: RunEvent) => viewIn(event)?.state === state;
+
+/** Whether a member found it out itself, or was told, and by whom. */
+const informantQuestion = question('told-by', (run) => {
+  const deaths = run.events.filter(reports('dead')).flatMap((event) => {
+    const cause = run.causeOf(event);
+    const from = cause?.kind === 'deliver' ? cause.facts.wire?.from : undefined;
+    return cause && from !== undefined ? [{ event, cause, from }] : [];
+  });
+  // The later it was told, the more members could have been the ones.
+  const last = deaths.at(-1);
+  if (last === undefined) return undefined;
+  const { event, cause, from } = last;
+  const of = viewIn(event)?.of;
+  const others = run.nodes.filter((node) => node !== event.node && node !== of && node !== from);
+  return {
+    text: `${citeEvent(event)}. How did ${event.node} come to that?`,
+    fact: `It was busy with ${citeEvent(cause)}.`,
+    about: [cause, event],
+    answer: {
+      choice: `a message from ${from} told it`,
+      wrong: [
+        'a timer of its own ran out',
+        ...run
+          .draw('told-by')
+          .shuffle(others)
+          .map((node) => `a message from ${node} told it`),
+      ],
+    },
+  };
+});
+
+/** How many members suspected one that was paused for a moment. */
+const whoSuspected = question('who-doubted', (run) => {
+  const pauses = run.all('pause').flatMap((pause) => {
+    const resume = run.all('resume', pause.node).find(({ number }) => number > pause.number);
+    if (resume === undefined) return [];
+    const suspicions = run.events
+      .filter(reports('suspect'))
+      .filter((event) => viewIn(event)?.of === pause.node)
+      .filter(({ number }) => number > pause.number && number < resume.number);
+    const suspecters = run.nodes.filter((node) => suspicions.some((event) => event.node === node));
+    return [{ pause, resume, suspecters }];
+  });
+  const found = pauses.find(
+    ({ suspecters }) => suspecters.length > 0 && suspecters.length < run.nodes.length - 1,
+  );
+  if (found === undefined) return undefined;
+  const { pause, resume, suspecters } = found;
+  const others = run.nodes.filter((node) => node !== pause.node);
+  const count = (n: number) => `${n} of ${others.length}`;
+  return {
+    text: `${pause.node} was stopped from ${at(pause.atMs)} to ${at(resume.atMs)}. How many of the others had reported a doubt about it by then?`,
+    fact: `${formatList(suspecters)}. The rest had not called it meanwhile, and had not been told yet.`,
+    about: [pause, resume],
+    answer: {
+      choice: count(suspecters.length),
+      wrong: [others.length, 0, suspecters.length + 1, suspecters.length - 1].map(count),
+      inOrder: true,
+    },
+  };
+});
+
+/** The time from a crash until the last of the other members has reported it. */
+function detectionTimes(run: RunRecord): Figure[] {
+  return run.all('crash').flatMap((crash) => {
+    const deaths = run.events
+      .filter(reports('dead'))
+      .filter((event) => viewIn(event)?.of === crash.node && event.number > crash.number);
+    const last = deaths.at(-1);
+    return last ? [{ value: last.atMs - crash.atMs, about: [crash, last] }] : [];
+  });
+}
+
+/** In the first second nobody is away. */
+const CALM_MS = 1000;
+
+/** Messages of one member in ten calm seconds. */
+function messageCounts(run: RunRecord): Figure[] {
+  const sends = run.all('send').filter(({ atMs }) => atMs <= CALM_MS);
+  const [first] = sends;
+  const perMember = (10 * sends.length) / run.nodes.length;
+  return first ? [{ value: perMember, about: [first] }] : [];
+}
+
+export const explain: readonly Explain[] = [
+  {
+    scenario: 'B1',
+    questions: [
+      informantQuestion,
+      whatBegan({ pick: reports('dead') }),
+      predict({
+        id: 'slower-network',
+        of: detectionTimes,
+        holds: (before, after) => after > 0.5 * before && after < 2 * before,
+        is: (ms, [crash]) =>
+          `${crash ? citeEvent(crash) : ''}, and ${ms} ms later all others have declared it dead.`,
+        change: { latencyFactor: 5 },
+        asks: 'How many would it be if every message took five times as long?',
+        unit: 'ms',
+        within: 0.3,
+        because:
+          'A death is found out by waiting, and nearly all of that is your own patience; the way of the messages is a small part.',
+      }),
+      predict({
+        id: 'more-members',
+        of: messageCounts,
+        holds: () => true,
+        is: (messages) =>
+          `With ten members, each sends ${messages} messages in ten calm seconds, requests and replies.`,
+        change: { nodes: 20 },
+        asks: 'How many would it be with twenty members?',
+        unit: 'messages',
+        within: 0.2,
+        because: 'What counts is how many others a member talks to in each round of your protocol.',
+      }),
+    ],
+  },
+  {
+    scenario: 'B3',
+    questions: [
+      whoSuspected,
+      whatHappenedBefore({ pick: (event) => reports('alive')(event) || reports('dead')(event) }),
+      whichLine(),
+    ],
+  },
+];

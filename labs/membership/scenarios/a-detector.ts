@@ -1,0 +1,195 @@
+/** Part A: an accrual failure detector, which learns the heartbeat interval of each link. */
+
+import type { Scenario } from 'faultlab';
+import { detectorChecker, SHORT_SILENCE_INTERVALS } from '../checks/detector.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
+import { DEAD_AT } from '../contract.ts';
+
+export const detector: readonly Scenario<MembershipContract>[] = [
+  {
+    id: 'A1',
+    title: 'a silent node is suspected more and more, until a heartbeat arrives',
+    points: 3,
+    nodes: { w: 1, h: 1 },
+    seeds: DIRECTED,
+    lookAt: 'what does a heartbeat change, and what does time change?',
+    run(cluster) {
+      const { h1 } = cluster.ids;
+      const checker = detectorChecker(cluster);
+      checker.setHeartbeatInterval(h1, 500);
+      checker.awaitHeartbeats(h1, 15);
+      cluster.pause(h1);
+      checker.expectGradual(h1);
+      checker.expectDead(h1);
+      cluster.resume(h1);
+      checker.awaitHeartbeats(h1, 5);
+      cluster.crash(h1);
+      checker.expectDead(h1);
+    },
+  },
+  {
+    id: 'A2',
+    title: 'one threshold suits a heart that beats often and one that beats rarely',
+    points: 3,
+    nodes: { w: 1, h: 2 },
+    seeds: DIRECTED,
+    lookAt: 'how long is a silence, in intervals that are usual on this link?',
+    run(cluster) {
+      const { h1, h2 } = cluster.ids;
+      const checker = detectorChecker(cluster);
+      const level = (name: string, read: () => number) =>
+        ({ name, unit: '', of: 'level', read }) as const;
+      cluster.chart(500, [
+        level('dead from', () => DEAD_AT),
+        { ...level('10 beats/s', () => checker.level(h1)), scaledAs: 'dead from' },
+        { ...level('2 beats/3 s', () => checker.level(h2)), scaledAs: 'dead from' },
+      ]);
+      checker.setHeartbeatInterval(h1, 100);
+      checker.setHeartbeatInterval(h2, 1500);
+      checker.awaitHeartbeats(h2, 11);
+      cluster.markChart(`${h1} and ${h2} crash`);
+      cluster.crash(h1);
+      cluster.crash(h2);
+      checker.expectDead(h1);
+      checker.expectDead(h2);
+      cluster.run(2000);
+    },
+  },
+  {
+    id: 'A3',
+    title: 'two lost heartbeats are no death, however regular the heart was',
+    points: 3,
+    nodes: { w: 1, h: 3 },
+    seeds: DIRECTED,
+    lookAt: 'what does a formula say when all intervals were the same?',
+    run(cluster) {
+      const checker = detectorChecker(cluster);
+      cluster.network({ minMs: 2, typicalMs: 2, tailChance: 0 });
+      const { w1, h1, h2, h3 } = cluster.ids;
+      for (const [sender, everyMs] of [
+        [h1, 100],
+        [h2, 400],
+        [h3, 1000],
+      ] as const) {
+        checker.setHeartbeatInterval(sender, everyMs);
+        checker.awaitHeartbeats(sender, 12);
+        cluster.cut(sender, w1);
+        cluster.run((SHORT_SILENCE_INTERVALS - 0.5) * everyMs);
+        cluster.mend(sender, w1);
+        checker.awaitHeartbeats(sender, 1);
+      }
+      cluster.crash(h2);
+      checker.expectDead(h2);
+    },
+  },
+  {
+    id: 'A4',
+    title: 'the death of a heart is found out, also after few heartbeats or none',
+    points: 3,
+    nodes: { w: 1, h: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what is known of a heart that has not beaten twice?',
+    run(cluster) {
+      const checker = detectorChecker(cluster);
+      const senders = cluster.nodes.slice(1);
+      for (const [i, sender] of senders.entries()) {
+        checker.setHeartbeatInterval(sender, 1000);
+        cluster.after(1000 * i + 500, () => cluster.crash(sender));
+      }
+      checker.awaitHeartbeats(senders.at(-1) ?? '', 3);
+      checker.expectDead(...senders);
+    },
+  },
+  {
+    id: 'A5',
+    title: 'after one long pause, a death is found out as soon as before',
+    points: 3,
+    nodes: { w: 1, h: 1 },
+    seeds: DIRECTED,
+    lookAt: 'what does the pause itself do to what is usual?',
+    run(cluster) {
+      const { h1 } = cluster.ids;
+      const checker = detectorChecker(cluster);
+      checker.setHeartbeatInterval(h1, 200);
+      checker.awaitHeartbeats(h1, 25);
+      cluster.pause(h1);
+      cluster.run(30_000);
+      cluster.resume(h1);
+      checker.awaitHeartbeats(h1, 12);
+      cluster.crash(h1);
+      checker.expectDead(h1);
+    },
+  },
+  {
+    id: 'A6',
+    title: 'a heart that has changed its rhythm is judged by the new one',
+    points: 3,
+    nodes: { w: 1, h: 2 },
+    seeds: DIRECTED,
+    lookAt: 'for how long does an old interval count, and does a new one get in?',
+    run(cluster) {
+      const { h1, h2 } = cluster.ids;
+      const checker = detectorChecker(cluster);
+      // One becomes quicker, and the other slower.
+      checker.setHeartbeatInterval(h1, 1000);
+      checker.setHeartbeatInterval(h2, 100);
+      checker.awaitHeartbeats(h1, 25);
+      checker.setHeartbeatInterval(h1, 100);
+      checker.setHeartbeatInterval(h2, 1000);
+      checker.awaitHeartbeats(h1, 60);
+      cluster.crash(h1);
+      checker.expectDead(h1);
+      checker.awaitHeartbeats(h2, 60);
+      cluster.crash(h2);
+      checker.expectDead(h2);
+    },
+  },
+  {
+    id: 'A7',
+    title: 'setting the wall clock neither kills nor revives a node',
+    points: 3,
+    nodes: { w: 1, h: 2 },
+    seeds: DIRECTED,
+    lookAt: 'which clock tells how long a silence is: the one that people can set?',
+    run(cluster) {
+      const { w1, h1, h2 } = cluster.ids;
+      const checker = detectorChecker(cluster);
+      checker.setHeartbeatInterval(h1, 300);
+      checker.setHeartbeatInterval(h2, 300);
+      for (const ms of [60_000, -3_600_000, 5000]) {
+        checker.awaitHeartbeats(h1, 12);
+        cluster.jumpClock(w1, ms);
+      }
+      cluster.crash(h1);
+      cluster.run(1000);
+      cluster.jumpClock(w1, -60_000);
+      checker.expectDead(h1);
+    },
+  },
+  {
+    id: 'A8',
+    title: 'through loss, copies and delays all deaths are found out, and no others',
+    points: 3,
+    nodes: { w: 1, h: 6 },
+    seeds: RANDOM,
+    lookAt: 'what does a heartbeat that comes late, or twice, do to what is usual?',
+    run: runLossyNetwork,
+  },
+];
+
+function runLossyNetwork(cluster: MembershipCluster): void {
+  const checker = detectorChecker(cluster);
+  cluster.network({ dropChance: 0.1, duplicateChance: 0.1, tailChance: 0.05, tailMs: 300 });
+  const senders = cluster.nodes.slice(1);
+  for (const sender of senders) checker.setHeartbeatInterval(sender, cluster.draw.int(2, 15) * 100);
+  cluster.run(20_000);
+  const [first, second, third] = cluster.draw.shuffle(senders) as [string, string, string];
+  cluster.crash(first);
+  cluster.crash(second);
+  checker.expectDead(first, second);
+  cluster.restart(second);
+  checker.awaitHeartbeats(second, 12);
+  cluster.crash(third);
+  checker.expectDead(third);
+}

@@ -1,0 +1,464 @@
+/**
+ * An alternative solution. Values keep the history of their operations and apply the definition to
+ * it. Gossip is a graph in which each operation names those before it. The text is a tree (Fugue:
+ * Weidner and Kleppmann 2023). The shared set sends deltas until they are acknowledged (Almeida et
+ * al. 2018).
+ */
+import { type NodeId, sleep } from 'faultlab/node';
+import type {
+  CounterLike,
+  GossipContext,
+  GossipLike,
+  Lost,
+  MapLike,
+  NamesLike,
+  RegisterLike,
+  SetLike,
+  SharedContext,
+  SharedSetLike,
+  TextLike,
+} from '../../contract.ts';
+
+const pick = <T>(items: readonly T[]): T => items[Math.floor(Math.random() * items.length)] as T;
+
+// ── Part A ───────────────────────────────────────────────────────────────────────────────────────
+
+interface Step {
+  readonly id: string;
+  readonly key: string;
+  /** Null for a removal. */
+  readonly value: string | number | null;
+  /** What this replaces. */
+  readonly replaces: readonly string[];
+}
+
+/** Keeps every operation. The live ones are those that no other replaces. */
+class History {
+  readonly #steps = new Map<string, Step>();
+
+  append(key: string, value: string | number | null, isReplaced: (step: Step) => boolean): void {
+    const replaces = this.live.filter(isReplaced).map(({ id }) => id);
+    const id = crypto.randomUUID();
+    this.#steps.set(id, { id, key, value, replaces });
+  }
+
+  get live(): readonly Step[] {
+    const gone = new Set([...this.#steps.values()].flatMap(({ replaces }) => replaces));
+    const steps = [...this.#steps.values()].filter(
+      ({ id, value }) => value !== null && !gone.has(id),
+    );
+    return steps.sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  state(): readonly Step[] {
+    return [...this.#steps.values()];
+  }
+
+  merge(steps: readonly Step[]): void {
+    for (const step of steps) this.#steps.set(step.id, step);
+  }
+}
+
+export class HistoryCounter extends History implements CounterLike<readonly Step[]> {
+  add(amount: number): void {
+    this.append('', amount, () => false);
+  }
+
+  value(): number {
+    return this.live.reduce((sum, { value }) => sum + Number(value), 0);
+  }
+}
+
+export class HistorySet extends History implements SetLike<readonly Step[]> {
+  add(element: string): void {
+    this.append(element, element, () => false);
+  }
+
+  remove(element: string): void {
+    this.append(element, null, ({ key }) => key === element);
+  }
+
+  clear(): void {
+    this.append('', null, () => true);
+  }
+
+  value(): readonly string[] {
+    return [...new Set(this.live.map(({ key }) => key))];
+  }
+}
+
+export class HistoryRegister extends History implements RegisterLike<readonly Step[]> {
+  write(value: string): void {
+    this.append('', value, () => true);
+  }
+
+  all(): readonly string[] {
+    return this.live.map(({ value }) => String(value));
+  }
+
+  value(): string | null {
+    return this.all()[0] ?? null;
+  }
+}
+
+export class HistoryMap extends History implements MapLike<readonly Step[]> {
+  set(key: string, value: string): void {
+    this.append(key, value, (step) => step.key === key);
+  }
+
+  delete(key: string): void {
+    this.append(key, null, (step) => step.key === key);
+  }
+
+  value(): Readonly<Record<string, string>> {
+    return Object.fromEntries(this.live.map(({ key, value }) => [key, String(value)]));
+  }
+}
+
+// ── Part B ───────────────────────────────────────────────────────────────────────────────────────
+
+interface Vertex {
+  readonly id: string;
+  readonly text: string;
+  /** The last operations that its publisher had delivered. */
+  readonly after: readonly string[];
+}
+
+interface GossipRpcs {
+  push(args: { readonly vertices: readonly Vertex[] }): null;
+  /** All that the caller does not have, if it has these and what comes before them. */
+  pull(args: { readonly heads: readonly string[] }): readonly Vertex[];
+}
+
+export class GraphGossip implements GossipLike {
+  readonly #node: GossipContext<GossipRpcs>;
+  readonly #deliver: (operation: string) => void;
+  readonly #delivered = new Map<string, Vertex>();
+  readonly #waiting = new Map<string, Vertex>();
+  #heads: readonly string[] = [];
+
+  constructor(node: GossipContext<GossipRpcs>, deliver: (operation: string) => void) {
+    this.#node = node;
+    this.#deliver = deliver;
+    node.serve('push', ({ vertices }) => {
+      for (const vertex of this.#take(vertices)) this.#pushToPeers(vertex, 1);
+      return null;
+    });
+    node.serve('pull', ({ heads }) => this.#without(heads));
+    void this.#pullPeriodically();
+  }
+
+  publish(text: string): void {
+    const vertex = { id: crypto.randomUUID(), text, after: this.#heads };
+    this.#take([vertex]);
+    this.#pushToPeers(vertex, 3);
+  }
+
+  #pushToPeers(vertex: Vertex, times: number): void {
+    for (let i = 0; i < times; i++)
+      this.#node.call(pick(this.#node.peers), 'push', { vertices: [vertex] }).catch(() => {});
+  }
+
+  async #pullPeriodically(): Promise<void> {
+    for (;;) {
+      await sleep(200 + 100 * Math.random());
+      const pull = { heads: this.#heads };
+      const pulled = this.#node.call(pick(this.#node.peers), 'pull', pull, { timeoutMs: 250 });
+      this.#take(await pulled.catch(() => []));
+    }
+  }
+
+  /** Returns what was new. */
+  #take(vertices: readonly Vertex[]): readonly Vertex[] {
+    const news = vertices.filter(({ id }) => !this.#delivered.has(id) && !this.#waiting.has(id));
+    for (const vertex of news) this.#waiting.set(vertex.id, vertex);
+    for (let next = this.#ready(); next !== undefined; next = this.#ready()) {
+      const { id, text, after } = next;
+      this.#waiting.delete(id);
+      this.#delivered.set(id, next);
+      this.#heads = [...this.#heads.filter((head) => !after.includes(head)), id];
+      this.#deliver(text);
+    }
+    return news;
+  }
+
+  #ready(): Vertex | undefined {
+    const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));
+    return [...this.#waiting.values()].find(isReady);
+  }
+
+  #without(heads: readonly string[]): readonly Vertex[] {
+    const had = new Set<string>();
+    const open = [...heads];
+    for (let id = open.pop(); id !== undefined; id = open.pop()) {
+      if (had.has(id)) continue;
+      had.add(id);
+      open.push(...(this.#delivered.get(id)?.after ?? []));
+    }
+    return [...this.#delivered.values()].filter(({ id }) => !had.has(id));
+  }
+}
+
+// ── Part C ───────────────────────────────────────────────────────────────────────────────────────
+
+interface Leaf {
+  readonly id: string;
+  readonly text: string;
+  /** Null: the root. */
+  readonly parent: string | null;
+  readonly side: 'left' | 'right';
+}
+
+type TreeEdit = { readonly leaves: readonly Leaf[] } | { readonly gone: readonly string[] };
+
+export class FugueText implements TextLike<TreeEdit> {
+  readonly #incarnation = crypto.randomUUID();
+  readonly #leaves = new Map<string, Leaf>();
+  readonly #gone = new Set<string>();
+  #sequence = 0;
+
+  value(): string {
+    return this.#visible()
+      .map(({ text }) => text)
+      .join('');
+  }
+
+  insert(at: number, text: string): TreeEdit {
+    let before = this.#visible()[at - 1]?.id ?? null;
+    const leaves = text.split('').map((letter) => {
+      const leaf = this.#leafBehind(before, letter);
+      before = leaf.id;
+      this.#leaves.set(leaf.id, leaf);
+      return leaf;
+    });
+    return { leaves };
+  }
+
+  #leafBehind(before: string | null, text: string): Leaf {
+    const id = `${this.#incarnation} ${String(++this.#sequence).padStart(6, '0')}`;
+    const hasRight = this.#children(before, 'right').length > 0;
+    if (!hasRight) return { id, text, parent: before, side: 'right' };
+    const all = this.#inOrder(null);
+    const next = all[all.findIndex((leaf) => leaf.id === before) + 1] as Leaf;
+    return { id, text, parent: next.id, side: 'left' };
+  }
+
+  delete(at: number, count: number): TreeEdit {
+    const gone = this.#visible()
+      .slice(at, at + count)
+      .map(({ id }) => id);
+    this.apply({ gone });
+    return { gone };
+  }
+
+  apply(edit: TreeEdit): void {
+    if ('gone' in edit) for (const id of edit.gone) this.#gone.add(id);
+    else for (const leaf of edit.leaves) this.#leaves.set(leaf.id, leaf);
+  }
+
+  #visible(): readonly Leaf[] {
+    return this.#inOrder(null).filter(({ id }) => !this.#gone.has(id));
+  }
+
+  #children(parent: string | null, side: Leaf['side']): readonly Leaf[] {
+    const children = [...this.#leaves.values()].filter(
+      (leaf) => leaf.parent === parent && leaf.side === side,
+    );
+    return children.sort((a, b) => (a.id < b.id ? -1 : 1));
+  }
+
+  #inOrder(parent: string | null): readonly Leaf[] {
+    const below = (side: Leaf['side']) =>
+      this.#children(parent, side).flatMap((leaf) => this.#inOrder(leaf.id));
+    const own = parent === null ? [] : [this.#leaves.get(parent) as Leaf];
+    return [...below('left'), ...own, ...below('right')];
+  }
+}
+
+// ── Part D ───────────────────────────────────────────────────────────────────────────────────────
+
+/** `r4.1a2b 17`: an addition. */
+type Tag = string;
+
+interface Delta {
+  /** By tag: what was added. */
+  readonly added: Readonly<Record<Tag, string>>;
+  /** All tags that this is about. Those that are not in `added` are gone. */
+  readonly about: readonly Tag[];
+  /** The same for all tags of an incarnation up to a number. */
+  readonly upTo: Readonly<Record<string, number>>;
+}
+
+interface SharedRpcs {
+  /** Returns the number up to which it is now known here. */
+  take(args: { readonly life: string; readonly delta: Delta; readonly number: number }): number;
+}
+
+export class DeltaSet implements SharedSetLike {
+  readonly #node: SharedContext<SharedRpcs>;
+  readonly #incarnation: string;
+  readonly #elements = new Map<Tag, string>();
+  readonly #upTo: Record<string, number> = {};
+  readonly #beyond = new Set<Tag>();
+  /** The last deltas, by their numbers here. */
+  readonly #deltas = new Map<number, Delta>();
+  #number = 0;
+  #sequence = 0;
+  readonly #acknowledged = new Map<NodeId, number>();
+  readonly #incarnations = new Map<NodeId, string>();
+
+  constructor(node: SharedContext<SharedRpcs>) {
+    this.#node = node;
+    this.#incarnation = `${node.id}.${crypto.randomUUID().slice(0, 6)}`;
+    for (const peer of node.peers) this.#acknowledged.set(peer, -1);
+    node.serve('take', ({ life, delta, number }, from) => {
+      // A newcomer, or one that has forgotten what it acknowledged.
+      if (this.#incarnations.get(from) !== life) this.#acknowledged.set(from, -1);
+      this.#incarnations.set(from, life);
+      this.#join(delta);
+      return number;
+    });
+    void this.#runGossip();
+  }
+
+  add(element: string): void {
+    const tag = `${this.#incarnation} ${++this.#sequence}`;
+    this.#join({ added: { [tag]: element }, about: [tag, ...this.#tagsOf(element)], upTo: {} });
+  }
+
+  remove(element: string): void {
+    this.#join({ added: {}, about: this.#tagsOf(element), upTo: {} });
+  }
+
+  value(): readonly string[] {
+    return [...new Set(this.#elements.values())];
+  }
+
+  #tagsOf(element: string): readonly Tag[] {
+    return [...this.#elements].flatMap(([tag, other]) => (other === element ? [tag] : []));
+  }
+
+  #knows(tag: Tag): boolean {
+    return isUpTo(this.#upTo, tag) || this.#beyond.has(tag);
+  }
+
+  #join(delta: Delta): void {
+    const { added, about, upTo } = delta;
+    const isAbout = new Set(about);
+    let hasChanged = about.some((tag) => !this.#knows(tag));
+    for (const tag of [...this.#elements.keys()]) {
+      if (tag in added || !(isAbout.has(tag) || isUpTo(upTo, tag))) continue;
+      this.#elements.delete(tag);
+      hasChanged = true;
+    }
+    for (const [tag, element] of Object.entries(added))
+      if (!this.#knows(tag)) this.#elements.set(tag, element);
+    for (const tag of about) this.#beyond.add(tag);
+    for (const [life, number] of Object.entries(upTo)) {
+      if (number <= (this.#upTo[life] ?? 0)) continue;
+      this.#upTo[life] = number;
+      hasChanged = true;
+    }
+    this.#compactTags();
+    if (!hasChanged) return;
+    this.#deltas.set(++this.#number, delta);
+    this.#deltas.delete(this.#number - 50);
+  }
+
+  #compactTags(): void {
+    for (const tag of [...this.#beyond].sort((a, b) => numberOf(a) - numberOf(b))) {
+      const life = incarnationOf(tag);
+      if (numberOf(tag) === (this.#upTo[life] ?? 0) + 1) this.#upTo[life] = numberOf(tag);
+      if (isUpTo(this.#upTo, tag)) this.#beyond.delete(tag);
+    }
+  }
+
+  async #runGossip(): Promise<void> {
+    for (;;) {
+      await sleep(150 + 100 * Math.random());
+      for (const [peer, last] of this.#acknowledged)
+        if (last < this.#number) void this.#send(peer, last);
+    }
+  }
+
+  async #send(peer: NodeId, last: number): Promise<void> {
+    const args = { life: this.#incarnation, delta: this.#since(last), number: this.#number };
+    const reply = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => -1);
+    const known = this.#acknowledged.get(peer) ?? -1;
+    if (reply >= 0 && known <= last) this.#acknowledged.set(peer, reply);
+  }
+
+  #since(last: number): Delta {
+    const missing: Delta[] = [];
+    for (let number = last + 1; number <= this.#number; number++) {
+      const delta = this.#deltas.get(number);
+      if (delta === undefined) return this.#all();
+      missing.push(delta);
+    }
+    if (last < 0) return this.#all();
+    // Joined: what is there still, and all that it is about.
+    const about = [...new Set(missing.flatMap((delta) => delta.about))];
+    const upTo: Record<string, number> = {};
+    for (const delta of missing) Object.assign(upTo, delta.upTo);
+    if (Object.keys(upTo).length > 0) return this.#all();
+    return { added: this.#among(about), about, upTo };
+  }
+
+  #among(tags: readonly Tag[]): Readonly<Record<Tag, string>> {
+    const there = tags.filter((tag) => this.#elements.has(tag));
+    return Object.fromEntries(there.map((tag) => [tag, this.#elements.get(tag) as string]));
+  }
+
+  #all(): Delta {
+    const added = Object.fromEntries(this.#elements);
+    return { added, about: [...this.#beyond], upTo: this.#upTo };
+  }
+}
+
+const numberOf = (tag: Tag) => Number(tag.slice(tag.indexOf(' ')));
+const incarnationOf = (tag: Tag) => tag.slice(0, tag.indexOf(' '));
+const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
+  numberOf(tag) <= (upTo[incarnationOf(tag)] ?? 0);
+
+// ── Part E ───────────────────────────────────────────────────────────────────────────────────────
+
+/** `name account`, of all accounts that were ever given a name; the first in the alphabet owns it. */
+type Claims = readonly string[];
+
+export class ClaimSetNames implements NamesLike<Claims> {
+  readonly #lost: Lost;
+  readonly #claims = new Set<string>();
+  /** Those that were given here, and are not lost yet. */
+  readonly #own = new Set<string>();
+
+  constructor(_leader: string, lost: Lost) {
+    this.#lost = lost;
+  }
+
+  claim(name: string, account: string): 'given' | 'taken' {
+    if (this.value()[name] !== undefined) return 'taken';
+    this.#claims.add(`${name} ${account}`);
+    this.#own.add(`${name} ${account}`);
+    return 'given';
+  }
+
+  value(): Readonly<Record<string, string>> {
+    const claims = [...this.#claims].sort().reverse();
+    return Object.fromEntries(claims.map((claim) => claim.split(' ')));
+  }
+
+  state(): Claims {
+    return [...this.#claims];
+  }
+
+  merge(claims: Claims): void {
+    for (const claim of claims) this.#claims.add(claim);
+    const owners = this.value();
+    for (const claim of this.#own) {
+      const [name, account] = claim.split(' ') as [string, string];
+      if (owners[name] === account) continue;
+      this.#own.delete(claim);
+      this.#lost(name, account);
+    }
+  }
+}

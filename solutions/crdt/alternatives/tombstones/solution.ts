@@ -1,0 +1,322 @@
+/**
+ * An alternative solution of parts A to C. The counter is a list of additions, the set has tags and
+ * tombstones (Shapiro et al. 2011), and values have version vectors, as in Dynamo. Nodes push their
+ * logs to peers that have not acknowledged them. The text is computed from its causal tree on every
+ * read.
+ */
+import { type NodeId, sleep } from 'faultlab/node';
+import type {
+  CounterLike,
+  GossipContext,
+  GossipLike,
+  MapLike,
+  RegisterLike,
+  SetLike,
+  TextLike,
+} from '../../contract.ts';
+
+// ── Part A ───────────────────────────────────────────────────────────────────────────────────────
+
+export class ListCounter implements CounterLike<Readonly<Record<string, number>>> {
+  #additions: Readonly<Record<string, number>> = {};
+
+  add(amount: number): void {
+    this.#additions = { ...this.#additions, [crypto.randomUUID()]: amount };
+  }
+
+  value(): number {
+    return Object.values(this.#additions).reduce((a, b) => a + b, 0);
+  }
+
+  state() {
+    return this.#additions;
+  }
+
+  merge(additions: Readonly<Record<string, number>>): void {
+    this.#additions = { ...this.#additions, ...additions };
+  }
+}
+
+interface Tags {
+  readonly added: readonly (readonly [tag: string, element: string])[];
+  readonly removed: readonly string[];
+}
+
+export class TombstoneSet implements SetLike<Tags> {
+  readonly #added = new Map<string, string>();
+  readonly #removed = new Set<string>();
+
+  add(element: string): void {
+    this.#added.set(crypto.randomUUID(), element);
+  }
+
+  remove(element: string): void {
+    for (const [tag, other] of this.#added) if (other === element) this.#removed.add(tag);
+  }
+
+  clear(): void {
+    for (const tag of this.#added.keys()) this.#removed.add(tag);
+  }
+
+  value(): readonly string[] {
+    const there = [...this.#added].filter(([tag]) => !this.#removed.has(tag));
+    return [...new Set(there.map(([, element]) => element))];
+  }
+
+  state(): Tags {
+    return { added: [...this.#added], removed: [...this.#removed] };
+  }
+
+  merge({ added, removed }: Tags): void {
+    for (const [tag, element] of added) this.#added.set(tag, element);
+    for (const tag of removed) this.#removed.add(tag);
+  }
+}
+
+type Version = Readonly<Record<string, number>>;
+
+/** Null is a tombstone: it merges like any other value, but is not shown. */
+interface Sibling {
+  readonly version: Version;
+  readonly value: string | null;
+}
+
+const covers = (a: Version, b: Version) =>
+  Object.entries(b).every(([life, number]) => (a[life] ?? 0) >= number);
+
+/** Those that no other item covers, each once. */
+function siblingsAmong(all: readonly Sibling[]): readonly Sibling[] {
+  const isSame = (a: Sibling, b: Sibling) =>
+    covers(a.version, b.version) && covers(b.version, a.version);
+  const once = all.filter((item, i) => all.findIndex((other) => isSame(item, other)) === i);
+  return once.filter((item) => !once.some((o) => o !== item && covers(o.version, item.version)));
+}
+
+class Siblings {
+  readonly #incarnation = crypto.randomUUID();
+  all: readonly Sibling[] = [];
+  #sequence = 0;
+
+  write(value: string | null): void {
+    const version: Record<string, number> = {};
+    for (const sibling of this.all)
+      for (const [life, number] of Object.entries(sibling.version))
+        version[life] = Math.max(number, version[life] ?? 0);
+    version[this.#incarnation] = ++this.#sequence;
+    this.all = [{ version, value }];
+  }
+
+  get values(): readonly string[] {
+    return this.all.flatMap(({ value }) => value ?? []).sort();
+  }
+
+  merge(all: readonly Sibling[]): void {
+    this.all = siblingsAmong([...this.all, ...all]);
+  }
+}
+
+export class SiblingRegister implements RegisterLike<readonly Sibling[]> {
+  readonly #siblings = new Siblings();
+
+  write(value: string): void {
+    this.#siblings.write(value);
+  }
+
+  all(): readonly string[] {
+    return this.#siblings.values;
+  }
+
+  value(): string | null {
+    return this.all()[0] ?? null;
+  }
+
+  state(): readonly Sibling[] {
+    return this.#siblings.all;
+  }
+
+  merge(state: readonly Sibling[]): void {
+    this.#siblings.merge(state);
+  }
+}
+
+type Keys = Readonly<Record<string, readonly Sibling[]>>;
+
+export class SiblingMap implements MapLike<Keys> {
+  readonly #keys = new Map<string, Siblings>();
+
+  set(key: string, value: string): void {
+    this.#of(key).write(value);
+  }
+
+  delete(key: string): void {
+    this.#of(key).write(null);
+  }
+
+  value(): Readonly<Record<string, string>> {
+    const entries = [...this.#keys].flatMap(([key, { values }]) =>
+      values[0] === undefined ? [] : [[key, values[0]] as const],
+    );
+    return Object.fromEntries(entries);
+  }
+
+  state(): Keys {
+    return Object.fromEntries([...this.#keys].map(([key, { all }]) => [key, all]));
+  }
+
+  merge(state: Keys): void {
+    for (const [key, all] of Object.entries(state)) this.#of(key).merge(all);
+  }
+
+  #of(key: string): Siblings {
+    const siblings = this.#keys.get(key) ?? new Siblings();
+    this.#keys.set(key, siblings);
+    return siblings;
+  }
+}
+
+// ── Part B ───────────────────────────────────────────────────────────────────────────────────────
+
+interface Numbered {
+  readonly id: string;
+  readonly text: string;
+}
+
+interface Rpcs {
+  /**
+   * A slice of the caller's log. Returns the callee's incarnation, and how much of that log it has.
+   */
+  log(args: { readonly life: string; readonly from: number; readonly part: readonly Numbered[] }): {
+    readonly life: string;
+    readonly has: number;
+  };
+}
+
+const PERIOD_MS = 120;
+
+export class LogPushGossip implements GossipLike {
+  readonly #node: GossipContext<Rpcs>;
+  readonly #deliver: (operation: string) => void;
+  readonly #incarnation = crypto.randomUUID();
+  readonly #log: Numbered[] = [];
+  readonly #ids = new Set<string>();
+  /** How much of our log others have, and how much of theirs we have. */
+  readonly #theyHave = new Map<NodeId, { readonly life: string; readonly has: number }>();
+  readonly #has = new Map<string, number>();
+  /** All incarnations that have sent anything. */
+  readonly #incarnations = new Set<string>();
+
+  constructor(node: GossipContext<Rpcs>, deliver: (operation: string) => void) {
+    this.#node = node;
+    this.#deliver = deliver;
+    node.serve('log', ({ life, from, part }, sender) => {
+      const has = this.#has.get(life) ?? 0;
+      // A part that begins later has others before it that are missing here.
+      if (from <= has) {
+        for (const item of part) this.#take(item);
+        this.#has.set(life, Math.max(has, from + part.length));
+      }
+      // A new incarnation has lost all that its predecessor had.
+      if (!this.#incarnations.has(life)) this.#theyHave.delete(sender);
+      this.#incarnations.add(life);
+      return { life: this.#incarnation, has: this.#has.get(life) ?? 0 };
+    });
+    for (const peer of node.peers) void this.#push(peer);
+    void this.#runGossip();
+  }
+
+  publish(text: string): void {
+    this.#take({ id: crypto.randomUUID(), text });
+  }
+
+  #take(item: Numbered): void {
+    if (this.#ids.has(item.id)) return;
+    this.#ids.add(item.id);
+    this.#log.push(item);
+    this.#deliver(item.text);
+  }
+
+  async #runGossip(): Promise<void> {
+    for (;;) {
+      await sleep(PERIOD_MS * (0.5 + Math.random()));
+      const behind = this.#node.peers.filter(
+        (peer) => (this.#theyHave.get(peer)?.has ?? -1) < this.#log.length,
+      );
+      const peer = behind[Math.floor(Math.random() * behind.length)];
+      if (peer !== undefined) void this.#push(peer);
+    }
+  }
+
+  async #push(peer: NodeId): Promise<void> {
+    const from = this.#theyHave.get(peer)?.has ?? 0;
+    const args = { life: this.#incarnation, from, part: this.#log.slice(from) };
+    const incarnationCount = this.#incarnations.size;
+    const reply = await this.#node.call(peer, 'log', args, { timeoutMs: 600 }).catch(() => null);
+    const known = this.#theyHave.get(peer);
+    // The reply may come from an incarnation that has since crashed.
+    if (this.#incarnations.size > incarnationCount) return;
+    if (reply === null || (known?.life === reply.life && known.has > reply.has)) return;
+    this.#theyHave.set(peer, reply);
+  }
+}
+
+// ── Part C ───────────────────────────────────────────────────────────────────────────────────────
+
+interface Cause {
+  readonly id: string;
+  /** Greater than that of all characters that its replica had seen. */
+  readonly time: number;
+  readonly behind: string | null;
+  readonly text: string;
+}
+
+interface Edit {
+  readonly typed: readonly Cause[];
+  readonly deleted: readonly string[];
+}
+
+export class CausalTreeText implements TextLike<Edit> {
+  readonly #causes = new Map<string, Cause>();
+  readonly #deleted = new Set<string>();
+
+  value(): string {
+    return this.#visible()
+      .map(({ text }) => text)
+      .join('');
+  }
+
+  insert(at: number, text: string): Edit {
+    let behind = this.#visible()[at - 1]?.id ?? null;
+    const typed = text.split('').map((letter) => {
+      const time = 1 + Math.max(0, ...[...this.#causes.values()].map((cause) => cause.time));
+      const cause = { id: crypto.randomUUID(), time, behind, text: letter };
+      this.#causes.set(cause.id, cause);
+      behind = cause.id;
+      return cause;
+    });
+    return { typed, deleted: [] };
+  }
+
+  delete(at: number, count: number): Edit {
+    const gone = this.#visible().slice(at, at + count);
+    const edit = { typed: [], deleted: gone.map(({ id }) => id) };
+    this.apply(edit);
+    return edit;
+  }
+
+  apply({ typed, deleted }: Edit): void {
+    for (const cause of typed) this.#causes.set(cause.id, cause);
+    for (const id of deleted) this.#deleted.add(id);
+  }
+
+  #visible(): readonly Cause[] {
+    const behind = new Map<string | null, Cause[]>();
+    for (const cause of this.#causes.values())
+      behind.set(cause.behind, [...(behind.get(cause.behind) ?? []), cause]);
+    const from = (id: string | null): Cause[] => {
+      const next = behind.get(id) ?? [];
+      next.sort((a, b) => b.time - a.time || (a.id < b.id ? -1 : 1));
+      return next.flatMap((cause) => [cause, ...from(cause.id)]);
+    };
+    return from(null).filter(({ id }) => !this.#deleted.has(id));
+  }
+}

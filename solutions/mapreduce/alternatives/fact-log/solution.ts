@@ -1,0 +1,292 @@
+/**
+ * An alternative solution, written from the handout alone. A worker returns a result and gets its
+ * next task with each request. It stores pairs as lines, in each file per reduce task. The
+ * coordinator keeps a log of facts and derives everything else from it. Attempts have random names,
+ * called tickets.
+ */
+import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
+import {
+  COORDINATOR,
+  type CoordinatorLike,
+  type CoordinatorState,
+  FILES,
+  type FileRpcs,
+  type Functions,
+  type Job,
+  type Outputs,
+  type Pair,
+  type Phase,
+  WRITE_CHARS_MAX,
+} from '../../contract.ts';
+
+interface Task {
+  /** The name of this attempt, and of the draft that a reduce task writes. */
+  readonly ticket: string;
+  readonly job: Job;
+  readonly phase: Phase;
+  readonly task: number;
+  /** For a reduce task: the ticket and the worker of each map task. */
+  readonly from: readonly (readonly [ticket: string, worker: NodeId])[];
+}
+
+interface Result {
+  readonly ticket: string;
+  readonly job: string;
+  readonly phase: Phase;
+  readonly task: number;
+  /** Tickets whose pairs were not there. */
+  readonly missing: readonly string[];
+  readonly isDone: boolean;
+}
+
+interface Messages extends FileRpcs {
+  /** A worker hands in a result, if it has each, and gets the next task, if there is each. */
+  next(args: { readonly result: Result | null }): Task | null;
+  /** The worker still has this ticket. */
+  alive(args: { readonly ticket: string }): null;
+  /** The pairs of a map task for each reduce task, as lines. Null: they are not here. */
+  part(args: { readonly ticket: string; readonly reduce: number }): string | null;
+}
+
+type Context = NodeContext<Messages, Outputs>;
+
+const TIMEOUT = { timeoutMs: 300 };
+
+export class FactLogWorker {
+  readonly #node: Context;
+  readonly #functions: Functions;
+
+  constructor(node: Context, functions: Functions) {
+    this.#node = node;
+    this.#functions = functions;
+    node.serve('part', ({ ticket, reduce }) => this.#part(ticket, reduce));
+    void this.#work();
+  }
+
+  async #work(): Promise<void> {
+    let result: Result | null = null;
+    for (;;) {
+      let task: Task | null;
+      try {
+        task = await this.#node.call(COORDINATOR, 'next', { result }, TIMEOUT);
+      } catch {
+        continue; // the result is handed in again
+      }
+      result = task && (await this.#run(task));
+      if (task === null) await sleep(80 + 40 * Math.random());
+    }
+  }
+
+  async #run(task: Task): Promise<Result> {
+    const { ticket, job, phase } = task;
+    const timer = setInterval(() => {
+      this.#node.call(COORDINATOR, 'alive', { ticket }).catch(() => {});
+    }, 400);
+    const about = { ticket, job: job.id, phase, task: task.task };
+    try {
+      const missing = await (phase === 'map' ? this.#map(task) : this.#reduce(task));
+      return { ...about, missing, isDone: missing.length === 0 };
+    } catch (error) {
+      this.#node.log(`gives up ${phase} ${task.task}: ${error}`);
+      await sleep(300);
+      return { ...about, missing: [], isDone: false };
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async #map({ ticket, job, task }: Task): Promise<string[]> {
+    const { disk } = this.#node;
+    for (const file of await disk.list())
+      if (!file.startsWith(`${job.id}@`)) await disk.remove(file);
+    const name = job.inputs[task] as string;
+    const input = await this.#node.call(FILES, 'read', { name }, TIMEOUT);
+    if (!input.ok) throw new Error(`there is no ${name}`);
+    const parts = await this.#functions.map(job, task, input.text);
+    for (const [reduce, pairs] of parts.entries()) {
+      const file = `${ticket} ${reduce}`;
+      await disk.write(file, pairs.map(([key, value]) => `${key}\t${value}\n`).join(''));
+      await disk.fsync(file);
+    }
+    return [];
+  }
+
+  async #reduce({ ticket, job, task, from }: Task): Promise<string[]> {
+    const texts = await Promise.all(from.map(([map, worker]) => this.#fetch(map, worker, task)));
+    const missing = from.filter((_, i) => texts[i] === null).map(([map]) => map);
+    if (missing.length > 0) return missing;
+    const lines = texts.join('').split('\n').slice(0, -1);
+    const pairs = lines.map((line) => line.split('\t') as unknown as Pair);
+    const text = await this.#functions.reduce(job, task, pairs);
+    let at = 0;
+    do {
+      const piece = { name: ticket, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
+      await tryThreeTimes(() => this.#node.call(FILES, 'write', piece, TIMEOUT));
+      at += WRITE_CHARS_MAX;
+    } while (at < text.length);
+    return [];
+  }
+
+  #fetch(ticket: string, worker: NodeId, reduce: number): Promise<string | null> {
+    if (worker === this.#node.id) return this.#part(ticket, reduce);
+    const call = () => this.#node.call(worker, 'part', { ticket, reduce }, TIMEOUT);
+    return tryThreeTimes(call).catch(() => null);
+  }
+
+  async #part(ticket: string, reduce: number): Promise<string | null> {
+    return (await this.#node.disk.read(`${ticket} ${reduce}`)) ?? null;
+  }
+}
+
+const tryThreeTimes = <T>(call: () => Promise<T>): Promise<T> => call().catch(call).catch(call);
+
+interface Done {
+  readonly is: 'done';
+  readonly phase: Phase;
+  readonly task: number;
+  readonly ticket: string;
+  readonly worker: NodeId;
+}
+
+type Fact =
+  | { readonly is: 'job'; readonly job: Job }
+  | Done
+  /** The pairs of this ticket are gone. */
+  | { readonly is: 'lost'; readonly ticket: string };
+
+interface Ticket extends Omit<Done, 'is' | 'ticket'> {
+  readonly sinceMs: number;
+  heardMs: number;
+}
+
+export class FactLogCoordinator implements CoordinatorLike {
+  readonly #node: Context;
+  /** The facts about the current job. The first each is the job itself. */
+  #facts: Fact[] = [];
+  readonly #tickets = new Map<string, Ticket>();
+  /** The output files that have their names. */
+  readonly #committed = new Set<string>();
+  #waiting: (() => void)[] = [];
+  readonly #recovered: Promise<void>;
+
+  constructor(node: Context) {
+    this.#node = node;
+    this.#recovered = this.#recover();
+    node.serve('next', async ({ result }, from) => {
+      await this.#recovered;
+      if (result) await this.#onResult(result, from);
+      return this.#assign(from);
+    });
+    node.serve('alive', ({ ticket }) => {
+      const known = this.#tickets.get(ticket);
+      if (known) known.heardMs = performance.now();
+      return null;
+    });
+  }
+
+  async #recover(): Promise<void> {
+    for (const line of ((await this.#node.disk.read('facts')) ?? '').split('\n')) {
+      try {
+        this.#apply(JSON.parse(line) as Fact);
+      } catch {
+        // empty, or torn by the crash
+      }
+    }
+    for (const fact of this.#facts)
+      if (fact.is === 'done' && fact.phase === 'reduce') void this.#commit(fact);
+  }
+
+  #apply(fact: Fact): void {
+    if (fact.is === 'job') {
+      this.#facts = [];
+      this.#tickets.clear();
+      this.#committed.clear();
+    }
+    this.#facts.push(fact);
+  }
+
+  async #record(fact: Fact): Promise<void> {
+    this.#apply(fact);
+    await this.#node.disk.append('facts', `\n${JSON.stringify(fact)}`);
+    await this.#node.disk.fsync('facts');
+  }
+
+  get #job(): Job | undefined {
+    const [first] = this.#facts;
+    return first?.is === 'job' ? first.job : undefined;
+  }
+
+  /** How a task was done, unless its pairs were lost. */
+  #doneBy(phase: Phase, task: number): Done | undefined {
+    const isLost = ({ ticket }: Done) =>
+      this.#facts.some((fact) => fact.is === 'lost' && fact.ticket === ticket);
+    return this.#facts
+      .filter((fact) => fact.is === 'done')
+      .findLast((done) => done.phase === phase && done.task === task && !isLost(done));
+  }
+
+  #open(phase: Phase): number[] {
+    const all = (phase === 'map' ? this.#job?.inputs : this.#job?.outputs) ?? [];
+    return [...all.keys()].filter((task) => this.#doneBy(phase, task) === undefined);
+  }
+
+  async run(job: Job): Promise<void> {
+    await this.#recovered;
+    if (this.#job?.id !== job.id) await this.#record({ is: 'job', job });
+    while (this.#committed.size < job.outputs.length)
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  }
+
+  inspect(): CoordinatorState {
+    const phase = this.#open('map').length > 0 ? 'map' : 'reduce';
+    const open = this.#open(phase);
+    if (open.length === 0) return { job: null, phase: null, open };
+    return { job: this.#job?.id ?? null, phase, open };
+  }
+
+  #assign(worker: NodeId): Task | null {
+    const job = this.#job;
+    if (job === undefined) return null;
+    const phase = this.#open('map').length > 0 ? 'map' : 'reduce';
+    const nowMs = performance.now();
+    for (const [name, { heardMs }] of this.#tickets)
+      if (nowMs - heardMs > 2000) this.#tickets.delete(name);
+    const ticketsOf = (task: number) =>
+      [...this.#tickets.values()].filter((each) => each.phase === phase && each.task === task);
+    const takesLong = (task: number) => {
+      const [first, second] = ticketsOf(task);
+      return first !== undefined && !second && nowMs - first.sinceMs > 700;
+    };
+    const open = this.#open(phase);
+    const task = open.find((each) => ticketsOf(each).length === 0) ?? open.find(takesLong);
+    if (task === undefined) return null;
+    const ticket = `${job.id}@${crypto.randomUUID()}`;
+    this.#tickets.set(ticket, { phase, task, worker, sinceMs: nowMs, heardMs: nowMs });
+    const maps =
+      phase === 'map' ? [] : job.inputs.map((_, map) => this.#doneBy('map', map) as Done);
+    const from = maps.map((done) => [done.ticket, done.worker] as const);
+    return { ticket, job, phase, task, from };
+  }
+
+  async #onResult(result: Result, worker: NodeId): Promise<void> {
+    const { ticket, job, phase, task, missing, isDone } = result;
+    this.#tickets.delete(ticket);
+    if (this.#job?.id !== job) return;
+    for (const lost of missing) await this.#record({ is: 'lost', ticket: lost });
+    if (!isDone || this.#doneBy(phase, task)) return;
+    const done = { is: 'done', phase, task, ticket, worker } as const;
+    await this.#record(done);
+    if (phase === 'reduce') void this.#commit(done);
+  }
+
+  /** A request without a reply may still arrive, so it is repeated until there is each. */
+  async #commit({ task, ticket: from }: Done): Promise<void> {
+    const job = this.#job;
+    const to = job?.outputs[task] as string;
+    const call = () => this.#node.call(FILES, 'rename', { from, to }, TIMEOUT);
+    while (!(await call().catch(() => null)));
+    // After a restart this may be about the last job, when the next each has begun.
+    if (this.#job === job) this.#committed.add(to);
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+}

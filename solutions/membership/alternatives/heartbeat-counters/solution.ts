@@ -1,0 +1,172 @@
+/**
+ * An alternative solution. The detector is Akka's: it assumes normally distributed intervals and
+ * tolerates a pause. Members do not probe. Each increments a heartbeat counter, gossips the highest
+ * counters that it knows, and declares a member dead when its counter stalls (van Renesse, Minsky
+ * and Hayden 1998).
+ */
+import { type NodeId, sleep } from 'faultlab/node';
+import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../../contract.ts';
+
+const WINDOW = 60;
+const KNOWN_FROM = 5;
+const DEVIATION_MS_MIN = 100;
+/** The tolerated pause, in mean intervals. */
+const PAUSE_ALLOWED = 2.2;
+/** An interval above this multiple of the mean is an outlier, unless the previous one was too. */
+const PAUSE = 10;
+
+interface Arrivals {
+  heardMs: number;
+  isFirst: boolean;
+  wasPause: boolean;
+  intervalsMs: number[];
+}
+
+export class NormalDetector implements DetectorLike {
+  readonly #arrivals = new Map<NodeId, Arrivals>();
+
+  watch(of: NodeId): void {
+    const heardMs = performance.now();
+    this.#arrivals.set(of, { heardMs, isFirst: true, wasPause: false, intervalsMs: [] });
+  }
+
+  heartbeat(from: NodeId): void {
+    const arrivals = this.#arrivals.get(from) as Arrivals;
+    const intervalMs = performance.now() - arrivals.heardMs;
+    arrivals.heardMs += intervalMs;
+    const isPause = intervalMs > PAUSE * statisticsOf(arrivals).meanMs;
+    if (!arrivals.isFirst && (!isPause || arrivals.wasPause)) arrivals.intervalsMs.push(intervalMs);
+    arrivals.isFirst = false;
+    arrivals.wasPause = isPause;
+    arrivals.intervalsMs = arrivals.intervalsMs.slice(-WINDOW);
+  }
+
+  suspicion(of: NodeId): number {
+    const arrivals = this.#arrivals.get(of) as Arrivals;
+    const { meanMs, deviationMs } = statisticsOf(arrivals);
+    const silentMs = performance.now() - arrivals.heardMs;
+    const y = (silentMs - (1 + PAUSE_ALLOWED) * meanMs) / deviationMs;
+    // The logistic approximation of the normal distribution, for large y without a loss of digits.
+    const e = Math.exp(-y * (1.5976 + 0.070566 * y * y));
+    return y > 0 ? -Math.log10(e / (1 + e)) : -Math.log10(1 - 1 / (1 + e));
+  }
+}
+
+function statisticsOf({ intervalsMs }: Arrivals): { meanMs: number; deviationMs: number } {
+  const count = intervalsMs.length;
+  if (count < KNOWN_FROM) return { meanMs: 1000, deviationMs: 250 };
+  const meanMs = intervalsMs.reduce((sum, ms) => sum + ms, 0) / count;
+  const variance = intervalsMs.reduce((sum, ms) => sum + (ms - meanMs) ** 2, 0) / count;
+  return { meanMs, deviationMs: Math.max(Math.sqrt(variance), DEVIATION_MS_MIN) };
+}
+
+const PERIOD_MS = 300;
+const FANOUT = 2;
+/** A member whose counter stalls for this long is dead. */
+const STALL_MS = 5000;
+
+interface Count {
+  readonly beats: number;
+  readonly hasLeft: boolean;
+}
+
+type Counts = Readonly<Record<NodeId, Count>>;
+
+interface Rpcs {
+  /** Returns the sender's counter as it was known here before. */
+  counts(counts: Counts): number;
+}
+
+export class CountingMember implements MemberLike {
+  readonly #node: MemberContext<Rpcs>;
+  readonly #others = new Map<NodeId, Count & { state: MemberState; movedMs: number }>();
+  #own: Count = { beats: 1, hasLeft: false };
+
+  constructor(node: MemberContext<Rpcs>) {
+    this.#node = node;
+    const movedMs = performance.now();
+    for (const peer of node.peers)
+      this.#others.set(peer, { beats: 0, hasLeft: false, state: 'alive', movedMs });
+    node.serve('counts', (counts, from) => {
+      const before = this.#others.get(from)?.beats ?? 0;
+      for (const [of, count] of Object.entries(counts)) if (of !== node.id) this.#merge(of, count);
+      return before;
+    });
+  }
+
+  async start(): Promise<void> {
+    let lastMs = performance.now();
+    while (!this.#own.hasLeft) {
+      await sleep(PERIOD_MS);
+      const now = performance.now();
+      const sleptMs = now - lastMs > 3 * PERIOD_MS ? now - lastMs : 0;
+      lastMs = now;
+      this.#own = { ...this.#own, beats: this.#own.beats + 1 };
+      for (const [of, other] of this.#others) {
+        other.movedMs += sleptMs;
+        const isStill = now - other.movedMs > STALL_MS;
+        if (isStill && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
+      }
+      for (const member of this.#pickRandom(FANOUT, 'alive', 'dead')) void this.#gossipTo(member);
+    }
+  }
+
+  async leave(): Promise<void> {
+    this.#own = { beats: this.#own.beats + 1, hasLeft: true };
+    const all = this.#pickRandom(Number.POSITIVE_INFINITY, 'alive');
+    while (all.length > 0) {
+      const told = await Promise.all(all.splice(0, 3).map((member) => this.#gossipTo(member)));
+      if (told.filter(Boolean).length > 1) return;
+    }
+  }
+
+  inspect() {
+    return {
+      beats: this.#own.beats,
+      dead: this.#pickRandom(99, 'dead'),
+      left: this.#pickRandom(99, 'left'),
+    };
+  }
+
+  #merge(of: NodeId, { beats, hasLeft }: Count): void {
+    const known = this.#others.get(of);
+    if (known !== undefined && beats <= known.beats) return;
+    const state = hasLeft ? 'left' : 'alive';
+    this.#set(of, { beats, hasLeft, state, movedMs: performance.now() });
+  }
+
+  #set(of: NodeId, other: Count & { state: MemberState; movedMs: number }): void {
+    const before = this.#others.get(of)?.state;
+    this.#others.set(of, other);
+    if (other.state !== before) this.#node.emit('view', { of, state: other.state });
+  }
+
+  /** Sends all counters to a member. Returns whether this member's own counter was new there. */
+  async #gossipTo(member: NodeId): Promise<boolean> {
+    const { beats } = this.#own;
+    // The dead are not passed on: a newcomer would take their last count for news.
+    const known = [...this.#others].filter(([, { state }]) => state !== 'dead');
+    const counts = known.map(([of, count]) => {
+      return [of, { beats: count.beats, hasLeft: count.hasLeft }];
+    });
+    const all = { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
+    try {
+      const reached = await this.#node.call(member, 'counts', all, { timeoutMs: 800 });
+      // After a restart, the others have counted further than this incarnation has.
+      if (reached >= this.#own.beats) this.#own = { ...this.#own, beats: reached + 1 };
+      return reached < beats;
+    } catch {
+      return false;
+    }
+  }
+
+  #pickRandom(count: number, ...states: MemberState[]): NodeId[] {
+    const members = [...this.#others].flatMap(([of, { state }]) =>
+      states.includes(state) ? [{ of, at: Math.random() }] : [],
+    );
+    return members
+      .sort((a, b) => a.at - b.at)
+      .slice(0, count)
+      .map(({ of }) => of);
+  }
+}

@@ -1,0 +1,163 @@
+/**
+ * An alternative solution, written from the handout. The detector uses medians. Members exchange
+ * their whole tables. An entry is a version and a state rank, and the higher entry wins, so tables
+ * merge in any order. Only the member itself starts a new version. Time is counted in ticks of the
+ * member's own timer, which stops during a pause.
+ */
+import type { NodeId } from 'faultlab/node';
+import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../../contract.ts';
+
+const WINDOW = 31;
+const KNOWN_FROM = 9;
+const ASSUMED_MS = 1000;
+
+/** Suspicion is half of the silence, in medians: pauses and duplicates hardly change a median. */
+export class MedianDetector implements DetectorLike {
+  readonly #heardMs = new Map<NodeId, number>();
+  readonly #intervalsMs = new Map<NodeId, number[]>();
+
+  watch(of: NodeId): void {
+    this.#heardMs.set(of, performance.now());
+    this.#intervalsMs.set(of, []);
+  }
+
+  heartbeat(from: NodeId): void {
+    const now = performance.now();
+    const intervals = this.#intervalsMs.get(from) ?? [];
+    intervals.push(now - (this.#heardMs.get(from) ?? now));
+    this.#intervalsMs.set(from, intervals.slice(-WINDOW));
+    this.#heardMs.set(from, now);
+  }
+
+  suspicion(of: NodeId): number {
+    const silentMs = performance.now() - (this.#heardMs.get(of) ?? performance.now());
+    const sorted = [...(this.#intervalsMs.get(of) ?? [])].sort((a, b) => a - b);
+    const median = sorted[Math.floor(sorted.length / 2)] ?? ASSUMED_MS;
+    return silentMs / (2 * (sorted.length < KNOWN_FROM ? ASSUMED_MS : median));
+  }
+}
+
+const STATES = ['alive', 'suspect', 'dead', 'left'] as const satisfies readonly MemberState[];
+const [ALIVE, SUSPECT, DEAD, LEFT] = [0, 1, 2, 3];
+
+type Entry = readonly [version: number, rank: number];
+type Table = Readonly<Record<NodeId, Entry>>;
+
+const TICK_MS = 400;
+/** Long enough for a slow network, so that nobody has to find out how slow it is. */
+const REPLY_MS = 1000;
+const HELPERS = 3;
+/** A suspect dies after so many ticks. */
+const TICKS_TO_LIVE = 10;
+
+interface Rpcs {
+  /** Both sides know what either of them knew. */
+  merge(table: Table): Table;
+  /** The same with a third member, on behalf of the caller. */
+  reach(member: NodeId): Promise<boolean>;
+}
+
+export class MergingMember implements MemberLike {
+  readonly #node: MemberContext<Rpcs>;
+  readonly #table = new Map<NodeId, Entry>();
+  /** For how many ticks members have been suspect. */
+  readonly #ticks = new Map<NodeId, number>();
+  #round: NodeId[] = [];
+
+  constructor(node: MemberContext<Rpcs>) {
+    this.#node = node;
+    for (const member of [node.id, ...node.peers]) this.#table.set(member, [0, ALIVE]);
+    node.serve('merge', (table) => {
+      this.#merge(table);
+      return Object.fromEntries(this.#table);
+    });
+    node.serve('reach', (member) => this.#exchange(member));
+  }
+
+  start(): void {
+    const timer = setInterval(() => {
+      if (this.#rankOf(this.#node.id) === LEFT) clearInterval(timer);
+      else this.#tick();
+    }, TICK_MS);
+  }
+
+  async leave(): Promise<void> {
+    const [version] = this.#table.get(this.#node.id) ?? [0];
+    this.#table.set(this.#node.id, [version, LEFT]);
+    // Some of these may be down: more are told than have to hear it.
+    const told = this.#others((rank) => rank < DEAD).slice(0, 2 * HELPERS);
+    await Promise.all(told.map((member) => this.#exchange(member)));
+  }
+
+  inspect() {
+    const gone = [...this.#table].filter(([, [, rank]]) => rank !== ALIVE);
+    return Object.fromEntries(gone.map(([member, [, rank]]) => [member, STATES[rank]]));
+  }
+
+  #tick(): void {
+    for (const [member, [version, rank]] of this.#table) {
+      const ticks = rank === SUSPECT ? (this.#ticks.get(member) ?? 0) + 1 : 0;
+      this.#ticks.set(member, ticks);
+      if (ticks > TICKS_TO_LIVE) this.#merge({ [member]: [version, DEAD] });
+    }
+    // Dead members are probed too, so that one that is back learns that it was declared dead.
+    if (this.#round.length === 0) this.#round = this.#others((rank) => rank !== LEFT);
+    const member = this.#round.pop();
+    if (member !== undefined) void this.#check(member);
+  }
+
+  async #check(member: NodeId): Promise<void> {
+    if (await this.#exchange(member)) return;
+    const helpers = this.#others((rank, other) => rank === ALIVE && other !== member);
+    const answers = helpers.slice(0, HELPERS).map(async (helper) => {
+      try {
+        return await this.#node.call(helper, 'reach', member, { timeoutMs: 2 * REPLY_MS });
+      } catch {
+        return false;
+      }
+    });
+    if ((await Promise.all(answers)).includes(true)) return;
+    const [version, rank] = this.#table.get(member) ?? [0, ALIVE];
+    if (rank === ALIVE) this.#merge({ [member]: [version, SUSPECT] });
+  }
+
+  async #exchange(member: NodeId): Promise<boolean> {
+    const table = Object.fromEntries(this.#table);
+    try {
+      this.#merge(await this.#node.call(member, 'merge', table, { timeoutMs: REPLY_MS }));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  #merge(table: Table): void {
+    for (const [member, entry] of Object.entries(table)) {
+      const known = this.#table.get(member);
+      if (known !== undefined && !isAbove(entry, known)) continue;
+      // An entry about this member itself is wrong, or from before a restart.
+      if (member === this.#node.id) this.#table.set(member, [entry[0] + 1, known?.[1] ?? ALIVE]);
+      else {
+        this.#table.set(member, entry);
+        const state = STATES[entry[1]];
+        if (entry[1] !== known?.[1] && state) this.#node.emit('view', { of: member, state });
+      }
+    }
+  }
+
+  #rankOf(member: NodeId): number {
+    return this.#table.get(member)?.[1] ?? ALIVE;
+  }
+
+  /** In random order. */
+  #others(which: (rank: number, member: NodeId) => boolean): NodeId[] {
+    return [...this.#table]
+      .filter(([member, [, rank]]) => member !== this.#node.id && which(rank, member))
+      .map(([member]) => ({ member, at: Math.random() }))
+      .sort((a, b) => a.at - b.at)
+      .map(({ member }) => member);
+  }
+}
+
+const isAbove = ([version, rank]: Entry, [than, thanRank]: Entry) =>
+  version > than || (version === than && rank > thanRank);
