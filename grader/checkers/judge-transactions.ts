@@ -11,7 +11,7 @@ export interface TransactionClaim extends JudgeOptions {
   readonly model: 'list-append' | 'rw-register';
   /** @default 'strict-serializable' */
   readonly consistency?: Level | WeakModel;
-  /** What a register holds before any write; no transaction may write it. @default null */
+  /** The initial value of a register. No transaction may write it. @default null */
   readonly initial?: unknown;
   /**
    * Only these levels may be reported as holding. A history without call times, for example, proves

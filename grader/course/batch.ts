@@ -54,7 +54,7 @@ export interface BatchOptions {
   ) => Promise<readonly SubmissionToGrade[] | GradingFailure>;
   readonly out: string;
   readonly seeds: GradeOptions['seeds'];
-  /** What the results depend on, besides the files. */
+  /** The conditions that the results depend on, besides the files. */
   readonly conditions: Omit<Conditions, 'files' | 'isolation'>;
   readonly redo: Redo;
   readonly isolation: NonNullable<GradeOptions['isolation']>;

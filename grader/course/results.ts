@@ -17,7 +17,7 @@ import { z } from 'zod';
 import { ISOLATIONS } from '../os/isolation.ts';
 import { reportSchema } from '../report/schema.ts';
 
-/** What a result depends on: equal conditions and equal files give an equal report. */
+/** The inputs of a result: equal conditions and equal files give an equal report. */
 const conditions = z.strictObject({
   /** SHA-256 over the submission and what it is built on; empty when there was none. */
   files: z.string(),

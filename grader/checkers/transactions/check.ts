@@ -44,7 +44,7 @@ export interface TransactionOptions {
   readonly stepsMax?: number;
   /** The step limit of the search for an order of blind writes. Default: 50,000. */
   readonly orderStepsMax?: number;
-  /** What a register holds before any write; no transaction may write it. Default: null. */
+  /** The initial value of a register. No transaction may write it. Default: null. */
   readonly initial?: unknown;
 }
 

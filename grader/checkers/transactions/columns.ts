@@ -40,7 +40,7 @@ export interface Columns {
   readonly previousRow: Int32Array;
   /** key number → key */
   readonly keys: readonly Scalar[];
-  /** What a register holds before any write. */
+  /** The initial value of a register. */
   readonly initial: unknown;
 }
 

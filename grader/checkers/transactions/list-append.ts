@@ -289,7 +289,7 @@ class ListAnalysis implements ListDependencies {
     const { previousRow, writes, owner, key, keys, value } = this.#columns;
     const { seen, position, start } = this.#versions;
     const read = previousRow[append]!;
-    // Of several appends, only the first follows the read.
+    // Only the first of several appends directly follows the read.
     if (read === -1 || writes[read] === 1 || seen[read] === -1) return;
     const k = key[append]!;
     const t = owner[append]!;

@@ -12,7 +12,7 @@ const LINES_MAX = 12;
 /** A cycle with more edges than this is abbreviated to its first edges and its last. */
 const STEPS_MAX = 6;
 
-/** What each anomaly is, in a few words. */
+/** A short description of each anomaly. */
 const ANOMALY_DESCRIPTIONS: Readonly<Record<string, string>> = {
   G0: 'writes of two transactions are interleaved (dirty write)',
   G1a: 'a write of a failed transaction was read (aborted read)',

@@ -29,7 +29,7 @@ export interface WeakOptions {
   readonly model: WeakModel;
   /** `w`: registers, each value written once; `append`: lists. */
   readonly write: 'append' | 'w';
-  /** What a register holds before any write; no transaction may write it. Default: null. */
+  /** The initial value of a register. No transaction may write it. Default: null. */
   readonly initial?: unknown;
 }
 

@@ -36,7 +36,7 @@ export interface WeakModelSpec {
   readonly visible: readonly VisibilityRule[];
   /** The internal anomalies that the model forbids. */
   readonly forbids?: readonly InternalAnomalyKind[];
-  /** What a session can rely on, for messages. */
+  /** The guarantee in words, for messages. */
   readonly guarantee: string;
 }
 
