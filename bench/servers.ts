@@ -1,6 +1,7 @@
 /**
- * ▲ How soon three members take writes, on local binaries and from a cached template, and how soon they are gone
- * again. `ONLY=etcd,kafka` for some; a system that is not installed is left out. Run: npm run bench -- servers
+ * ▲ Measures how soon a cluster of three accepts writes (local binaries, cached template), and how
+ * long its teardown takes. `ONLY=etcd,kafka` selects systems. Those that are not installed are
+ * skipped. Run: npm run bench -- servers
  */
 
 import { openBackend } from '../grader/servers/backend.ts';
@@ -31,7 +32,7 @@ for (const name of SYSTEM_NAMES) {
   }
   const system = await loadSystem(name);
   const spec = { nodes: name === 'redis' ? 3 + SENTINELS : 3 };
-  // The first one makes the template, which is not to be measured.
+  // The first cluster builds the template, which is not measured.
   await (await system.create(backend, spec)).destroy();
   const readyMs: number[] = [];
   const goneMs: number[] = [];

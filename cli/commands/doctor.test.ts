@@ -1,6 +1,6 @@
-/** Versions of Node that have what the grader needs. */
+/** The versions of Node that the grader supports. */
 import { expect, test } from 'vitest';
-import { isNodeFine } from './doctor.ts';
+import { isNodeSupported } from './doctor.ts';
 
 test.each([
   ['18.20.0', false],
@@ -11,6 +11,6 @@ test.each([
   ['22.8.0', true],
   ['23.0.0', true],
   ['26.10.0', true],
-])('Node %s: %s', (version, isFine) => {
-  expect(isNodeFine(version)).toBe(isFine);
+])('Node %s: %s', (version, isSupported) => {
+  expect(isNodeSupported(version)).toBe(isSupported);
 });

@@ -1,4 +1,4 @@
-/** `lab doctor`: what works on this machine, found out by doing it. */
+/** `lab doctor`: finds out what works on this machine by trying it. */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, freemem, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -17,11 +17,11 @@ const MB = 1024 * 1024;
 const SERVER_COLUMNS = 22;
 const MEMORY_MB_MIN = 500;
 
-/** A check returns what it saw, or throws what is wrong and what to do about it. */
+/** A check returns what it found, or throws an error that says how to fix the problem. */
 type Check = readonly [name: string, run: () => Promise<string> | string];
 
-/** `^20.19 || >=22.8`: versions between have no `vm.constants.DONT_CONTEXTIFY`. */
-export function isNodeFine(version: string): boolean {
+/** Requires `^20.19 || >=22.8`. The versions in between lack `vm.constants.DONT_CONTEXTIFY`. */
+export function isNodeSupported(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major === 20) return minor >= 19;
   return major > 22 || (major === 22 && minor >= 8);
@@ -31,7 +31,7 @@ const CHECKS: readonly Check[] = [
   [
     'Node',
     () => {
-      if (isNodeFine(process.versions.node)) return process.version;
+      if (isNodeSupported(process.versions.node)) return process.version;
       throw new Error(
         `${process.version} lacks a way to keep nodes apart: install Node 22.8 or newer, or 20.19`,
       );
@@ -87,40 +87,42 @@ const CHECKS: readonly Check[] = [
 export const command = defineCommand({
   summary: 'show what works on this machine',
   async run(ui) {
-    let isWell = true;
+    let isHealthy = true;
     for (const [name, run] of CHECKS) {
       try {
-        ui.out(...marked(ui.style.colours.green('✓'), name, await run(), 10));
+        ui.out(...formatCheck(ui.style.colours.green('✓'), name, await run(), 10));
       } catch (error) {
-        isWell = false;
-        ui.out(...marked(ui.style.colours.red('✗'), name, (error as Error).message, 10));
+        isHealthy = false;
+        ui.out(...formatCheck(ui.style.colours.red('✗'), name, (error as Error).message, 10));
       }
     }
     await showServers(ui);
-    return isWell ? 0 : 3;
+    return isHealthy ? 0 : 3;
   },
 });
 
 async function showServers(ui: Ui): Promise<void> {
   const { green, yellow, bold } = ui.style.colours;
-  const { canBeCaged } = await import('../../grader/servers/harness/machines/cage.ts');
-  const words = canBeCaged()
+  const { supportsMountNamespaces } = await import(
+    '../../grader/servers/harness/machines/mount-namespace.ts'
+  );
+  const confinement = supportsMountNamespaces()
     ? 'what runs on a node cannot write outside of its cluster'
     : 'not for local binaries: commands that name a file outside are refused, but what a server is told to run is not held back (Linux does that, and containers)';
   ui.out(
     '',
     bold('Labs on real servers (FAULTLAB_BACKEND chooses; default: the first that works)'),
-    ...marked(canBeCaged() ? green('✓') : yellow('-'), 'walls', words),
+    ...formatCheck(supportsMountNamespaces() ? green('✓') : yellow('-'), 'sandbox', confinement),
   );
-  for (const name of SYSTEM_NAMES) ui.out('', ...(await systemLines(ui, name)));
+  for (const name of SYSTEM_NAMES) ui.out('', ...(await checkSystem(ui, name)));
 }
 
-/** Which backends boot a cluster here, by booting one, and which labs that leaves out. */
-async function systemLines(ui: Ui, name: SystemName): Promise<string[]> {
+/** Boots a cluster on each backend of a system, and reports which labs can run here. */
+async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   const { green, yellow, bold } = ui.style.colours;
   const system = await loadSystem(name);
   const lines = [bold(system.title)];
-  let taken: Backend | undefined;
+  let preferred: Backend | undefined;
   for (const [kind, open] of Object.entries(system.backends)) {
     try {
       const backend = await open();
@@ -128,26 +130,30 @@ async function systemLines(ui: Ui, name: SystemName): Promise<string[]> {
       const cluster = await system.create(backend, system.healthy);
       const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
       await cluster.destroy();
-      taken ??= backend;
+      preferred ??= backend;
       const what = `${backend.words}; ${cluster.nodes.length} servers in ${seconds} s`;
-      lines.push(...marked(green('✓'), kind, what));
+      lines.push(...formatCheck(green('✓'), kind, what));
     } catch (error) {
-      lines.push(...marked(yellow('-'), kind, (error as Error).message));
+      lines.push(...formatCheck(yellow('-'), kind, (error as Error).message));
     }
   }
   for (const { slug, scenarios } of await labsOn(name)) {
     const needs = scenarios.flatMap(({ requires = [] }) => requires);
-    const missing = [...new Set(needs)].filter((name) => !taken?.can.has(name));
-    const why = taken ? `not here: no ${inWords(missing)}` : 'no backend works';
-    const isFine = taken !== undefined && missing.length === 0;
+    const missing = [...new Set(needs)].filter((name) => !preferred?.can.has(name));
+    const reason = preferred ? `not here: no ${inWords(missing)}` : 'no backend works';
+    const isRunnable = preferred !== undefined && missing.length === 0;
     lines.push(
-      ...marked(isFine ? green('✓') : yellow('-'), slug, isFine ? `on ${taken?.kind}` : why),
+      ...formatCheck(
+        isRunnable ? green('✓') : yellow('-'),
+        slug,
+        isRunnable ? `on ${preferred?.kind}` : reason,
+      ),
     );
   }
   return lines;
 }
 
-function marked(mark: string, name: string, text: string, columns = SERVER_COLUMNS): string[] {
+function formatCheck(mark: string, name: string, text: string, columns = SERVER_COLUMNS): string[] {
   const [first = '', ...rest] = wrap(text, 78 - columns);
   const margin = ' '.repeat(columns + 2);
   return [`${mark} ${name.padEnd(columns)}${first}`, ...rest.map((line) => margin + line)];

@@ -1,6 +1,6 @@
-/** `lab down [lab]`: ends a cluster that is up, or all of them. */
+/** `lab down [lab]`: stops one running cluster, or all of them. */
 import { defineCommand } from '../command.ts';
-import { allUp, findUp, lower } from '../servers/keepers.ts';
+import { findCluster, listClusters, stopDaemon } from '../servers/daemons.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -8,10 +8,10 @@ export const command = defineCommand({
   arguments: { lab: { type: 'optional' } },
   async run(ui, { lab: slug }) {
     const root = findWorkspace();
-    const all = slug === undefined ? allUp(root) : [findUp(root, slug)];
+    const all = slug === undefined ? listClusters(root) : [findCluster(root, slug)];
     if (all.length === 0) ui.out('No cluster is up.');
     for (const up of all) {
-      await lower(root, up);
+      await stopDaemon(root, up);
       ui.out(`${up.lab} is down; nothing is left of it`);
     }
     return 0;

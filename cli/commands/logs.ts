@@ -1,6 +1,6 @@
-/** `lab logs [lab] [node]`: the end of what the servers of a cluster have logged. */
+/** `lab logs [lab] [node]`: prints the last lines of the logs of a running cluster. */
 import { defineCommand } from '../command.ts';
-import { findUp, operate } from '../servers/keepers.ts';
+import { findCluster, operate } from '../servers/daemons.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -15,7 +15,7 @@ export const command = defineCommand({
     },
   },
   async run(ui, { lab: slug, node, lines = 20 }) {
-    const up = findUp(findWorkspace(), slug);
+    const up = findCluster(findWorkspace(), slug);
     const names = node === undefined ? up.nodes.map((n) => n.name) : [node];
     for (const name of names) {
       const text = (await operate(up, name, 'logTail', lines)) as string;

@@ -1,4 +1,4 @@
-/** `lab status` while a cluster of the lab is up. Skipped where there is no etcd. */
+/** `lab status` while a cluster of the lab is running. Skipped without a local etcd. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,31 +7,35 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
 import { openBackend } from '../../grader/servers/backend.ts';
 
-const why = await openBackend('etcd', 'local').then(
+const skipReason = await openBackend('etcd', 'local').then(
   () => undefined,
   (error: Error) => error.message,
 );
-if (why !== undefined) console.warn(`skipped, no local etcd: ${why}`);
+if (skipReason !== undefined) console.warn(`skipped, no local etcd: ${skipReason}`);
 
-test.skipIf(why)('it shows the nodes once', { tags: ['long'], timeout: 180_000 }, async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'faultlab-status-'));
-  writeFileSync(join(cwd, 'package.json'), '{"name": "faultlab"}');
-  const lab = async (...words: string[]) =>
-    (await execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...words], { cwd })).stdout;
-  onTestFinished(async () => {
-    await lab('down', 'etcd-quorum').catch(() => undefined);
-    rmSync(cwd, { recursive: true });
-  });
-  const nodes = /A1 is up, variant 1\nnode +role.*\nn1 .*\nn2 .*\nn3 /;
+test.skipIf(skipReason)(
+  'it shows the nodes once',
+  { tags: ['long'], timeout: 180_000 },
+  async () => {
+    const cwd = mkdtempSync(join(tmpdir(), 'faultlab-status-'));
+    writeFileSync(join(cwd, 'package.json'), '{"name": "faultlab"}');
+    const lab = async (...words: string[]) =>
+      (await execa(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...words], { cwd })).stdout;
+    onTestFinished(async () => {
+      await lab('down', 'etcd-quorum').catch(() => undefined);
+      rmSync(cwd, { recursive: true });
+    });
+    const nodes = /A1 is up, variant 1\nnode +role.*\nn1 .*\nn2 .*\nn3 /;
 
-  await lab('up', 'etcd-quorum', 'A1', '--seed', '1');
-  expect(await lab('status', 'etcd-quorum')).toMatch(nodes);
+    await lab('up', 'etcd-quorum', 'A1', '--seed', '1');
+    expect(await lab('status', 'etcd-quorum')).toMatch(nodes);
 
-  await lab('start', 'etcd-quorum');
-  const both = await lab('status');
-  expect(both).toContain('Part A  Replace a member');
-  expect(both).toMatch(nodes);
+    await lab('start', 'etcd-quorum');
+    const both = await lab('status');
+    expect(both).toContain('Part A  Replace a member');
+    expect(both).toMatch(nodes);
 
-  await lab('down', 'etcd-quorum');
-  expect(await lab('status')).not.toContain('is up');
-});
+    await lab('down', 'etcd-quorum');
+    expect(await lab('status')).not.toContain('is up');
+  },
+);

@@ -1,4 +1,4 @@
-/** `lab status [lab]`: best points by part, the TODO markers that are left, and how a cluster is. */
+/** `lab status [lab]`: the best points by part, the remaining TODOs, and the state of a cluster. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
@@ -37,7 +37,9 @@ export const command = defineCommand({
     }
     const lab = await labOrLast(root, slug).load();
     const up = isOnServers(lab)
-      ? (await import('../servers/keepers.ts')).allUp(root).find((each) => each.lab === lab.slug)
+      ? (await import('../servers/daemons.ts'))
+          .listClusters(root)
+          .find((each) => each.lab === lab.slug)
       : undefined;
     if (up === undefined) {
       showProgress(ui, root, lab);
@@ -73,13 +75,13 @@ function showProgress(ui: Ui, root: string, lab: Lab): void {
     ({ file, line, text }) => `${shown(join(folder, file))}:${line}  ${text}`,
   );
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
-  const cut = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
-  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${cut(line)}`));
+  const truncate = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
+  ui.out(...todos.slice(0, TODOS_SHOWN).map((line) => `  ${truncate(line)}`));
   if (todos.length > TODOS_SHOWN) ui.out(`  and ${todos.length - TODOS_SHOWN} more`);
   if (state?.explain) {
     const { asked, right, first } = state.explain;
-    const words = `${right} of ${asked} questions answered, ${first} at the first try`;
-    ui.out('', `Explained: ${words}   ${ui.command} explain ${lab.slug}`);
+    const summary = `${right} of ${asked} questions answered, ${first} at the first try`;
+    ui.out('', `Explained: ${summary}   ${ui.command} explain ${lab.slug}`);
   }
   const last = state?.lastFailure;
   if (last) {
@@ -94,30 +96,31 @@ function showProgress(ui: Ui, root: string, lab: Lab): void {
 async function showCluster(
   ui: Ui,
   root: string,
-  asked: { slug?: string; follow?: boolean },
+  options: { slug?: string; follow?: boolean },
 ): Promise<number> {
-  const { findUp, overviewOf } = await import('../servers/keepers.ts');
-  const { boardLines, follow } = await import('../servers/board.ts');
-  const up = findUp(root, asked.slug);
-  if (asked.follow) await follow(ui, up);
+  const { findCluster, fetchStatus } = await import('../servers/daemons.ts');
+  const { formatStatus, follow } = await import('../servers/status-table.ts');
+  const up = findCluster(root, options.slug);
+  if (options.follow) await follow(ui, up);
   else {
-    const overview = await overviewOf(up);
-    ui.out(...(overview ? boardLines(overview) : [`${up.lab} is down`]));
+    const status = await fetchStatus(up);
+    ui.out(...(status ? formatStatus(status) : [`${up.lab} is down`]));
   }
   return 0;
 }
 
-/** Pass it, explain it, and go on to the next lab that has not been begun. */
+/** The command to suggest: pass the lab, then explain it, then start the next new lab. */
 function nextStep(lab: Lab, root: string): string {
   const { labs } = readState(root);
   const { best, explain } = labs[lab.slug] ?? {};
   const left = lab.parts.filter((part) => (best?.parts[part.id] ?? 0) < pointsOfPart(part));
   if (left.some(({ scenarios }) => scenarios.length > 0)) return `test ${lab.slug}`;
-  const isToldOf = explain !== undefined && explain.asked > 0 && explain.right === explain.asked;
-  // Points for answers are given by a run of the whole lab.
-  if (left.length > 0) return `${isToldOf ? 'test' : 'explain'} ${lab.slug}`;
-  if (isExplained(lab) && !isToldOf) return `explain ${lab.slug}`;
-  const place = course.findIndex(({ slug }) => slug === lab.slug);
-  const next = course.slice(place + 1).find(({ slug }) => labs[slug] === undefined);
+  const hasAnsweredAll =
+    explain !== undefined && explain.asked > 0 && explain.right === explain.asked;
+  // Points for answers are awarded by a run of the whole lab.
+  if (left.length > 0) return `${hasAnsweredAll ? 'test' : 'explain'} ${lab.slug}`;
+  if (isExplained(lab) && !hasAnsweredAll) return `explain ${lab.slug}`;
+  const index = course.findIndex(({ slug }) => slug === lab.slug);
+  const next = course.slice(index + 1).find(({ slug }) => labs[slug] === undefined);
   return next === undefined ? 'list' : `start ${next.slug}`;
 }

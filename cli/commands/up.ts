@@ -1,10 +1,13 @@
-/** `lab up <lab> [scenario]`: the broken cluster of a scenario, to work on by hand; or a healthy one, to break. */
+/**
+ * `lab up <lab> [scenario]`: starts a scenario's broken cluster to repair by hand, or a healthy
+ * cluster to break.
+ */
 import { join } from 'node:path';
 import type { ServerLab } from '../../grader/lab/lab.ts';
 import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { wrap } from '../../grader/results/text.ts';
-import type { KeeperOptions } from '../../grader/runners/servers/keeper.ts';
+import type { DaemonOptions } from '../../grader/runners/servers/daemon-protocol.ts';
 import {
   isSystemName,
   loadSystem,
@@ -12,7 +15,7 @@ import {
   type SystemName,
 } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
-import { allUp, raise, type UpState } from '../servers/keepers.ts';
+import { listClusters, type RunningCluster, startDaemon } from '../servers/daemons.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labFolder } from '../workspace/root.ts';
@@ -37,26 +40,28 @@ export const command = defineCommand({
   async run(ui, { lab: slug, scenario: id, seed, healthy }) {
     const root = findWorkspace();
     if (healthy || isSystemName(slug)) {
-      const system = systemNamed(slug);
+      const system = requireSystem(slug);
       if (id !== undefined || seed !== undefined) {
         const what = 'a healthy cluster has neither a scenario nor a seed';
         throw new UsageError({ what, todo: `lab up ${system} --healthy` });
       }
-      return bringUp(ui, root, { healthy: system }, (state) => invitation(ui, system, state));
+      return bringUp(ui, root, { healthy: system }, (state) =>
+        describeHealthyCluster(ui, system, state),
+      );
     }
     const lab = await labOrLast(root, slug).load();
     if (!isOnServers(lab)) {
       const what = `${lab.slug} does not run on real servers: there are none to bring up`;
       throw new UsageError({ what, todo: `lab test ${lab.slug}` });
     }
-    const scenario = chosen(lab, id);
-    const keepIn = join(root, '.lab', 'servers', `${lab.slug}-${scenario.id}-hand`);
-    const options = { lab: lab.slug, scenario: scenario.id, seed: seed ?? 1, keepIn };
-    return bringUp(ui, root, options, (state) => introduction(ui, lab, scenario, state));
+    const scenario = chooseScenario(lab, id);
+    const recordDir = join(root, '.lab', 'servers', `${lab.slug}-${scenario.id}-hand`);
+    const options = { lab: lab.slug, scenario: scenario.id, seed: seed ?? 1, recordDir };
+    return bringUp(ui, root, options, (state) => describeScenarioCluster(ui, lab, scenario, state));
   },
 });
 
-function systemNamed(name: string | undefined): SystemName {
+function requireSystem(name: string | undefined): SystemName {
   if (isSystemName(name)) return name;
   const what = `--healthy needs the name of a system${name ? `, and got ${JSON.stringify(name)}` : ''}`;
   throw new UsageError({
@@ -70,21 +75,21 @@ function systemNamed(name: string | undefined): SystemName {
 async function bringUp(
   ui: Ui,
   root: string,
-  options: KeeperOptions,
-  introduce: (state: UpState) => Promise<string[]>,
+  options: DaemonOptions,
+  describe: (state: RunningCluster) => Promise<string[]>,
 ): Promise<number> {
   const name = 'healthy' in options ? options.healthy : options.lab;
-  const other = allUp(root).find((state) => state.lab === name);
+  const other = listClusters(root).find((state) => state.lab === name);
   if (other) {
     const which = 'healthy' in options ? '' : `: ${other.scenario}, variant ${other.seed}`;
     const what = `a cluster of ${name} is up already${which}`;
     throw new UsageError({ what, todo: `lab shell ${name}, or lab down ${name} first` });
   }
   try {
-    const state = await raise(root, options, (text) =>
+    const state = await startDaemon(root, options, (text) =>
       ui.err(...wrap(`lab: starting ${text}`, 80)),
     );
-    ui.out(...(await introduce(state)));
+    ui.out(...(await describe(state)));
     return 0;
   } catch (error) {
     ui.err(
@@ -96,7 +101,7 @@ async function bringUp(
 }
 
 /** The scenario that was named, or the first that can be solved by hand. */
-function chosen(lab: ServerLab, id: string | undefined): AnyServerScenario {
+function chooseScenario(lab: ServerLab, id: string | undefined): AnyServerScenario {
   const all = lab.parts.flatMap((part) => part.scenarios);
   const wanted = id === undefined ? all.find((s) => s.byHand)?.id : requireScenario(lab, id).id;
   const scenario = all.find((s) => s.id === (wanted ?? all[0]?.id));
@@ -104,7 +109,7 @@ function chosen(lab: ServerLab, id: string | undefined): AnyServerScenario {
   throw new UsageError({ what: `${lab.slug} has no scenarios`, todo: 'lab list' });
 }
 
-function placeLines({ nodes, archiveDir, passFile }: UpState): string[] {
+function formatNodes({ nodes, archiveDir, passFile }: RunningCluster): string[] {
   return [
     ...nodes.flatMap(({ name, port, dataDir, about }) => {
       const line = `  ${name}  ${about}  port ${port}`;
@@ -117,22 +122,26 @@ function placeLines({ nodes, archiveDir, passFile }: UpState): string[] {
   ];
 }
 
-function commandLines(
+function formatCommands(
   ui: Ui,
-  commands: readonly (readonly [words: string, what: string])[],
+  commands: readonly (readonly [args: string, what: string])[],
 ): string[] {
-  const width = Math.max(...commands.map(([words]) => words.length));
-  return commands.map(([words, what]) => `  ${ui.command} ${words.padEnd(width)}  ${what}`);
+  const width = Math.max(...commands.map(([args]) => args.length));
+  return commands.map(([args, what]) => `  ${ui.command} ${args.padEnd(width)}  ${what}`);
 }
 
-async function invitation(ui: Ui, name: SystemName, state: UpState): Promise<string[]> {
+async function describeHealthyCluster(
+  ui: Ui,
+  name: SystemName,
+  state: RunningCluster,
+): Promise<string[]> {
   const { title, shell } = await loadSystem(name);
   return [
     ui.style.colours.bold(`${title} is up, and two clients write. Break it.`),
     '',
-    ...placeLines(state),
+    ...formatNodes(state),
     '',
-    ...commandLines(ui, [
+    ...formatCommands(ui, [
       [`status ${name} --follow`, 'watch it, in another terminal'],
       [`shell ${name} n1 kill`, 'also freeze, cut, heal, wipe'],
       [`shell ${name} n1 start`, 'all that a node can do: help'],
@@ -142,11 +151,11 @@ async function invitation(ui: Ui, name: SystemName, state: UpState): Promise<str
   ];
 }
 
-async function introduction(
+async function describeScenarioCluster(
   ui: Ui,
   { slug, on }: ServerLab,
   scenario: AnyServerScenario,
-  state: UpState,
+  state: RunningCluster,
 ): Promise<string[]> {
   const { bold } = ui.style.colours;
   const { shell } = await loadSystem(on);
@@ -154,11 +163,11 @@ async function introduction(
   return [
     ...wrap(scenario.title, 76).map((line, i) => bold(`${i === 0 ? scenario.id : '  '}  ${line}`)),
     '',
-    ...placeLines(state),
+    ...formatNodes(state),
     '',
     ...wrap(`Look at: ${scenario.lookAt}`, 78).map((line) => `  ${line}`),
     '',
-    ...commandLines(ui, [
+    ...formatCommands(ui, [
       [`shell ${slug} n1`, `${shell.client} on a node`],
       [`shell ${slug} ${last} restart`, 'all that a node can do: help'],
       [`status ${slug} --follow`, 'how each node is, live'],

@@ -1,9 +1,9 @@
-/** `lab verify [lab]`: is the cluster that is up repaired? */
+/** `lab verify [lab]`: checks whether the running cluster has been repaired. */
 import { isOnServers } from '../../grader/lab/lab.ts';
 import { failureLines, resultLines } from '../../grader/report/terminal.ts';
 import type { ScenarioResult } from '../../grader/results/report.ts';
 import { defineCommand } from '../command.ts';
-import { ask, findUp } from '../servers/keepers.ts';
+import { findCluster, sendToDaemon } from '../servers/daemons.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
 import { findWorkspace, shown } from '../workspace/workspace.ts';
@@ -12,7 +12,7 @@ export const command = defineCommand({
   summary: 'check your manual repair, as the grader would',
   arguments: { lab: { type: 'optional' } },
   async run(ui, { lab: slug }) {
-    const up = findUp(findWorkspace(), slug);
+    const up = findCluster(findWorkspace(), slug);
     if (up.lab === up.system) {
       const what = `this cluster of ${up.lab} belongs to no lab, so nothing judges it`;
       throw new UsageError({ what, todo: `lab status ${up.lab} says whether writes are lost` });
@@ -26,19 +26,19 @@ export const command = defineCommand({
       ? lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === up.scenario)
       : undefined;
     ui.err('lab: checking, and putting the repair to the test with what comes next …');
-    const answer = await ask(up, { type: 'check' });
-    if (answer.type !== 'verdict' || scenario === undefined) {
+    const response = await sendToDaemon(up, { type: 'check' });
+    if (response.type !== 'verdict' || scenario === undefined) {
       ui.err(`lab: the cluster is gone`, `  do: lab up ${up.lab}`);
       return 3;
     }
-    const { result: said, again: isOld } = answer;
-    if (isOld)
+    const { result: reported, again: isRepeated } = response;
+    if (isRepeated)
       ui.err(
         'lab: a cluster is judged once, because the check changes it. What follows is',
         '     the earlier verdict; it knows nothing of what you have done since.',
       );
-    const record = said.onServers?.record;
-    const result = record ? { ...said, onServers: { record: shown(record) } } : said;
+    const record = reported.onServers?.record;
+    const result = record ? { ...reported, onServers: { record: shown(record) } } : reported;
     const { id, title, points } = scenario;
     const outcome: ScenarioResult = {
       id,
@@ -59,8 +59,8 @@ export const command = defineCommand({
         `  ${ui.command} test ${up.lab} ${id}`,
       );
     } else ui.out(...failureLines(up.lab, outcome, ui.style));
-    const again = `${ui.command} down ${up.lab}, then up again`;
-    ui.out('', 'The servers are as the check left them; to begin anew:', `  ${again}`);
+    const restart = `${ui.command} down ${up.lab}, then up again`;
+    ui.out('', 'The servers are as the check left them; to begin anew:', `  ${restart}`);
     return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;
   },
 });

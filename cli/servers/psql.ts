@@ -1,4 +1,4 @@
-/** psql on a node, or as much of it as a machine without PostgreSQL's programs needs. */
+/** Runs psql against a node, with a minimal substitute for machines that do not have it. */
 
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -6,23 +6,23 @@ import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { plural } from '../../grader/results/text.ts';
 import type { SqlResult } from '../../grader/servers/systems/postgres/api.ts';
-import { localFolders } from '../../grader/servers/systems/postgres/binaries.ts';
+import { findBinFolders } from '../../grader/servers/systems/postgres/bin-folders.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { operate, type UpState } from './keepers.ts';
+import { operate, type RunningCluster } from './daemons.ts';
 
-/** psql with these options, on the terminal; resolves to the exit code of the command. */
+/** Runs psql on the terminal with these options, and resolves to the command's exit code. */
 export async function openPsql(
   ui: Ui,
-  up: UpState,
-  node: UpState['nodes'][number],
+  up: RunningCluster,
+  node: RunningCluster['nodes'][number],
   options: readonly string[],
 ): Promise<number> {
   const psql = await findPsql();
   const { passFile } = up;
   if (psql === undefined) {
     if (options.length === 0) return prompt(ui, node, passFile);
-    return showRows(ui, up, node.name, statementIn(options));
+    return showRows(ui, up, node.name, parseStatementOption(options));
   }
   const args = ['-h', '127.0.0.1', '-p', `${node.port}`, '-U', 'postgres', ...options];
   const child = spawn(psql, args, {
@@ -34,30 +34,30 @@ export async function openPsql(
       ...(passFile ? { PGPASSFILE: passFile } : {}),
     },
   });
-  // Ctrl-C is for psql: it ends a statement, not the shell.
+  // psql handles Ctrl-C itself, by cancelling the statement. This process must survive it.
   process.on('SIGINT', () => {});
   return new Promise((resolve) => child.on('exit', (code) => resolve(code === 0 ? 0 : 3)));
 }
 
-/** One statement, without psql. */
+/** Runs one statement without psql, and prints its rows. */
 export async function showRows(
   ui: Ui,
-  up: UpState,
+  up: RunningCluster,
   node: string,
   statement: string,
 ): Promise<number> {
-  ui.out(table((await operate(up, node, 'sql', statement)) as SqlResult['rows']));
+  ui.out(formatTable((await operate(up, node, 'sql', statement)) as SqlResult['rows']));
   return 0;
 }
 
-/** The program, from the PostgreSQL that the cluster runs or from the PATH. */
+/** Looks for psql in the local PostgreSQL installations, then on the PATH. */
 async function findPsql(): Promise<string | undefined> {
-  const folders = [...(await localFolders()), ...(process.env.PATH ?? '').split(delimiter)];
+  const folders = [...(await findBinFolders()), ...(process.env.PATH ?? '').split(delimiter)];
   return folders.map((folder) => join(folder, 'psql')).find((path) => existsSync(path));
 }
 
-/** Of psql's options, a machine without it knows only `-c STATEMENT`. @throws {UsageError} for others */
-export function statementIn(options: readonly string[]): string {
+/** Without psql, only `-c STATEMENT` is supported. @throws {UsageError} for other options */
+export function parseStatementOption(options: readonly string[]): string {
   const [flag, statement] = options;
   if (options.length === 2 && (flag === '-c' || flag === '--command')) return statement as string;
   throw new UsageError({
@@ -66,17 +66,17 @@ export function statementIn(options: readonly string[]): string {
   });
 }
 
-/** For machines without psql: statements end with a semicolon. */
+/** A prompt for machines without psql. Statements end with a semicolon. */
 async function prompt(
   ui: Ui,
   { name, port }: { readonly name: string; readonly port: number },
   passFile?: string,
 ): Promise<number> {
-  // Only now: the driver takes longer to load than psql takes to answer.
+  // Imported lazily, because the driver takes longer to load than psql takes to answer.
   const { openSqlSession } = await import('../../grader/servers/systems/postgres/sql.ts');
-  const { passwordIn } = await import('../../grader/servers/systems/postgres/secret.ts');
-  const secret = passFile ? { password: passwordIn(passFile) } : {};
-  const session = await openSqlSession({ host: '127.0.0.1', port }, secret);
+  const { readPassword } = await import('../../grader/servers/systems/postgres/password.ts');
+  const credentials = passFile ? { password: readPassword(passFile) } : {};
+  const session = await openSqlSession({ host: '127.0.0.1', port }, credentials);
   ui.err('psql is not installed; statements end with ;   exit quits');
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   let text = '';
@@ -88,7 +88,7 @@ async function prompt(
     if (/;\s*$/.test(text)) {
       try {
         const { rows, notices } = await session.query(text);
-        ui.out(...notices.map((n) => `${n.severity}: ${n.message}`), table(rows));
+        ui.out(...notices.map((n) => `${n.severity}: ${n.message}`), formatTable(rows));
       } catch (error) {
         ui.out(`ERROR: ${(error as Error).message}`);
       }
@@ -101,8 +101,7 @@ async function prompt(
   return 0;
 }
 
-/** Rows as columns of text. */
-function table(rows: SqlResult['rows']): string {
+function formatTable(rows: SqlResult['rows']): string {
   const names = Object.keys(rows[0] ?? {});
   if (names.length === 0) return `(${plural(rows.length, 'row')})`;
   const cell = (value: unknown) =>

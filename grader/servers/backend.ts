@@ -1,10 +1,10 @@
-/** Which backend runs a lab: what the user chose, or the first that works. */
+/** Chooses the backend of a system: the one that the user named, or the first that works. */
 
 import type { Backend } from './harness/machines/machine.ts';
 import { loadSystem, type SystemName } from './systems.ts';
 import { InfrastructureError } from './wait.ts';
 
-/** One backend. @throws {Error} that says what is missing and what to do */
+/** Opens a backend of the given kind. @throws {Error} that says what is missing and what to do */
 export async function openBackend(system: SystemName, kind: string): Promise<Backend> {
   const { title, backends } = await loadSystem(system);
   const [, open] = Object.entries(backends).find(([name]) => name === kind) ?? [];
@@ -13,17 +13,17 @@ export async function openBackend(system: SystemName, kind: string): Promise<Bac
   throw new Error(`${title} has no such backend: FAULTLAB_BACKEND can be ${kinds}`);
 }
 
-const chosen: Partial<Record<SystemName, Promise<Backend>>> = {};
+const cache: Partial<Record<SystemName, Promise<Backend>>> = {};
 
-/** The backend of this process for a system: `FAULTLAB_BACKEND`, or the first that works. */
+/** `FAULTLAB_BACKEND`, or the first backend that works. The choice is cached for this process. */
 export function findBackend(system: SystemName): Promise<Backend> {
-  chosen[system] ??= choose(system);
-  return chosen[system];
+  cache[system] ??= chooseBackend(system);
+  return cache[system];
 }
 
-async function choose(system: SystemName): Promise<Backend> {
-  const wanted = process.env.FAULTLAB_BACKEND;
-  if (wanted) return openBackend(system, wanted).catch(complain);
+async function chooseBackend(system: SystemName): Promise<Backend> {
+  const requested = process.env.FAULTLAB_BACKEND;
+  if (requested) return openBackend(system, requested).catch(rethrowAsInfrastructure);
   const { title, backends } = await loadSystem(system);
   const problems: string[] = [];
   for (const [kind, open] of Object.entries(backends)) {
@@ -36,6 +36,6 @@ async function choose(system: SystemName): Promise<Backend> {
   throw new InfrastructureError(`no ${title} to run this lab on. ${problems.join('; ')}`);
 }
 
-function complain(error: Error): never {
+function rethrowAsInfrastructure(error: Error): never {
   throw new InfrastructureError(`${process.env.FAULTLAB_BACKEND}: ${error.message}`);
 }

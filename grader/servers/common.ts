@@ -1,15 +1,15 @@
-/** What a runbook may use on every system: `faultlab/postgres`, `faultlab/etcd` and the others pass it on. */
+/** What a runbook may use on every system. Each `faultlab/<system>` module re-exports it. */
 
 export interface ToolResult {
   readonly exitCode: number;
-  /** Both streams, in the order in which they were written. */
+  /** stdout and stderr, interleaved in the order in which they were written. */
   readonly output: string;
 }
 
-/** A server refused a request, or did not answer. Each system has a class of its own that says more. */
+/** A server refused a request or did not answer. Each system has a subclass with details. */
 export abstract class ClientError extends Error {}
 
-/** Something on a machine did not work: a server that does not start, a file that is not there. */
+/** An operation on a machine failed: a server does not start, or a file is missing. */
 export class ServerError extends Error {
   override readonly name = 'ServerError';
 }
@@ -24,7 +24,7 @@ export class TimeoutError extends Error {
   override readonly name = 'TimeoutError';
 }
 
-/** Waits. */
+/** Resolves after `ms` milliseconds. */
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
@@ -37,7 +37,7 @@ export interface UntilOptions {
 }
 
 /**
- * Asks again and again until the answer is neither false nor undefined, and resolves to it.
+ * Polls until the result is neither false nor undefined, and resolves to that result.
  * @throws {TimeoutError} "waited 10 s until n2 has replayed 0/30001A8" when time runs out
  */
 export async function until<T>(

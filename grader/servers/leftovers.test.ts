@@ -1,4 +1,6 @@
-/** Nothing outlives the grader, however it ends. Skipped where there are no such servers. */
+/**
+ * Nothing outlives the grader, however it exits. Tests are skipped where their servers are missing.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -6,27 +8,31 @@ import { expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
 import { openBackend } from './backend.ts';
 import type { BackendKind } from './harness/machines/machine.ts';
+import { listProcesses } from './harness/machines/process-tree.ts';
 import { CLUSTER_LABEL, clusterFolders } from './harness/machines/registry.ts';
-import { type Segment, segments } from './harness/machines/segments.ts';
-import { processes } from './harness/machines/tree.ts';
+import { listSegments, type Segment } from './harness/machines/shared-memory.ts';
 import type { SystemName } from './systems.ts';
 import { waitFor } from './wait.ts';
 
-/** Why there are no servers of this kind here; undefined when there are. */
-async function whyNot(
+/** Why this backend is unavailable here, or undefined if it works. */
+async function skipReason(
   kind: BackendKind,
   system: SystemName = 'postgres',
 ): Promise<string | undefined> {
-  const why = await openBackend(system, kind).then(
+  const reason = await openBackend(system, kind).then(
     () => undefined,
     (error: Error) => error.message,
   );
-  if (why !== undefined) console.warn(`skipped, no ${kind} servers: ${why}`);
-  return why;
+  if (reason !== undefined) console.warn(`skipped, no ${kind} servers: ${reason}`);
+  return reason;
 }
 
-/** Starts a grading, and waits until servers of it run. */
-async function grading(kind: BackendKind, isUp: (folder: string) => boolean, lab = 'postgres-lag') {
+/** Starts a grading, and waits until its servers are running. */
+async function startGrading(
+  kind: BackendKind,
+  isUp: (folder: string) => boolean,
+  lab = 'postgres-lag',
+) {
   const args = ['grade', join(ROOT, 'solutions', lab), '--lab', lab, '--jobs', '1'];
   const child = spawn(process.execPath, [join(ROOT, 'bin', 'lab.mjs'), ...args], {
     stdio: 'ignore',
@@ -43,8 +49,8 @@ async function grading(kind: BackendKind, isUp: (folder: string) => boolean, lab
   return { child, folder };
 }
 
-const livingIn = (folder: string) =>
-  processes().filter(({ command, folder: at }) => `${command} ${at}`.includes(`${folder}/`));
+const processesUsing = (folder: string) =>
+  listProcesses().filter(({ command, cwd }) => `${command} ${cwd}`.includes(`${folder}/`));
 
 /** Ids of the containers of a cluster, running or not. */
 function containersOf(folder: string): string[] {
@@ -55,52 +61,55 @@ function containersOf(folder: string): string[] {
 
 const SIGNALS = ['SIGINT', 'SIGKILL'] as const;
 
-test.skipIf(await whyNot('local')).each(SIGNALS)(
+test.skipIf(await skipReason('local')).each(SIGNALS)(
   'after %s of the grader no process, shared memory or folder of its servers is left',
   { timeout: 90_000 },
   async (name) => {
-    const { child, folder } = await grading('local', (at) =>
-      existsSync(join(at, 'n2', 'data', 'postmaster.pid')),
+    const { child, folder } = await startGrading('local', (folder) =>
+      existsSync(join(folder, 'n2', 'data', 'postmaster.pid')),
     );
-    const living = livingIn(folder).map(({ pid }) => pid);
-    const ofThese = ({ creator }: Segment) => living.includes(creator);
-    expect(living.length).toBeGreaterThan(0);
-    expect(segments().filter(ofThese).length).toBeGreaterThan(0);
+    const pids = processesUsing(folder).map(({ pid }) => pid);
+    const isFromCluster = ({ creator }: Segment) => pids.includes(creator);
+    expect(pids.length).toBeGreaterThan(0);
+    expect(listSegments().filter(isFromCluster).length).toBeGreaterThan(0);
     child.kill(name);
     await waitFor('the reaper', () => !existsSync(folder), { withinMs: 20_000 });
-    await waitFor('all processes to end', () => livingIn(folder).length === 0, {
+    await waitFor('all processes to end', () => processesUsing(folder).length === 0, {
       withinMs: 20_000,
     });
-    expect(segments().filter(ofThese)).toEqual([]);
+    expect(listSegments().filter(isFromCluster)).toEqual([]);
   },
 );
 
-test.skipIf(await whyNot('containers')).each(SIGNALS)(
+test.skipIf(await skipReason('containers')).each(SIGNALS)(
   'after %s of the grader no container or folder of its servers is left',
   { timeout: 180_000 },
   async (name) => {
-    const { child, folder } = await grading('containers', (at) => containersOf(at).length >= 2);
+    const { child, folder } = await startGrading(
+      'containers',
+      (folder) => containersOf(folder).length >= 2,
+    );
     child.kill(name);
     await waitFor('the reaper', () => !existsSync(folder), { withinMs: 60_000 });
     await waitFor('all containers to end', () => containersOf(folder).length === 0, {
       withinMs: 60_000,
     });
-    expect(livingIn(folder)).toEqual([]);
+    expect(processesUsing(folder)).toEqual([]);
   },
 );
 
-test.skipIf(await whyNot('local', 'etcd'))(
+test.skipIf(await skipReason('local', 'etcd'))(
   'after Ctrl-C no member of etcd is left, nor its folder',
   { timeout: 90_000 },
   async () => {
-    const { child, folder } = await grading(
+    const { child, folder } = await startGrading(
       'local',
-      (at) => existsSync(join(at, 'n2', 'data')),
+      (folder) => existsSync(join(folder, 'n2', 'data')),
       'etcd-quorum',
     );
-    expect(livingIn(folder).length).toBeGreaterThan(0);
+    expect(processesUsing(folder).length).toBeGreaterThan(0);
     child.kill('SIGINT');
-    await waitFor('the reaper', () => !existsSync(folder) && livingIn(folder).length === 0, {
+    await waitFor('the reaper', () => !existsSync(folder) && processesUsing(folder).length === 0, {
       withinMs: 20_000,
     });
   },

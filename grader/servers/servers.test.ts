@@ -1,4 +1,4 @@
-/** What needs no server: settings, links, outcomes of writes, the record, positions. */
+/** Tests that need no server: settings, links, write outcomes, the record and WAL positions. */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -6,14 +6,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Links } from './harness/cluster/links.ts';
-import { compare, type Write, type WriteOutcome } from './harness/cluster/workload.ts';
+import { auditWrites, type Write, type WriteOutcome } from './harness/cluster/workload.ts';
 import { claimPorts } from './harness/machines/ports.ts';
-import { treeOf } from './harness/machines/tree.ts';
+import { processTreeOf } from './harness/machines/process-tree.ts';
 import { lsnToBytes, SqlError, until } from './systems/postgres/api.ts';
-import { changedSettings } from './systems/postgres/conf.ts';
-import { tellRequest } from './systems/postgres/words.ts';
+import { updateAutoConf } from './systems/postgres/conf.ts';
+import { describeRequest } from './systems/postgres/format.ts';
 import { isLocalOnly } from './systems/postgres/writes.ts';
-import { Overdue, waitFor } from './wait.ts';
+import { DeadlineError, waitFor } from './wait.ts';
 
 test.each([
   ['a', "a = '1'\nb = '2'\n", { a: '3' }, "b = '2'\na = '3'\n"],
@@ -21,7 +21,7 @@ test.each([
   ['quotes', '', { a: "it's" }, "a = 'it''s'\n"],
   ['comments stay', "# by hand\na='1'\n", { b: '2' }, "# by hand\na='1'\nb = '2'\n"],
 ])('changes settings of a server that is down: %s', (_, text, settings, after) => {
-  expect(changedSettings(text, settings)).toBe(after);
+  expect(updateAutoConf(text, settings)).toBe(after);
 });
 
 const write = (id: number, outcome: WriteOutcome): Write => {
@@ -36,27 +36,27 @@ test.each<[string, Write[], number[], number[], number[], number[]]>([
   ['a refused one is there', [write(1, 'fail')], [1], [], [1], []],
   ['there twice', [write(1, 'ok')], [1, 1], [], [], [1]],
   ['nobody’s', [write(1, 'ok')], [1, 9], [], [], [9]],
-])('compares what clients were told with what is there: %s', (_, writes, ids, ...want) => {
-  const { lost, refused, strange } = compare(writes, ids);
-  expect([lost.map(({ id }) => id), refused.map(({ id }) => id), strange]).toEqual(want);
+])('audits writes: %s', (_, writes, ids, ...want) => {
+  const { lost, refused, unexpected } = auditWrites(writes, ids);
+  expect([lost.map(({ id }) => id), refused.map(({ id }) => id), unexpected]).toEqual(want);
 });
 
 test('a port belongs to one cluster until it is gone, even when nobody listens', () => {
   const all = mkdtempSync(join(tmpdir(), 'faultlab-ports-'));
-  const [one, other] = [join(all, 'c-1'), join(all, 'c-2')];
-  for (const folder of [one, other]) mkdirSync(folder);
-  expect(claimPorts(one, [11])).toBe(true);
-  expect(claimPorts(one, [12])).toBe(true);
-  expect(claimPorts(one, [11])).toBe(false);
-  expect(claimPorts(other, [12, 13])).toBe(false);
-  expect(claimPorts(other, [11])).toBe(false);
-  expect(claimPorts(one, [13])).toBe(true);
-  rmSync(one, { recursive: true });
-  expect(claimPorts(other, [11, 12, 13])).toBe(true);
+  const [first, second] = [join(all, 'c-1'), join(all, 'c-2')];
+  for (const folder of [first, second]) mkdirSync(folder);
+  expect(claimPorts(first, [11])).toBe(true);
+  expect(claimPorts(first, [12])).toBe(true);
+  expect(claimPorts(first, [11])).toBe(false);
+  expect(claimPorts(second, [12, 13])).toBe(false);
+  expect(claimPorts(second, [11])).toBe(false);
+  expect(claimPorts(first, [13])).toBe(true);
+  rmSync(first, { recursive: true });
+  expect(claimPorts(second, [11, 12, 13])).toBe(true);
   rmSync(all, { recursive: true });
 });
 
-test('a commit that was only local is told apart', () => {
+test('a commit that was only local is recognised', () => {
   const message = 'canceling wait for synchronous replication due to user request';
   expect(isLocalOnly({ severity: 'WARNING', code: '01000', message })).toBe(true);
   expect(
@@ -64,23 +64,23 @@ test('a commit that was only local is told apart', () => {
   ).toBe(false);
 });
 
-test('the record has what changes something, in words', () => {
-  const look = { node: 'n1', op: 'sql', args: ['SELECT\n  1'] };
-  const act = { node: 'n2', op: 'query', args: ['SELECT pg_promote()', [1]] };
+test('requests are described, and those that change something are marked', () => {
+  const read = { node: 'n1', op: 'sql', args: ['SELECT\n  1'] };
+  const promote = { node: 'n2', op: 'query', args: ['SELECT pg_promote()', [1]] };
   const stop = { node: 'n3', op: 'stop', args: ['fast'] };
-  expect([look, act, stop].map((request) => tellRequest(request).text)).toEqual([
+  expect([read, promote, stop].map((request) => describeRequest(request).text)).toEqual([
     'n1: SELECT 1',
     'n2: SELECT pg_promote()  [1]',
     'n3: stop fast',
   ]);
-  expect([look, act, stop].map((request) => tellRequest(request).isDeed)).toEqual([
+  expect([read, promote, stop].map((request) => describeRequest(request).isDeed)).toEqual([
     false,
     true,
     true,
   ]);
 });
 
-test('positions are compared as numbers', () => {
+test('WAL positions are compared as numbers', () => {
   expect(lsnToBytes('0/FFFFFFFF') < lsnToBytes('1/0')).toBe(true);
   expect(() => lsnToBytes('zero')).toThrow('give an LSN such as 0/3000060');
 });
@@ -90,24 +90,24 @@ test('an error says whether anything was sent', () => {
   expect(error).toMatchObject({ code: '08001', wasSent: false, message: 'refused' });
 });
 
-test('waits have an end, and say what they waited for', async () => {
+test('waits time out, and say what they waited for', async () => {
   const never = waitFor('rain', () => false, { withinMs: 20, seen: () => 'a cloud' });
-  await expect(never).rejects.toThrow(Overdue);
+  await expect(never).rejects.toThrow(DeadlineError);
   await expect(never).rejects.toThrow('for rain; last seen: a cloud');
   await expect(until('rain', () => false, { withinMs: 20 })).rejects.toThrow('until rain');
 });
 
-test('a tree is a process and all below it', () => {
-  const process = (pid: number, parent: number) => ({ pid, parent, command: '', folder: '' });
+test('a process tree is a process and its descendants', () => {
+  const process = (pid: number, parent: number) => ({ pid, parent, command: '', cwd: '' });
   const all = [process(1, 0), process(2, 1), process(3, 2), process(4, 1)];
-  expect(treeOf(2, all)).toEqual([2, 3]);
+  expect(processTreeOf(2, all)).toEqual([2, 3]);
 });
 
-/** An echo behind the link from n1 to n2, and a client of it. */
-async function linked(): Promise<{
+/** Starts an echo server behind the link from n1 to n2, and connects a client to it. */
+async function startEchoLink(): Promise<{
   links: Links;
   client: Socket;
-  heard: () => string;
+  received: () => string;
   end(): void;
 }> {
   const server = createServer((socket) => socket.on('error', () => {}).pipe(socket));
@@ -129,42 +129,42 @@ async function linked(): Promise<{
     links.close();
     server.close();
   };
-  return { links, client, heard: () => text, end };
+  return { links, client, received: () => text, end };
 }
 
 test('a link that is cut holds bytes back, and one that is healed delivers them in order', async () => {
-  const { links, client, heard, end } = await linked();
+  const { links, client, received, end } = await startEchoLink();
   client.write('a');
-  await waitFor('the echo', () => heard() === 'a', { withinMs: 2000 });
+  await waitFor('the echo', () => received() === 'a', { withinMs: 2000 });
   links.shape('n2', 'n1', { cut: true });
   client.write('b');
   client.write('c');
   await new Promise((resolve) => setTimeout(resolve, 50));
-  expect(heard()).toBe('a');
+  expect(received()).toBe('a');
   links.heal();
-  await waitFor('the rest', () => heard() === 'abc', { withinMs: 2000 });
+  await waitFor('the rest', () => received() === 'abc', { withinMs: 2000 });
   end();
 });
 
-test('a slow link takes the time that its rate says', async () => {
-  const { links, client, heard, end } = await linked();
+test('a slow link keeps to its rate', async () => {
+  const { links, client, received, end } = await startEchoLink();
   links.shape('n1', 'n2', { kbPerSecond: 100 });
   const startMs = performance.now();
   client.write('x'.repeat(20_000));
-  await waitFor('the echo', () => heard().length === 20_000, { withinMs: 5000 });
+  await waitFor('the echo', () => received().length === 20_000, { withinMs: 5000 });
   expect(performance.now() - startMs).toBeGreaterThan(100);
   end();
 });
 
-test('a link is shaped between ends that there are', async () => {
-  const { links, end } = await linked();
+test('shaping a link to an unknown node is an error', async () => {
+  const { links, end } = await startEchoLink();
   expect(() => links.shape('n3', 'n2', { cut: true })).toThrow('the ends are clients, n1, n2');
   expect(() => links.cut('n2', 'n4')).toThrow('no link has the end n4');
   end();
 });
 
 test('a link that is reset ends its connections', async () => {
-  const { links, client, end } = await linked();
+  const { links, client, end } = await startEchoLink();
   const closed = once(client, 'close');
   links.reset('n1', 'n2');
   await closed;

@@ -1,4 +1,4 @@
-/** The table of all systems. A name is that of a folder here, a lab's `on`, and the module `faultlab/<name>`. */
+/** All systems. A name is also a folder in systems/, a lab's `on`, and `faultlab/<name>`. */
 import type { System } from './system.ts';
 
 const SYSTEMS = {

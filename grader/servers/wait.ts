@@ -1,13 +1,13 @@
-/** Deadlines. Nothing in `servers/` waits without one, and each says what it waited for. */
+/** Waiting with deadlines. Every wait in `servers/` has one, and names what it waits for. */
 import { ServerError, sleep } from './common.ts';
 
-/** The machine, not the submission, is at fault: exit code 3, never a fail. */
+/** The machine is at fault, not the submission. The run is undecided, with exit code 3. */
 export class InfrastructureError extends Error {
   override readonly name = 'InfrastructureError';
 }
 
-/** A deadline passed. The message names the wait, its length and what was seen last. */
-export class Overdue extends ServerError {
+/** A deadline passed. The message says what was awaited, for how long, and what was last seen. */
+export class DeadlineError extends ServerError {
   readonly waitedMs: number;
 
   constructor(what: string, waitedMs: number, seen?: string) {
@@ -21,30 +21,31 @@ export interface WaitOptions {
   readonly withinMs: number;
   /** @default 10 */
   readonly everyMs?: number;
-  /** What to report as seen last, when time runs out. */
+  /** Describes the last observed state, for the error message. */
   readonly seen?: () => string | Promise<string>;
 }
 
-/** Polls until `ask` gives something other than false or undefined. @throws {Overdue} */
+/** Polls until the result is neither false nor undefined. @throws {DeadlineError} */
 export async function waitFor<T>(
   what: string,
-  ask: () => Promise<T | false | undefined> | T | false | undefined,
+  poll: () => Promise<T | false | undefined> | T | false | undefined,
   { withinMs, everyMs = 10, seen }: WaitOptions,
 ): Promise<T> {
   const startMs = performance.now();
   for (;;) {
-    const answer = await ask();
+    const answer = await poll();
     if (answer !== false && answer !== undefined) return answer;
-    if (performance.now() - startMs > withinMs) throw new Overdue(what, withinMs, await seen?.());
+    if (performance.now() - startMs > withinMs)
+      throw new DeadlineError(what, withinMs, await seen?.());
     await sleep(everyMs);
   }
 }
 
-/** The promise, or {@link Overdue} when it takes longer. */
+/** Settles like the promise, or rejects with {@link DeadlineError} after `ms`. */
 export async function within<T>(what: string, ms: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Overdue(what, ms)), ms);
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(new DeadlineError(what, ms)), ms);
   });
-  return Promise.race([promise, late]).finally(() => clearTimeout(timer));
+  return Promise.race([promise, timeout]).finally(() => clearTimeout(timer));
 }

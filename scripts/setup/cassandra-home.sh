@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a folder for CASSANDRA_HOME where Apache's download is out of reach: Maven fetches Cassandra's published jars
+# Builds a folder for CASSANDRA_HOME where Apache's download is unreachable: Maven fetches Cassandra's published jars
 # into lib/, as the distribution has them. The labs need nothing else of a distribution.
 set -eu
 version=5.0.9

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Makes an image of some programs and their libraries, without a registry. Like that of etcd, it has no shell.
+# Builds an image from programs of this machine and their libraries, without a registry.
+# Like etcd's official image, it has no shell.
 #   scripts/setup/image-of.sh NAME PROGRAM…
 set -euo pipefail
 name=${1:?usage: scripts/setup/image-of.sh NAME PROGRAM…}; shift

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a folder for KAFKA_HOME where Apache's download is out of reach: Maven fetches Kafka's published jars into
+# Builds a folder for KAFKA_HOME where Apache's download is unreachable: Maven fetches Kafka's published jars into
 # libs/, as the distribution has them. The labs need nothing else of a distribution.
 set -eu
 if [ $# -lt 1 ] || [ $# -gt 2 ]; then

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Makes a PostgreSQL image without a registry, from Debian's packages: for machines that reach Debian's
-# mirror and nothing else. Starts Docker when it is not there. Needs root and Debian.
+# Builds a PostgreSQL image from Debian's packages, for machines that reach no container registry.
+# Starts Docker if necessary, and replaces an image from an older version of these scripts.
+# Needs root and Debian.
 #   scripts/setup/postgres-image.sh [NAME]     (default: postgres:15-local)
 # Then: FAULTLAB_BACKEND=containers FAULTLAB_PG_IMAGE=NAME npx lab grade …
 set -euo pipefail
@@ -13,7 +14,7 @@ if ! docker info >/dev/null 2>&1; then
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
       docker.io containerd runc iptables debootstrap >/dev/null
   fi
-  # There may be no systemd to do it. In a session of its own, so that it outlives this script.
+  # There may be no systemd. setsid lets the daemon outlive this script.
   mkdir -p "$cache"
   setsid dockerd >"$cache/dockerd.log" 2>&1 </dev/null &
   echo $! >"$cache/dockerd.pid"
@@ -21,7 +22,10 @@ if ! docker info >/dev/null 2>&1; then
   docker info >/dev/null || { tail -5 "$cache/dockerd.log"; exit 1; }
 fi
 
-docker image inspect "$name" >/dev/null 2>&1 && { echo "$name is there"; exit 0; }
+entrypoint=$(dirname "$0")/postgres-entrypoint.sh
+recipe=$(cat "$0" "$entrypoint" | sha256sum | cut -c1-12)
+current=$(docker image inspect --format '{{index .Config.Labels "org.faultlab.recipe"}}' "$name" 2>/dev/null) || true
+[ "$current" != "$recipe" ] || { echo "$name is there"; exit 0; }
 
 root=$cache/root
 if [ ! -f "$cache/root.done" ]; then
@@ -34,9 +38,13 @@ if [ ! -f "$cache/root.done" ]; then
   rm -rf "$root"/var/cache/apt/archives/*.deb
   mkdir -p "$root/var/run/postgresql"
   chroot "$root" chown postgres:postgres /var/run/postgresql
-  # What the labs rely on of the official image: the server's programs on the PATH.
+  # As in the official image, the server's programs are on the PATH.
   chroot "$root" sh -c 'ln -sf /usr/lib/postgresql/15/bin/* /usr/local/bin/'
   touch "$cache/root.done"
 fi
-tar -C "$root" -c . | docker import -c 'ENV LC_ALL=C' -c 'EXPOSE 5432' -c 'CMD ["postgres"]' - "$name" >/dev/null
+install -m 755 "$entrypoint" "$root/usr/local/bin/docker-entrypoint.sh"
+tar -C "$root" -c . | docker import \
+  -c 'ENV LC_ALL=C' -c 'ENV PGDATA=/var/lib/postgresql/data' -c 'EXPOSE 5432' \
+  -c 'ENTRYPOINT ["/usr/local/bin/docker-entrypoint.sh"]' -c 'CMD ["postgres"]' \
+  -c "LABEL org.faultlab.recipe=$recipe" - "$name" >/dev/null
 echo "$name is made"

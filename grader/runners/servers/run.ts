@@ -1,4 +1,4 @@
-/** One scenario with one seed on real servers → a verdict. A submission never makes it reject. */
+/** Runs one scenario with one seed on real servers. No submission can make it reject. */
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,52 +10,52 @@ import { inSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
 import { Drill, type DrillOptions, type RecordLine } from '../../servers/harness/drill/drill.ts';
-import { Failed } from '../../servers/harness/drill/failed.ts';
+import { ScenarioFailure } from '../../servers/harness/drill/failed.ts';
 import { Program } from '../../servers/harness/drill/program.ts';
-import { tooBusyFor } from '../../servers/harness/machines/load.ts';
+import { describeOverload } from '../../servers/harness/machines/load.ts';
 import { type Backend, inWords } from '../../servers/harness/machines/machine.ts';
 import type { System } from '../../servers/system.ts';
 import { InfrastructureError } from '../../servers/wait.ts';
 
-export interface Conduct {
+export interface ScenarioRun {
   readonly system: System;
   readonly backend: Backend;
   readonly scenario: Pick<AnyServerScenario, 'nodes' | 'cluster' | 'requires' | 'run'>;
   readonly seed: number;
-  /** Where the record of a run that did not pass is kept: every step, and the servers' logs. */
-  readonly keepIn?: string | undefined;
-  /** Ends the run at once; its result is then worth nothing. */
+  /** Receives the record of every step and the servers' logs, if the run does not pass. */
+  readonly recordDir?: string | undefined;
+  /** Aborts the run. Its result is then meaningless. */
   readonly signal?: AbortSignal | undefined;
-  /** Provides the submission, or a person in its place. */
-  readonly equip: (
+  /** Connects the submission, or a person in its place, to the new cluster. */
+  readonly attach: (
     cluster: Servers,
-    heard: (text: string) => void,
+    onLog: (text: string) => void,
   ) => Pick<DrillOptions, 'open' | 'byHand' | 'store' | 'isolation'> & { close?(): Promise<void> };
   /** Called with the verdict while the servers are still up. */
-  readonly onJudged?: (result: SeedResult) => Promise<void>;
+  readonly onVerdict?: (result: SeedResult) => Promise<void>;
 }
 
 const STORY_EVENTS_MAX = 6;
-/** A stall of this process that lasts longer makes every deadline worthless. */
+/** If this process stalls for longer, missed deadlines prove nothing about the submission. */
 const STALL_MS = 4000;
-const LOG_LINES_KEPT = 400;
-const TEXT_MAX = 140;
+const SAVED_LOG_LINES = 400;
+const STORY_TEXT_MAX = 140;
 
-/** A run of a submission. */
+/** Runs a scenario against a submission. */
 export function runOnServers(
-  run: Omit<Conduct, 'equip'> & { readonly loaded: Loaded; readonly isolation?: Isolation },
+  run: Omit<ScenarioRun, 'attach'> & { readonly loaded: Loaded; readonly isolation?: Isolation },
 ) {
   const { loaded, isolation } = run;
-  return conduct({
+  return runScenario({
     ...run,
-    equip(cluster, onLog) {
+    attach(cluster, onLog) {
       const programs: Program[] = [];
       return {
         store: loaded.store,
         isolation,
-        async open(intercept, place) {
-          const tell = place ? (text: string) => onLog(`${place.node}: ${text}`) : onLog;
-          const options = { loaded, isolation, cluster, intercept, onLog: tell, place };
+        async open(intercept, placement) {
+          const log = placement ? (text: string) => onLog(`${placement.node}: ${text}`) : onLog;
+          const options = { loaded, isolation, cluster, intercept, onLog: log, placement };
           const program = await Program.open(options);
           programs.push(program);
           return program;
@@ -68,32 +68,32 @@ export function runOnServers(
   });
 }
 
-export async function conduct(run: Conduct): Promise<SeedResult> {
-  const { backend, scenario, seed, keepIn } = run;
+export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
+  const { backend, scenario, seed, recordDir } = run;
   const missing = (scenario.requires ?? []).filter((name) => !backend.can.has(name));
   if (missing.length > 0) return undecided(seed, `${backend.words}: no ${inWords(missing)}`);
-  const stalls = watchStalls();
+  const stopWatchingStalls = watchStalls();
   let cluster: Servers | undefined;
   let drill: Drill | undefined;
   let close: (() => Promise<void>) | undefined;
   try {
     let error: unknown;
     try {
-      cluster = await run.system.create(backend, clusterOf(scenario, seed));
-      const equipped = run.equip(cluster, (text) => drill?.heard(text));
-      close = equipped.close;
-      drill = new Drill({ seed, cluster, ...equipped });
-      await Promise.race([scenario.run(drill), ended(run.signal)]);
+      cluster = await run.system.create(backend, clusterSpecOf(scenario, seed));
+      const attached = run.attach(cluster, (text) => drill?.heard(text));
+      close = attached.close;
+      drill = new Drill({ seed, cluster, ...attached });
+      await Promise.race([scenario.run(drill), rejectOnAbort(run.signal)]);
     } catch (thrown) {
       error = thrown;
     }
-    const judged = resultOf(seed, error, drill, stalls());
-    const isKept = judged.verdict !== 'passed' && keepIn !== undefined;
-    const result = isKept ? { ...judged, onServers: { record: keepIn } } : judged;
+    const outcome = resultOf(seed, error, drill, stopWatchingStalls());
+    const shouldSave = outcome.verdict !== 'passed' && recordDir !== undefined;
+    const result = shouldSave ? { ...outcome, onServers: { record: recordDir } } : outcome;
     await close?.();
     await drill?.end();
-    if (isKept) await keep(keepIn, cluster, drill?.record ?? [], result);
-    if (!run.signal?.aborted) await run.onJudged?.(result);
+    if (shouldSave) await saveRecord(recordDir, cluster, drill?.record ?? [], result);
+    if (!run.signal?.aborted) await run.onVerdict?.(result);
     return result;
   } finally {
     await cluster?.destroy();
@@ -101,11 +101,11 @@ export async function conduct(run: Conduct): Promise<SeedResult> {
 }
 
 /** A scenario's cluster may depend on the seed. */
-function clusterOf({ nodes, cluster }: Conduct['scenario'], seed: number) {
+function clusterSpecOf({ nodes, cluster }: ScenarioRun['scenario'], seed: number) {
   return { ...(typeof cluster === 'function' ? cluster(seed) : cluster), nodes };
 }
 
-function ended(signal: AbortSignal | undefined): Promise<never> {
+function rejectOnAbort(signal: AbortSignal | undefined): Promise<never> {
   return new Promise<never>((_, reject) => {
     const end = () => reject(new InfrastructureError('the run was ended'));
     signal?.addEventListener('abort', end, { once: true });
@@ -120,21 +120,21 @@ function resultOf(
   stalledMs: number,
 ): SeedResult {
   const notes = drill && drill.notes.length > 0 ? { notes: drill.notes } : {};
-  if (error === undefined) return { ...blank(seed), verdict: 'passed', ...notes };
+  if (error === undefined) return { ...emptyResult(seed), verdict: 'passed', ...notes };
   if (drill?.trouble) return undecided(seed, drill.trouble.message);
   if (stalledMs > STALL_MS) {
-    const words = `this machine stalled for ${(stalledMs / 1000).toFixed(1)} s; try again`;
-    return undecided(seed, words);
+    const reason = `this machine stalled for ${(stalledMs / 1000).toFixed(1)} s; try again`;
+    return undecided(seed, reason);
   }
-  if (error instanceof Failed) {
-    const busy = error.failure.kind === 'liveness' ? tooBusyFor(error.waitedMs) : undefined;
+  if (error instanceof ScenarioFailure) {
+    const busy = error.failure.kind === 'liveness' ? describeOverload(error.waitedMs) : undefined;
     if (busy) return undecided(seed, `${error.failure.evidence}; but ${busy}`);
     return failed(seed, error.failure, drill);
   }
   const message = error instanceof Error ? error.message : String(error);
-  const isTrouble = error instanceof ServerError || error instanceof ClientError;
-  if (isTrouble && drill?.hasActed) {
-    // Until the submission acted, the servers did what the script wanted.
+  const isServerError = error instanceof ServerError || error instanceof ClientError;
+  if (isServerError && drill?.hasActed) {
+    // The servers worked until the submission acted, so this error is the submission's fault.
     const failure: Failure = {
       kind: 'contract',
       ruleId: 'servers-answer',
@@ -144,37 +144,50 @@ function resultOf(
     };
     return failed(seed, failure, drill);
   }
-  const isOurs = error instanceof InfrastructureError || isTrouble;
-  return undecided(seed, isOurs ? message : `the lab itself failed: ${(error as Error).stack}`);
+  const isInfrastructure = error instanceof InfrastructureError || isServerError;
+  return undecided(
+    seed,
+    isInfrastructure ? message : `the lab itself failed: ${(error as Error).stack}`,
+  );
 }
 
-const blank = (seed: number) => ({ seed, traceHash: '', virtualMs: 0, events: 0, onServers: {} });
+const emptyResult = (seed: number) => ({
+  seed,
+  traceHash: '',
+  virtualMs: 0,
+  events: 0,
+  onServers: {},
+});
 
-export function undecided(seed: number, why: string): SeedResult {
-  return { ...blank(seed), verdict: 'undecided', undecided: why };
+export function undecided(seed: number, reason: string): SeedResult {
+  return { ...emptyResult(seed), verdict: 'undecided', undecided: reason };
 }
 
 function failed(seed: number, failure: Failure, drill: Drill | undefined): SeedResult {
   const finding = { ...failure, atMs: drill?.nowMs ?? 0, story: storyOf(drill?.record ?? []) };
   const notes = drill && drill.notes.length > 0 ? { notes: drill.notes } : {};
-  return { ...blank(seed), verdict: 'failed', finding, ...notes };
+  return { ...emptyResult(seed), verdict: 'failed', finding, ...notes };
 }
 
-/** What the script did, and the last things that the submission changed. */
+/** Selects the first steps of the scenario and the last changes by the submission. */
 function storyOf(record: readonly RecordLine[]): StoryEvent[] {
-  // Of statements that differ only in their values the last one stands for all.
-  const gist = (text: string) => text.split('  [')[0];
-  const told = record
+  // Statements that differ only in their values are represented by the last one.
+  const withoutValues = (text: string) => text.split('  [')[0];
+  const notable = record
     .filter(({ isTold }) => isTold)
-    .filter((line, i, all) => !all.slice(i + 1).some(({ text }) => gist(text) === gist(line.text)));
-  const events = told.length <= STORY_EVENTS_MAX ? told : [...told.slice(0, 2), ...told.slice(-4)];
+    .filter(
+      (line, i, all) =>
+        !all.slice(i + 1).some(({ text }) => withoutValues(text) === withoutValues(line.text)),
+    );
+  const events =
+    notable.length <= STORY_EVENTS_MAX ? notable : [...notable.slice(0, 2), ...notable.slice(-4)];
   return events.map(({ atMs, text }) => ({
     atMs,
-    text: text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX - 1)}…` : text,
+    text: text.length > STORY_TEXT_MAX ? `${text.slice(0, STORY_TEXT_MAX - 1)}…` : text,
   }));
 }
 
-/** The longest stall of this process since the call, in milliseconds. */
+/** Starts measuring. The returned function stops it and gives the longest stall in milliseconds. */
 function watchStalls(): () => number {
   let longestMs = 0;
   let lastMs = performance.now();
@@ -190,19 +203,19 @@ function watchStalls(): () => number {
   };
 }
 
-/** Writes the record of a run, and what the servers logged, for a student to read. */
-async function keep(
+/** Writes the record of a run and the servers' logs, for a student to read. */
+async function saveRecord(
   folder: string,
   cluster: Servers | undefined,
   record: readonly RecordLine[],
-  { finding, undecided: why }: SeedResult,
+  { finding, undecided: reason }: SeedResult,
 ): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const lines = record.map(({ atMs, text }) => `${inSeconds(atMs).padStart(8)}  ${text}`);
-  const end = finding ? `${finding.rule}\n${finding.evidence}` : (why ?? '');
+  const end = finding ? `${finding.rule}\n${finding.evidence}` : (reason ?? '');
   writeFileSync(join(folder, 'record.txt'), `${lines.join('\n')}\n\n${end}\n`);
   for (const node of cluster?.nodes ?? []) {
-    writeFileSync(join(folder, `${node.name}.log`), `${await node.logTail(LOG_LINES_KEPT)}\n`);
+    writeFileSync(join(folder, `${node.name}.log`), `${await node.logTail(SAVED_LOG_LINES)}\n`);
   }
 }

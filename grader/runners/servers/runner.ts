@@ -8,15 +8,19 @@ import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
 import type { SeedResult } from '../../results/report.ts';
 import { findBackend } from '../../servers/backend.ts';
+import type { Backend, PooledBackend } from '../../servers/harness/machines/machine.ts';
 import { loadSystem } from '../../servers/systems.ts';
 import type { Runner } from '../runner.ts';
 import { runOnServers, undecided } from './run.ts';
-import { Places } from './semaphore.ts';
+import { Semaphore } from './semaphore.ts';
 
 export interface ServersRunnerOptions {
   readonly lab: ServerLab;
   readonly loaded: Loaded;
-  /** Clusters at a time. @default what the lab says for each core, at most 4 */
+  /**
+   * The number of concurrent clusters.
+   * @default the lab's `clustersPerCore` for each core, at most 4
+   */
   readonly jobs?: number | undefined;
   readonly isolation?: Isolation | undefined;
   /** Folder for the records of runs that did not pass. */
@@ -29,14 +33,15 @@ export class ServersRunner implements Runner {
   readonly #options: ServersRunnerOptions;
   readonly #closed = new AbortController();
   readonly #running = new Set<Promise<unknown>>();
-  readonly #places: Places;
+  readonly #semaphore: Semaphore;
+  #pooledBackend: PooledBackend | undefined;
 
   constructor(options: ServersRunnerOptions) {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
     const { jobs, lab } = options;
-    const fitting = availableParallelism() * (lab.clustersPerCore ?? 1);
-    this.#places = new Places(Math.max(1, jobs ?? Math.min(fitting, CLUSTERS_MAX)));
+    const capacity = availableParallelism() * (lab.clustersPerCore ?? 1);
+    this.#semaphore = new Semaphore(Math.max(1, jobs ?? Math.min(capacity, CLUSTERS_MAX)));
   }
 
   async runSeeds(
@@ -46,10 +51,10 @@ export class ServersRunner implements Runner {
   ): Promise<SeedResult[]> {
     const scenario = this.#options.lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === id);
     if (scenario === undefined) throw new Error(`${this.#options.lab.slug} has no scenario ${id}`);
-    const goesFirst = scenario.mostlyWaits ?? false;
+    const hasPriority = scenario.mostlyWaits ?? false;
     return Promise.all(
       seeds.map(async (seed) => {
-        const run = this.#places.use(() => this.#run(scenario, seed), { goesFirst });
+        const run = this.#semaphore.run(() => this.#run(scenario, seed), { hasPriority });
         this.#running.add(run);
         const result = await run.finally(() => this.#running.delete(run));
         onSeed(result);
@@ -64,21 +69,29 @@ export class ServersRunner implements Runner {
     try {
       return await runOnServers({
         system: await loadSystem(lab.on),
-        backend: await findBackend(lab.on),
+        backend: await this.#backend(),
         loaded,
         scenario,
         seed,
         signal: this.#closed.signal,
         ...(isolation ? { isolation } : {}),
-        ...(recordsIn ? { keepIn: join(recordsIn, `${lab.slug}-${scenario.id}-${seed}`) } : {}),
+        ...(recordsIn ? { recordDir: join(recordsIn, `${lab.slug}-${scenario.id}-${seed}`) } : {}),
       });
     } catch (error) {
       return undecided(seed, (error as Error).message);
     }
   }
 
+  /** A pool belongs to one grading, so no server is ever shared between submissions. */
+  async #backend(): Promise<Backend> {
+    const backend = await findBackend(this.#options.lab.on);
+    this.#pooledBackend ??= backend.pooled?.();
+    return this.#pooledBackend ?? backend;
+  }
+
   async close(): Promise<void> {
     this.#closed.abort();
     await Promise.allSettled(this.#running);
+    await this.#pooledBackend?.close();
   }
 }

@@ -1,29 +1,29 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { Places } from './semaphore.ts';
+import { Semaphore } from './semaphore.ts';
 
-test('work waits for a place, in order, and what goes first overtakes what still waits', async () => {
-  const places = new Places(2);
-  const begun: string[] = [];
+test('tasks get permits in order, and one with priority overtakes those that wait', async () => {
+  const semaphore = new Semaphore(2);
+  const started: string[] = [];
   let running = 0;
-  let most = 0;
-  const work = (name: string) => async () => {
-    begun.push(name);
-    most = Math.max(most, ++running);
+  let maxRunning = 0;
+  const task = (name: string) => async () => {
+    started.push(name);
+    maxRunning = Math.max(maxRunning, ++running);
     await setImmediate();
     running--;
   };
   await Promise.all(
     ['a', 'b', 'c', 'd', 'first'].map((name) =>
-      places.use(work(name), { goesFirst: name === 'first' }),
+      semaphore.run(task(name), { hasPriority: name === 'first' }),
     ),
   );
-  expect(begun).toEqual(['a', 'b', 'first', 'c', 'd']);
-  expect(most).toBe(2);
+  expect(started).toEqual(['a', 'b', 'first', 'c', 'd']);
+  expect(maxRunning).toBe(2);
 });
 
-test('work that fails gives its place back', async () => {
-  const places = new Places(1);
-  await expect(places.use(() => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
-  expect(await places.use(async () => 'done')).toBe('done');
+test('a task that fails releases its permit', async () => {
+  const semaphore = new Semaphore(1);
+  await expect(semaphore.run(() => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
+  expect(await semaphore.run(async () => 'done')).toBe('done');
 });

@@ -1,22 +1,22 @@
-/** A few places for work that must not all run at once. */
-export class Places {
+/** Limits how many asynchronous tasks run at the same time. */
+export class Semaphore {
   readonly #waiting: (() => void)[] = [];
-  #free: number;
+  #permits: number;
 
-  constructor(count: number) {
-    this.#free = count;
+  constructor(permits: number) {
+    this.#permits = permits;
   }
 
-  /** Does the work when it has a place: in the order of asking, unless it goes first. */
-  async use<T>(work: () => Promise<T>, { goesFirst = false } = {}): Promise<T> {
-    const enter = goesFirst ? 'unshift' : 'push';
-    if (this.#free > 0) this.#free--;
-    else await new Promise<void>((resolve) => this.#waiting[enter](resolve));
+  /** Runs the task once a permit is free. Waiters are served in order, unless one has priority. */
+  async run<T>(task: () => Promise<T>, { hasPriority = false } = {}): Promise<T> {
+    const enqueue = hasPriority ? 'unshift' : 'push';
+    if (this.#permits > 0) this.#permits--;
+    else await new Promise<void>((resolve) => this.#waiting[enqueue](resolve));
     try {
-      return await work();
+      return await task();
     } finally {
       const next = this.#waiting.shift();
-      if (next === undefined) this.#free++;
+      if (next === undefined) this.#permits++;
       else next();
     }
   }

@@ -3,24 +3,24 @@ import { connect, type Socket } from 'node:net';
 import type { NodeId } from '../../../node.ts';
 import type { Address } from '../machines/machine.ts';
 
-/** What one direction of a link does to bytes. */
+/** The faults on one direction of a link. */
 export interface Shape {
   /** Nothing arrives. */
   readonly cut?: boolean;
-  /** Kilobytes a second; unlimited when absent. */
+  /** The bandwidth limit in kilobytes per second. There is none when absent. */
   readonly kbPerSecond?: number;
   readonly delayMs?: number;
 }
 
 const TICK_MS = 10;
 
-/** Bytes on their way from one socket to another. */
+/** One direction of a connection: buffers bytes and forwards them as the link's shape allows. */
 class Pipe {
   readonly #queue: { readonly dueMs: number; bytes: Buffer }[] = [];
   readonly #from: Socket;
   readonly #to: Socket;
   readonly #shape: () => Shape;
-  #credit = 0;
+  #creditBytes = 0;
   #lastMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #ended = false;
@@ -36,7 +36,7 @@ class Pipe {
       if (this.#isDropping) return;
       const { delayMs = 0 } = shape();
       this.#queue.push({ dueMs: performance.now() + delayMs, bytes });
-      // Only a little is held back: the sender should notice that nobody reads.
+      // Apply backpressure, so that the sender notices that its peer is not reading.
       if (this.#queue.length > 64) from.pause();
       this.flush();
     });
@@ -50,28 +50,28 @@ class Pipe {
   flush(): void {
     const { cut = false, kbPerSecond } = this.#shape();
     const nowMs = performance.now();
-    if (kbPerSecond === undefined) this.#credit = Number.POSITIVE_INFINITY;
+    if (kbPerSecond === undefined) this.#creditBytes = Number.POSITIVE_INFINITY;
     else {
-      if (this.#credit === Number.POSITIVE_INFINITY) this.#credit = 0;
+      if (this.#creditBytes === Number.POSITIVE_INFINITY) this.#creditBytes = 0;
       const earned = (nowMs - this.#lastMs) * kbPerSecond;
-      this.#credit = Math.min(this.#credit + earned, kbPerSecond * 50);
+      this.#creditBytes = Math.min(this.#creditBytes + earned, kbPerSecond * 50);
     }
     this.#lastMs = nowMs;
     for (let head = this.#queue[0]; head && !cut; head = this.#queue[0]) {
-      if (head.dueMs > nowMs || this.#credit < 1 || this.#to.writableNeedDrain) break;
-      const count = Math.min(head.bytes.length, Math.floor(this.#credit));
+      if (head.dueMs > nowMs || this.#creditBytes < 1 || this.#to.writableNeedDrain) break;
+      const count = Math.min(head.bytes.length, Math.floor(this.#creditBytes));
       this.#to.write(head.bytes.subarray(0, count));
-      this.#credit -= count;
+      this.#creditBytes -= count;
       this.#count(count);
       if (count === head.bytes.length) this.#queue.shift();
       else head.bytes = head.bytes.subarray(count);
     }
     if (this.#queue.length <= 64 && this.#from.isPaused()) this.#from.resume();
-    if (this.#queue.length > 0) this.#again();
+    if (this.#queue.length > 0) this.#scheduleFlush();
     else if (this.#ended && !cut) this.#to.end();
   }
 
-  /** What waits behind a cut never arrives, nor does anything after it. */
+  /** If the link is cut, discards the buffered bytes and all that follow them. */
   dropHeld(): void {
     if (!this.#shape().cut) return;
     this.#isDropping = true;
@@ -79,7 +79,7 @@ class Pipe {
     this.#from.resume();
   }
 
-  #again(): void {
+  #scheduleFlush(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       if (!this.#to.destroyed) this.flush();
@@ -88,87 +88,90 @@ class Pipe {
   }
 }
 
-/** An end of a connection; undefined for a caller that has not said who it is. */
-export type End = NodeId | undefined;
+/** One end of a connection. It is undefined for a caller that has not been identified yet. */
+export type Peer = NodeId | undefined;
 
-/** What a connection asks of the network that it is in. */
-export interface Network {
-  shapeOf(from: End, to: End): Shape;
-  count(from: End, to: End, bytes: number): void;
-  forget(connection: Connection): void;
+/** What a connection needs from `Links`. */
+export interface ConnectionOwner {
+  shapeOf(from: Peer, to: Peer): Shape;
+  count(from: Peer, to: Peer, bytes: number): void;
+  remove(connection: Connection): void;
 }
 
 export interface Route {
   readonly to: NodeId;
   readonly target: Address;
-  /** Who calls; or a function that is shown each piece that the caller sends, until it recognises the caller. */
-  readonly from: NodeId | ((bytes: Buffer, remoteAddress: string) => End);
+  /**
+   * The caller, or a function that inspects each chunk from it until it can identify the caller.
+   */
+  readonly from: NodeId | ((bytes: Buffer, remoteAddress: string) => Peer);
 }
 
 export class Connection {
-  #caller: End;
-  readonly #called: NodeId;
-  readonly #network: Network;
+  #caller: Peer;
+  readonly #callee: NodeId;
+  readonly #network: ConnectionOwner;
   readonly #sockets: readonly Socket[];
-  readonly #there: Pipe;
-  readonly #back: Pipe;
+  readonly #forward: Pipe;
+  readonly #backward: Pipe;
   #isBroken = false;
 
-  constructor(inner: Socket, { from, to, target }: Route, network: Network) {
-    this.#called = to;
+  constructor(inbound: Socket, { from, to, target }: Route, network: ConnectionOwner) {
+    this.#callee = to;
     this.#network = network;
     if (typeof from === 'string') this.#caller = from;
     else {
-      inner.on('data', (bytes) => {
-        this.#caller ??= from(bytes, inner.remoteAddress ?? '');
+      inbound.on('data', (bytes) => {
+        this.#caller ??= from(bytes, inbound.remoteAddress ?? '');
       });
     }
-    const outer = connect({ ...target, allowHalfOpen: true });
-    this.#sockets = [inner, outer];
-    this.#there = new Pipe(
-      inner,
-      outer,
+    const outbound = connect({ ...target, allowHalfOpen: true });
+    this.#sockets = [inbound, outbound];
+    this.#forward = new Pipe(
+      inbound,
+      outbound,
       () => network.shapeOf(this.#caller, to),
       (bytes) => network.count(this.#caller, to, bytes),
     );
-    this.#back = new Pipe(
-      outer,
-      inner,
+    this.#backward = new Pipe(
+      outbound,
+      inbound,
       () => network.shapeOf(to, this.#caller),
       (bytes) => network.count(to, this.#caller, bytes),
     );
-    const gone = () => {
+    const onClosed = () => {
       this.#isBroken = true;
-      this.#closeIfHeard();
+      this.#closeUnlessCut();
     };
-    for (const socket of this.#sockets) socket.setNoDelay().on('error', gone).on('close', gone);
-    inner.resume();
+    for (const socket of this.#sockets)
+      socket.setNoDelay().on('error', onClosed).on('close', onClosed);
+    inbound.resume();
   }
 
   isBetween(a: NodeId, b: NodeId): boolean {
-    return [a, b].every((end) => end === this.#caller || end === this.#called);
+    return [a, b].every((end) => end === this.#caller || end === this.#callee);
   }
 
-  /** The shape of a link has changed. */
+  /** Called after the shape of a link has changed. */
   reshape(): void {
-    this.#there.flush();
-    this.#back.flush();
-    if (this.#isBroken) this.#closeIfHeard();
+    this.#forward.flush();
+    this.#backward.flush();
+    if (this.#isBroken) this.#closeUnlessCut();
   }
 
-  /** Behind a cut nobody hears that the other side is gone. */
-  #closeIfHeard(): void {
-    const [a, b] = [this.#caller, this.#called];
+  /** A close does not cross a cut link, so the peer learns of it only after the link heals. */
+  #closeUnlessCut(): void {
+    const [a, b] = [this.#caller, this.#callee];
     if (!this.#network.shapeOf(a, b).cut && !this.#network.shapeOf(b, a).cut) this.close();
   }
 
   dropHeldFrom(node: NodeId): void {
-    if (node === this.#caller) this.#there.dropHeld();
-    if (node === this.#called) this.#back.dropHeld();
+    if (node === this.#caller) this.#forward.dropHeld();
+    if (node === this.#callee) this.#backward.dropHeld();
   }
 
   close(): void {
     for (const socket of this.#sockets) socket.destroy();
-    this.#network.forget(this);
+    this.#network.remove(this);
   }
 }

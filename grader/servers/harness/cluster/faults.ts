@@ -1,18 +1,18 @@
-/** The faults that a person causes with `lab shell`, on any system. */
+/** The faults that a person can inject with `lab shell`, on any system. */
 import { ServerError } from '../../common.ts';
 import { CLIENTS } from './links.ts';
 import type { Server } from './server.ts';
 import type { Servers } from './servers.ts';
 
-interface Fault {
-  readonly takes: string;
+interface ShellFault {
+  readonly usage: string;
   readonly help: string;
-  /** Resolves to what has happened, in words. @throws {ServerError} */
-  strike(node: Server, cluster: Servers, others: readonly string[]): Promise<string>;
+  /** Resolves to a description of the effect. @throws {ServerError} */
+  inject(node: Server, cluster: Servers, others: readonly string[]): Promise<string>;
 }
 
-/** Also before a kill: a container that stands still takes no command. */
-async function thaw(node: Server): Promise<void> {
+/** A kill needs this too, because a paused container accepts no command. */
+async function resumeIfPaused(node: Server): Promise<void> {
   if (node.isPaused) await node.resume();
 }
 
@@ -22,19 +22,19 @@ async function requireRunning(node: Server): Promise<void> {
 
 export const FAULTS = {
   kill: {
-    takes: '',
+    usage: '',
     help: 'a power cut; start brings it back',
-    async strike(node) {
-      await thaw(node);
+    async inject(node) {
+      await resumeIfPaused(node);
       await requireRunning(node);
       await node.crash();
       return `${node.name} has lost its power; start brings it back`;
     },
   },
   freeze: {
-    takes: '',
+    usage: '',
     help: 'its processes stand still, and its connections hang',
-    async strike(node) {
+    async inject(node) {
       if (node.isPaused) return `${node.name} is frozen already`;
       await requireRunning(node);
       await node.pause();
@@ -42,15 +42,15 @@ export const FAULTS = {
     },
   },
   cut: {
-    takes: '[other…]',
+    usage: '[other…]',
     help: 'cuts its links to these nodes, or to clients; without a name, to all other nodes',
-    async strike({ name }, { nodes, links }, others) {
+    async inject({ name }, { nodes, links }, others) {
       const peers = nodes.map((node) => node.name).filter((peer) => peer !== name);
       const ends = [...peers, CLIENTS];
-      const stranger = others.find((other) => !ends.includes(other));
-      if (stranger !== undefined) {
+      const unknown = others.find((other) => !ends.includes(other));
+      if (unknown !== undefined) {
         throw new ServerError(
-          `${name} has no link to ${JSON.stringify(stranger)}: there are ${ends.join(', ')}`,
+          `${name} has no link to ${JSON.stringify(unknown)}: there are ${ends.join(', ')}`,
         );
       }
       const chosen = others.length > 0 ? others : peers;
@@ -59,25 +59,25 @@ export const FAULTS = {
     },
   },
   heal: {
-    takes: '',
+    usage: '',
     help: 'ends its cuts and its freeze',
-    async strike(node, { links }) {
+    async inject(node, { links }) {
       links.heal(node.name);
-      await thaw(node);
-      const rest = (await node.isRunning()) ? ', and it runs' : '; it is down until you start it';
-      return `the links of ${node.name} are whole${rest}`;
+      await resumeIfPaused(node);
+      const state = (await node.isRunning()) ? ', and it runs' : '; it is down until you start it';
+      return `the links of ${node.name} are whole${state}`;
     },
   },
   wipe: {
-    takes: '',
+    usage: '',
     help: 'a power cut, and its data directory is gone',
-    async strike(node) {
-      await thaw(node);
+    async inject(node) {
+      await resumeIfPaused(node);
       await node.wipe();
       return `${node.name} is down, and its data is gone`;
     },
   },
-} satisfies Record<string, Fault>;
+} satisfies Record<string, ShellFault>;
 
 export type FaultName = keyof typeof FAULTS;
 

@@ -1,4 +1,4 @@
-/** How the nodes of a cluster are, as data: for `lab status`, and for clients that look for a leader. */
+/** The health of a cluster's nodes, for `lab status` and for clients that look for a leader. */
 import type { NodeId } from '../../../node.ts';
 import { within } from '../../wait.ts';
 import { CLIENTS } from './links.ts';
@@ -7,7 +7,7 @@ import type { Servers } from './servers.ts';
 
 const ANSWER_WITHIN_MS = 800;
 
-/** The role of a node that says nothing is `down`, `frozen` or `silent`. */
+/** A node that does not report its state has the role `down`, `frozen` or `silent`. */
 export interface NodeHealth extends ServerState {
   readonly name: NodeId;
 }
@@ -19,13 +19,13 @@ export function healthOf({ nodes, links }: Servers): Promise<NodeHealth[]> {
       const { name } = node;
       const state = await stateOf(node);
       const cut = ends.filter((end) => links.isCut(name, end) || links.isCut(end, name));
-      const ofLinks = cut.length > 0 ? [`cut from ${cut.join(', ')}`] : [];
-      return { ...state, name, remarks: [...state.remarks, ...ofLinks] };
+      const linkRemarks = cut.length > 0 ? [`cut from ${cut.join(', ')}`] : [];
+      return { ...state, name, remarks: [...state.remarks, ...linkRemarks] };
     }),
   );
 }
 
-const mute = (role: string, ...remarks: string[]): ServerState => ({
+const unresponsive = (role: string, ...remarks: string[]): ServerState => ({
   role,
   takesWrites: false,
   figures: {},
@@ -33,13 +33,13 @@ const mute = (role: string, ...remarks: string[]): ServerState => ({
 });
 
 async function stateOf(node: Server): Promise<ServerState> {
-  if (node.isPaused) return mute('frozen');
-  const ask = async () => {
+  if (node.isPaused) return unresponsive('frozen');
+  const query = async () => {
     if (await node.isRunning()) return node.state();
     const files = await node.list().catch(() => []);
-    return files.length > 0 ? mute('down') : mute('down', 'its data is gone');
+    return files.length > 0 ? unresponsive('down') : unresponsive('down', 'its data is gone');
   };
-  return within(node.name, ANSWER_WITHIN_MS, ask()).catch(() =>
-    mute('silent', 'runs, and does not answer'),
+  return within(node.name, ANSWER_WITHIN_MS, query()).catch(() =>
+    unresponsive('silent', 'runs, and does not answer'),
   );
 }

@@ -1,4 +1,4 @@
-/** Doors, which learn who calls, and what a power cut does to bytes that wait. */
+/** Proxies that identify their callers, and the effect of a crash on buffered bytes. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,13 +8,13 @@ import { Links } from './links.ts';
 const host = '127.0.0.1';
 const until = (holds: () => boolean) => waitFor('bytes', holds, { withinMs: 20_000 });
 
-/** n3 behind a door. Callers are known by their name, if they send it. */
-async function door() {
-  const n3 = { heard: [] as string[], closed: 0 };
+/** Starts n3 behind a proxy. A caller is identified if it sends its name. */
+async function startProxy() {
+  const n3 = { received: [] as string[], closed: 0 };
   const server = createServer((socket) => {
     socket
       .on('error', () => {})
-      .on('data', (bytes) => n3.heard.push(String(bytes)))
+      .on('data', (bytes) => n3.received.push(String(bytes)))
       .on('close', () => n3.closed++);
   });
   await once(server.listen(0, host), 'listening');
@@ -24,9 +24,9 @@ async function door() {
     proxyHost: host,
     proxyAddress: host,
   });
-  const shown: string[] = [];
+  const inspected: string[] = [];
   const from = (bytes: Buffer) => {
-    shown.push(String(bytes));
+    inspected.push(String(bytes));
     return /^n\d/.exec(String(bytes))?.[0];
   };
   const address = await links.openDoor({ from, to: 'n3', target });
@@ -38,28 +38,28 @@ async function door() {
     connect(address)
       .on('error', () => {})
       .end(text);
-    await until(() => shown.includes(text));
+    await until(() => inspected.includes(text));
   };
   return { links, send, n3 };
 }
 
-test('a door holds back only the caller whose link is cut', async () => {
-  const { links, send, n3 } = await door();
+test('a shared proxy blocks only the caller whose link is cut', async () => {
+  const { links, send, n3 } = await startProxy();
   links.cut('n1', 'n3');
   for (const text of ['n1', 'n2', 'somebody']) await send(text);
   await until(() => n3.closed === 2);
-  expect(n3.heard.toSorted()).toEqual(['n2', 'somebody']);
+  expect(n3.received.toSorted()).toEqual(['n2', 'somebody']);
   links.heal();
-  await until(() => n3.heard.includes('n1'));
+  await until(() => n3.received.includes('n1'));
 });
 
-test('what waits behind a cut is lost with the power of its sender, and of no other', async () => {
-  const { links, send, n3 } = await door();
+test('a crash drops only the bytes that the crashed node had sent into a cut link', async () => {
+  const { links, send, n3 } = await startProxy();
   links.isolate('n3');
   for (const text of ['n1', 'n2', 'somebody']) await send(text);
-  expect(n3.heard).toEqual([]);
+  expect(n3.received).toEqual([]);
   links.dropHeldFrom('n1');
   links.heal();
   await until(() => n3.closed === 3);
-  expect(n3.heard.toSorted()).toEqual(['n2', 'somebody']);
+  expect(n3.received.toSorted()).toEqual(['n2', 'somebody']);
 });

@@ -1,16 +1,22 @@
 /**
- * The network between nodes: a TCP proxy for each ordered pair. A node reaches another only through
- * its proxy, so each direction of each link can be slowed, delayed or cut. Bytes that are held back
- * wait, as they would in the sender's retransmission buffer, and arrive when the link is whole again.
+ * The network between nodes, with a TCP proxy for each ordered pair. A node reaches another only
+ * through that proxy, so each direction of each link can be slowed, delayed or cut. Bytes on a cut
+ * link are buffered, as in the sender's retransmission buffer, and arrive when the link heals.
  */
 
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import type { NodeId } from '../../../node.ts';
 import type { Address } from '../machines/machine.ts';
-import { Connection, type End, type Network, type Route, type Shape } from './connection.ts';
+import {
+  Connection,
+  type ConnectionOwner,
+  type Peer,
+  type Route,
+  type Shape,
+} from './connection.ts';
 
-const WHOLE: Shape = {};
+const HEALTHY: Shape = {};
 
 export interface LinksSpec {
   readonly targets: Readonly<Record<NodeId, Address>>;
@@ -18,12 +24,12 @@ export interface LinksSpec {
   readonly proxyAddress: string;
 }
 
-export interface Door extends Route {
-  /** While this is false, callers are turned away. */
+export interface ProxyRoute extends Route {
+  /** While this returns false, new connections are closed at once. */
   readonly isOpen?: () => boolean;
 }
 
-/** The viewer that stands for all clients. */
+/** The end of a link that stands for all clients. */
 export const CLIENTS = 'clients';
 
 /** All links of a cluster, and those of its clients. */
@@ -35,12 +41,12 @@ export class Links {
   readonly #addresses = new Map<string, Address>();
   readonly #names: readonly NodeId[];
   readonly #spec: LinksSpec;
-  readonly #network: Network = {
+  readonly #network: ConnectionOwner = {
     shapeOf: (from, to) => this.#shapeOf(from, to),
     count: (from, to, bytes) => {
       if (from && to) this.#bytes.set(`${from} ${to}`, this.bytes(from, to) + bytes);
     },
-    forget: (connection) => this.#connections.delete(connection),
+    remove: (connection) => this.#connections.delete(connection),
   };
 
   private constructor(spec: LinksSpec) {
@@ -55,7 +61,7 @@ export class Links {
         .filter((from) => from !== to)
         .map(async (from) => {
           const port = await links.#listen({ from, to, target });
-          // Clients live where the proxies do.
+          // Clients run in this process, like the proxies.
           const host = from === CLIENTS ? spec.proxyHost : spec.proxyAddress;
           links.#addresses.set(`${from} ${to}`, { host, port });
         }),
@@ -64,24 +70,24 @@ export class Links {
     return links;
   }
 
-  /** One address of a node for all callers, for systems whose members tell each other where they are. */
-  async openDoor(door: Door): Promise<Address> {
-    return { host: this.#spec.proxyAddress, port: await this.#listen(door) };
+  /** Opens one proxy to a node for all callers, for systems whose members advertise an address. */
+  async openDoor(route: ProxyRoute): Promise<Address> {
+    return { host: this.#spec.proxyAddress, port: await this.#listen(route) };
   }
 
-  async #listen(door: Door): Promise<number> {
+  async #listen(route: ProxyRoute): Promise<number> {
     const listener = createServer({ pauseOnConnect: true, allowHalfOpen: true }, (socket) => {
-      if (door.isOpen?.() === false) socket.destroy();
-      else this.#connections.add(new Connection(socket, door, this.#network));
+      if (route.isOpen?.() === false) socket.destroy();
+      else this.#connections.add(new Connection(socket, route, this.#network));
     });
     this.#listeners.push(listener.on('error', () => {}));
     await once(listener.listen(0, this.#spec.proxyHost), 'listening');
     return (listener.unref().address() as AddressInfo).port;
   }
 
-  /** An unknown caller could be any node, so it is cut off when all of them are. */
-  #shapeOf(from: End, to: End): Shape {
-    if (from && to) return this.#shapes.get(`${from} ${to}`) ?? WHOLE;
+  /** An unidentified caller could be any node, so it is cut off only when all of them are. */
+  #shapeOf(from: Peer, to: Peer): Shape {
+    if (from && to) return this.#shapes.get(`${from} ${to}`) ?? HEALTHY;
     const others = this.#names.filter((name) => ![CLIENTS, from, to].includes(name));
     const isCut = (other: NodeId) => this.isCut(from ?? other, to ?? other);
     return { cut: others.length > 0 && others.every(isCut) };
@@ -91,7 +97,7 @@ export class Links {
     return this.#shapeOf(from, to).cut === true;
   }
 
-  /** Where `from` finds `to`. */
+  /** The address at which `from` reaches `to`. */
   address(from: NodeId, to: NodeId): Address {
     const address = this.#addresses.get(`${from} ${to}`);
     if (address) return address;
@@ -100,19 +106,19 @@ export class Links {
     );
   }
 
-  /** Bytes that have got from one node to another so far. */
+  /** The number of bytes delivered from one node to another so far. */
   bytes(from: NodeId, to: NodeId): number {
     return this.#bytes.get(`${from} ${to}`) ?? 0;
   }
 
-  /** Shapes what travels from one node to another, whichever of them opened the connection. */
+  /** Shapes the traffic from one node to another, whichever of them opened the connection. */
   shape(from: NodeId, to: NodeId, shape: Shape): void {
-    const stranger = [from, to].find((end) => !this.#names.includes(end));
-    if (stranger !== undefined) {
-      throw new Error(`no link has the end ${stranger}; the ends are ${this.#names.join(', ')}`);
+    const unknown = [from, to].find((end) => !this.#names.includes(end));
+    if (unknown !== undefined) {
+      throw new Error(`no link has the end ${unknown}; the ends are ${this.#names.join(', ')}`);
     }
     this.#shapes.set(`${from} ${to}`, shape);
-    this.#changed();
+    this.#applyShapes();
   }
 
   /** Cuts both directions; existing connections hang, and so do new ones. */
@@ -128,14 +134,14 @@ export class Links {
     }
   }
 
-  /** Makes one link whole, or all. */
+  /** Heals the link between two nodes, all links of one node or, without arguments, all links. */
   heal(a?: NodeId, b?: NodeId): void {
     for (const [key] of [...this.#shapes]) {
       const [from = '', to = ''] = key.split(' ');
       if (a !== undefined && from !== a && to !== a) continue;
       if (b !== undefined && from !== b && to !== b) continue;
       this.#shapes.delete(key);
-      this.#changed();
+      this.#applyShapes();
     }
   }
 
@@ -144,12 +150,12 @@ export class Links {
     for (const connection of this.#connections) if (connection.isBetween(a, b)) connection.close();
   }
 
-  /** A node has lost its power, and with it the buffers in which its bytes waited for a cut to heal. */
+  /** Discards what a crashed node had sent into cut links, because its send buffers are gone. */
   dropHeldFrom(node: NodeId): void {
     for (const connection of this.#connections) connection.dropHeldFrom(node);
   }
 
-  #changed(): void {
+  #applyShapes(): void {
     for (const connection of this.#connections) connection.reshape();
   }
 

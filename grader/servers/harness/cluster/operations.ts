@@ -1,9 +1,12 @@
-/** What another process may ask of a server, and how the record of a run tells it. */
+/** The operations that another process may request of a server, and their lines in the record. */
 
-/** By name. Arguments come from a submission, so they can be anything. Results are plain data, or a {@link Handle}. */
+/**
+ * Operations by name. Arguments come from a submission and are untrusted. A result is plain data or
+ * a {@link Handle}.
+ */
 export type Operations = Readonly<Record<string, (...args: never[]) => unknown>>;
 
-/** These methods of an object, and no others. */
+/** Exposes exactly these methods of an object. */
 export function operationsOf<Name extends string>(
   object: Readonly<Record<NoInfer<Name>, Operations[string]>>,
   names: readonly Name[],
@@ -12,11 +15,11 @@ export function operationsOf<Name extends string>(
 }
 
 /**
- * An object that stays in the grader, such as a session or a watch. The submission gets one with the same methods.
- * If it has `close`, that is called at the latest when the submission ends.
+ * An object that stays in the grader, such as a session or a watch. The submission gets a stub with
+ * the same methods. A `close` method is called when the submission ends, at the latest.
  */
 export class Handle {
-  /** For the record: mostly the name of its node. */
+  /** The name under which it appears in the record, usually that of its node. */
   readonly owner: string;
   readonly operations: Operations;
 
@@ -27,24 +30,30 @@ export class Handle {
 }
 
 /** `node` is a node's name, `store`, or `#7` for a handle. */
-export interface Request {
+export interface NodeRequest {
   readonly node: string;
   readonly op: string;
   readonly args: readonly unknown[];
 }
 
-export interface ToldRequest {
-  /** `n2: stop fast` */
+export interface RequestDescription {
+  /** For example `n2: stop fast`. */
   readonly text: string;
-  /** It may change something; what only looks is not worth a line of a story. */
+  /** Whether the request may change something. Read-only requests are left out of stories. */
   readonly isDeed: boolean;
 }
 
-const MACHINE_DEEDS = ['start', 'stop', 'restart', 'run', 'writeFile', 'remove'];
+const MUTATING_MACHINE_OPS = ['start', 'stop', 'restart', 'run', 'writeFile', 'remove'];
 
-/** A request as its name and its arguments. `deeds` are the system's own operations that change something. */
-export function tellPlainly({ node, op, args }: Request, deeds: readonly string[]): ToldRequest {
-  const words = args.map((arg) => (typeof arg === 'string' ? arg : JSON.stringify(arg)));
-  const isDeed = MACHINE_DEEDS.includes(op) || deeds.includes(op);
-  return { text: `${node}: ${[op, ...words].join(' ')}`.trim(), isDeed };
+/**
+ * Describes a request by its name and arguments. `mutatingOps` are the system's own operations that
+ * change something.
+ */
+export function describeGenericRequest(
+  { node, op, args }: NodeRequest,
+  mutatingOps: readonly string[],
+): RequestDescription {
+  const formatted = args.map((arg) => (typeof arg === 'string' ? arg : JSON.stringify(arg)));
+  const isDeed = MUTATING_MACHINE_OPS.includes(op) || mutatingOps.includes(op);
+  return { text: `${node}: ${[op, ...formatted].join(' ')}`.trim(), isDeed };
 }

@@ -1,16 +1,16 @@
-/** One server of any system: its process, its files, the faults that hit it. A system adds its client. */
+/** The base class of all servers: process, files and faults. Each system adds its client. */
 import { isAbsolute, posix } from 'node:path';
 import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
 import { waitFor } from '../../wait.ts';
-import type { Machine } from '../machines/machine.ts';
+import type { Machine, ServerSignal } from '../machines/machine.ts';
 import type { Links } from './links.ts';
 import type { Operations } from './operations.ts';
 
 const STOP_WITHIN_MS = 30_000;
 const LOG_LINES = 20;
 
-/** The methods of a {@link Server} that are an operator's; the faults are the grader's. */
+/** The methods of {@link Server} that an operator may call. Only the grader may inject faults. */
 export const MACHINE_OPERATIONS = [
   'isRunning',
   'start',
@@ -24,15 +24,15 @@ export const MACHINE_OPERATIONS = [
   'logTail',
 ] as const;
 
-/** What a running server says about itself: a row of `lab status --follow`. */
+/** The state that a running server reports: one row of `lab status --follow`. */
 export interface ServerState {
-  /** In the words of its system: `leader`, `standby`. */
+  /** In the terms of its system, such as `leader` or `standby`. */
   readonly role: string;
   /** Whether the clients of `lab up --healthy` should write here. */
   readonly takesWrites: boolean;
-  /** Two or three columns: `{ term: 3, revision: 120 }`. */
+  /** Two or three columns of the table, such as `{ term: 3, revision: 120 }`. */
   readonly figures: Readonly<Record<string, string | number>>;
-  /** What is wrong: `alarm NOSPACE`. */
+  /** Problems, such as `alarm NOSPACE`. */
   readonly remarks: readonly string[];
 }
 
@@ -56,12 +56,12 @@ export abstract class Server {
   abstract launch(): Promise<void>;
   /** Waits until it has started. @throws {ServerError} with the end of its log */
   abstract ready(): Promise<void>;
-  /** All that a submission, or `lab shell`, may ask of it. */
+  /** The operations that a submission or `lab shell` may request. */
   abstract operations(): Operations;
   /** May reject or hang when the server does not answer. */
   abstract state(): Promise<ServerState>;
 
-  /** Closes the connections to the server that are kept for later, if there are any. */
+  /** Closes any idle connections to the server. */
   async forget(): Promise<void> {}
 
   isRunning(): Promise<boolean> {
@@ -77,7 +77,7 @@ export abstract class Server {
     return this.stopBy('SIGTERM');
   }
 
-  protected async stopBy(signal: Parameters<Machine['signalServer']>[0]): Promise<void> {
+  protected async stopBy(signal: ServerSignal): Promise<void> {
     if (!(await this.isRunning())) throw new ServerError(`${this.name} is not running`);
     await this.forget();
     await this.machine.signalServer(signal);
@@ -95,26 +95,26 @@ export abstract class Server {
   }
 
   readFile(path: string): Promise<string> {
-    return this.#file(path, () => this.machine.readFile(path));
+    return this.#withFileError(path, () => this.machine.readFile(path));
   }
 
   writeFile(path: string, text: string): Promise<void> {
-    return this.#file(path, () => this.machine.writeFile(path, text));
+    return this.#withFileError(path, () => this.machine.writeFile(path, text));
   }
 
   list(path = this.dataDir): Promise<string[]> {
-    return this.#file(path, () =>
+    return this.#withFileError(path, () =>
       this.machine.list(isAbsolute(path) ? path : posix.join(this.dataDir, path)),
     );
   }
 
   remove(path = this.dataDir): Promise<void> {
-    return this.#file(path, () => this.machine.remove(path));
+    return this.#withFileError(path, () => this.machine.remove(path));
   }
 
-  async #file<T>(path: string, act: () => Promise<T>): Promise<T> {
+  async #withFileError<T>(path: string, action: () => Promise<T>): Promise<T> {
     try {
-      return await act();
+      return await action();
     } catch (error) {
       throw new ServerError(`${this.name}: ${path}: ${(error as Error).message}`);
     }
@@ -124,9 +124,9 @@ export abstract class Server {
     return this.machine.logTail(lines);
   }
 
-  // What follows is for the grader only.
+  // The remaining methods are for the grader only.
 
-  /** Power off, at this instruction. What it has sent into a cut link is lost. */
+  /** Simulates a power cut. Bytes that the server has sent into a cut link are lost. */
   async crash(): Promise<void> {
     await this.machine.powerOff();
     this.#isPaused = false;
@@ -134,7 +134,7 @@ export abstract class Server {
     await this.forget();
   }
 
-  /** Power off, and the data directory is gone. */
+  /** Crashes the server and deletes its data directory. */
   async wipe(): Promise<void> {
     await this.crash();
     await this.remove();
@@ -144,7 +144,7 @@ export abstract class Server {
     return this.#isPaused;
   }
 
-  /** Every process of the server stands still; connections hang. */
+  /** Suspends all processes of the server. Its connections hang. */
   async pause(): Promise<void> {
     await this.machine.freeze();
     this.#isPaused = true;

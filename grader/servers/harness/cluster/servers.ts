@@ -1,55 +1,58 @@
-/** A cluster of any system: its servers, and the links between them. A system adds how it boots. */
+/** The base class of all clusters: servers and their links. Each system adds how it boots. */
 import type { NodeId } from '../../../node.ts';
 import { namesOf } from '../../../sim/names.ts';
-import type { Backend, Site } from '../machines/machine.ts';
+import type { Backend, MachineGroup } from '../machines/machine.ts';
+import { findNode } from './find-node.ts';
 import { Links } from './links.ts';
-import { named } from './named.ts';
-import type { Request, ToldRequest } from './operations.ts';
+import type { NodeRequest, RequestDescription } from './operations.ts';
 import type { Server } from './server.ts';
 import type { WriteStore } from './workload.ts';
 
 export interface ServersSpec {
-  /** How many: `n1`, `n2` … */
+  /** The number of nodes. They are named `n1`, `n2` and so on. */
   readonly nodes: number;
-  /** Megabytes that a node's disk holds. Needs the capability `disk-limit`. */
+  /** Disk sizes in megabytes, by node. Needs the capability `disk-limit`. */
   readonly diskMb?: Readonly<Record<NodeId, number>>;
 }
 
 /** Machines and their links, before any server runs. */
-export interface Ground {
-  readonly site: Site;
+export interface Infrastructure {
+  readonly group: MachineGroup;
   readonly links: Links;
 }
 
-/** Lets `boot` build a cluster on new machines; nothing is left of them when it throws. */
-export async function onNewGround<C>(
-  backend: Backend,
+/** Creates machines and links, and lets `boot` start a cluster on them. Cleans up if it throws. */
+export async function provision<C>(
+  backend: Pick<Backend, 'createMachines'>,
   { nodes, diskMb }: ServersSpec,
-  boot: (ground: Ground) => Promise<C>,
+  boot: (infrastructure: Infrastructure) => Promise<C>,
 ): Promise<C> {
-  const site = await backend.createSite({ names: namesOf(nodes), ...(diskMb ? { diskMb } : {}) });
+  const group = await backend.createMachines({
+    names: namesOf(nodes),
+    ...(diskMb ? { diskMb } : {}),
+  });
   let links: Links | undefined;
   try {
     links = await Links.open({
-      targets: Object.fromEntries(site.machines.map(({ name, address }) => [name, address])),
-      proxyHost: site.proxyHost,
-      proxyAddress: site.proxyAddress,
+      targets: Object.fromEntries(group.machines.map(({ name, address }) => [name, address])),
+      proxyHost: group.proxyHost,
+      proxyAddress: group.proxyAddress,
     });
-    return await boot({ site, links });
+    return await boot({ group, links });
   } catch (error) {
     links?.close();
-    await site.destroy();
+    await group.destroy();
     throw error;
   }
 }
 
-/** What `lab up` tells a person, besides ports and data directories. */
-export interface Introduction {
-  /** A few words on each node, in their order: `began as primary`. */
+/** What `lab up` prints about a cluster, apart from ports and data directories. */
+export interface ClusterDescription {
+  /** A short description of each node, in order, such as `began as primary`. */
   readonly nodes: readonly string[];
-  /** Whether the folder that all nodes reach matters. */
+  /** Whether the shared archive folder is worth mentioning. */
   readonly hasArchive: boolean;
-  /** Where the password is, if there is one. */
+  /** The password file, if the system has one. */
   readonly passFile?: string;
 }
 
@@ -60,32 +63,32 @@ export abstract class Servers<N extends Server = Server> {
   readonly nodes: readonly N[];
   readonly links: Links;
   readonly archiveDir: string;
-  /** Ends with the cluster: see {@link Site.folder}. */
+  /** Removed with the cluster. See {@link MachineGroup.folder}. */
   readonly folder: string;
-  readonly #site: Site;
+  readonly #group: MachineGroup;
 
-  protected constructor({ site, links }: Ground, nodes: readonly N[]) {
-    this.#site = site;
+  protected constructor({ group, links }: Infrastructure, nodes: readonly N[]) {
+    this.#group = group;
     this.links = links;
     this.nodes = nodes;
-    this.archiveDir = site.archiveDir;
-    this.folder = site.folder;
+    this.archiveDir = group.archiveDir;
+    this.folder = group.folder;
   }
 
-  /** Plain data for the system's `child.ts`: what a submission knows without asking. */
+  /** The static data that the system's `child.ts` gives a submission without a request. */
   abstract facts(): unknown;
-  abstract tell(request: Request): ToldRequest;
-  abstract introduce(): Promise<Introduction>;
+  abstract tell(request: NodeRequest): RequestDescription;
+  abstract introduce(): Promise<ClusterDescription>;
 
   /** @throws {ServerError} when there is no node of this name */
   node(name: string): N {
-    return named(this.nodes, name);
+    return findNode(this.nodes, name);
   }
 
-  /** Ends everything and leaves nothing. */
+  /** Stops all servers and removes their files. */
   async destroy(): Promise<void> {
     this.links.close();
     await Promise.all(this.nodes.map((node) => node.forget()));
-    await this.#site.destroy();
+    await this.#group.destroy();
   }
 }

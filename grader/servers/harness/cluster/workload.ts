@@ -1,14 +1,14 @@
 /**
- * Clients that write while things break. Every write has a number of its own, and one of three
- * outcomes, so that afterwards it can be said of each whether it had to be kept.
+ * Clients that write while faults are injected. Each write has a unique id and one of three
+ * outcomes, which determines whether it must be present afterwards.
  */
 import type { NodeId } from '../../../node.ts';
 import { sleep } from '../../common.ts';
 
 /**
- * - `ok`: acknowledged; must be there.
- * - `fail`: surely refused, before it could take effect; must not be there.
- * - `unknown`: no answer, or one that promises nothing; may be either.
+ * - `ok`: acknowledged, so it must be present.
+ * - `fail`: definitely rejected before it could take effect, so it must be absent.
+ * - `unknown`: indeterminate. There was no reply, or one that promises nothing.
  */
 export type WriteOutcome = 'ok' | 'fail' | 'unknown';
 
@@ -20,46 +20,46 @@ export interface Write {
   readonly askedAtMs: number;
   answeredAtMs: number;
   outcome: WriteOutcome;
-  /** What the server or the connection said. */
+  /** The message from the server or the connection. */
   said: string;
-  /** PostgreSQL's timeline on which it was acknowledged. */
+  /** The PostgreSQL timeline on which the write was acknowledged. */
   timeline?: number;
 }
 
 export interface WorkloadOptions {
   /** @default 2 */
   readonly clients?: number;
-  /** Between two writes of one client. @default 5 */
+  /** The pause between two writes of one client. @default 5 */
   readonly pauseMs?: number;
-  /** Which node a client writes to now; asked before each write. Clients are numbered from 1. */
+  /** Chooses the node for a client's next write. Clients are numbered from 1. */
   readonly to: (client: number) => NodeId;
-  /** Where the table is made. @default the first node */
+  /** The node on which the table is created. @default the first node */
   readonly at?: NodeId;
-  /** Length of the text that goes with the number of a write, in bytes. @default 100 */
+  /** The size of each write's payload. @default 100 */
   readonly sizeBytes?: number;
 }
 
-export type WriteAnswer = Pick<Write, 'outcome' | 'said' | 'timeline'>;
+export type WriteResult = Pick<Write, 'outcome' | 'said' | 'timeline'>;
 
 /** The connection of one client to one node. */
 export interface Writer {
-  /** Stores the number of a write, with a text. Never rejects. */
-  write(write: Pick<Write, 'id' | 'client'>, body: string): Promise<WriteAnswer>;
+  /** Stores the id of a write together with its payload. Never rejects. */
+  write(write: Pick<Write, 'id' | 'client'>, body: string): Promise<WriteResult>;
   isLost(): boolean;
   close(): Promise<void>;
 }
 
-/** How a system keeps numbered writes. */
+/** How a system stores the writes of a workload. */
 export interface WriteStore {
-  /** Makes the table or topic, if there has to be one. */
+  /** Creates the table or topic, if the system needs one. */
   prepare?(node: NodeId): Promise<void>;
-  /** By the link from `CLIENTS` to the node. Rejects only when nothing was sent. */
+  /** Connects over the link from `CLIENTS` to the node. Rejects only if nothing was sent. */
   connect(node: NodeId, client: number): Promise<Writer>;
-  /** The numbers of all writes that a client finds by asking this node. */
+  /** The ids of all writes that a read from this node returns. */
   read(node: NodeId): Promise<number[]>;
 }
 
-/** A server that hangs is given up on after this long, and the outcome is unknown. */
+/** A client gives up after this long, and the outcome of its write is unknown. */
 const ANSWER_WITHIN_MS = 3000;
 const IDS_PER_CLIENT = 1_000_000;
 
@@ -69,16 +69,16 @@ export class Workload {
   readonly #options: WorkloadOptions;
   readonly #clients: Promise<void>[];
   readonly #startMs = performance.now();
-  #isOver = false;
+  #isStopped = false;
 
   constructor(store: WriteStore, options: WorkloadOptions) {
     this.#store = store;
     this.#options = options;
     const { clients = 2 } = options;
-    this.#clients = Array.from({ length: clients }, (_, i) => this.#client(i + 1));
+    this.#clients = Array.from({ length: clients }, (_, i) => this.#runClient(i + 1));
   }
 
-  /** How many have been acknowledged so far. */
+  /** The number of writes acknowledged so far. */
   get acknowledged(): number {
     return this.with('ok').length;
   }
@@ -87,21 +87,21 @@ export class Workload {
     return this.writes.filter((write) => write.outcome === outcome);
   }
 
-  /** Lets each client finish its current write. */
+  /** Stops the clients, after each has finished its current write. */
   async stop(): Promise<void> {
-    this.#isOver = true;
+    this.#isStopped = true;
     await Promise.all(this.#clients);
   }
 
-  async #client(number: number): Promise<void> {
+  async #runClient(number: number): Promise<void> {
     let session: Writer | undefined;
-    let at: NodeId | undefined;
-    for (let count = 1; !this.#isOver; count++) {
+    let connectedTo: NodeId | undefined;
+    for (let count = 1; !this.#isStopped; count++) {
       const node = this.#options.to(number);
-      if (node !== at || session?.isLost()) {
+      if (node !== connectedTo || session?.isLost()) {
         await session?.close();
         session = undefined;
-        at = node;
+        connectedTo = node;
       }
       const write: Write = {
         id: number * IDS_PER_CLIENT + count,
@@ -117,8 +117,8 @@ export class Workload {
         session ??= await this.#store.connect(node, number);
         await this.#perform(session, write);
       } catch (error) {
-        // The connection was refused: nothing was sent.
-        settle(write, { outcome: 'fail', said: (error as Error).message });
+        // The connection was refused, so nothing was sent.
+        recordResult(write, { outcome: 'fail', said: (error as Error).message });
       }
       write.answeredAtMs = this.nowMs;
       if (write.outcome !== 'ok') {
@@ -133,8 +133,8 @@ export class Workload {
 
   async #perform(session: Writer, write: Write): Promise<void> {
     const body = 'x'.repeat(this.#options.sizeBytes ?? 100);
-    const answer = session.write(write, body).then((answered) => settle(write, answered));
-    await Promise.race([answer, sleep(ANSWER_WITHIN_MS)]);
+    const result = session.write(write, body).then((answered) => recordResult(write, answered));
+    await Promise.race([result, sleep(ANSWER_WITHIN_MS)]);
     if (write.said === 'no answer yet') write.said = `no answer in ${ANSWER_WITHIN_MS / 1000} s`;
   }
 
@@ -144,28 +144,28 @@ export class Workload {
   }
 }
 
-/** A late answer, after the client has given up, does not count: the client has not heard it. */
-function settle(write: Write, answer: WriteAnswer): void {
+/** Ignores a reply that arrives after the client has given up, since the client never saw it. */
+function recordResult(write: Write, result: WriteResult): void {
   if (write.answeredAtMs !== Number.POSITIVE_INFINITY) return;
-  Object.assign(write, answer);
+  Object.assign(write, result);
 }
 
 export interface WritesAudit {
-  /** Acknowledged, and not there. */
+  /** Writes that were acknowledged but are missing. */
   readonly lost: readonly Write[];
-  /** Refused, and there all the same. */
+  /** Writes that were rejected but are present. */
   readonly refused: readonly Write[];
-  /** There twice, or never asked for by a client of this workload. */
-  readonly strange: readonly number[];
+  /** Ids that are duplicated, or that no client of this workload wrote. */
+  readonly unexpected: readonly number[];
 }
 
-/** Compares what clients were told with what a server holds. */
-export function compare(writes: readonly Write[], ids: readonly number[]): WritesAudit {
-  const there = new Map(ids.map((id, i) => [id, i]));
-  const asked = new Set(writes.map(({ id }) => id));
+/** Compares the outcomes that clients saw with the ids that a server holds. */
+export function auditWrites(writes: readonly Write[], ids: readonly number[]): WritesAudit {
+  const indexById = new Map(ids.map((id, i) => [id, i]));
+  const attempted = new Set(writes.map(({ id }) => id));
   return {
-    lost: writes.filter(({ outcome, id }) => outcome === 'ok' && !there.has(id)),
-    refused: writes.filter(({ outcome, id }) => outcome === 'fail' && there.has(id)),
-    strange: ids.filter((id, i) => !asked.has(id) || there.get(id) !== i),
+    lost: writes.filter(({ outcome, id }) => outcome === 'ok' && !indexById.has(id)),
+    refused: writes.filter(({ outcome, id }) => outcome === 'fail' && indexById.has(id)),
+    unexpected: ids.filter((id, i) => !attempted.has(id) || indexById.get(id) !== i),
   };
 }

@@ -1,6 +1,7 @@
 /**
- * What a scenario on real servers holds: the cluster, the submission, a workload, and claims. The
- * same script serves `lab test`, where the submission repairs, and `lab up`, where a person does.
+ * The interface of a scenario on real servers: the cluster, the submission, workloads and
+ * assertions. The same scenario serves `lab test`, where the submission repairs the cluster, and
+ * `lab up`, where a person does.
  */
 
 import type { Loaded } from '../../../bundler/load.ts';
@@ -9,25 +10,25 @@ import type { Isolation } from '../../../os/isolation.ts';
 import type { StoryEvent } from '../../../results/report.ts';
 import { seconds } from '../../../results/text.ts';
 import { type Draw, Stream } from '../../../sim/prng.ts';
-import { InfrastructureError, Overdue, waitFor, within } from '../../wait.ts';
+import { DeadlineError, InfrastructureError, waitFor, within } from '../../wait.ts';
 import { Handle, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
-import { compare, Workload, type WorkloadOptions } from '../cluster/workload.ts';
-import { tooBusyFor } from '../machines/load.ts';
-import { Failed, type Violation } from './failed.ts';
+import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
+import { describeOverload } from '../machines/load.ts';
+import { ScenarioFailure, type Violation } from './failed.ts';
 import type { Members, MembersSpec } from './members.ts';
 import { ProgramError } from './program.ts';
 import type { Interceptor } from './requests.ts';
-import type { ControllerPlace, SubmittedProgram } from './submission.ts';
+import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
 /** One line of the record of a run. */
 export interface RecordLine extends StoryEvent {
-  /** Worth a place in a story: faults, claims, and what the submission changed. */
+  /** Whether the line may appear in a story: faults, annotations and the submission's changes. */
   readonly isTold: boolean;
 }
 
 export interface RunbookCallOptions {
-  /** Real time, and generous: only a call that never ends reaches this bound. @default 60000 */
+  /** In real time. It is generous, so only a call that hangs reaches it. @default 60000 */
   readonly withinMs?: number;
   /** A process from {@link Drill.open}. @default the submission's first */
   readonly program?: SubmittedProgram;
@@ -36,30 +37,33 @@ export interface RunbookCallOptions {
 export interface DrillOptions<C extends Servers = Servers> {
   readonly seed: number;
   readonly cluster: C;
-  /** Starts a process with the submission in it; beside all servers when no `post` is given. */
-  readonly open: (intercept: Interceptor, post?: ControllerPlace) => Promise<SubmittedProgram>;
+  /** Starts a process that runs the submission. Without a placement it reaches all servers. */
+  readonly open: (
+    intercept: Interceptor,
+    placement?: ControllerPlacement,
+  ) => Promise<SubmittedProgram>;
   /** The bundle of the store, for labs that have one. */
   readonly store?: Loaded | undefined;
   /** @default 'home' */
   readonly isolation?: Isolation | undefined;
-  /** Instead of the submission's `repair`: waits until a person says that it is done. */
+  /** Replaces the submission's `repair`. Resolves when a person has finished the repair. */
   readonly byHand?: (() => Promise<void>) | undefined;
 }
 
 const REPAIR_WITHIN_MS = 60_000;
 const EVENTUALLY_WITHIN_MS = 15_000;
-/** On a busy machine: how much longer each time, and how many times as long at most. */
-const MORE_MS = 5000;
-const PATIENCE_MAX = 4;
+/** On a busy machine a deadline is extended in steps of this length, up to the factor below. */
+const EXTENSION_MS = 5000;
+const EXTENSION_FACTOR_MAX = 4;
 
 export class Drill<C extends Servers = Servers> {
   readonly seed: number;
-  /** Seeded chance: which node, which table, how much. */
+  /** Seeded randomness, for choices such as a node, a table or an amount. */
   readonly draw: Draw;
   readonly cluster: C;
-  /** Has the submission, or a person, touched the servers yet? Before that, any trouble is ours. */
+  /** Whether the submission or a person has acted yet. Errors before that are the grader's. */
   hasActed = false;
-  /** What this machine has done to a request of the submission. No failure after that is the submission's. */
+  /** The first infrastructure error in a request. Later failures are not the submission's fault. */
   trouble: InfrastructureError | undefined;
   readonly record: RecordLine[] = [];
   /** How many statements and operations the submission has sent to each node. */
@@ -92,12 +96,12 @@ export class Drill<C extends Servers = Servers> {
     return this.cluster.node(name);
   }
 
-  /** A line of the story: a fault, a step of the script. */
+  /** Adds an annotation to the story, such as a fault or a step of the scenario. */
   note(text: string): void {
-    this.#line(text, true);
+    this.#addLine(text, true);
   }
 
-  /** A line that stands below the result: a measurement. */
+  /** Adds a measurement, which is printed below the result. */
   reportMetric(line: string): void {
     this.notes.push(line);
   }
@@ -107,47 +111,48 @@ export class Drill<C extends Servers = Servers> {
     this.reportMetric(line);
   }
 
-  #line(text: string, isTold: boolean): void {
+  #addLine(text: string, isTold: boolean): void {
     this.record.push({ atMs: this.nowMs, text, isTold });
   }
 
-  /** What the submission prints. */
+  /** Records the submission's console output. */
   heard(text: string): void {
-    for (const line of text.split('\n')) this.#line(`runbook says: ${line}`, false);
+    for (const line of text.split('\n')) this.#addLine(`runbook says: ${line}`, false);
   }
 
-  /** The submission's process, started when it is first asked for. */
+  /** The submission's process, which is started on first use. */
   submission(): Promise<SubmittedProgram> {
     this.#submission ??= this.open();
     return this.#submission;
   }
 
-  /** Another process with the submission in it: a controller, at its post. */
-  open(post?: ControllerPlace): Promise<SubmittedProgram> {
+  /** Starts another process with the submission. With a placement it is a node's controller. */
+  open(placement?: ControllerPlacement): Promise<SubmittedProgram> {
     return this.#open((request, perform) => {
       const { node } = request;
       this.requests.set(node, (this.requests.get(node) ?? 0) + 1);
       const { text, isDeed } = this.cluster.tell(request);
-      this.#line(post && node === 'store' ? `${post.node}, ${text}` : text, isDeed);
+      this.#addLine(placement && node === 'store' ? `${placement.node}, ${text}` : text, isDeed);
       const answer = this.#interceptor ? this.#interceptor(request, perform) : perform();
       return answer.catch((error) => {
         if (error instanceof InfrastructureError) this.trouble ??= error;
-        // The submission may swallow it.
-        this.#line(`${text} failed: ${error.message}`, false);
+        // Record the error here, because the submission may swallow it.
+        this.#addLine(`${text} failed: ${error.message}`, false);
         throw error;
       });
-    }, post);
+    }, placement);
   }
 
   /**
-   * From now on each request of the submission passes through this function, which may hold it back, lose its answer,
-   * or break something first. So a fault strikes at an exact step, however fast the machine is.
+   * Routes all further requests of the submission through a function, which may delay a request,
+   * drop its reply or inject a fault first. Faults thus hit an exact step, however fast the machine
+   * is.
    */
   intercept(interceptor: Interceptor | undefined): void {
     this.#interceptor = interceptor;
   }
 
-  /** An argument for `call`: the submission gets an object with these methods, all of them async. */
+  /** Wraps an argument for `call`. The submission gets a stub with these methods, all async. */
   lend(name: string, operations: Operations): Handle {
     return new Handle(name, operations);
   }
@@ -165,29 +170,29 @@ export class Drill<C extends Servers = Servers> {
       return (await within(name, withinMs, submission.call(name, ...args))) as T;
     } catch (error) {
       const last = submission?.lastRequest;
-      const doing = last === undefined ? '' : `; the last thing it did: ${last}`;
+      const lastAction = last === undefined ? '' : `; the last thing it did: ${last}`;
       if (error instanceof ProgramError) {
-        throw new Failed({
-          kind: error.hasWaited ? 'liveness' : 'crash',
+        throw new ScenarioFailure({
+          kind: error.isTimeout ? 'liveness' : 'crash',
           ruleId: 'runbook-throws',
           rule: 'No error escapes from your code (handout, The contract)',
-          evidence: `${name} ${error.where ? `threw at ${error.where}` : 'failed'}: ${error.message}${doing}`,
+          evidence: `${name} ${error.location ? `threw at ${error.location}` : 'failed'}: ${error.message}${lastAction}`,
           lookAt: 'what did the server answer, and was the step before it really done?',
         });
       }
-      if (!(error instanceof Overdue)) throw error;
+      if (!(error instanceof DeadlineError)) throw error;
       const failure = {
         kind: 'liveness',
         ruleId: 'runbook-hangs',
         rule: 'Your code finishes in time (handout, The contract)',
-        evidence: `${name} had not returned after ${withinMs / 1000} s${doing}`,
+        evidence: `${name} had not returned after ${withinMs / 1000} s${lastAction}`,
         lookAt: 'what is it waiting for, and who could end that wait?',
       } as const;
-      throw new Failed(failure, withinMs);
+      throw new ScenarioFailure(failure, withinMs);
     }
   }
 
-  /** The submission's `repair`; in `lab up`, a person. */
+  /** Calls the submission's `repair`. Under `lab up`, waits for a person instead. */
   async repair(options?: RunbookCallOptions): Promise<void> {
     if (this.#byHand) {
       this.hasActed = true;
@@ -199,7 +204,7 @@ export class Drill<C extends Servers = Servers> {
     this.note('repair returned');
   }
 
-  /** Starts clients that write until the end, or until `stop`. */
+  /** Starts clients that write until `stop` is called or the run ends. */
   async workload(options: WorkloadOptions): Promise<Workload> {
     await this.cluster.writes.prepare?.(options.at ?? 'n1');
     const workload = new Workload(this.cluster.writes, options);
@@ -213,10 +218,10 @@ export class Drill<C extends Servers = Servers> {
     return Members.start(this, spec);
   }
 
-  /** The claim that a node holds all that was acknowledged, and nothing that was refused. */
+  /** Asserts that a node has every acknowledged write and no rejected one. */
   async expectKept(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
     const ids = await this.cluster.writes.read(node);
-    const { lost, refused, strange } = compare(workload.writes, ids);
+    const { lost, refused, unexpected } = auditWrites(workload.writes, ids);
     const ok = workload.acknowledged;
     const [first, last] = [lost[0], lost.at(-1)];
     this.expect(lost.length === 0, {
@@ -225,55 +230,63 @@ export class Drill<C extends Servers = Servers> {
       evidence: `${lost.length} of ${ok} acknowledged writes are not on ${node}: number ${first?.id} (acknowledged by ${first?.node} at ${seconds(first?.answeredAtMs ?? 0)} of the workload) to ${last?.id} (${seconds(last?.answeredAtMs ?? 0)})`,
       ...(lookAt === undefined ? {} : { lookAt }),
     });
-    const [no] = refused;
+    const [firstRefused] = refused;
     this.expect(refused.length === 0, {
       ruleId: 'refused-there',
       rule: 'What a client was told has failed does not appear (handout, The contract)',
-      evidence: `${refused.length} writes that were refused are on ${node}, such as number ${no?.id} (refused by ${no?.node} at ${seconds(no?.answeredAtMs ?? 0)} of the workload: ${no?.said})`,
+      evidence: `${refused.length} writes that were refused are on ${node}, such as number ${firstRefused?.id} (refused by ${firstRefused?.node} at ${seconds(firstRefused?.answeredAtMs ?? 0)} of the workload: ${firstRefused?.said})`,
       lookAt: 'from which node could this row have come?',
     });
-    this.expect(strange.length === 0, {
+    this.expect(unexpected.length === 0, {
       ruleId: 'strange-rows',
       rule: 'The table has what the clients have written, once (handout, The contract)',
-      evidence: `${strange.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${strange[0]}`,
+      evidence: `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
       lookAt: 'what else has written to this table, or was it put together from two copies?',
     });
   }
 
-  /** `waitedMs` tells for how long something did not happen: on a busy machine that decides. */
+  /**
+   * Asserts a condition. For a liveness failure, `waitedMs` is how long the scenario waited. On a
+   * busy machine, too short a wait makes the run undecided.
+   */
   expect(holds: boolean, failure: Violation, waitedMs?: number): void {
-    if (!holds) throw new Failed(failure, waitedMs);
+    if (!holds) throw new ScenarioFailure(failure, waitedMs);
   }
 
   fail(failure: Violation): never {
-    throw new Failed(failure);
+    throw new ScenarioFailure(failure);
   }
 
   /**
-   * A demand with a deadline: `ask` becomes true in time, or the run fails with what is true then. On a busy
-   * machine the wait goes on until the load no longer explains it.
+   * Asserts that `ask` becomes true in time. The evidence is collected after the deadline. On a
+   * busy machine the deadline is extended until the load no longer explains the delay.
    */
   async eventually(
     ask: () => Promise<boolean>,
     failure: Omit<Violation, 'evidence'> & { evidence: () => string | Promise<string> },
     { withinMs = EVENTUALLY_WITHIN_MS } = {},
   ): Promise<void> {
-    for (let waitedMs = withinMs, nextMs = withinMs; ; nextMs = MORE_MS, waitedMs += MORE_MS) {
+    for (
+      let waitedMs = withinMs, nextMs = withinMs;
+      ;
+      nextMs = EXTENSION_MS, waitedMs += EXTENSION_MS
+    ) {
       try {
         await waitFor(failure.ruleId, ask, { withinMs: nextMs, everyMs: 25 });
         return;
       } catch (error) {
-        if (!(error instanceof Overdue)) throw error;
-        if (waitedMs < PATIENCE_MAX * withinMs && tooBusyFor(waitedMs) !== undefined) continue;
+        if (!(error instanceof DeadlineError)) throw error;
+        if (waitedMs < EXTENSION_FACTOR_MAX * withinMs && describeOverload(waitedMs) !== undefined)
+          continue;
         const evidence = `${await failure.evidence()}, ${waitedMs / 1000} s later`;
-        throw new Failed({ kind: 'liveness', ...failure, evidence }, waitedMs);
+        throw new ScenarioFailure({ kind: 'liveness', ...failure, evidence }, waitedMs);
       }
     }
   }
 
   /**
-   * A fault that must really have struck, or anything else that the script takes for granted. If it
-   * does not come true, the run proves nothing: undecided.
+   * Waits for a precondition of the scenario, such as a fault having taken effect. If it does not
+   * become true, the run proves nothing and is undecided.
    */
   async assume(
     what: string,
@@ -283,17 +296,17 @@ export class Drill<C extends Servers = Servers> {
     try {
       await waitFor(what, ask, { withinMs, ...(seen ? { seen } : {}) });
     } catch (error) {
-      if (this.hasActed && !(error instanceof Overdue)) throw error;
+      if (this.hasActed && !(error instanceof DeadlineError)) throw error;
       throw new InfrastructureError(`${(error as Error).message}`);
     }
   }
 
-  /** Called when the run is over, however it ends: for what a script has started on the side. */
+  /** Registers a cleanup action, which runs however the run ends. */
   atEnd(action: () => Promise<unknown>): void {
     this.#atEnd.push(action);
   }
 
-  /** Ends the clients that still run. */
+  /** Runs the cleanup actions, which stop the remaining clients. */
   async end(): Promise<void> {
     await Promise.allSettled(this.#atEnd.map((action) => action()));
   }

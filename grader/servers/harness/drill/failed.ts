@@ -1,15 +1,15 @@
-/** How a scenario ends a run as failed. */
+/** The error by which a scenario fails a run. */
 
 import type { Failure, FindingKind } from '../../../results/report.ts';
 
-/** A broken rule of a run on servers; `kind` is `safety` when absent. */
+/** A rule that a run on servers has broken. `kind` defaults to `safety`. */
 export type Violation = Omit<Failure, 'kind'> & { readonly kind?: FindingKind };
 
-/** Ends a run as failed. */
-export class Failed extends Error {
+/** Ends a run with the verdict `failed`. */
+export class ScenarioFailure extends Error {
   override readonly name = 'Failed';
   readonly failure: Failure;
-  /** For how long something was waited for in vain. */
+  /** How long the scenario waited before it gave up. */
   readonly waitedMs: number;
   constructor({ kind = 'safety', ...rest }: Violation, waitedMs = 0) {
     super(rest.evidence);

@@ -1,7 +1,7 @@
 /**
- * Machines that look after themselves: on each a server, a member of the store, and the submission's
- * controller, in processes of their own. Faults hit a machine, or one of the three; the links of the
- * servers and those of the store are cut together or separately.
+ * Machines with automatic failover. Each runs a server, a member of the store and the submission's
+ * controller, in separate processes. A fault hits a whole machine or one of the three. The links of
+ * the servers and those of the store can be cut together or separately.
  */
 
 import { availableParallelism, loadavg } from 'node:os';
@@ -11,72 +11,72 @@ import type { Isolation } from '../../../os/isolation.ts';
 import { InfrastructureError } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { LiveStore } from '../live/store.ts';
-import { Failed, type Violation } from './failed.ts';
+import { ScenarioFailure, type Violation } from './failed.ts';
 import { ProgramError } from './program.ts';
-import type { ControllerPlace, SubmittedProgram } from './submission.ts';
+import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
 export interface MembersSpec {
-  /** On a machine with time to spare; on a busy one, up to eight times as long. */
+  /** The lease duration on an idle host. On a busy one it is up to eight times as long. */
   readonly leaseMs: number;
-  /** The exported function that looks after a machine, and never returns. */
+  /** The name of the exported controller function, which must never return. */
   readonly run: string;
 }
 
-/** What it needs of the drill that it is part of. */
-interface Ground {
+/** The part of `Drill` that `Members` needs. */
+interface DrillContext {
   readonly cluster: Servers;
   readonly store: Loaded | undefined;
   readonly isolation: Isolation;
   hasActed: boolean;
-  open(post?: ControllerPlace): Promise<SubmittedProgram>;
+  open(placement?: ControllerPlacement): Promise<SubmittedProgram>;
   atEnd(action: () => Promise<unknown>): void;
 }
 
-const PACE_MAX = 8;
+const SLOWDOWN_MAX = 8;
 
-/** How many times longer everything takes here than on a machine with little else to do. */
-function paceHere(): number {
+/** The factor by which this host is currently slower than an idle one. */
+function currentSlowdown(): number {
   const [load = 0] = loadavg();
-  return Math.min(PACE_MAX, Math.max(1, load / availableParallelism() / 2));
+  return Math.min(SLOWDOWN_MAX, Math.max(1, load / availableParallelism() / 2));
 }
 
 export class Members {
   readonly store: LiveStore;
   readonly leaseMs: number;
-  /** Rejects when a controller, or a member of the store, ends of its own accord. */
+  /** Rejects when a controller or a member of the store exits unexpectedly. */
   readonly failure: Promise<never>;
-  readonly #drill: Ground;
+  readonly #drill: DrillContext;
   readonly #spec: MembersSpec;
   readonly #controllers = new Map<NodeId, SubmittedProgram>();
-  readonly #fail: (broken: Violation) => void;
+  readonly #fail: (violation: Violation) => void;
 
   private constructor(
-    drill: Ground,
+    drill: DrillContext,
     spec: MembersSpec,
     store: LiveStore,
     leaseMs: number,
-    failing: Failing,
+    failureSignal: FailureSignal,
   ) {
     this.#drill = drill;
     this.#spec = spec;
     this.leaseMs = leaseMs;
     this.store = store;
-    this.failure = failing.failure;
-    this.#fail = failing.fail;
+    this.failure = failureSignal.failure;
+    this.#fail = failureSignal.fail;
   }
 
   /** Boots the store, and a controller on each machine. */
-  static async start(drill: Ground, spec: MembersSpec): Promise<Members> {
+  static async start(drill: DrillContext, spec: MembersSpec): Promise<Members> {
     const { cluster, store: loaded, isolation } = drill;
     const names = cluster.nodes.map(({ name }) => name);
-    // Under `lab up` somebody only looks around: without a store, and no further than the first controller.
+    // `lab up` has no store. The cluster is only for inspection, and `open` never returns.
     if (loaded === undefined) {
       await drill.open();
       throw new InfrastructureError('there is no store');
     }
-    const failing = failingOf();
+    const failureSignal = createFailureSignal();
     const onCrash = (name: NodeId, text: string) => {
-      failing.fail({
+      failureSignal.fail({
         kind: 'crash',
         ruleId: 'store-crashes',
         rule: 'The store that the lease lives in does not crash (handout, The store)',
@@ -85,10 +85,16 @@ export class Members {
       });
     };
     const { folder } = cluster;
-    const pace = paceHere();
-    const store = await LiveStore.open({ names, loaded, folder, isolation, pace, onCrash });
+    const slowdown = currentSlowdown();
+    const store = await LiveStore.open({ names, loaded, folder, isolation, slowdown, onCrash });
     drill.atEnd(() => store.close());
-    const members = new Members(drill, spec, store, Math.round(spec.leaseMs * pace), failing);
+    const members = new Members(
+      drill,
+      spec,
+      store,
+      Math.round(spec.leaseMs * slowdown),
+      failureSignal,
+    );
     drill.hasActed = true;
     await Promise.all(names.map((name) => members.startController(name)));
     return members;
@@ -97,20 +103,22 @@ export class Members {
   async startController(node: NodeId): Promise<void> {
     const { run } = this.#spec;
     const { leaseMs } = this;
-    const place = { node, store: this.store.member(node), leaseMs };
-    const controller = await this.#drill.open(place).catch((error: Error) => {
+    const placement = { node, store: this.store.member(node), leaseMs };
+    const controller = await this.#drill.open(placement).catch((error: Error) => {
       if (!(error instanceof ProgramError)) throw error;
-      throw new Failed(ended(`${run} on ${node} could not be loaded: ${told(error)}`));
+      throw new ScenarioFailure(
+        controllerEnded(`${run} on ${node} could not be loaded: ${describeError(error)}`),
+      );
     });
     this.#controllers.set(node, controller);
     const end = (how: string) => {
       if (this.#controllers.get(node) !== controller) return;
       const last = controller.lastRequest ?? 'nothing';
-      this.#fail(ended(`${run} on ${node} ${how}; the last thing it did: ${last}`));
+      this.#fail(controllerEnded(`${run} on ${node} ${how}; the last thing it did: ${last}`));
     };
     controller.call(run).then(
       () => end('returned'),
-      (error: Error) => end(told(error)),
+      (error: Error) => end(describeError(error)),
     );
   }
 
@@ -120,7 +128,7 @@ export class Members {
     await controller?.close();
   }
 
-  /** The controller stands still and does not notice; what it looks after goes on. */
+  /** Suspends the controller without its knowledge. Its server keeps running. */
   pauseController(node: NodeId): void {
     this.#controllers.get(node)?.signal('SIGSTOP');
   }
@@ -129,13 +137,13 @@ export class Members {
     this.#controllers.get(node)?.signal('SIGCONT');
   }
 
-  /** Power off: server, member of the store and controller. */
+  /** Cuts the power of a machine: its server, its member of the store and its controller. */
   async crash(node: NodeId): Promise<void> {
     await Promise.all([this.#drill.cluster.node(node).crash(), this.killController(node)]);
     this.store.member(node).kill();
   }
 
-  /** Power on. The server is down until the controller starts it. */
+  /** Powers a machine on. Its server stays down until the controller starts it. */
   async boot(node: NodeId): Promise<void> {
     await this.store.member(node).start();
     await this.startController(node);
@@ -147,7 +155,7 @@ export class Members {
     this.isolateStore(node);
   }
 
-  /** Cuts only the member of the store off from the others. */
+  /** Cuts off only this machine's member of the store. */
   isolateStore(node: NodeId): void {
     this.store.links.isolate(node);
   }
@@ -155,7 +163,7 @@ export class Members {
   heal(): void {
     for (const links of [this.#drill.cluster.links, this.store.links]) {
       links.heal();
-      // What waited behind the cut is old, and a connection that hung is not worth keeping.
+      // Reset the connections that hung, because their buffered bytes are stale.
       for (const a of this.#drill.cluster.nodes) {
         for (const b of this.#drill.cluster.nodes) {
           if (a !== b) links.reset(a.name, b.name);
@@ -165,7 +173,7 @@ export class Members {
   }
 }
 
-const ended = (evidence: string): Violation => ({
+const controllerEnded = (evidence: string): Violation => ({
   kind: 'crash',
   ruleId: 'controller-ends',
   rule: 'A controller runs until its machine is switched off (handout, The contract)',
@@ -173,20 +181,20 @@ const ended = (evidence: string): Violation => ({
   lookAt: 'which of its calls can fail, and what should it do a moment later?',
 });
 
-function told(error: Error): string {
-  const where = error instanceof ProgramError ? error.where : undefined;
+function describeError(error: Error): string {
+  const where = error instanceof ProgramError ? error.location : undefined;
   return `threw${where ? ` at ${where}` : ''}: ${error.message}`;
 }
 
-interface Failing {
+interface FailureSignal {
   readonly failure: Promise<never>;
-  readonly fail: (broken: Violation) => void;
+  readonly fail: (violation: Violation) => void;
 }
 
-function failingOf(): Failing {
-  let fail: (broken: Violation) => void = () => {};
+function createFailureSignal(): FailureSignal {
+  let fail: (violation: Violation) => void = () => {};
   const failure = new Promise<never>((_, reject) => {
-    fail = (broken) => reject(new Failed(broken));
+    fail = (violation) => reject(new ScenarioFailure(violation));
   });
   failure.catch(() => {});
   return { failure, fail };

@@ -1,4 +1,4 @@
-/** What the process of a submission may do, without any server. */
+/** The sandbox of a submission's process. Needs no server. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,12 +40,12 @@ async function open(isolation: Isolation) {
 }
 
 test.each(['course', 'official'] as const)(
-  'at level %s a runbook has no files, no processes and no code from text',
+  'at level %s a runbook has no files, no processes and no code from strings',
   { timeout: 60_000 },
   async (isolation) => {
     const program = await open(isolation);
-    for (const deed of ['reads', 'writes', 'starts']) {
-      await expect(program.call(deed)).rejects.toThrow('Access to this API has been restricted');
+    for (const name of ['reads', 'writes', 'starts']) {
+      await expect(program.call(name)).rejects.toThrow('Access to this API has been restricted');
     }
     await expect(program.call('evaluates')).rejects.toThrow('Code generation from strings');
     expect(await program.call('works')).toBe('well');
@@ -53,14 +53,14 @@ test.each(['course', 'official'] as const)(
   },
 );
 
-test('waiting in vain is told apart from other errors', { timeout: 60_000 }, async () => {
+test('a timeout is distinguished from other errors', { timeout: 60_000 }, async () => {
   const program = await open('home');
-  await expect(program.call('waits')).rejects.toMatchObject({ hasWaited: true });
-  await expect(program.call('throws')).rejects.toMatchObject({ hasWaited: false });
+  await expect(program.call('waits')).rejects.toMatchObject({ isTimeout: true });
+  await expect(program.call('throws')).rejects.toMatchObject({ isTimeout: false });
   await program.close();
 });
 
-test('at home nothing is in the way', { timeout: 60_000 }, async () => {
+test('at level home nothing is restricted', { timeout: 60_000 }, async () => {
   const program = await open('home');
   expect(await program.call('reads')).toBeGreaterThan(0);
   await program.close();

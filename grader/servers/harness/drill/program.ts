@@ -1,4 +1,4 @@
-/** A submission that runs in a process of its own, seen from the grader. */
+/** The grader's side of a submission that runs in a process of its own. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { type Loaded, makeLocator } from '../../../bundler/load.ts';
@@ -7,23 +7,23 @@ import { ROOT } from '../../../os/paths.ts';
 import { within } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
 import type { FromChild, ToChild } from './remote.ts';
-import { type Interceptor, type Place, RequestHandler } from './requests.ts';
+import { type Interceptor, type Placement, RequestHandler } from './requests.ts';
 
-const childFile = (system: string) =>
+const childFileOf = (system: string) =>
   join(ROOT, 'dist', 'grader', 'servers', 'systems', system, 'child.js');
 const OPEN_WITHIN_MS = 20_000;
 
-/** The submission threw. `where` is a place in its own files: `runbook.ts:12:5`. */
+/** The submission threw. `location` is in its own files, such as `runbook.ts:12:5`. */
 export class ProgramError extends Error {
   override readonly name = 'ProgramError';
-  readonly where: string | undefined;
-  /** It waited for something that did not come, which on a busy machine is no fault of its own. */
-  readonly hasWaited: boolean;
+  readonly location: string | undefined;
+  /** Whether one of its own waits timed out, which on a busy machine may not be its fault. */
+  readonly isTimeout: boolean;
 
-  constructor(message: string, where: string | undefined, hasWaited = false) {
+  constructor(message: string, where: string | undefined, isTimeout = false) {
     super(message);
-    this.hasWaited = hasWaited;
-    this.where = where;
+    this.isTimeout = isTimeout;
+    this.location = where;
   }
 }
 
@@ -34,33 +34,33 @@ export interface ProgramOptions {
   readonly onLog: (text: string) => void;
   /** @default 'home' */
   readonly isolation?: Isolation | undefined;
-  /** Where it runs, when it is a controller. */
-  readonly place?: (Place & { readonly leaseMs: number }) | undefined;
+  /** The machine of a controller. */
+  readonly placement?: (Placement & { readonly leaseMs: number }) | undefined;
 }
 
 export class Program {
-  /** What it was doing last, in words. */
+  /** A description of its most recent request. */
   lastRequest: string | undefined;
   readonly #child: ChildProcess;
   readonly #handler: RequestHandler;
   readonly #locate: (stack: string) => string | undefined;
-  readonly #waiting = new Map<number, { resolve(value: unknown): void; reject(e: Error): void }>();
+  readonly #pending = new Map<number, { resolve(value: unknown): void; reject(e: Error): void }>();
   #exports: readonly string[] = [];
-  #next = 1;
-  #ended: Error | undefined;
+  #nextId = 1;
+  #exitError: Error | undefined;
 
   private constructor(options: ProgramOptions) {
-    const { loaded, cluster, intercept, onLog, place, isolation = 'home' } = options;
+    const { loaded, cluster, intercept, onLog, placement, isolation = 'home' } = options;
     this.#locate = makeLocator(loaded);
     this.#handler = new RequestHandler(cluster, {
-      place,
+      placement,
       intercept: (request, perform) => {
         this.lastRequest = cluster.tell(request).text;
         return intercept(request, perform);
       },
     });
-    // The folder is there so that a child that no longer hears us is found and ended with the cluster.
-    this.#child = fork(childFile(cluster.system), [`${cluster.folder}/`], {
+    // The folder on the command line lets the reaper find and kill a child that is stuck.
+    this.#child = fork(childFileOf(cluster.system), [`${cluster.folder}/`], {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       env: { LC_ALL: 'C', TZ: 'UTC' },
@@ -78,11 +78,13 @@ export class Program {
   /** Starts the process and loads the code. @throws {ProgramError} when loading it throws */
   static async open(options: ProgramOptions): Promise<Program> {
     const program = new Program(options);
-    const opened = program.#expect(0);
-    const { loaded, cluster, place } = options;
-    const machine = place && { node: place.node, leaseMs: place.leaseMs };
+    const opened = program.#awaitResult(0);
+    const { loaded, cluster, placement } = options;
+    const machine = placement && { node: placement.node, leaseMs: placement.leaseMs };
     program.#send({
-      ...{ type: 'open', code: loaded.code, facts: cluster.facts() },
+      type: 'open',
+      code: loaded.code,
+      facts: cluster.facts(),
       ...(machine ? { machine } : {}),
     });
     try {
@@ -101,25 +103,25 @@ export class Program {
   /** Calls an exported function with the cluster as its first argument. @throws {ProgramError} */
   call(name: string, ...args: readonly unknown[]): Promise<unknown> {
     if (!this.has(name)) {
-      const there = this.#exports.join(', ') || 'nothing';
-      const message = `there is no exported function "${name}"; exported: ${there}`;
+      const exported = this.#exports.join(', ') || 'nothing';
+      const message = `there is no exported function "${name}"; exported: ${exported}`;
       return Promise.reject(new ProgramError(message, undefined));
     }
-    if (this.#ended) return Promise.reject(this.#ended);
-    const id = this.#next++;
-    const result = this.#expect(id);
+    if (this.#exitError) return Promise.reject(this.#exitError);
+    const id = this.#nextId++;
+    const result = this.#awaitResult(id);
     this.#send({ type: 'call', id, name, args: args.map((arg) => this.#handler.pack(arg)) });
     return result;
   }
 
-  /** Ends the process, whatever it is doing, and closes its connections. */
+  /** Kills the process and closes its connections. */
   async close(): Promise<void> {
-    this.#ended ??= new Error('closed');
+    this.#exitError ??= new Error('closed');
     this.#child.kill('SIGKILL');
     await this.#handler.close();
   }
 
-  /** Sends the process a signal: `SIGSTOP` is a pause that it does not notice. */
+  /** Signals the process. `SIGSTOP` pauses it without its knowledge. */
   signal(name: NodeJS.Signals): void {
     this.#child.kill(name);
   }
@@ -128,9 +130,9 @@ export class Program {
     if (this.#child.connected) this.#child.send(message, () => {});
   }
 
-  #expect(id: number): Promise<unknown> {
+  #awaitResult(id: number): Promise<unknown> {
     const result = new Promise<unknown>((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
+      this.#pending.set(id, { resolve, reject });
     });
     result.catch(() => {});
     return result;
@@ -145,29 +147,29 @@ export class Program {
       });
     } else if (message.type === 'opened') {
       this.#exports = message.exports;
-      this.#settle(0)?.resolve(undefined);
-    } else if (message.type === 'result') this.#settle(message.id)?.resolve(message.value);
+      this.#takePending(0)?.resolve(undefined);
+    } else if (message.type === 'result') this.#takePending(message.id)?.resolve(message.value);
     else {
       const error = new ProgramError(
         `${message.name}: ${message.message}`,
         this.#locate(message.stack),
         message.name === 'TimeoutError',
       );
-      // An error that nobody caught belongs to every call that is under way.
+      // An uncaught error rejects all pending calls.
       if (message.id === 0) this.#end(error);
-      else this.#settle(message.id)?.reject(error);
+      else this.#takePending(message.id)?.reject(error);
     }
   }
 
-  #settle(id: number) {
-    const waiting = this.#waiting.get(id);
-    this.#waiting.delete(id);
+  #takePending(id: number) {
+    const waiting = this.#pending.get(id);
+    this.#pending.delete(id);
     return waiting;
   }
 
   #end(error: Error): void {
-    this.#ended ??= error;
-    for (const { reject } of this.#waiting.values()) reject(this.#ended);
-    this.#waiting.clear();
+    this.#exitError ??= error;
+    for (const { reject } of this.#pending.values()) reject(this.#exitError);
+    this.#pending.clear();
   }
 }

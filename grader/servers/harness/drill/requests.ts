@@ -1,95 +1,100 @@
 /**
- * Carries out what a program in another process asks of the servers: by IPC for a runbook, by a
- * socket for `lab shell`. Everything passes through here, so everything is in the record.
+ * Performs the requests of another process on the servers. A runbook sends them over IPC, and `lab
+ * shell` over a socket. All requests pass through here, so the record is complete.
  */
 
 import type { NodeId } from '../../../node.ts';
 import { ClientError, ServerError, StoreError } from '../../common.ts';
-import { Handle, type Operations, type Request } from '../cluster/operations.ts';
+import { Handle, type NodeRequest, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
 import type { StoreMember } from '../live/store.ts';
-import { NoProgram } from '../machines/machine.ts';
+import { ProgramNotFoundError } from '../machines/machine.ts';
 
 export type Reply =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly fault: ErrorData };
 
-/** An error as data. */
+/** A serialised error. */
 export interface ErrorData {
   readonly kind: 'client' | 'server' | 'no-program' | 'store' | 'other';
-  /** Those of a {@link ClientError}. */
+  /** The own fields of a {@link ClientError}. */
   readonly fields?: object;
   readonly message: string;
 }
 
-/** A {@link Handle} on its way to another process. */
+/** A serialised {@link Handle}. */
 export interface HandleData {
   readonly $handle: string;
   readonly methods: readonly string[];
 }
 
-/** Where a program runs, when it is not beside all servers: it reaches this one, and the store. */
-export interface Place {
+/** Confines a controller to one machine. It reaches only that server and the store. */
+export interface Placement {
   readonly node: NodeId;
   readonly store: StoreMember;
 }
 
-/** Stands between a request and its server. What it returns or throws is the answer. */
-export type Interceptor = (request: Request, perform: () => Promise<unknown>) => Promise<unknown>;
+/** Wraps each request. Whatever it returns or throws is the reply. */
+export type Interceptor = (
+  request: NodeRequest,
+  perform: () => Promise<unknown>,
+) => Promise<unknown>;
 
 export interface RequestHandlerOptions {
   readonly intercept?: Interceptor;
-  readonly place?: Place | undefined;
+  readonly placement?: Placement | undefined;
 }
 
 export class RequestHandler {
   readonly #cluster: Servers;
   readonly #intercept: Interceptor;
   readonly #handles = new Map<string, Handle>();
-  readonly #place: Place | undefined;
-  #next = 1;
+  readonly #placement: Placement | undefined;
+  #nextHandleId = 1;
 
-  constructor(cluster: Servers, { intercept, place }: RequestHandlerOptions = {}) {
+  constructor(cluster: Servers, { intercept, placement }: RequestHandlerOptions = {}) {
     this.#cluster = cluster;
     this.#intercept = intercept ?? ((_, perform) => perform());
-    this.#place = place;
+    this.#placement = placement;
   }
 
-  perform(request: Request): Promise<Reply> {
+  perform(request: NodeRequest): Promise<Reply> {
     const node = this.#handles.get(request.node)?.owner ?? request.node;
     const perform = async () => this.pack(await this.#perform(request));
     return replyOf(() => this.#intercept({ ...request, node }, perform));
   }
 
-  /** A value as it travels: a handle stays here. */
+  /** Prepares a value for sending. A handle stays here, and a reference to it is sent. */
   pack(value: unknown): unknown {
     if (!(value instanceof Handle)) return value;
     const data: HandleData = {
-      $handle: `#${this.#next++}`,
+      $handle: `#${this.#nextHandleId++}`,
       methods: Object.keys(value.operations),
     };
     this.#handles.set(data.$handle, value);
     return data;
   }
 
-  #perform(request: Request): unknown {
+  #perform(request: NodeRequest): unknown {
     const { node, op, args } = request;
     const handle = this.#handles.get(node);
     if (handle) {
       if (op === 'close') this.#handles.delete(node);
-      return carryOut(handle.operations, request);
+      return invoke(handle.operations, request);
     }
     if (node.startsWith('#')) throw new ServerError(`${op} was called after close`);
-    const place = this.#place;
-    if (place && node === 'store') return place.store.perform(op, args);
+    const placement = this.#placement;
+    if (placement && node === 'store') return placement.store.perform(op, args);
     const server = this.#cluster.node(node);
-    if (place && node !== place.node) {
-      throw new ServerError(`from the machine of ${place.node} no other server can be operated`);
+    if (placement && node !== placement.node) {
+      throw new ServerError(
+        `from the machine of ${placement.node} no other server can be operated`,
+      );
     }
-    return carryOut(server.operations(), request);
+    return invoke(server.operations(), request);
   }
 
-  /** Closes what the program has left open. */
+  /** Closes the handles that the program has left open. */
   async close(): Promise<void> {
     const open = [...this.#handles.values()];
     this.#handles.clear();
@@ -97,16 +102,16 @@ export class RequestHandler {
   }
 }
 
-function carryOut(operations: Operations, { op, args }: Request): unknown {
+function invoke(operations: Operations, { op, args }: NodeRequest): unknown {
   if (Object.hasOwn(operations, op)) return operations[op]?.(...(args as never[]));
   const all = Object.keys(operations).join(', ');
   throw new ServerError(`a node has no operation ${JSON.stringify(op)}: ${all}`);
 }
 
-/** The result of an action, or its error, as data. */
-export async function replyOf(act: () => unknown): Promise<Reply> {
+/** Runs an action and serialises its result or its error. */
+export async function replyOf(action: () => unknown): Promise<Reply> {
   try {
-    return { ok: true, value: await act() };
+    return { ok: true, value: await action() };
   } catch (error) {
     return { ok: false, fault: errorDataOf(error) };
   }
@@ -115,17 +120,20 @@ export async function replyOf(act: () => unknown): Promise<Reply> {
 function errorDataOf(error: unknown): ErrorData {
   const { message } = error as Error;
   if (error instanceof ClientError) return { kind: 'client', message, fields: { ...error } };
-  if (error instanceof NoProgram) return { kind: 'no-program', message };
+  if (error instanceof ProgramNotFoundError) return { kind: 'no-program', message };
   if (error instanceof StoreError) return { kind: 'store', message };
   return { kind: error instanceof ServerError ? 'server' : 'other', message };
 }
 
-/** The error class of a system. Its constructor takes `message` and the error's own fields, as one object. */
+/** A system's error class. Its constructor takes one object, with `message` and its own fields. */
 export type ClientErrorClass = new (fields: never) => ClientError;
 
-export function errorOf({ kind, message, fields }: ErrorData, OfClient?: ClientErrorClass): Error {
-  if (kind === 'client' && OfClient) return new OfClient({ ...fields, message } as never);
-  if (kind === 'no-program') return new NoProgram(message);
+export function errorOf(
+  { kind, message, fields }: ErrorData,
+  ErrorClass?: ClientErrorClass,
+): Error {
+  if (kind === 'client' && ErrorClass) return new ErrorClass({ ...fields, message } as never);
+  if (kind === 'no-program') return new ProgramNotFoundError(message);
   if (kind === 'store') return new StoreError(message);
   return kind === 'server' ? new ServerError(message) : new Error(message);
 }

@@ -1,5 +1,5 @@
 /** The program that operates the servers, as scenarios see it. */
-import type { Place } from './requests.ts';
+import type { Placement } from './requests.ts';
 
 /** The submission, in a process of its own. */
 export interface SubmittedProgram {
@@ -10,5 +10,5 @@ export interface SubmittedProgram {
   close(): Promise<void>;
 }
 
-/** Where a controller runs. */
-export type ControllerPlace = Place & { readonly leaseMs: number };
+/** The machine of a controller, and the duration of its lease. */
+export type ControllerPlacement = Placement & { readonly leaseMs: number };

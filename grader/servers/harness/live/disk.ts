@@ -1,7 +1,7 @@
 /**
- * A folder as the disk of a node (`Disk` of `faultlab/node`). A member is killed, but its machine never loses
- * power: what it has written is in the system's cache and survives. So `fsync` has nothing to do but to look
- * whether the file is there; Node's permission model would refuse more (since 26).
+ * Implements the `Disk` of `faultlab/node` with a folder. Members are killed, but the host never
+ * loses power, so their writes survive in the page cache. `fsync` therefore only checks that the
+ * file exists. Since Node 26, the permission model would refuse a real fsync.
  */
 import {
   appendFile,
@@ -18,17 +18,17 @@ import { type Disk, DiskError, type DiskErrorCode } from '../../../node.ts';
 
 export class FolderDisk implements Disk {
   readonly #folder: string;
-  #turn: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
 
-  /** The folder has to be there. */
+  /** The folder must exist. */
   constructor(folder: string) {
     this.#folder = folder;
   }
 
-  /** One operation after another, in the order in which they were called. */
-  #do<T>(file: string, act: (path: string) => Promise<T>): Promise<T> {
-    const done = this.#turn.then(() => act(join(this.#folder, encodeURIComponent(file))));
-    this.#turn = done.catch(() => {});
+  /** Runs the operations one at a time, in the order in which they were called. */
+  #enqueue<T>(file: string, action: (path: string) => Promise<T>): Promise<T> {
+    const done = this.#queue.then(() => action(join(this.#folder, encodeURIComponent(file))));
+    this.#queue = done.catch(() => {});
     return done.catch((error: NodeJS.ErrnoException) => {
       const known: readonly string[] = ['ENOENT', 'ENOSPC'];
       const code = (known.includes(error.code ?? '') ? error.code : 'EIO') as DiskErrorCode;
@@ -36,8 +36,8 @@ export class FolderDisk implements Disk {
     });
   }
 
-  #read<T>(file: string, act: (path: string) => Promise<T>): Promise<T | undefined> {
-    return this.#do(file, act).catch((error: DiskError) => {
+  #read<T>(file: string, action: (path: string) => Promise<T>): Promise<T | undefined> {
+    return this.#enqueue(file, action).catch((error: DiskError) => {
       if (error.code === 'ENOENT') return undefined;
       throw error;
     });
@@ -47,17 +47,17 @@ export class FolderDisk implements Disk {
   readBytes = (file: string) =>
     this.#read(file, async (path) => new Uint8Array(await readFile(path)));
   write = (file: string, data: string | Uint8Array) =>
-    this.#do(file, (path) => writeFile(path, data));
+    this.#enqueue(file, (path) => writeFile(path, data));
   append = (file: string, data: string | Uint8Array) =>
-    this.#do(file, (path) => appendFile(path, data));
+    this.#enqueue(file, (path) => appendFile(path, data));
   truncate = (file: string, sizeBytes: number) =>
-    this.#do(file, (path) => truncate(path, sizeBytes));
-  remove = (file: string) => this.#do(file, (path) => rm(path, { force: true }));
+    this.#enqueue(file, (path) => truncate(path, sizeBytes));
+  remove = (file: string) => this.#enqueue(file, (path) => rm(path, { force: true }));
   rename = (from: string, to: string) =>
-    this.#do(from, (path) => rename(path, join(this.#folder, encodeURIComponent(to))));
+    this.#enqueue(from, (path) => rename(path, join(this.#folder, encodeURIComponent(to))));
   list = () =>
-    this.#do('', async () => (await readdir(this.#folder)).map(decodeURIComponent).sort());
+    this.#enqueue('', async () => (await readdir(this.#folder)).map(decodeURIComponent).sort());
 
-  fsync = (file: string) => this.#do(file, async (path) => void (await stat(path)));
-  fsyncDirectory = () => this.#do('', async (path) => void (await stat(path)));
+  fsync = (file: string) => this.#enqueue(file, async (path) => void (await stat(path)));
+  fsyncDirectory = () => this.#enqueue('', async (path) => void (await stat(path)));
 }

@@ -1,4 +1,4 @@
-/** A store that was written for the simulation runs for real, survives the loss of a member, and says so when it cannot answer. */
+/** Runs a store that was written for the simulation on real processes, sockets and files. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,19 +35,19 @@ async function open(names: readonly string[], crashes: string[] = []): Promise<L
     loaded: built.loaded,
     folder: newFolder(),
     isolation: 'course',
-    pace: 2,
+    slowdown: 2,
     onCrash: (name, text) => crashes.push(`${name}: ${text}`),
   });
   stores.push(store);
   return store;
 }
 
-/** Retries an operation that gets no answer, until somebody leads again. */
-const patiently = (act: () => Promise<unknown>) =>
+/** Retries an operation until the store has a leader and answers. */
+const retry = (action: () => Promise<unknown>) =>
   waitFor(
     'the store',
     async () =>
-      act()
+      action()
         .then((value) => ({ value }))
         .catch(() => undefined),
     {
@@ -59,36 +59,36 @@ test('three members agree, one may die and come back', { timeout: 90_000 }, asyn
   const crashes: string[] = [];
   const store = await open(['n1', 'n2', 'n3'], crashes);
   const [n1, n2] = [store.member('n1'), store.member('n2')];
-  await patiently(() => n1.perform('put', ['lease', 'a']));
-  expect(await patiently(() => n2.perform('get', ['lease']))).toBe('a');
-  expect(await patiently(() => n2.perform('cas', ['lease', 'x', 'b']))).toBe(false);
+  await retry(() => n1.perform('put', ['lease', 'a']));
+  expect(await retry(() => n2.perform('get', ['lease']))).toBe('a');
+  expect(await retry(() => n2.perform('cas', ['lease', 'x', 'b']))).toBe(false);
   n1.kill();
-  expect(await patiently(() => n2.perform('get', ['lease']))).toBe('a');
-  await patiently(() => n2.perform('put', ['lease', 'c']));
+  expect(await retry(() => n2.perform('get', ['lease']))).toBe('a');
+  await retry(() => n2.perform('put', ['lease', 'c']));
   await n1.start();
-  expect(await patiently(() => n1.perform('get', ['lease']))).toBe('c');
+  expect(await retry(() => n1.perform('get', ['lease']))).toBe('c');
   expect(crashes).toEqual([]);
 });
 
 test('without a majority an operation fails, and says why', { timeout: 90_000 }, async () => {
   const store = await open(['n1', 'n2', 'n3']);
   const n1 = store.member('n1');
-  await patiently(() => n1.perform('put', ['k', 'before']));
+  await retry(() => n1.perform('put', ['k', 'before']));
   store.links.isolate('n1');
   const silent = n1.perform('get', ['k', { withinMs: 500 }]);
   await expect(silent).rejects.toThrow(StoreError);
   await expect(silent).rejects.toThrow('get k: no answer within 500 ms');
   store.links.heal();
-  expect(await patiently(() => n1.perform('get', ['k']))).toBe('before');
+  expect(await retry(() => n1.perform('get', ['k']))).toBe('before');
 });
 
 test('an operation that a store does not have is refused', { timeout: 60_000 }, async () => {
   const n1 = (await open(['n1'])).member('n1');
   await expect(n1.perform('delete', ['k'])).rejects.toThrow('get, put, cas');
-  await expect(n1.perform('cas', ['k', 'a'])).rejects.toThrow('cas of a store takes 3 texts');
+  await expect(n1.perform('cas', ['k', 'a'])).rejects.toThrow('cas of a store takes 3 strings');
 });
 
-test('a folder does what the disk of a node does', async () => {
+test('FolderDisk implements the operations of a disk', async () => {
   const disk = new FolderDisk(newFolder());
   expect(await disk.read('a')).toBeUndefined();
   await disk.write('a', 'one');

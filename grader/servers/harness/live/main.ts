@@ -1,14 +1,14 @@
 /**
- * One member of a replicated store, for real: a process that runs a server and a client, which were
- * written for the simulation, on this machine's sockets, files and clock. The bundle is the one that
- * the simulation runs; only the context that its nodes are given is different.
+ * The process of one member of the store. It runs a server and a client that were written for the
+ * simulation on real sockets, files and clocks. The bundle is the same as in the simulation. Only
+ * the `NodeContext` differs.
  */
 import { Script } from 'node:vm';
 import { BUNDLE_NAME } from '../../../bundler/load.ts';
 import { DiskError, type NodeContext, RpcError, sleep } from '../../../node.ts';
 import { FolderDisk } from './disk.ts';
-import type { FromLive, StoreOp, ToLive } from './protocol.ts';
-import { Sockets } from './wire.ts';
+import type { FromMember, StoreOp, ToMember } from './protocol.ts';
+import { RpcTransport } from './transport.ts';
 
 type Context = NodeContext<Record<string, (args: never) => unknown>, Record<string, unknown>>;
 type StoreClient = Record<StoreOp, (...args: readonly string[]) => Promise<unknown>>;
@@ -17,65 +17,70 @@ type Programs = {
   readonly c: new (context: Context) => StoreClient;
 };
 
-/** The machine's own, not slowed down. */
+/** The original timer, which `slowDown` does not affect. */
 const { setTimeout: setRealTimeout } = globalThis;
 
 /**
- * Slows timers and clocks down on a busy machine: an election timeout is a multiple of the time that a
- * message takes, and there everything takes longer.
+ * Slows timers and clocks by the factor `slowdown`. Messages take longer on a busy machine, and
+ * election timeouts must grow with them.
  */
-function slowDown(pace: number): void {
-  const { setTimeout: later, setInterval: often } = globalThis;
-  type Timer = (act: () => void, ms?: number, ...rest: unknown[]) => NodeJS.Timeout;
+function slowDown(slowdown: number): void {
+  const { setTimeout: realSetTimeout, setInterval: realSetInterval } = globalThis;
+  type Timer = (callback: () => void, ms?: number, ...rest: unknown[]) => NodeJS.Timeout;
   const slow = (set: unknown) => {
-    const timer: Timer = (act, ms = 0, ...rest) => (set as Timer)(act, ms * pace, ...rest);
+    const timer: Timer = (callback, ms = 0, ...rest) =>
+      (set as Timer)(callback, ms * slowdown, ...rest);
     return timer as never;
   };
-  globalThis.setTimeout = slow(later);
-  globalThis.setInterval = slow(often);
-  const began = { wallMs: Date.now(), ms: performance.now() };
+  globalThis.setTimeout = slow(realSetTimeout);
+  globalThis.setInterval = slow(realSetInterval);
+  const start = { wallMs: Date.now(), ms: performance.now() };
   const now = performance.now.bind(performance);
-  const passedMs = () => (now() - began.ms) / pace;
-  Object.defineProperty(performance, 'now', { value: () => began.ms + passedMs() });
-  Date.now = () => Math.round(began.wallMs + passedMs());
+  const elapsedMs = () => (now() - start.ms) / slowdown;
+  Object.defineProperty(performance, 'now', { value: () => start.ms + elapsedMs() });
+  Date.now = () => Math.round(start.wallMs + elapsedMs());
 }
 
-const send = (message: FromLive) => process.send?.(message, () => {});
+const send = (message: FromMember) => process.send?.(message, () => {});
 
 let self = '';
-let wire: Sockets;
+let transport: RpcTransport;
 let programs: Programs;
 let disk: FolderDisk;
 let peers: readonly string[] = [];
 
 function crash(error: unknown): void {
   const { name = 'Error', message = String(error), stack = '' } = (error ?? {}) as Error;
-  const last: FromLive = { type: 'crashed', text: `${name}: ${message}`, stack };
+  const last: FromMember = { type: 'crashed', text: `${name}: ${message}`, stack };
   process.send?.(last, () => process.exit(1));
 }
 
-/** What a node is given here: as in the simulation, with nothing virtual about it. */
+/** A `NodeContext` that is backed by real I/O. */
 function contextOf(id: string, others: readonly string[], isOpen: () => boolean): Context {
   return {
     id,
     peers: others,
     disk,
     async call(peer, method, args, { timeoutMs = 1000 } = {}) {
-      // A program that was abandoned is never heard of again.
+      // An abandoned client must not send or receive again, so its calls never settle.
       if (!isOpen()) return new Promise<never>(() => {});
-      const value = await wire.call(peer, { from: id, method, args, timeoutMs });
+      const value = await transport.call(peer, { from: id, method, args, timeoutMs });
       return isOpen() ? (value as never) : new Promise<never>(() => {});
     },
-    serve: (method, handler) => wire.serve(method, handler as never),
+    serve: (method, handler) => transport.serve(method, handler as never),
     work: sleep,
     emit() {},
     log() {},
   };
 }
 
-async function boot({ code, folder, addresses }: Extract<ToLive, { type: 'boot' }>): Promise<void> {
+async function boot({
+  code,
+  folder,
+  addresses,
+}: Extract<ToMember, { type: 'boot' }>): Promise<void> {
   disk = new FolderDisk(folder);
-  wire.addresses = addresses;
+  transport.addresses = addresses;
   peers = Object.keys(addresses);
   const factory = new Script(code, { filename: BUNDLE_NAME }).runInThisContext();
   const module = { exports: {} as { default?: Programs } };
@@ -87,55 +92,56 @@ async function boot({ code, folder, addresses }: Extract<ToLive, { type: 'boot' 
   send({ type: 'booted' });
 }
 
-/** The client that is asked now, and how to silence it. */
-let client: { readonly asks: StoreClient; readonly abandon: () => void } | undefined;
-let made = 0;
+/** The current client. One that times out is abandoned and replaced. */
+let client: { readonly instance: StoreClient; readonly abandon: () => void } | undefined;
+let clientCount = 0;
 
 function newClient() {
   let isOpen = true;
-  made += 1;
-  // Servers remember clients by name: no two may ever share one.
-  const id = `c-${self}-${process.pid}-${made}`;
-  const asks = new programs.c(contextOf(id, peers, () => isOpen));
+  clientCount += 1;
+  // Servers deduplicate requests by client id, so ids must never repeat.
+  const id = `c-${self}-${process.pid}-${clientCount}`;
+  const instance = new programs.c(contextOf(id, peers, () => isOpen));
   return {
-    asks,
+    instance,
     abandon() {
       isOpen = false;
     },
   };
 }
 
-/** One after the other: a client has one request at a time. */
-let turn: Promise<unknown> = Promise.resolve();
+/** Serialises the operations, because a client has one request in flight at a time. */
+let queue: Promise<unknown> = Promise.resolve();
 
-async function perform({ id, op, args, withinMs }: Extract<ToLive, { type: 'do' }>) {
+async function perform({ id, op, args, withinMs }: Extract<ToMember, { type: 'do' }>) {
   client ??= newClient();
-  const { asks, abandon } = client;
-  const late = Symbol('late');
+  const { instance, abandon } = client;
+  const timedOut = Symbol('late');
   const answer = await Promise.race([
-    asks[op](...args).then((value) => ({ value })),
-    new Promise((resolve) => setRealTimeout(() => resolve(late), withinMs)),
+    instance[op](...args).then((value) => ({ value })),
+    new Promise((resolve) => setRealTimeout(() => resolve(timedOut), withinMs)),
   ]);
-  if (answer === late) {
+  if (answer === timedOut) {
     abandon();
     client = undefined;
     send({ type: 'done', id });
   } else send({ type: 'done', id, value: (answer as { value: unknown }).value ?? '' });
 }
 
-process.on('message', (message: ToLive) => {
+process.on('message', (message: ToMember) => {
   if (message.type === 'listen') {
     self = message.id;
-    slowDown(message.pace);
-    wire = new Sockets(crash);
-    // A port that is taken is no crash of the store: the grader sees that this process has ended.
-    wire.listen(message.port).then(
+    slowDown(message.slowdown);
+    transport = new RpcTransport(crash);
+    // A taken port is not a crash of the store. The grader sees the exit and leaves the run
+    // undecided.
+    transport.listen(message.port).then(
       () => send({ type: 'listening' }),
       () => process.exit(),
     );
   } else if (message.type === 'boot') boot(message).catch(crash);
   else {
-    turn = turn.then(() => perform(message)).catch(crash);
+    queue = queue.then(() => perform(message)).catch(crash);
   }
 });
 process.on('disconnect', () => process.exit());

@@ -1,19 +1,19 @@
-/** What the grader and the process of a store member say to each other. */
+/** The IPC messages between the grader and the process of a store member. */
 import type { Address } from '../machines/machine.ts';
 
-export type ToLive =
+export type ToMember =
   | {
       readonly type: 'listen';
       readonly id: string;
       readonly port: number;
-      /** How many times slower its clock runs than the machine's. */
-      readonly pace: number;
+      /** The factor by which the member's clock is slowed. */
+      readonly slowdown: number;
     }
   | {
       readonly type: 'boot';
       readonly code: string;
       readonly folder: string;
-      /** Where this member finds each member, itself included. */
+      /** The address at which this member reaches each member, including itself. */
       readonly addresses: Readonly<Record<string, Address>>;
     }
   | {
@@ -24,7 +24,7 @@ export type ToLive =
       readonly withinMs: number;
     };
 
-export type FromLive =
+export type FromMember =
   | { readonly type: 'listening' }
   | { readonly type: 'booted' }
   /** `value` is absent when no answer came in time. */

@@ -1,6 +1,6 @@
 /**
- * A replicated store beside the servers: one member on each machine, each in a process of its own,
- * joined by links that faults act on. What runs there is a submission of `kv-raft`.
+ * A replicated store next to the servers, which runs a submission of `kv-raft`. Each machine has
+ * one member, in its own process. The members are connected by links that faults act on.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -13,26 +13,26 @@ import { ServerError, StoreError } from '../../common.ts';
 import { InfrastructureError, waitFor, within } from '../../wait.ts';
 import { Links } from '../cluster/links.ts';
 import type { Address } from '../machines/machine.ts';
-import { freePorts } from '../machines/ports.ts';
-import { type FromLive, STORE_OPS, type StoreOp, type ToLive } from './protocol.ts';
+import { allocatePorts } from '../machines/ports.ts';
+import { type FromMember, STORE_OPS, type StoreOp, type ToMember } from './protocol.ts';
 
-const LIVE_FILE = join(ROOT, 'dist', 'grader', 'servers', 'harness', 'live', 'main.js');
+const MEMBER_FILE = join(ROOT, 'dist', 'grader', 'servers', 'harness', 'live', 'main.js');
 const HOST = '127.0.0.1';
 const START_WITHIN_MS = 20_000;
 const ANSWERS_IN_A_ROW = 5;
-/** How long to wait for an operation, unless the caller says otherwise. */
+/** The default timeout of an operation. */
 const ANSWER_WITHIN_MS = 1000;
 
 export interface StoreSpec {
   readonly names: readonly NodeId[];
   /** The bundle of the store: `{ n: Server, c: Client }`. */
   readonly loaded: Loaded;
-  /** Removed with the cluster, and everything in it. */
+  /** The cluster's folder, which is removed with everything in it. */
   readonly folder: string;
   readonly isolation: Isolation;
-  /** How many times slower the members' clocks run than this machine's. @default 1 */
-  readonly pace?: number;
-  /** A member threw. */
+  /** The factor by which the members' clocks are slowed. @default 1 */
+  readonly slowdown?: number;
+  /** Called when a member throws. */
   readonly onCrash: (name: NodeId, text: string) => void;
 }
 
@@ -45,13 +45,13 @@ export class LiveStore {
     this.#members = members;
   }
 
-  /** Resolves when the store has answered a first question. */
+  /** Starts the members, and resolves once the store answers. */
   static async open(spec: StoreSpec): Promise<LiveStore> {
-    const { names, loaded, folder, isolation, onCrash, pace = 1 } = spec;
+    const { names, loaded, folder, isolation, onCrash, slowdown = 1 } = spec;
     const locate = makeLocator(loaded);
-    const ports = await freePorts(folder, names.length);
+    const ports = await allocatePorts(folder, names.length);
     const members = names.map((name, i) => {
-      const tell = (text: string, stack: string) => {
+      const reportCrash = (text: string, stack: string) => {
         const where = locate(stack);
         onCrash(name, where === undefined ? text : `${text} at ${where}`);
       };
@@ -62,8 +62,8 @@ export class LiveStore {
         code,
         folder,
         isolation,
-        pace,
-        onCrash: tell,
+        slowdown,
+        onCrash: reportCrash,
       });
     });
     await Promise.all(members.map((member) => member.listen()));
@@ -81,7 +81,7 @@ export class LiveStore {
     }
     const store = new LiveStore(links, members);
     await Promise.all(members.map((member) => member.boot()));
-    await Promise.all(members.map(settled));
+    await Promise.all(members.map(waitUntilStable));
     return store;
   }
 
@@ -97,10 +97,10 @@ export class LiveStore {
   }
 }
 
-/** A few answers in a row: a leader is found, and stays one. */
-async function settled(member: StoreMember): Promise<void> {
+/** Waits for several consecutive replies, which show that there is a stable leader. */
+async function waitUntilStable(member: StoreMember): Promise<void> {
   let inARow = 0;
-  const ask = async () => {
+  const probe = async () => {
     const isAnswered = await member.perform('get', ['']).then(
       () => true,
       () => false,
@@ -108,29 +108,29 @@ async function settled(member: StoreMember): Promise<void> {
     inARow = isAnswered ? inARow + 1 : 0;
     return inARow >= ANSWERS_IN_A_ROW;
   };
-  await waitFor(`the store to answer on ${member.name}`, ask, { withinMs: START_WITHIN_MS });
+  await waitFor(`the store to answer on ${member.name}`, probe, { withinMs: START_WITHIN_MS });
 }
 
 interface MemberOptions {
   readonly name: NodeId;
-  /** The same in each life. */
+  /** Stays the same across restarts. */
   readonly port: number;
   readonly code: string;
   readonly folder: string;
   readonly isolation: Isolation;
-  readonly pace: number;
+  readonly slowdown: number;
   readonly onCrash: (text: string, stack: string) => void;
 }
 
 export class StoreMember {
   readonly name: NodeId;
-  /** Where it finds each member. */
+  /** The address at which it reaches each member. */
   addresses: Readonly<Record<NodeId, Address>> = {};
   readonly #options: MemberOptions;
-  readonly #waiting = new Map<number, (value: unknown) => void>();
+  readonly #pending = new Map<number, (value: unknown) => void>();
   #child: ChildProcess | undefined;
-  #heard: Partial<Record<FromLive['type'], (message: FromLive) => void>> = {};
-  #next = 1;
+  #listeners: Partial<Record<FromMember['type'], (message: FromMember) => void>> = {};
+  #nextId = 1;
 
   constructor(options: MemberOptions) {
     this.name = options.name;
@@ -143,20 +143,20 @@ export class StoreMember {
 
   /** Starts the process. */
   async listen(): Promise<void> {
-    const { folder, isolation, pace, port } = this.#options;
+    const { folder, isolation, slowdown, port } = this.#options;
     mkdirSync(this.#disk, { recursive: true });
-    // The folder is there so that a child that no longer hears us is found and ended with the cluster.
-    const child = fork(LIVE_FILE, [`${folder}/`], {
+    // The folder on the command line lets the reaper find and kill a child that is stuck.
+    const child = fork(MEMBER_FILE, [`${folder}/`], {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       env: { LC_ALL: 'C', TZ: 'UTC' },
       execArgv: ['--max-old-space-size=256', ...nodeOptionsOnServers(isolation, this.#disk)],
     });
     this.#child = child;
-    child.on('message', (message: FromLive) => this.#receive(message));
+    child.on('message', (message: FromMember) => this.#receive(message));
     child.on('error', () => {});
     const listening = this.#expect('listening');
-    this.#send({ type: 'listen', id: this.name, port, pace });
+    this.#send({ type: 'listen', id: this.name, port, slowdown });
     await listening;
   }
 
@@ -167,69 +167,69 @@ export class StoreMember {
     await booted;
   }
 
-  /** Starts it again, on the disk that it left behind. */
+  /** Restarts the member on its old disk. */
   async start(): Promise<void> {
     await this.listen();
     await this.boot();
   }
 
-  /** Power off. */
+  /** Kills the process, as a power cut would. */
   kill(): void {
     this.#child?.kill('SIGKILL');
     this.#child = undefined;
   }
 
-  /** `SIGSTOP`, `SIGCONT`. */
+  /** Pauses or resumes the process, with `SIGSTOP` or `SIGCONT`. */
   signal(name: NodeJS.Signals): void {
     this.#child?.kill(name);
   }
 
-  /** Carries out one operation. @throws {StoreError} when no answer comes in time */
+  /** Performs one operation. @throws {StoreError} when no reply arrives in time */
   async perform(op: string, args: readonly unknown[]): Promise<unknown> {
     if (!(STORE_OPS as readonly string[]).includes(op)) {
       throw new ServerError(
         `a store has no operation ${JSON.stringify(op)}: ${STORE_OPS.join(', ')}`,
       );
     }
-    const texts = args.filter((arg) => typeof arg === 'string');
-    const wanted = { get: 1, put: 2, cas: 3 }[op as StoreOp];
-    if (texts.length !== wanted) {
-      throw new ServerError(`${op} of a store takes ${wanted} texts, and got ${texts.length}`);
+    const strings = args.filter((arg) => typeof arg === 'string');
+    const arity = { get: 1, put: 2, cas: 3 }[op as StoreOp];
+    if (strings.length !== arity) {
+      throw new ServerError(`${op} of a store takes ${arity} strings, and got ${strings.length}`);
     }
-    const { withinMs = ANSWER_WITHIN_MS } = (args[wanted] ?? {}) as { withinMs?: number };
-    const id = this.#next++;
-    const late = new StoreError(`${op} ${texts[0]}: no answer within ${withinMs} ms`);
-    const answered = new Promise((resolve) => this.#waiting.set(id, resolve));
-    this.#send({ type: 'do', id, op: op as StoreOp, args: texts, withinMs });
-    // The member itself may stand still, or be gone.
+    const { withinMs = ANSWER_WITHIN_MS } = (args[arity] ?? {}) as { withinMs?: number };
+    const id = this.#nextId++;
+    const timeoutError = new StoreError(`${op} ${strings[0]}: no answer within ${withinMs} ms`);
+    const answered = new Promise((resolve) => this.#pending.set(id, resolve));
+    this.#send({ type: 'do', id, op: op as StoreOp, args: strings, withinMs });
+    // The member has its own timeout, but it may be paused or dead.
     let timer: NodeJS.Timeout | undefined;
-    const silence = new Promise((resolve) => {
+    const timeout = new Promise((resolve) => {
       timer = setTimeout(resolve, 2 * withinMs);
     });
-    const value = await Promise.race([answered, silence]);
+    const value = await Promise.race([answered, timeout]);
     clearTimeout(timer);
-    this.#waiting.delete(id);
-    if (value === undefined) throw late;
+    this.#pending.delete(id);
+    if (value === undefined) throw timeoutError;
     return value;
   }
 
-  #send(message: ToLive): void {
+  #send(message: ToMember): void {
     if (this.#child?.connected) this.#child.send(message, () => {});
   }
 
-  #expect(type: FromLive['type']): Promise<FromLive> {
+  #expect(type: FromMember['type']): Promise<FromMember> {
     const what = `the member of the store on ${this.name} to be ${type}`;
-    const heard = new Promise<FromLive>((resolve, reject) => {
-      this.#heard[type] = resolve;
+    const received = new Promise<FromMember>((resolve, reject) => {
+      this.#listeners[type] = resolve;
       this.#child?.once('exit', () => reject(new InfrastructureError(`${what}: it ended`)));
     });
-    heard.catch(() => {});
-    return within(what, START_WITHIN_MS, heard);
+    received.catch(() => {});
+    return within(what, START_WITHIN_MS, received);
   }
 
-  #receive(message: FromLive): void {
-    if (message.type === 'done') this.#waiting.get(message.id)?.(message.value);
+  #receive(message: FromMember): void {
+    if (message.type === 'done') this.#pending.get(message.id)?.(message.value);
     else if (message.type === 'crashed') this.#options.onCrash(message.text, message.stack);
-    else this.#heard[message.type]?.(message);
+    else this.#listeners[message.type]?.(message);
   }
 }

@@ -1,56 +1,57 @@
-/** Disks of a given size, for machines that are folders: in memory, on Linux, for the superuser. */
-import { spawnSync } from 'node:child_process';
+/** Size-limited disks for local machines. They are tmpfs mounts, so they need Linux and root. */
+
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { InfrastructureError } from '../../wait.ts';
-import { identity } from './identity.ts';
+import { runUtilitySync } from './exec.ts';
+import { serverUser } from './server-user.ts';
 
-let known: boolean | undefined;
+let isSupported: boolean | undefined;
 
-/** Whether disks can be made here; found out by making one below `folder`. */
+/** Whether such disks work here. The first call tries to mount one below `folder`. */
 export function canLimitDisks(folder: string): boolean {
-  known ??= process.platform === 'linux' && process.getuid?.() === 0 && tryOne(folder);
-  return known;
+  isSupported ??= process.platform === 'linux' && process.getuid?.() === 0 && probeSupport(folder);
+  return isSupported;
 }
 
-function tryOne(folder: string): boolean {
+function probeSupport(folder: string): boolean {
   const probe = mkdtempSync(join(folder, 'probe-'));
-  const isMade = mount(probe, 1) === '';
-  if (isMade) unmount(probe);
+  const isMounted = mount(probe, 1) === undefined;
+  if (isMounted) unmount(probe);
   rmdirSync(probe);
-  return isMade;
+  return isMounted;
 }
 
-/** Makes a folder that holds this much, and no more. */
+/** Creates a folder that can hold at most `sizeMb`. */
 export function makeDisk(folder: string, sizeMb: number): void {
   mkdirSync(folder, { recursive: true });
-  const trouble = mount(folder, sizeMb);
-  if (trouble) throw new InfrastructureError(`a disk of ${sizeMb} MB cannot be made: ${trouble}`);
+  const error = mount(folder, sizeMb);
+  if (error) throw new InfrastructureError(`a disk of ${sizeMb} MB cannot be made: ${error}`);
 }
 
-/** Returns what went wrong, or ''. */
-function mount(folder: string, sizeMb: number): string {
-  const { uid = 0, gid = 0 } = identity;
+/** Returns an error message, or undefined on success. */
+function mount(folder: string, sizeMb: number): string | undefined {
+  const { uid = 0, gid = 0 } = serverUser;
   const options = `size=${sizeMb}m,mode=0755,uid=${uid},gid=${gid}`;
-  const done = spawnSync('mount', ['-t', 'tmpfs', '-o', options, 'faultlab', folder], {
-    encoding: 'utf8',
-  });
-  if (done.status === 0) return '';
-  return done.error?.message ?? (done.stderr.trim() || `mount ended with ${done.status}`);
+  return runUtilitySync('mount', ['-t', 'tmpfs', '-o', options, 'faultlab', folder]).error;
 }
 
-/** At once, even if somebody is still using it. */
+/** Unmounts lazily, so that it succeeds even while the disk is in use. */
 function unmount(folder: string): void {
-  spawnSync('umount', ['-l', folder], { stdio: 'ignore' });
+  runUtilitySync('umount', ['-l', folder]);
 }
 
-/** Takes away all disks below a folder. Emptied first: a server of another cluster may still see them (cage.ts). */
+/**
+ * Unmounts all disks below a folder. Each is emptied first, because the mount namespace of another
+ * cluster's server may keep it alive.
+ */
 export function removeDisks(folder: string): void {
   if (process.platform !== 'linux') return;
   for (const line of readFileSync('/proc/mounts', 'utf8').split('\n')) {
-    const at = line.split(' ')[1];
-    if (!at?.startsWith(`${folder}/`)) continue;
-    for (const name of readdirSync(at)) rmSync(join(at, name), { recursive: true, force: true });
-    unmount(at);
+    const mountPoint = line.split(' ')[1];
+    if (!mountPoint?.startsWith(`${folder}/`)) continue;
+    for (const name of readdirSync(mountPoint))
+      rmSync(join(mountPoint, name), { recursive: true, force: true });
+    unmount(mountPoint);
   }
 }

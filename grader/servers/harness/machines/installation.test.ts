@@ -12,7 +12,7 @@ const search = {
   needed: ['db'],
   variable: 'DB_BIN',
   versionMin: '3.9',
-  advice: 'brew install db',
+  installHint: 'brew install db',
 } as const;
 
 test('versions are compared by their numbers', async () => {

@@ -1,14 +1,13 @@
-/** The programs of a system on this machine: all that local.ts has to know in order to run them. */
-import { execFile } from 'node:child_process';
+/** Describes how a system's programs are found and run on this machine. local.ts runs them. */
 import { existsSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { runUtility } from './exec.ts';
 import type { Machine } from './machine.ts';
 
 type Env = Readonly<Record<string, string>>;
 
 export interface ServerCommand {
-  /** In the folder of the installation, or a full path. It has to stay in the foreground. */
+  /** Relative to the installation's folder, or absolute. It must stay in the foreground. */
   readonly program: string;
   readonly args: readonly string[];
   readonly env?: Env;
@@ -31,72 +30,85 @@ export interface Installation {
   readonly folder: string;
   /** The programs in that folder that a runbook may run. */
   readonly tools: ReadonlySet<string>;
-  /** The full path of a program that is run in place of each tool, as java is. `toolArgs` tell it which. */
+  /** The absolute path of a launcher for all tools, such as java. `toolArgs` selects the tool. */
   readonly toolRunner?: string;
-  /** What a server needs a port for, besides its clients: see {@link Machine.otherAddresses}. */
+  /** The purposes of a server's ports, other than the client port. See `Machine.otherAddresses`. */
   readonly otherPorts?: readonly string[];
-  /** Beside the data directory; gets both streams of the server. */
+  /** The file next to the data directory that receives the server's stdout and stderr. */
   readonly logFile: string;
-  /** In the data directory, if the server keeps one. */
+  /** The name of the server's pid file in the data directory, if it has one. */
   readonly pidFile?: string;
-  /** A folder that each data directory begins as a copy of. Without one, there is no data directory at first. */
+  /** The folder that each data directory is copied from. Without it, a node starts with none. */
   readonly template?: () => Promise<string>;
-  /** `args` are those of {@link Machine.launch}. @throws {ServerError} when this machine cannot start it */
+  /**
+   * The server's command line. `args` are those of {@link Machine.launch}.
+   * @throws {ServerError} when this machine cannot start it
+   */
   readonly server: (machine: Machine, args: readonly string[]) => ServerCommand;
-  /** Where nothing is said a tool must mean this node, never a server that the host has besides. */
+  /** Points a tool at this node by default, so that it never reaches another server on the host. */
   readonly toolEnv: (machine: Machine) => Env;
-  /** The same for a tool that reads no variables: these come before the arguments that were given. */
+  /** Does the same for a tool that reads no variables. These precede the caller's arguments. */
   readonly toolArgs?: (machine: Machine, program: string) => readonly string[];
-  /** The arguments of a tool that could name files, unlike keys and statements. @default all */
-  readonly pathsAmong?: (program: string, args: readonly string[]) => readonly string[];
-  /** @throws {ServerError} when a call of a tool would reach out of the cluster */
+  /** Selects the arguments that could be paths, as opposed to keys or statements. @default all */
+  readonly pathArguments?: (program: string, args: readonly string[]) => readonly string[];
+  /** @throws {ServerError} when a tool call would reach outside the cluster */
   readonly checkTool?: (call: ToolCall) => void;
 }
 
 export interface ProgramSearch {
-  /** All in one folder; the first is asked for its `--version`. */
+  /** The required programs, all in one folder. The first one is asked for its `--version`. */
   readonly needed: readonly [string, ...string[]];
-  /** Names that folder, instead of the PATH: `FAULTLAB_ETCD_BIN`. */
+  /** The environment variable that overrides the PATH, such as `FAULTLAB_ETCD_BIN`. */
   readonly variable: string;
   readonly versionMin: string;
-  /** The commands that install them. */
-  readonly advice: string;
+  /** The commands that install the programs. */
+  readonly installHint: string;
 }
 
 /** Looks for programs on the PATH. @throws {Error} that says what is missing and what to install */
 export async function findPrograms(
-  { needed, variable, versionMin, advice }: ProgramSearch,
+  { needed, variable, versionMin, installHint }: ProgramSearch,
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<{ folder: string; version: string }> {
-  const asked = env[variable];
-  const folder = (asked ? [asked] : (env.PATH ?? '').split(delimiter))
-    .map((at) => resolve(at))
-    .find((at) => needed.every((name) => existsSync(join(at, name))));
+  const configured = env[variable];
+  const folder = (configured ? [configured] : (env.PATH ?? '').split(delimiter))
+    .map((candidate) => resolve(candidate))
+    .find((candidate) => needed.every((name) => existsSync(join(candidate, name))));
   if (folder === undefined) {
     const names = needed.join(' and ');
     throw new Error(
-      asked
-        ? `${variable} is ${asked}, which has no ${names} in it`
-        : `no ${names} on this machine: ${advice}, or say where they are with ${variable}=/path/to/bin`,
+      configured
+        ? `${variable} is ${configured}, which has no ${names} in it`
+        : `no ${names} on this machine: ${installHint}, or say where they are with ${variable}=/path/to/bin`,
     );
   }
   const program = join(folder, needed[0]);
-  const { stdout } = await promisify(execFile)(program, ['--version']).catch((error: Error) => {
-    throw new Error(`${program} --version does not work: ${error.message.trim()}`);
-  });
-  return { folder, version: versionIn(stdout, { of: program, versionMin, advice }) };
+  const stdout = await readVersionOutput(program);
+  return {
+    folder,
+    version: parseVersion(stdout, { of: program, versionMin, installHint }),
+  };
 }
 
-/** In what a program has said to `--version`. @throws {Error} when it is too old */
-export function versionIn(
-  said: string,
+/** Extracts the version from the output of `--version`. @throws {Error} when it is too old */
+export function parseVersion(
+  output: string,
   {
     of,
     versionMin,
-    advice,
-  }: Pick<ProgramSearch, 'versionMin' | 'advice'> & { readonly of: string },
+    installHint,
+  }: Pick<ProgramSearch, 'versionMin' | 'installHint'> & { readonly of: string },
 ): string {
-  const version = /\d+(\.\d+)+/.exec(said)?.[0] ?? '0';
+  const version = /\d+(\.\d+)+/.exec(output)?.[0] ?? '0';
   if (version.localeCompare(versionMin, 'en', { numeric: true }) >= 0) return version;
-  throw new Error(`${of} has version ${version}; the labs need ${versionMin} or newer: ${advice}`);
+  throw new Error(
+    `${of} has version ${version}; the labs need ${versionMin} or newer: ${installHint}`,
+  );
+}
+
+/** @throws {Error} when the program does not run */
+export async function readVersionOutput(program: string): Promise<string> {
+  const { stdout, error } = await runUtility(program, ['--version']);
+  if (error === undefined) return stdout;
+  throw new Error(`${program} --version does not work: ${error}`);
 }

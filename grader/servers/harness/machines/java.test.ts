@@ -1,4 +1,4 @@
-/** What somebody is told whose Java or distribution does not fit. Neither is needed for that. */
+/** The messages for a missing or unsuitable Java or distribution. Needs neither. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,14 +8,14 @@ import { findDistribution, findJava } from './java.ts';
 const home = mkdtempSync(join(tmpdir(), 'faultlab-java-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
-const said = (find: () => unknown) =>
+const resultOrMessage = (find: () => unknown) =>
   Promise.resolve()
     .then(find)
     .catch((error: Error) => error.message.replace(home, 'HOME'));
 
 test('Java is found by its version, or the message says what to install', async () => {
   const find = (majorMin: number, env: NodeJS.ProcessEnv) =>
-    said(() => findJava({ majorMin }, env));
+    resultOrMessage(() => findJava({ majorMin }, env));
   expect(await find(17, { PATH: home })).toMatchInlineSnapshot(
     `"no java on this machine: apt-get install openjdk-17-jre-headless, brew install openjdk@17"`,
   );
@@ -31,10 +31,15 @@ test('Java is found by its version, or the message says what to install', async 
   expect(await find(8, { PATH: join(home, 'bin') })).toMatchObject({ major: 8 });
 });
 
-test('a distribution is known by the jar of its server', async () => {
-  const search = { variable: 'X_HOME', jarsIn: 'libs', mainJar: /^x-(.*)\.jar$/, advice: 'get it' };
+test('a distribution is recognised by the jar of its server', async () => {
+  const search = {
+    variable: 'X_HOME',
+    jarsIn: 'libs',
+    mainJar: /^x-(.*)\.jar$/,
+    installHint: 'get it',
+  };
   const find = (versionMin: string, X_HOME = home) =>
-    said(() => findDistribution({ ...search, versionMin }, { X_HOME }));
+    resultOrMessage(() => findDistribution({ ...search, versionMin }, { X_HOME }));
   expect(await find('4.9', '')).toMatchInlineSnapshot(`"X_HOME is not set: get it"`);
   expect(await find('4.9')).toMatchInlineSnapshot(
     `"X_HOME is HOME, which has no jar of the server in libs/: get it"`,

@@ -1,20 +1,22 @@
-/** For systems on the JVM: finds Java and an unpacked distribution, and makes a JVM small and quick to start. */
-import { execFile } from 'node:child_process';
+/** For systems on the JVM: finds Java and a distribution, and tunes the JVM for a fast start. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { runUtility } from './exec.ts';
 
 export interface Java {
-  /** A full path. */
+  /** The absolute path of `java`. */
   readonly program: string;
   /** `17.0.15` */
   readonly version: string;
   readonly major: number;
 }
 
-const ADVICE = 'apt-get install openjdk-17-jre-headless, brew install openjdk@17';
+const INSTALL_HINT = 'apt-get install openjdk-17-jre-headless, brew install openjdk@17';
 
-/** In `JAVA_HOME`, or else on the PATH. @throws {Error} that says what is missing and what to install */
+/**
+ * Looks in `JAVA_HOME`, or else on the PATH.
+ * @throws {Error} that says what is missing and what to install
+ */
 export async function findJava(
   { majorMin, majorMax }: { readonly majorMin: number; readonly majorMax?: number },
   env: NodeJS.ProcessEnv = process.env,
@@ -26,89 +28,91 @@ export async function findJava(
     throw new Error(
       home
         ? `JAVA_HOME is ${home}, which has no bin/java in it`
-        : `no java on this machine: ${ADVICE}`,
+        : `no java on this machine: ${INSTALL_HINT}`,
     );
   }
-  const { stderr } = await promisify(execFile)(program, ['-version']).catch(() => ({ stderr: '' }));
+  const { stderr } = await runUtility(program, ['-version']);
   const version = /version "([^"]+)"/.exec(stderr)?.[1];
-  if (version === undefined) throw new Error(`${program} -version does not work: ${ADVICE}`);
+  if (version === undefined) throw new Error(`${program} -version does not work: ${INSTALL_HINT}`);
   // Java 8 calls itself 1.8.
   const major = Number.parseInt(version.replace(/^1\./, ''), 10);
   if (major >= majorMin && major <= (majorMax ?? major)) return { program, version, major };
   const upTo = majorMax === undefined ? ' or newer' : ` to ${majorMax}`;
   throw new Error(
-    `${program} is Java ${major}; the labs need ${majorMin}${majorMax === majorMin ? '' : upTo}: ${ADVICE}, and set JAVA_HOME`,
+    `${program} is Java ${major}; the labs need ${majorMin}${majorMax === majorMin ? '' : upTo}: ${INSTALL_HINT}, and set JAVA_HOME`,
   );
 }
 
 export interface DistributionSearch {
-  /** Names its folder: `KAFKA_HOME`. */
+  /** The environment variable with the distribution's folder, such as `KAFKA_HOME`. */
   readonly variable: string;
-  /** The folder of its jars, in that one: `libs`. */
+  /** The subfolder with the jars, such as `libs`. */
   readonly jarsIn: string;
-  /** The name of the server's own jar; the first group is the version. */
+  /** Matches the name of the server's own jar. The first group is the version. */
   readonly mainJar: RegExp;
   readonly versionMin: string;
-  /** How to get one. */
-  readonly advice: string;
+  /** How to get the distribution. */
+  readonly installHint: string;
 }
 
 export interface Distribution {
   readonly home: string;
   readonly version: string;
-  /** Full paths, sorted. */
+  /** Absolute paths, sorted. */
   readonly jars: readonly string[];
 }
 
 /** @throws {Error} that says what is missing and how to get it */
 export function findDistribution(
-  { variable, jarsIn, mainJar, versionMin, advice }: DistributionSearch,
+  { variable, jarsIn, mainJar, versionMin, installHint }: DistributionSearch,
   env: NodeJS.ProcessEnv = process.env,
 ): Distribution {
-  const asked = env[variable];
-  if (!asked) throw new Error(`${variable} is not set: ${advice}`);
-  const folder = resolve(asked, jarsIn);
+  const configured = env[variable];
+  if (!configured) throw new Error(`${variable} is not set: ${installHint}`);
+  const folder = resolve(configured, jarsIn);
   const names = existsSync(folder) ? readdirSync(folder).sort() : [];
   const version = names.map((name) => mainJar.exec(name)?.[1]).find(Boolean);
   if (version === undefined)
     throw new Error(
-      `${variable} is ${asked}, which has no jar of the server in ${jarsIn}/: ${advice}`,
+      `${variable} is ${configured}, which has no jar of the server in ${jarsIn}/: ${installHint}`,
     );
   if (version.localeCompare(versionMin, 'en', { numeric: true }) < 0)
     throw new Error(
-      `${variable} has version ${version}; the labs need ${versionMin} or newer: ${advice}`,
+      `${variable} has version ${version}; the labs need ${versionMin} or newer: ${installHint}`,
     );
   const jars = names.filter((name) => name.endsWith('.jar')).map((name) => join(folder, name));
-  return { home: resolve(asked), version, jars };
+  return { home: resolve(configured), version, jars };
 }
 
 export interface JvmOptions {
   readonly heapMb: number;
-  /** Classes that an earlier run has saved with `-XX:ArchiveClassesAtExit`. A file that does not fit is ignored. */
+  /** A class archive from `-XX:ArchiveClassesAtExit`. The JVM ignores one that does not match. */
   readonly classArchive?: string | undefined;
 }
 
 const HUGE_PAGES = '/sys/kernel/mm/transparent_hugepage/enabled';
 
-/** Elsewhere a JVM refuses their option, or warns of it. */
+/** Without kernel support, a JVM rejects the huge pages option or warns about it. */
 const hasHugePages = () =>
   existsSync(HUGE_PAGES) && !readFileSync(HUGE_PAGES, 'utf8').includes('[never]');
 
-/** A server of a lab lives for seconds, beside others: its start counts, and its top speed does not. */
+/**
+ * Lab servers live for seconds and share the host, so startup time matters more than peak speed.
+ */
 export function quickJvmFlags({ heapMb, classArchive }: JvmOptions): string[] {
   return [
     `-Xms${heapMb}m`,
     `-Xmx${heapMb}m`,
     '-XX:+UseSerialGC',
     '-XX:TieredStopAtLevel=1',
-    // Compiling takes a quarter of the time, and less with little inlining.
+    // JIT compilation takes a quarter of the time. Less inlining reduces that.
     '-XX:C1MaxInlineSize=10',
     '-XX:C1MaxInlineLevel=2',
-    // At its own address the archive of classes is shared by all JVMs, instead of copied and patched by each.
+    // Mapped at its preferred address, the class archive is shared by all JVMs without relocation.
     '-XX:+UnlockDiagnosticVMOptions',
     '-XX:ArchiveRelocationMode=0',
     ...(hasHugePages() ? ['-XX:+UseTransparentHugePages'] : []),
-    // It would be a file in /tmp, which a killed JVM leaves behind.
+    // The performance data is a file in /tmp, which a killed JVM would leave behind.
     '-XX:-UsePerfData',
     '-Djava.net.preferIPv4Stack=true',
     '-Djava.awt.headless=true',

@@ -1,46 +1,47 @@
-/** Machines that are folders: a system's own binaries on this machine, from a distribution or from npm. */
-import { spawn } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+/**
+ * The local backend. Each machine is a folder, and servers are binaries on this host, from a
+ * distribution or from npm.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { NodeId } from '../../../node.ts';
 import { ServerError, type ToolResult } from '../../common.ts';
 import { InfrastructureError, waitFor } from '../../wait.ts';
-import { type Bounds, checkLinks, filesOf, inBounds, type Reach } from './bounds.ts';
-import { caged } from './cage.ts';
 import { canLimitDisks, makeDisk } from './disks.ts';
-import { asServer, hand, type Invocation, runCommand } from './identity.ts';
+import { type Command, runCommand, spawnServer } from './exec.ts';
 import type { Installation } from './installation.ts';
 import {
   type Address,
   type Backend,
   type Capability,
   type Machine,
-  NoProgram,
-  type Site,
-  type SiteSpec,
+  type MachineGroup,
+  type MachineGroupSpec,
+  ProgramNotFoundError,
+  type ServerSignal,
 } from './machine.ts';
-import { freePorts } from './ports.ts';
+import { inMountNamespace } from './mount-namespace.ts';
+import {
+  checkLinks,
+  type LinkCheck,
+  type PathScope,
+  resolveArgumentPaths,
+  resolveInScope,
+} from './path-scope.ts';
+import { allocatePorts } from './ports.ts';
+import { freeze, isAlive, killTree, signal, thaw } from './process-tree.ts';
 import { claimFolder, removeFolder, stateFolder } from './registry.ts';
-import { removeSegmentsOf } from './segments.ts';
-import { freeze, isAlive, killTree, signal, thaw } from './tree.ts';
+import { asServerUser, chownToServerUser } from './server-user.ts';
+import { removeSegmentsOf } from './shared-memory.ts';
 
 const HOST = '127.0.0.1';
-/** How long a program may run, unless the caller says otherwise. */
+/** The default time limit of a tool. */
 const RUN_WITHIN_MS = 60_000;
-const GONE_WITHIN_MS = 10_000;
+const EXIT_WITHIN_MS = 10_000;
 
-/** What a runbook may run besides the system's own programs. */
-const READERS = ['ls', 'cat', 'du', 'df'];
-const SHELL_TOOLS = ['cp', 'mv', 'rm', 'touch', 'mkdir', 'chmod', ...READERS];
+/** A runbook may run these and `SHELL_TOOLS`, in addition to the system's own programs. */
+const READ_ONLY_TOOLS = ['ls', 'cat', 'du', 'df'];
+const SHELL_TOOLS = ['cp', 'mv', 'rm', 'touch', 'mkdir', 'chmod', ...READ_ONLY_TOOLS];
 
 export function localBackend(installation: Installation): Backend {
   const { kind = 'local', title, version, folder, tools } = installation;
@@ -51,19 +52,22 @@ export function localBackend(installation: Installation): Backend {
     version,
     can,
     words: `${title} ${version}, ${kind} binaries in ${folder}`,
-    createSite: (spec) => createSite(installation, spec),
+    createMachines: (spec) => createMachines(installation, spec),
   };
 }
 
-async function createSite(installation: Installation, { names, diskMb }: SiteSpec): Promise<Site> {
+async function createMachines(
+  installation: Installation,
+  { names, diskMb }: MachineGroupSpec,
+): Promise<MachineGroup> {
   const template = await installation.template?.();
   const portsEach = 1 + (installation.otherPorts?.length ?? 0);
   const folder = claimFolder();
   const archiveDir = join(folder, 'archive');
   try {
     mkdirSync(archiveDir);
-    hand(archiveDir);
-    const ports = await freePorts(folder, names.length * portsEach);
+    chownToServerUser(archiveDir);
+    const ports = await allocatePorts(folder, names.length * portsEach);
     const homes = names.map((name) => join(folder, name));
     const machines = await Promise.all(
       names.map(async (name, i) => {
@@ -71,12 +75,12 @@ async function createSite(installation: Installation, { names, diskMb }: SiteSpe
         const sizeMb = diskMb?.[name];
         if (sizeMb === undefined) mkdirSync(home);
         else makeDisk(home, sizeMb);
-        hand(home);
-        const allowed = `${home}, such folders of the other nodes, and the archive beside them`;
-        const bounds = { node: name, home, folders: [...homes, archiveDir], allowed };
-        const own = ports.slice(i * portsEach, (i + 1) * portsEach);
-        const machine = new LocalMachine(bounds, folder, own, installation);
-        if (template !== undefined) await machine.fill(template);
+        chownToServerUser(home);
+        const description = `${home}, such folders of the other nodes, and the archive beside them`;
+        const scope = { node: name, home, folders: [...homes, archiveDir], description };
+        const nodePorts = ports.slice(i * portsEach, (i + 1) * portsEach);
+        const machine = new LocalMachine(scope, folder, nodePorts, installation);
+        if (template !== undefined) await machine.copyTemplate(template);
         return machine;
       }),
     );
@@ -102,73 +106,61 @@ class LocalMachine implements Machine {
   readonly dataDir: string;
   readonly address: Address;
   readonly otherAddresses: Readonly<Record<string, Address>>;
-  readonly #bounds: Bounds;
-  /** Of the cluster: no program writes anywhere else. */
+  readonly #scope: PathScope;
+  /** The cluster's folder, which is the only place that programs may write to. */
   readonly #folder: string;
   readonly #installation: Installation;
+  /** For a server that has no pid file, or has not written it yet. */
+  #launchedPid: number | undefined;
 
   constructor(
-    bounds: Bounds,
+    scope: PathScope,
     folder: string,
     ports: readonly number[],
     installation: Installation,
   ) {
-    this.name = bounds.node;
-    this.#bounds = bounds;
+    this.name = scope.node;
+    this.#scope = scope;
     this.#folder = folder;
-    this.dataDir = join(bounds.home, 'data');
-    const at = (i: number) => ({ host: HOST, port: ports[i] as number });
-    this.address = at(0);
+    this.dataDir = join(scope.home, 'data');
+    const addressAt = (i: number) => ({ host: HOST, port: ports[i] as number });
+    this.address = addressAt(0);
     this.otherAddresses = Object.fromEntries(
-      (installation.otherPorts ?? []).map((purpose, i) => [purpose, at(i + 1)]),
+      (installation.otherPorts ?? []).map((purpose, i) => [purpose, addressAt(i + 1)]),
     );
     this.#installation = installation;
   }
 
   get #home(): string {
-    return this.#bounds.home;
+    return this.#scope.home;
   }
 
-  /** A copy of the template as the data directory. */
-  async fill(template: string): Promise<void> {
-    // Shares the blocks where the file system can.
-    const share = process.platform === 'darwin' ? ['-Rpc'] : ['-Rp', '--reflink=auto'];
+  /** Copies the template to the data directory. */
+  async copyTemplate(template: string): Promise<void> {
+    // Use copy-on-write where the file system supports it.
+    const copyFlags = process.platform === 'darwin' ? ['-Rpc'] : ['-Rp', '--reflink=auto'];
     const { exitCode, output } = await this.#exec(
-      asServer('cp', [...share, template, this.dataDir]),
+      asServerUser('cp', [...copyFlags, template, this.dataDir]),
     );
     if (exitCode !== 0) throw new InfrastructureError(`cp of the template failed: ${output}`);
   }
 
-  async launch(given: readonly string[] = []): Promise<void> {
+  async launch(args: readonly string[] = []): Promise<void> {
     if (await this.isUp()) throw new ServerError(`${this.name} is already running`);
-    const command = this.#installation.server(this, given);
+    const command = this.#installation.server(this, args);
     const program = resolve(this.#installation.folder, command.program);
-    const { file, args, ...who } = caged(this.#folder, program, command.args);
-    const log = openSync(this.#logFile, 'a');
-    const child = spawn(file, args, {
-      ...who,
-      // Its own group: Ctrl-C is for the grader, which then ends the server properly.
-      detached: true,
-      stdio: ['ignore', log, log],
+    const confined = inMountNamespace(this.#folder, program, command.args);
+    const { pid, exited } = await spawnServer(confined, {
+      program,
+      logFile: this.#logFile,
       cwd: command.cwd ?? this.#home,
-      env: { PATH: process.env.PATH ?? '', LC_ALL: 'C', ...command.env },
+      env: command.env,
     });
-    closeSync(log);
-    child.unref();
-    await new Promise<void>((resolve, reject) => {
-      child.once('spawn', resolve);
-      child.once('error', (error) =>
-        reject(new InfrastructureError(`${program} does not start: ${error.message}`)),
-      );
-    });
-    this.#launched = child.pid;
-    child.once('exit', () => {
-      if (this.#launched === child.pid) this.#launched = undefined;
+    this.#launchedPid = pid;
+    void exited.then(() => {
+      if (this.#launchedPid === pid) this.#launchedPid = undefined;
     });
   }
-
-  /** For a server that has no pid file, or has not written it yet. */
-  #launched: number | undefined;
 
   #pid(): number | undefined {
     const { pidFile } = this.#installation;
@@ -177,17 +169,18 @@ class LocalMachine implements Machine {
       const pid = Math.abs(Number.parseInt(text, 10));
       if (pid > 0 && isAlive(pid)) return pid;
     } catch {
-      // No file: it is down, or about to start.
+      // There is no pid file, so the server is down or about to start.
     }
-    // Until its exit is reported: a process looks dead while its last threads still hold its ports.
-    return this.#launched;
+    // Count it as running until its exit is reported. A process can look dead while its last
+    // threads still hold its ports.
+    return this.#launchedPid;
   }
 
   async isUp(): Promise<boolean> {
     return this.#pid() !== undefined;
   }
 
-  async signalServer(name: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP'): Promise<void> {
+  async signalServer(name: ServerSignal): Promise<void> {
     const pid = this.#pid();
     if (pid !== undefined) signal(pid, name);
   }
@@ -196,8 +189,8 @@ class LocalMachine implements Machine {
     const pid = this.#pid();
     if (pid === undefined) return;
     removeSegmentsOf(await killTree(pid));
-    await waitFor(`${this.name} to be gone`, () => this.#launched !== pid, {
-      withinMs: GONE_WITHIN_MS,
+    await waitFor(`${this.name} to be gone`, () => this.#launchedPid !== pid, {
+      withinMs: EXIT_WITHIN_MS,
       everyMs: 2,
     });
     const { pidFile } = this.#installation;
@@ -219,30 +212,32 @@ class LocalMachine implements Machine {
     args: readonly string[],
     withinMs = RUN_WITHIN_MS,
   ): Promise<ToolResult> {
-    const { title, tools, folder, version, checkTool, pathsAmong, toolArgs } = this.#installation;
-    const isOwn = /^\w[\w.-]*$/.test(program) && tools.has(program);
-    if (!isOwn && !SHELL_TOOLS.includes(program)) {
+    const { title, tools, folder, version, checkTool, pathArguments, toolArgs } =
+      this.#installation;
+    const isSystemTool = /^\w[\w.-]*$/.test(program) && tools.has(program);
+    if (!isSystemTool && !SHELL_TOOLS.includes(program)) {
       const all = [...tools].sort().join(', ');
-      throw new NoProgram(
+      throw new ProgramNotFoundError(
         `there is no program "${program}" on ${this.name}: ${title} ${version} here has ${all}; besides those there are ${SHELL_TOOLS.join(', ')}`,
       );
     }
     checkTool?.({ node: this.name, program, args, serverPid: this.#pid() });
-    // Of all these programs it is the one that removes a link instead of following it.
-    const reach = program === 'rm' ? 'way' : 'content';
-    const paths = (isOwn && pathsAmong?.(program, args)) || args;
-    for (const path of filesOf(this.#bounds, paths)) checkLinks(this.#bounds, path, reach);
-    const file = isOwn ? (this.#installation.toolRunner ?? join(folder, program)) : program;
-    const first = (isOwn && toolArgs?.(this, program)) || [];
-    const command = READERS.includes(program)
-      ? asServer(file, args)
-      : caged(this.#folder, file, [...first, ...args]);
+    // `rm` is the only one of these programs that removes a symlink instead of following it.
+    const mode = program === 'rm' ? 'parent' : 'tree';
+    const paths = (isSystemTool && pathArguments?.(program, args)) || args;
+    for (const path of resolveArgumentPaths(this.#scope, paths))
+      checkLinks(this.#scope, path, mode);
+    const file = isSystemTool ? (this.#installation.toolRunner ?? join(folder, program)) : program;
+    const leadingArgs = (isSystemTool && toolArgs?.(this, program)) || [];
+    const command = READ_ONLY_TOOLS.includes(program)
+      ? asServerUser(file, args)
+      : inMountNamespace(this.#folder, file, [...leadingArgs, ...args]);
     return this.#exec(command, withinMs);
   }
 
-  #exec(command: Invocation, withinMs = RUN_WITHIN_MS): Promise<ToolResult> {
+  #exec(command: Command, withinMs = RUN_WITHIN_MS): Promise<ToolResult> {
     const env = {
-      // Programs that run others, as pg_rewind does, have to find them.
+      // Tools such as pg_rewind run other programs of the installation.
       PATH: `${this.#installation.folder}:${process.env.PATH ?? ''}`,
       ...this.#installation.toolEnv(this),
     };
@@ -250,26 +245,26 @@ class LocalMachine implements Machine {
   }
 
   async readFile(path: string): Promise<string> {
-    return readFileSync(this.#file(path), 'utf8');
+    return readFileSync(this.#resolve(path), 'utf8');
   }
 
   async writeFile(path: string, text: string): Promise<void> {
-    const full = this.#file(path);
+    const full = this.#resolve(path);
     writeFileSync(full, text, { mode: 0o600 });
-    hand(full);
+    chownToServerUser(full);
   }
 
   async list(path: string): Promise<string[]> {
-    return readdirSync(this.#file(path)).sort();
+    return readdirSync(this.#resolve(path)).sort();
   }
 
   async remove(path: string): Promise<void> {
-    rmSync(this.#file(path, 'way'), { recursive: true, force: true });
+    rmSync(this.#resolve(path, 'parent'), { recursive: true, force: true });
   }
 
-  #file(path: string, reach: Reach = 'file'): string {
-    const full = inBounds(this.#bounds, path, this.dataDir);
-    checkLinks(this.#bounds, full, reach);
+  #resolve(path: string, mode: LinkCheck = 'file'): string {
+    const full = resolveInScope(this.#scope, path, this.dataDir);
+    checkLinks(this.#scope, full, mode);
     return full;
   }
 

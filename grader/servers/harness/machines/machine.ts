@@ -1,6 +1,6 @@
 /**
- * What a backend provides: machines that can run the servers of one system. All that the labs do with servers is
- * built on this (../cluster), so that a lab means the same on each backend.
+ * The interface of a backend: machines that run the servers of one system. Clusters (../cluster)
+ * are built only on this, so a lab behaves the same on every backend.
  */
 
 import type { NodeId } from '../../../node.ts';
@@ -8,17 +8,21 @@ import { ServerError, type ToolResult } from '../../common.ts';
 
 export type BackendKind = 'containers' | 'local' | 'embedded';
 
-/** A program that only some backends have (`pg_rewind`), or a fault that only some can cause (`disk-limit`). */
+/** A program (`pg_rewind`) or a fault (`disk-limit`) that only some backends have. */
 export type Capability = string;
 
-const NEEDS: Partial<Record<Capability, string>> = {
+const REQUIREMENTS: Partial<Record<Capability, string>> = {
   'disk-limit': 'Linux and root, or containers',
 };
 
-/** `disk-limit (needs Linux and root, or containers)`, for a message. */
+/** Formats capabilities for a message: `disk-limit (needs Linux and root, or containers)`. */
 export function inWords(missing: readonly Capability[]): string {
-  return missing.map((name) => (NEEDS[name] ? `${name} (needs ${NEEDS[name]})` : name)).join(', ');
+  return missing
+    .map((name) => (REQUIREMENTS[name] ? `${name} (needs ${REQUIREMENTS[name]})` : name))
+    .join(', ');
 }
+
+export type ServerSignal = 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP';
 
 export interface Address {
   readonly host: string;
@@ -31,47 +35,47 @@ export interface Machine {
   readonly dataDir: string;
   /** Where this process, and a student's client, reach the server. */
   readonly address: Address;
-  /** Where else the server listens, by purpose: `peer`, `bus`. */
+  /** The server's other listening addresses by purpose, such as `peer` or `bus`. */
   readonly otherAddresses: Readonly<Record<string, Address>>;
   /** Spawns the server and does not wait for it. Rejects when one is running already. */
   launch(args?: readonly string[]): Promise<void>;
-  /** Whether the server's main process is there. */
+  /** Whether the server's main process exists. */
   isUp(): Promise<boolean>;
-  signalServer(name: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP'): Promise<void>;
-  /** Power off: no process of the machine's server runs another instruction. */
+  signalServer(name: ServerSignal): Promise<void>;
+  /** Kills all processes of the server at once, as a power cut would. */
   powerOff(): Promise<void>;
-  /** All processes of the server stand still. */
+  /** Suspends all processes of the server. */
   freeze(): Promise<void>;
   thaw(): Promise<void>;
-  /** Runs a program as the server's user. Never rejects for its exit code. */
+  /** Runs a program as the server's user. A non-zero exit code does not reject. */
   run(program: string, args: readonly string[], withinMs?: number): Promise<ToolResult>;
-  /** Paths are full, or in the data directory. Rejects with the system's words when nothing is there. */
+  /** Paths are absolute or relative to the data directory. Rejects if the file is missing. */
   readFile(path: string): Promise<string>;
   writeFile(path: string, text: string): Promise<void>;
   list(path: string): Promise<string[]>;
   remove(path: string): Promise<void>;
-  /** The end of the server's log. */
+  /** The last lines of the server's log. */
   logTail(lines: number): Promise<string>;
 }
 
-/** Machines that belong together. */
-export interface Site {
+/** The machines of one cluster. */
+export interface MachineGroup {
   readonly machines: readonly Machine[];
-  /** The claimed folder; a process that has it on its command line ends with the site. */
+  /** The claimed folder. A process with this path on its command line is killed with the group. */
   readonly folder: string;
-  /** A folder that all machines reach: for archives and backups. */
+  /** A folder that all machines share, for archives and backups. */
   readonly archiveDir: string;
-  /** Where a proxy of this process has to listen so that the machines reach it. */
+  /** The address on which proxies must listen, so that the machines can reach them. */
   readonly proxyHost: string;
-  /** How a machine reaches that proxy. */
+  /** The host name or address by which a machine reaches those proxies. */
   readonly proxyAddress: string;
-  /** Power off, and nothing left behind. */
+  /** Kills all servers and removes all files. */
   destroy(): Promise<void>;
 }
 
-export interface SiteSpec {
+export interface MachineGroupSpec {
   readonly names: readonly NodeId[];
-  /** The disk of a node can hold this much, WAL and data. */
+  /** Disk sizes in megabytes, by node. WAL and data share the disk. */
   readonly diskMb?: Readonly<Record<NodeId, number>>;
 }
 
@@ -80,10 +84,17 @@ export interface Backend {
   /** `15.14` */
   readonly version: string;
   readonly can: ReadonlySet<Capability>;
-  /** One line for people: `PostgreSQL 15.14, local binaries in /usr/lib/postgresql/15/bin`. */
+  /** A description such as `PostgreSQL 15.14, local binaries in /usr/lib/postgresql/15/bin`. */
   readonly words: string;
-  createSite(spec: SiteSpec): Promise<Site>;
+  createMachines(spec: MachineGroupSpec): Promise<MachineGroup>;
+  /** This backend with a pool of servers that the runs of one grading reuse, if it has one. */
+  pooled?(): PooledBackend;
+}
+
+export interface PooledBackend extends Backend {
+  /** Removes the pooled servers. All clusters must have been destroyed. */
+  close(): Promise<void>;
 }
 
 /** A machine was asked to run a program that it does not have. */
-export class NoProgram extends ServerError {}
+export class ProgramNotFoundError extends ServerError {}

@@ -1,6 +1,7 @@
 /**
- * Ports of the servers on this machine. Each belongs to one cluster until its folder is removed, even
- * while its server is down: otherwise those who ask for that server would find one of another cluster.
+ * Allocates the ports of local servers. A port stays reserved until its cluster's folder is
+ * removed, even while its server is down. Otherwise clients of that server could reach another
+ * cluster.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -9,16 +10,16 @@ import { InfrastructureError } from '../../wait.ts';
 
 const PORTS_FILE = 'ports.json';
 const HOST = '127.0.0.1';
-/** Below those that systems give to outgoing connections, which could take one at any time. */
+/** Below the ephemeral range, where an outgoing connection could take a port at any time. */
 const PORTS = { min: 21_000, max: 31_999 };
 const TRIES_MAX = 200;
 
-/** Ports that nobody listens on, for the cluster of a folder. @throws {InfrastructureError} */
-export async function freePorts(folder: string, count: number): Promise<number[]> {
+/** Reserves free ports for the cluster of this folder. @throws {InfrastructureError} */
+export async function allocatePorts(folder: string, count: number): Promise<number[]> {
   const found = new Set<number>();
   for (let tries = 0; tries < TRIES_MAX; tries++) {
     const port = PORTS.min + Math.floor(Math.random() * (PORTS.max - PORTS.min));
-    // Trying a port takes it for a moment, perhaps the one in which its owner starts.
+    // Check the reservations first. Probing binds the port, which could break its owner's start.
     if (!portsOfOthers(folder).includes(port) && (await isFree(port))) found.add(port);
     if (found.size < count) continue;
     if (claimPorts(folder, [...found])) return [...found];
@@ -28,8 +29,8 @@ export async function freePorts(folder: string, count: number): Promise<number[]
 }
 
 /**
- * Adds ports to those of a cluster; false when it has one of them already, or another cluster beside it
- * has. First it writes, then it looks: of two that claim at the same time, at least one sees the other.
+ * Reserves ports for a cluster. Returns false if this or another cluster already has one of them.
+ * It writes before it reads, so of two concurrent claims at least one sees the other.
  */
 export function claimPorts(folder: string, ports: readonly number[]): boolean {
   const own = portsOf(folder);

@@ -1,11 +1,11 @@
-/** The reaper: a process that outlives its owner by a moment, to remove the owner's clusters. */
-import { type Owner, reapOf } from './registry.ts';
+/** The reaper: a process that waits for its owner to exit, and removes the owner's clusters. */
+import { type Owner, reapClustersOf } from './registry.ts';
 
 const owner = JSON.parse(process.argv[2] ?? '{}') as Owner;
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => {});
-// Closes when the last copy of the pipe's other end is closed: the owner's, and there is no other.
+// Only the owner holds the other end of this pipe, so it closes when the owner exits.
 process.stdin.on('close', () => {
-  reapOf(owner);
+  reapClustersOf(owner);
   process.exit();
 });
 process.stdin.resume();

@@ -1,10 +1,10 @@
 /**
- * Where clusters live on this machine, and the promise that none outlives its owner. Each cluster is
- * a folder that names the process it belongs to. A reaper process, started with the first cluster,
- * notices when its owner ends, however that happens, and removes what is left; and whoever starts a
- * cluster first removes what is left of owners whose reaper was killed as well.
+ * Tracks the clusters on this machine and ensures that none outlives its owner. Each cluster is a
+ * folder that names the process that owns it. A reaper process, started with the first cluster,
+ * cleans up when the owner exits, however that happens. If the reaper was killed too, the next
+ * process that starts a cluster cleans up.
  */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+
 import {
   chmodSync,
   existsSync,
@@ -22,20 +22,20 @@ import { basename, join } from 'node:path';
 import { ROOT } from '../../../os/paths.ts';
 import { InfrastructureError } from '../../wait.ts';
 import { removeDisks } from './disks.ts';
-import { removeSegmentsOf } from './segments.ts';
-import { processes, signal, startOf, treeOf } from './tree.ts';
+import { runUtilitySync, spawnWatchdog } from './exec.ts';
+import { listProcesses, processTreeOf, signal, startTimeOf } from './process-tree.ts';
+import { removeSegmentsOf } from './shared-memory.ts';
 
-/** The compiled reaper: a program of its own. */
 const REAPER_FILE = join(ROOT, 'dist', 'grader', 'servers', 'harness', 'machines', 'reaper.js');
 const OWNER_FILE = 'owner.json';
 const CLUSTER_PREFIX = 'c-';
-/** In the folder of a cluster of containers. */
-export const CONTAINERS_FILE = 'containers';
-/** On each container: the name of its cluster's folder. */
+/** A marker file in the folder of a cluster that has containers. */
+const CONTAINERS_FILE = 'containers';
+/** The Docker label whose value is the name of the cluster's folder. */
 export const CLUSTER_LABEL = 'org.faultlab.cluster';
-/** In each container: a folder of the host that all machines of a cluster see. */
-export const SHARED = '/faultlab-shared';
-/** Memory is the faster disk, when there is enough of it. */
+/** The mount point, in each container, of a host folder that a cluster's machines share. */
+export const SHARED_FOLDER = '/faultlab-shared';
+/** The state folder is kept in memory, which is faster, if there is enough room. */
 const MEMORY_DISK = '/dev/shm';
 const FREE_BYTES_MIN = 1024 ** 3;
 /** Each etcd member reserves 128 MB for its log, and a grading runs up to 18 of them. */
@@ -48,7 +48,7 @@ export interface Owner {
 
 export const thisProcess = (): Owner => ({
   pid: process.pid,
-  startedAt: startOf(process.pid) ?? '',
+  startedAt: startTimeOf(process.pid) ?? '',
 });
 
 /** The folder of all clusters and templates of this user. `FAULTLAB_STATE` moves it. */
@@ -63,7 +63,7 @@ export function stateFolder(): string {
       `${folder} belongs to another user (${uid}): set FAULTLAB_STATE to a folder of your own`,
     );
   }
-  // The servers' user has to pass through, and nobody else has to look.
+  // The server user must be able to traverse it, but nobody else needs to list it.
   chmodSync(folder, 0o711);
   return folder;
 }
@@ -77,7 +77,7 @@ function hasMemoryDisk(): boolean {
   }
 }
 
-/** A new folder for a cluster of this process; the reaper removes it if the process does not. */
+/** Creates a folder for a cluster. The reaper removes it if this process does not. */
 export function claimFolder(): string {
   reapLeftovers();
   startReaper();
@@ -87,12 +87,19 @@ export function claimFolder(): string {
   return folder;
 }
 
-/** Ends all processes that live in a folder, and removes it. */
+/** Makes {@link removeFolder} also remove the containers with the labels of this folder. */
+export function markHasContainers(folder: string): void {
+  writeFileSync(join(folder, CONTAINERS_FILE), '');
+}
+
+export const clusterLabelsOf = (folder: string) => ({ [CLUSTER_LABEL]: basename(folder) });
+
+/** Removes a cluster's folder, with its processes, shared memory, disks and containers. */
 export function removeFolder(folder: string): void {
   const killed: number[] = [];
-  // More than once: a server may have been about to start another process.
+  // Repeat, because a server may have forked just before it was killed.
   for (let round = 0; round < 5; round++) {
-    const found = livingIn(folder);
+    const found = processesUsing(folder);
     if (found.length === 0) break;
     for (const pid of found) signal(pid, 'SIGKILL');
     killed.push(...found);
@@ -103,25 +110,26 @@ export function removeFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 5, retryDelay: 20 });
 }
 
-/** By the `docker` command, and waiting for it: this may be the last thing that a process does. */
+/** Uses the `docker` command synchronously, as this may be the last thing that a process does. */
 function removeContainers(cluster: string): void {
   const filter = `label=${CLUSTER_LABEL}=${cluster}`;
-  const { stdout } = spawnSync('docker', ['ps', '-aq', '--filter', filter], { encoding: 'utf8' });
-  const ids = (stdout ?? '').split('\n').filter(Boolean);
-  // The user of this process could not remove what the image's own server user has left.
-  const clear = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED}/*`];
-  if (ids.length > 0) spawnSync('docker', ['exec', ...clear]);
-  if (ids.length > 0) spawnSync('docker', ['rm', '-f', '-v', ...ids]);
+  const { stdout } = runUtilitySync('docker', ['ps', '-aq', '--filter', filter]);
+  const ids = stdout.split('\n').filter(Boolean);
+  if (ids.length === 0) return;
+  // Files of the image's server user can only be removed from inside a container.
+  const clear = ['-u', 'root', ids[0] ?? '', 'sh', '-c', `rm -rf ${SHARED_FOLDER}/*`];
+  runUtilitySync('docker', ['exec', ...clear]);
+  runUtilitySync('docker', ['rm', '-f', '-v', ...ids]);
 }
 
-/** Processes that were started for this folder or work in it, and their children. */
-function livingIn(folder: string): number[] {
-  const all = processes();
+/** The processes that name this folder on their command line or work in it, and their children. */
+function processesUsing(folder: string): number[] {
+  const all = listProcesses();
   const roots = all.filter(
-    ({ pid, command, folder: at }) =>
-      pid !== process.pid && (at.startsWith(`${folder}/`) || command.includes(`${folder}/`)),
+    ({ pid, command, cwd }) =>
+      pid !== process.pid && (cwd.startsWith(`${folder}/`) || command.includes(`${folder}/`)),
   );
-  return [...new Set(roots.flatMap(({ pid }) => treeOf(pid, all)))];
+  return [...new Set(roots.flatMap(({ pid }) => processTreeOf(pid, all)))];
 }
 
 /** The folders of all clusters, and whether each has lost its owner. */
@@ -131,12 +139,12 @@ export function clusterFolders(): { folder: string; owner: Owner | undefined; or
     .filter((name) => name.startsWith(CLUSTER_PREFIX))
     .flatMap((name) => {
       const folder = join(base, name);
-      // Another process may be removing it at this moment.
+      // Another process may have just removed it.
       const stats = lstatSync(folder, { throwIfNoEntry: false });
       if (stats === undefined) return [];
       const owner = ownerOf(folder);
       const isNew = owner === undefined && Date.now() - stats.ctimeMs < 5000;
-      const orphan = !isNew && (owner === undefined || startOf(owner.pid) !== owner.startedAt);
+      const orphan = !isNew && (owner === undefined || startTimeOf(owner.pid) !== owner.startedAt);
       return [{ folder, owner, orphan }];
     });
 }
@@ -149,34 +157,26 @@ function ownerOf(folder: string): Owner | undefined {
   }
 }
 
-/** Removes clusters whose owner is gone. Returns how many. */
-function reapLeftovers(): number {
-  const orphans = clusterFolders().filter(({ orphan }) => orphan);
-  for (const { folder } of orphans) removeFolder(folder);
-  return orphans.length;
+/** Removes the clusters whose owner is gone. */
+function reapLeftovers(): void {
+  for (const { folder, orphan } of clusterFolders()) if (orphan) removeFolder(folder);
 }
 
-/** Removes the clusters of one process: what the reaper does when that process is gone. */
-export function reapOf(owner: Owner): void {
+/** Removes the clusters of one process. The reaper calls this after that process has exited. */
+export function reapClustersOf(owner: Owner): void {
   for (const { folder, owner: found } of clusterFolders()) {
     if (found?.pid === owner.pid && found.startedAt === owner.startedAt) removeFolder(folder);
   }
 }
 
-let running: ChildProcess | undefined;
+let hasReaper = false;
 
-/** Starts the reaper of this process, once. It holds one end of a pipe, and waits for the other to close. */
+/** Starts the reaper of this process, unless it is running already. */
 function startReaper(): void {
-  if (running !== undefined) return;
+  if (hasReaper) return;
   if (!existsSync(REAPER_FILE)) {
     throw new InfrastructureError(`${REAPER_FILE} is missing: npm run prepare`);
   }
-  running = spawn(process.execPath, [REAPER_FILE, JSON.stringify(thisProcess())], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-    env: { ...process.env },
-  });
-  running.on('error', () => {});
-  running.unref();
-  (running.stdin as unknown as { unref?(): void }).unref?.();
+  spawnWatchdog(process.execPath, [REAPER_FILE, JSON.stringify(thisProcess())]);
+  hasReaper = true;
 }

@@ -1,8 +1,9 @@
 /*
  * Starts an unchanged Cassandra, with two additions.
  *
- * It advertises the port of its proxy. No setting does that, and faults on links need it where all nodes have one address.
- * It has the virtual keyspace `lab`. A question there takes a millisecond; each run of nodetool takes a second.
+ * It advertises the port of its proxy. No setting does that, and link faults need it because all
+ * nodes share one IP address.
+ * It has the virtual keyspace `lab`. A query there takes a millisecond, and nodetool a second.
  */
 import java.net.UnknownHostException;
 import java.util.HashSet;
@@ -43,7 +44,7 @@ public class LabNode extends CassandraDaemon {
   @Override
   public void setupVirtualKeyspaces() {
     super.setupVirtualKeyspaces();
-    VirtualKeyspaceRegistry.instance.register(new VirtualKeyspace("lab", List.of(new Ring(), new Held(), new Hurry())));
+    VirtualKeyspaceRegistry.instance.register(new VirtualKeyspace("lab", List.of(new Ring(), new LocalRows(), new Triggers())));
   }
 
   private static InetAddressAndPort addressOf(String text) {
@@ -69,7 +70,7 @@ public class LabNode extends CassandraDaemon {
     return table;
   }
 
-  /** What nodetool status says. */
+  /** The information of nodetool status. */
   static class Ring extends AbstractVirtualTable {
     Ring() {
       super(table("ring", "address")
@@ -94,9 +95,9 @@ public class LabNode extends CassandraDaemon {
     }
   }
 
-  /** The living rows of a table on this node, whether it owns them or not. Nobody else is asked, and nothing is repaired. */
-  static class Held extends AbstractVirtualTable {
-    Held() {
+  /** The live rows of a table on this node, owned or not. Reading them triggers no repair. */
+  static class LocalRows extends AbstractVirtualTable {
+    LocalRows() {
       super(table("held", "name").addClusteringColumn("content", TEXT).build());
     }
 
@@ -115,10 +116,10 @@ public class LabNode extends CassandraDaemon {
     }
   }
 
-  /** A row written here makes something happen now that Cassandra would do by itself later. */
-  static class Hurry extends AbstractMutableVirtualTable {
-    Hurry() {
-      super(table("hurry", "act").addRegularColumn("target", TEXT).build());
+  /** Writing a row here triggers an action that Cassandra would otherwise take later. */
+  static class Triggers extends AbstractMutableVirtualTable {
+    Triggers() {
+      super(table("triggers", "action").addRegularColumn("target", TEXT).build());
     }
 
     @Override
@@ -128,16 +129,16 @@ public class LabNode extends CassandraDaemon {
 
     @Override
     protected void applyColumnUpdate(ColumnValues key, ColumnValues clustering, Optional<ColumnValue> column) {
-      String act = key.value(0);
+      String action = key.value(0);
       String target = column.orElseThrow().value();
-      switch (act) {
+      switch (action) {
         case "convict" -> FailureDetector.instance.forceConviction(addressOf(target));
         case "compact" -> {
           ColumnFamilyStore store = Keyspace.openAndGetStore(tableNamed(target));
           store.forceBlockingFlush(ColumnFamilyStore.FlushReason.USER_FORCED);
           store.forceMajorCompaction();
         }
-        default -> throw new InvalidRequestException("there is no act \"" + act + "\": there are convict, compact");
+        default -> throw new InvalidRequestException("there is no action \"" + action + "\": there are convict, compact");
       }
     }
   }

@@ -23,7 +23,7 @@ export interface CqlOptions {
   readonly consistency?: Consistency;
 }
 
-/** Values are those of JSON. In the result of `cql`, a `bigint`, a `uuid` or a `timestamp` is a text. */
+/** Values are JSON values. `cql` returns a `bigint`, `uuid` or `timestamp` as a string. */
 export type Row = Readonly<Record<string, unknown>>;
 
 /** A line of `nodetool status`: `UN` is up and normal. */
@@ -34,20 +34,20 @@ export interface RingMember {
   readonly state: 'normal' | 'joining' | 'leaving';
 }
 
-/** Where Cassandra takes addresses, these take names of nodes. */
+/** These settings take node names where Cassandra takes addresses. */
 export interface Settings {
-  /** Whom it asks first for the ring: `n1,n2`. @default all nodes */
+  /** The nodes that it contacts first to learn the ring, such as `n1,n2`. @default all nodes */
   readonly seeds?: string;
   /** Whether a node with an empty disk fetches its rows before it serves them. A seed never does. @default 'true' */
   readonly auto_bootstrap?: 'true' | 'false';
-  /** The dead member whose place a node with an empty disk takes. That may be the node itself. */
+  /** The dead member that a node with an empty disk replaces. That may be the node itself. */
   readonly replace_address_first_boot?: string;
 }
 
 /** A machine with one Cassandra server. */
 export interface CassandraNode {
   readonly name: string;
-  /** As the other nodes and nodetool know it: `127.0.0.1:40123`. */
+  /** The address by which other nodes and nodetool know it, such as `127.0.0.1:40123`. */
   readonly address: string;
   readonly dataDir: string;
 
@@ -55,23 +55,30 @@ export interface CassandraNode {
   cql<R = Row>(statement: string, options?: CqlOptions): Promise<R[]>;
   /** The members as this node sees them now, sorted by name. @throws {CassandraError} */
   ring(): Promise<RingMember[]>;
-  /** The living rows of `keyspace.table` that this node stores. It asks no other, and repairs nothing. @throws {CassandraError} */
+  /**
+   * The live rows of `keyspace.table` that this node stores. It contacts no other node and triggers
+   * no read repair.
+   * @throws {CassandraError}
+   */
   held<R = Row>(table: string): Promise<R[]>;
   /** Resolves to the output: `nodetool('flush', 'shop')`. @throws {ServerError} when it fails */
   nodetool(...args: readonly string[]): Promise<string>;
 
   settings(): Promise<Settings>;
-  /** For every later start. `null` brings back the default. */
+  /** Changes settings for all later starts. `null` restores the default. */
   configure(settings: { readonly [Name in keyof Settings]?: Settings[Name] | null }): Promise<void>;
   isRunning(): Promise<boolean>;
-  /** Resolves when it takes statements. The others may hear of it seconds later. @throws {ServerError} with the reason */
+  /**
+   * Resolves when it accepts statements. Other nodes may notice only seconds later.
+   * @throws {ServerError} with the reason
+   */
   start(): Promise<void>;
   stop(): Promise<void>;
   restart(): Promise<void>;
 
   /** Runs `nodetool`, or `ls`, `cp`, `mv` and the like. A failure is an `exitCode`, not an error. */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
-  /** Paths are full, or in the data directory. */
+  /** Paths are absolute, or relative to the data directory. */
   readFile(path: string): Promise<string>;
   writeFile(path: string, text: string): Promise<void>;
   /** @default the data directory */
@@ -95,9 +102,11 @@ export interface CassandraCluster {
 
 /**
  * - `unreachable`: there was no connection, so the statement was not sent.
- * - `unavailable`: the coordinator takes too few replicas for alive, and has asked none.
- * - `timeout`: it has asked the replicas, and too few have confirmed in time.
- * - `no-answer`: the statement was sent; then the connection broke, or the coordinator failed or said nothing.
+ * - `unavailable`: the coordinator believes that too few replicas are alive, and has contacted
+ *   none.
+ * - `timeout`: it has contacted the replicas, and too few have confirmed in time.
+ * - `no-answer`: the statement was sent; then the connection broke, or the coordinator failed or
+ *   did not reply.
  * - `invalid`: the statement or its values are wrong.
  */
 export type CassandraErrorCode =

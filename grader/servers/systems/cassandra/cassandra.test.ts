@@ -1,13 +1,13 @@
-/** What can be checked without Java. `npm run servers -- --system cassandra` runs the rest. */
+/** Tests that need no Java. `npm run servers -- --system cassandra` covers the rest. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { tokensOf } from './conf.ts';
-import { callerIn } from './handshake.ts';
+import { formatRows, withoutStack } from './format.ts';
+import { parseCallerAddress } from './handshake.ts';
 import { checkTool, findCassandra } from './installation.ts';
-import { changed } from './settings.ts';
-import { rowsInWords, withoutStack } from './words.ts';
+import { applySettings } from './settings.ts';
 
 test('a distribution that is missing, or of another series, is refused with advice', async () => {
   await expect(findCassandra({})).rejects.toThrowErrorMatchingInlineSnapshot(
@@ -22,11 +22,11 @@ test('a distribution that is missing, or of another series, is refused with advi
   );
 });
 
-test('a caller is known by its whole handshake, and by nothing else', () => {
+test('a caller is identified only by a complete handshake', () => {
   const hello = Buffer.from('ca552dfa0d0c0c11067f0000019cbb00000000', 'hex');
-  expect(callerIn(hello)).toBe('127.0.0.1:40123');
-  expect(callerIn(hello.subarray(0, 14))).toBeUndefined();
-  expect(callerIn(hello.subarray(1))).toBeUndefined();
+  expect(parseCallerAddress(hello)).toBe('127.0.0.1:40123');
+  expect(parseCallerAddress(hello.subarray(0, 14))).toBeUndefined();
+  expect(parseCallerAddress(hello.subarray(1))).toBeUndefined();
 });
 
 test('each of three nodes hands ranges to both others', () => {
@@ -37,7 +37,8 @@ test('each of three nodes hands ranges to both others', () => {
 });
 
 test('settings name nodes of the cluster', () => {
-  const set = (changes: object) => changed({ auto_bootstrap: 'false' }, changes, ['n1', 'n2']);
+  const set = (changes: object) =>
+    applySettings({ auto_bootstrap: 'false' }, changes, ['n1', 'n2']);
   expect(set({ seeds: 'n2, n1', auto_bootstrap: null })).toEqual({ seeds: 'n2,n1' });
   expect(() => set({ seeds: 'n1,n9' })).toThrowErrorMatchingInlineSnapshot(
     `[ServerError: seeds cannot be "n9": there are n1, n2]`,
@@ -47,7 +48,7 @@ test('settings name nodes of the cluster', () => {
   );
 });
 
-test('nodetool cannot be turned to another server', () => {
+test('nodetool cannot be pointed at another server', () => {
   const check = (line: string) => () =>
     checkTool({ node: 'n1', program: 'nodetool', args: line.split(' '), serverPid: undefined });
   for (const line of ['-h x status', 'status -hx', '--host=x', '-p1', '--port 1', 'sjk jps'])
@@ -60,12 +61,12 @@ test('nodetool cannot be turned to another server', () => {
 
 test('answers are shown as tables, and errors without a stack', () => {
   expect(
-    rowsInWords([
+    formatRows([
       { id: 100, item: 'fig' },
       { id: 2, item: null },
     ]),
   ).toBe('id   item\n100  fig\n2    null\n(2 rows)');
-  expect(rowsInWords([])).toBe('(0 rows)');
+  expect(formatRows([])).toBe('(0 rows)');
   expect(withoutStack('error: no\n-- StackTrace --\njava.io.IOException\n\tat x')).toBe(
     'error: no\n',
   );

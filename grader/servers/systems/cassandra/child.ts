@@ -1,12 +1,12 @@
 /** The process of a submission that imports `faultlab/cassandra`. */
-import { host, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
+import { hostSubmission, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
 import * as api from './api.ts';
 import type { CassandraServers } from './cluster.ts';
 
-host<ReturnType<CassandraServers['facts']>>({
+hostSubmission<ReturnType<CassandraServers['facts']>>({
   api,
   ClientError: api.CassandraError,
-  world: ({ nodes, archiveDir }): api.CassandraCluster => ({
+  createCluster: ({ nodes, archiveDir }): api.CassandraCluster => ({
     ...remoteCluster(nodes.map((known) => remoteNode<api.CassandraNode>(known))),
     archiveDir,
   }),

@@ -1,47 +1,47 @@
-/** A ring of Cassandra nodes, each behind one door for all its peers. */
+/** A ring of Cassandra nodes. Each has one proxy, which all its peers use. */
 import { basename } from 'node:path';
-import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+import type { NodeRequest, RequestDescription } from '../../harness/cluster/operations.ts';
 import {
-  type Ground,
-  type Introduction,
-  onNewGround,
+  type ClusterDescription,
+  type Infrastructure,
+  provision,
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
 import type { WriteStore } from '../../harness/cluster/workload.ts';
 import type { Backend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
-import { callerIn } from './handshake.ts';
+import { describeRequest } from './format.ts';
+import { parseCallerAddress } from './handshake.ts';
 import { CassandraServer, peerAddressOf } from './server.ts';
-import { tellRequest } from './words.ts';
-import { type KeyspaceSpec, rowsOfWrites } from './writes.ts';
+import { createWriteStore, type KeyspaceSpec } from './writes.ts';
 
 const GOSSIP = { withinMs: 90_000, everyMs: 200 };
 
 export interface CassandraSpec extends ServersSpec {
   /** A machine that is not started, and that the ring has never heard of. */
   readonly spare?: string;
-  /** For the cassandra.yaml of every node: `{ max_hint_window: '1s' }`. */
+  /** Added to every node's cassandra.yaml, such as `{ max_hint_window: '1s' }`. */
   readonly yaml?: Readonly<Record<string, string | number | boolean>>;
 }
 
 export class CassandraServers extends Servers<CassandraServer> {
   readonly system = 'cassandra';
-  readonly writes: WriteStore = rowsOfWrites(this);
+  readonly writes: WriteStore = createWriteStore(this);
 
   /** Boots a ring; resolves when all members see each other. */
   static create(backend: Backend, spec: CassandraSpec): Promise<CassandraServers> {
-    return onNewGround(backend, spec, async (ground) => {
-      const cluster = new CassandraServers(ground, await nodesOn(ground, spec));
-      const founders = cluster.nodes.filter(({ name }) => name !== spec.spare);
+    return provision(backend, spec, async (infrastructure) => {
+      const cluster = new CassandraServers(infrastructure, await createNodes(infrastructure, spec));
+      const initialNodes = cluster.nodes.filter(({ name }) => name !== spec.spare);
       if (spec.spare) await cluster.node(spec.spare).remove();
       try {
-        for (const node of founders) await node.launch({ isFounder: true });
-        await Promise.all(founders.map((node) => node.ready()));
-        await cluster.settled(founders);
+        for (const node of initialNodes) await node.launch({ isFounder: true });
+        await Promise.all(initialNodes.map((node) => node.ready()));
+        await cluster.settled(initialNodes);
         return cluster;
       } catch (error) {
-        for (const node of founders) await node.forget();
+        for (const node of initialNodes) await node.forget();
         throw error;
       }
     });
@@ -51,14 +51,14 @@ export class CassandraServers extends Servers<CassandraServer> {
   async settled(among: readonly CassandraServer[] = this.nodes): Promise<void> {
     for (const node of among) {
       const seesAll = async () => {
-        const well = (await node.ring()).filter(({ isUp, state }) => isUp && state === 'normal');
-        return among.every((other) => well.some(({ name }) => name === other.name));
+        const healthy = (await node.ring()).filter(({ isUp, state }) => isUp && state === 'normal');
+        return among.every((other) => healthy.some(({ name }) => name === other.name));
       };
       await waitFor(`${node.name} to see the other nodes`, seesAll, GOSSIP);
     }
   }
 
-  /** Makes a keyspace with its tables, and waits until all nodes that run have them. */
+  /** Creates a keyspace with its tables, and waits until all running nodes have them. */
   async define(keyspace: string, { replicas, tables }: KeyspaceSpec): Promise<void> {
     await this.changeSchema(
       `CREATE KEYSPACE IF NOT EXISTS ${keyspace} WITH replication = {'class': 'SimpleStrategy', 'replication_factor': ${replicas}}`,
@@ -67,7 +67,7 @@ export class CassandraServers extends Servers<CassandraServer> {
       await this.changeSchema(`CREATE TABLE IF NOT EXISTS ${keyspace}.${table}`);
   }
 
-  /** Waits until all nodes that run have the change. */
+  /** Changes the schema, and waits until all running nodes agree on it. */
   async changeSchema(statement: string): Promise<void> {
     const running: CassandraServer[] = [];
     for (const node of this.nodes) if (await node.isRunning()) running.push(node);
@@ -88,22 +88,30 @@ export class CassandraServers extends Servers<CassandraServer> {
     return { nodes, archiveDir: this.archiveDir };
   }
 
-  tell(request: Request): ToldRequest {
-    return tellRequest(request);
+  tell(request: NodeRequest): RequestDescription {
+    return describeRequest(request);
   }
 
-  async introduce(): Promise<Introduction> {
+  async introduce(): Promise<ClusterDescription> {
     return { nodes: this.nodes.map(({ address }) => `known as ${address}`), hasArchive: true };
   }
 }
 
-async function nodesOn({ site, links }: Ground, spec: CassandraSpec): Promise<CassandraServer[]> {
+async function createNodes(
+  { group, links }: Infrastructure,
+  spec: CassandraSpec,
+): Promise<CassandraServer[]> {
   const nodes: CassandraServer[] = [];
-  const from = (bytes: Buffer) => nodes.find(({ address }) => address === callerIn(bytes))?.name;
-  const yaml = { cluster_name: basename(site.folder), ...spec.yaml };
-  for (const machine of site.machines) {
-    const door = await links.openDoor({ from, to: machine.name, target: peerAddressOf(machine) });
-    nodes.push(new CassandraServer({ machine, links, door, nodes, yaml }));
+  const from = (bytes: Buffer) =>
+    nodes.find(({ address }) => address === parseCallerAddress(bytes))?.name;
+  const yaml = { cluster_name: basename(group.folder), ...spec.yaml };
+  for (const machine of group.machines) {
+    const proxyAddress = await links.openDoor({
+      from,
+      to: machine.name,
+      target: peerAddressOf(machine),
+    });
+    nodes.push(new CassandraServer({ machine, links, proxyAddress, nodes, yaml }));
   }
   return nodes;
 }

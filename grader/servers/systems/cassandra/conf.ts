@@ -1,4 +1,4 @@
-/** The configuration of a node that is small, starts quickly, and waits seconds where a real one waits minutes. Pure. */
+/** Configures a node to be small, to start quickly, and to wait seconds instead of minutes. */
 
 export const BASE_YAML = {
   partitioner: 'org.apache.cassandra.dht.Murmur3Partitioner',
@@ -6,7 +6,7 @@ export const BASE_YAML = {
   dynamic_snitch: false,
   storage_compatibility_mode: 'NONE',
   crypto_provider: [{ class_name: 'org.apache.cassandra.security.JREProvider' }],
-  // By default a node confirms writes that a power cut takes from it.
+  // By default a node acknowledges writes that it can still lose in a power cut.
   commitlog_sync: 'batch',
   commitlog_segment_size: '2MiB',
   commitlog_total_space: '32MiB',
@@ -23,16 +23,17 @@ export const BASE_YAML = {
 
 export const BASE_PROPERTIES = {
   'cassandra-foreground': 'yes',
-  // For how long news of a change of the ring is left to spread: three rounds of gossip.
+  // The time that a change of the ring is given to spread: three rounds of gossip.
   'cassandra.ring_delay_ms': 3000,
-  // A node that has left is ignored for this long; one that joins is dropped after half of it in silence.
+  // A node that has left is ignored for this long. A joining node is dropped if it is silent for
+  // half of it.
   'cassandra.gossip_quarantine_delay_ms': 30_000,
   'cassandra.broadcast_interval_ms': 3000,
   'cassandra.batchlog.replay_timeout_in_ms': 3000,
   'cassandra.schema_pull_interval_ms': 2000,
   'cassandra.skip_wait_for_gossip_to_settle': 0,
   'cassandra.shutdown_announce_in_ms': 500,
-  // A killed process loses nothing by this, as the system's page cache survives.
+  // Skipping fsync is safe here, because the page cache survives a killed process.
   'cassandra.skip_sync': true,
   // With its default, this measurement takes as long as the rest of the start.
   'cassandra.memtable_row_overhead_computation_step': 100,
@@ -41,9 +42,9 @@ export const BASE_PROPERTIES = {
   'cassandra.size_recorder_interval': 0,
   // No connection is encrypted, so no node has to unpack and load OpenSSL.
   'cassandra.disable_tcactive_openssl': true,
-  // Nobody logs in, so the costly hash of a first password can wait for a day.
+  // Nobody logs in, so hashing the default superuser's password can wait for a day.
   'cassandra.superuser_setup_delay_ms': 86_400_000,
-  // A library of Cassandra would report to its makers.
+  // The Chronicle library would send usage analytics to its vendor.
   'chronicle.analytics.disable': true,
 };
 
@@ -62,8 +63,11 @@ export const LOGBACK_XML = `<configuration>
 export const propertyFlags = (properties: object): string[] =>
   Object.entries(properties).map(([name, value]) => `-D${name}=${value}`);
 
-/** Evenly spaced. The second half of the ring has the nodes in reverse, so that each hands over to two neighbours. */
+/**
+ * Two evenly spaced tokens for each node. The second half of the ring has the nodes in reverse
+ * order, so that each node hands its ranges to two different neighbours.
+ */
 export function tokensOf(index: number, nodes: number): bigint[] {
   const step = 2n ** 63n / BigInt(nodes);
-  return [index - nodes, (nodes - index) % nodes].map((place) => BigInt(place) * step + 1n);
+  return [index - nodes, (nodes - index) % nodes].map((position) => BigInt(position) * step + 1n);
 }

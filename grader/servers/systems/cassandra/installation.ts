@@ -1,4 +1,7 @@
-/** Finds Java and Cassandra's jars, and says how a server and nodetool are run. No script of the distribution is used. */
+/**
+ * Finds Java and Cassandra's jars, and builds the command lines of the server and nodetool. The
+ * distribution's scripts are not used.
+ */
 import { delimiter, dirname, join } from 'node:path';
 import { ServerError } from '../../common.ts';
 import type { Installation, ToolCall } from '../../harness/machines/installation.ts';
@@ -13,11 +16,11 @@ import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { BASE_PROPERTIES, propertyFlags } from './conf.ts';
 import { loadDriver } from './session.ts';
 
-const ADVICE =
+const INSTALL_HINT =
   'unpack Cassandra 5.0 from cassandra.apache.org, and export CASSANDRA_HOME=/its/folder';
 
-/** What Cassandra reaches into. */
-const OPENED = [
+/** The JDK packages whose internals Cassandra accesses. */
+const OPENED_PACKAGES = [
   ...[
     'java.io',
     'java.nio',
@@ -40,49 +43,49 @@ const OPENED = [
 ];
 
 export const JMX_USER = 'lab';
-/** Beside the data directory, so that it outlasts a wipe. */
+/** The file is next to the data directory, so that it survives a wipe. */
 export const jmxPasswordFileOf = ({ dataDir }: Machine) => join(dirname(dataDir), 'jmx.password');
 const jmxOf = ({ otherAddresses }: Machine) => otherAddresses.jmx as Address;
 
-export interface Programs extends Distribution {
+export interface CassandraPrograms extends Distribution {
   readonly java: Java;
 }
 
 /** @throws {Error} that says what is missing and what to install */
-export async function findCassandra(env = process.env): Promise<Programs> {
+export async function findCassandra(env = process.env): Promise<CassandraPrograms> {
   const distribution = findDistribution(
     {
       variable: 'CASSANDRA_HOME',
       jarsIn: 'lib',
       mainJar: /^apache-cassandra-(\d.*)\.jar$/,
       versionMin: '5.0',
-      advice: ADVICE,
+      installHint: INSTALL_HINT,
     },
     env,
   );
   // LabNode.java is written against the classes of this series.
   if (!distribution.version.startsWith('5.0.'))
     throw new Error(
-      `CASSANDRA_HOME has version ${distribution.version}; the labs need 5.0: ${ADVICE}`,
+      `CASSANDRA_HOME has version ${distribution.version}; the labs need 5.0: ${INSTALL_HINT}`,
     );
   const java = await findJava({ majorMin: 17, majorMax: 17 }, env);
   await loadDriver();
   return { ...distribution, java };
 }
 
-interface Prepared {
-  /** Has the classes of LabNode.java, and logback.xml. */
+interface TemplateFiles {
+  /** Contains the compiled LabNode.java and logback.xml. */
   readonly folder: string;
-  /** Makes a JVM use the archive of classes, or list the classes for it. */
+  /** The JVM flag that uses the class archive, or that records the class list for it. */
   readonly classFlag: (program: 'server' | 'nodetool') => string;
 }
 
 export function installationOf(
-  { home, version, jars, java }: Programs,
-  { folder, classFlag }: Prepared,
+  { home, version, jars, java }: CassandraPrograms,
+  { folder, classFlag }: TemplateFiles,
 ): Installation {
   const common = ({ dataDir }: Machine) => [
-    ...OPENED.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
+    ...OPENED_PACKAGES.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
     ...propertyFlags({ 'java.io.tmpdir': dirname(dataDir), 'user.home': dirname(dataDir) }),
     '-XX:+ExitOnOutOfMemoryError',
   ];
@@ -122,20 +125,29 @@ export function installationOf(
       ...common(machine),
       '-Dlab.log=ERROR',
       'org.apache.cassandra.tools.NodeTool',
-      ...['--host', jmxOf(machine).host, '--port', String(jmxOf(machine).port)],
-      ...['--username', JMX_USER, '--password-file', jmxPasswordFileOf(machine)],
-      // Nodes differ in nothing else.
+      '--host',
+      jmxOf(machine).host,
+      '--port',
+      String(jmxOf(machine).port),
+      '--username',
+      JMX_USER,
+      '--password-file',
+      jmxPasswordFileOf(machine),
+      // All nodes have the same IP address, so only the port tells them apart.
       '--print-port',
     ],
     checkTool,
   };
 }
 
-/** A later host or port would win over those of the node, and `sjk` attaches to any JVM. */
+/**
+ * Rejects a host or port option, which would override the node's, and `sjk`, which attaches to any
+ * JVM.
+ */
 export function checkTool({ node, program, args }: ToolCall): void {
-  const word = args.find((arg) => /^(-h(?!osts$)|-p(?![a-z])|--(host|port)\b|sjk$)/.test(arg));
-  if (program !== 'nodetool' || word === undefined) return;
+  const option = args.find((arg) => /^(-h(?!osts$)|-p(?![a-z])|--(host|port)\b|sjk$)/.test(arg));
+  if (program !== 'nodetool' || option === undefined) return;
   throw new ServerError(
-    `nodetool asks only ${node} here, so nothing was done: leave out ${word}; nodetool help lists the commands`,
+    `nodetool asks only ${node} here, so nothing was done: leave out ${option}; nodetool help lists the commands`,
   );
 }

@@ -1,4 +1,4 @@
-/** One Cassandra node: its configuration, its start, and the requests that it takes. */
+/** One Cassandra node: its configuration, startup and operations. */
 import { randomBytes } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -10,15 +10,15 @@ import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { InfrastructureError, waitFor } from '../../wait.ts';
 import type { CqlOptions, RingMember, Row, Settings } from './api.ts';
 import { BASE_YAML, propertyFlags, tokensOf } from './conf.ts';
+import { formatRows, withoutStack } from './format.ts';
 import { JMX_USER, jmxPasswordFileOf } from './installation.ts';
-import { Session } from './session.ts';
-import { changed } from './settings.ts';
-import { rowsInWords, withoutStack } from './words.ts';
+import { CqlSession } from './session.ts';
+import { applySettings } from './settings.ts';
 
 const START_WITHIN_MS = 180_000;
 const TOOL_WITHIN_MS = 180_000;
-/** What a newcomer says that has not heard from the members within the ring delay. */
-const UNHEARD =
+/** The errors of a joining node that has not heard from the members within the ring delay. */
+const GOSSIP_FAILURE =
   /Unable to gossip with any|Unable to contact any seeds|Unable to find sufficient sources|Necessary replicas for strict consistency|required to move the data consistently is down/;
 
 export const peerAddressOf = ({ otherAddresses }: Machine) => otherAddresses.peer as Address;
@@ -27,26 +27,26 @@ export interface CassandraServerOptions {
   readonly machine: Machine;
   readonly links: Links;
   /** Where the other nodes reach it. */
-  readonly door: Address;
-  /** All of the cluster, this one too. */
+  readonly proxyAddress: Address;
+  /** All nodes of the cluster, including this one. */
   readonly nodes: readonly CassandraServer[];
-  /** Those of the scenario, which a submission cannot change. */
+  /** The scenario's settings, which a submission cannot change. */
   readonly yaml: object;
 }
 
 export class CassandraServer extends Server {
   readonly address: string;
   readonly #options: CassandraServerOptions;
-  readonly #session: Session;
+  readonly #session: CqlSession;
   #settings: Settings = {};
-  #linesOfEarlierLives = 0;
-  #couldHearAll = false;
+  #logLinesBeforeLaunch = 0;
+  #couldReachAllPeers = false;
 
   constructor(options: CassandraServerOptions) {
     super(options.machine, options.links);
     this.#options = options;
-    this.#session = new Session(options.machine);
-    this.address = `${options.door.host}:${options.door.port}`;
+    this.#session = new CqlSession(options.machine);
+    this.address = `${options.proxyAddress.host}:${options.proxyAddress.port}`;
   }
 
   settings(): Settings & { seeds: string } {
@@ -54,7 +54,7 @@ export class CassandraServer extends Server {
   }
 
   configure(changes: object): void {
-    this.#settings = changed(this.#settings, changes, this.#names);
+    this.#settings = applySettings(this.#settings, changes, this.#names);
   }
 
   get #names(): string[] {
@@ -88,7 +88,7 @@ export class CassandraServer extends Server {
     };
   }
 
-  /** Founders start together, so there is nobody whom they could ask whether their address is taken. */
+  /** The initial nodes start together, so they skip the check of whether their address is taken. */
   async launch({ isFounder = false } = {}): Promise<void> {
     if (await this.isRunning()) throw new ServerError(`${this.name} is already running`);
     await this.forget();
@@ -98,8 +98,8 @@ export class CassandraServer extends Server {
       jmxPasswordFileOf(this.machine),
       `${JMX_USER} ${randomBytes(18).toString('hex')}\n`,
     );
-    this.#linesOfEarlierLives = (await this.#logLines()).length;
-    this.#couldHearAll = await this.#canHearAll();
+    this.#logLinesBeforeLaunch = (await this.#logLines()).length;
+    this.#couldReachAllPeers = await this.#canReachAllPeers();
     const replaced = this.#settings.replace_address_first_boot;
     await this.machine.launch(
       propertyFlags({
@@ -111,7 +111,7 @@ export class CassandraServer extends Server {
     );
   }
 
-  async #canHearAll(): Promise<boolean> {
+  async #canReachAllPeers(): Promise<boolean> {
     for (const other of this.#options.nodes) {
       if (other === this) continue;
       if (other.isPaused || this.links.isCut(other.name, this.name) || !(await other.isRunning()))
@@ -127,8 +127,8 @@ export class CassandraServer extends Server {
   async ready(): Promise<void> {
     const hasStarted = async () => {
       const isRunning = await this.isRunning();
-      const lines = (await this.#logLines()).slice(this.#linesOfEarlierLives);
-      if (!isRunning) throw this.#whyEnded(lines);
+      const lines = (await this.#logLines()).slice(this.#logLinesBeforeLaunch);
+      if (!isRunning) throw this.#startupError(lines);
       return lines.some((line) => line.endsWith('Startup complete'));
     };
     await waitFor(`${this.name} to start`, hasStarted, {
@@ -138,37 +138,37 @@ export class CassandraServer extends Server {
     });
   }
 
-  #whyEnded(lines: readonly string[]): Error {
+  #startupError(lines: readonly string[]): Error {
     const log = lines.join('\n');
     const reason =
       /encountered during startup: (.*)/.exec(log)?.[1] ??
       /(.*)\nFatal configuration error/.exec(log)?.[1] ??
       lines.findLast((line) => /ERROR|Error|Exception/.test(line)) ??
       'its log names no reason';
-    const words = `${this.name} did not start: ${reason}`;
+    const message = `${this.name} did not start: ${reason}`;
     if (/already in use|in use by another process|Failed to bind port/.test(log))
       return new InfrastructureError(`another program has a port of ${this.name}; try again`);
     if (log.includes('failed to map segment'))
       return new InfrastructureError(
         `${this.name} cannot load libraries from ${dirname(this.dataDir)}: set FAULTLAB_STATE to a folder that is not mounted noexec`,
       );
-    // Cassandra's own advice is a switch that lets the node serve without its rows.
+    // Cassandra's own message suggests a flag that would let the node serve without its rows.
     if (reason.startsWith('Replacing a node without bootstrapping'))
       return new ServerError(
         `${this.name} did not start: a replacement has to fetch its rows; take ${this.name} out of its own seeds, and leave auto_bootstrap on`,
       );
-    if (this.#couldHearAll && UNHEARD.test(reason))
+    if (this.#couldReachAllPeers && GOSSIP_FAILURE.test(reason))
       return new InfrastructureError(
-        `${words}; all other nodes run, so this machine may be too busy: try --jobs 1`,
+        `${message}; all other nodes run, so this machine may be too busy: try --jobs 1`,
       );
-    return new ServerError(words);
+    return new ServerError(message);
   }
 
   override async forget(): Promise<void> {
     this.#session.close();
   }
 
-  /** Reaches the node directly, whichever links are cut. */
+  /** Reaches the node directly, regardless of cut links. */
   cql<R = Row>(statement: string, options?: CqlOptions): Promise<R[]> {
     return this.#session.cql(statement, options);
   }
@@ -222,8 +222,8 @@ export class CassandraServer extends Server {
         'settings',
       ]),
       showCql: async (statement: string, options: CqlOptions) =>
-        rowsInWords(await this.cql(statement, options)),
-      showHeld: async (table: string) => rowsInWords(await this.held(table)),
+        formatRows(await this.cql(statement, options)),
+      showHeld: async (table: string) => formatRows(await this.held(table)),
     };
   }
 
@@ -234,7 +234,7 @@ export class CassandraServer extends Server {
     ]);
     const up = ring.filter(({ isUp }) => isUp).length;
     const role = ring.find(({ name }) => name === this.name)?.state ?? 'left';
-    const owed = ring.filter(({ hostId }) => hints.some(({ host_id }) => host_id === hostId));
+    const hinted = ring.filter(({ hostId }) => hints.some(({ host_id }) => host_id === hostId));
     const moving = ring.filter(({ name, state }) => name !== this.name && state !== 'normal');
     return {
       role,
@@ -242,24 +242,26 @@ export class CassandraServer extends Server {
       figures: { members: ring.length, up },
       remarks: [
         ...moving.map(({ name, state }) => `sees ${name} ${state}`),
-        ...(owed.length > 0 ? [`hints for ${owed.map(({ name }) => name).join(', ')}`] : []),
+        ...(hinted.length > 0 ? [`hints for ${hinted.map(({ name }) => name).join(', ')}`] : []),
       ],
     };
   }
 
-  // What follows is for the grader only.
+  // The remaining methods are for the grader only.
 
-  /** Takes a silent node for down now, as its failure detector would after some 20 s. */
+  /** Marks a silent node as down now, as the failure detector would after about 20 s. */
   convict({ address }: CassandraServer): Promise<void> {
-    return this.#hurry('convict', address);
+    return this.#trigger('convict', address);
   }
 
   /** Flushes and compacts `keyspace.table` now, which drops the tombstones whose grace period is over. */
   compact(table: string): Promise<void> {
-    return this.#hurry('compact', table);
+    return this.#trigger('compact', table);
   }
 
-  async #hurry(act: string, target: string): Promise<void> {
-    await this.cql('UPDATE lab.hurry SET target = ? WHERE act = ?', { values: [target, act] });
+  async #trigger(action: string, target: string): Promise<void> {
+    await this.cql('UPDATE lab.triggers SET target = ? WHERE action = ?', {
+      values: [target, action],
+    });
   }
 }

@@ -1,4 +1,7 @@
-/** CQL to exactly one node. The driver would retry and go to other nodes, and so hide what the labs are about. */
+/**
+ * Sends CQL to exactly one node. The driver's retries and load balancing are disabled, because they
+ * would hide the failures that the labs are about.
+ */
 import type { Client, policies } from 'cassandra-driver';
 import type { Address } from '../../harness/machines/machine.ts';
 import {
@@ -11,7 +14,7 @@ import {
 
 const ANSWER_WITHIN_MS = 30_000;
 
-/** Their numbers in the protocol. */
+/** The protocol's code for each consistency level. */
 const LEVELS: Readonly<Record<Consistency, number>> = {
   ANY: 0,
   ONE: 1,
@@ -24,7 +27,7 @@ const LEVELS: Readonly<Record<Consistency, number>> = {
   LOCAL_ONE: 10,
 };
 
-/** An optional dependency. @throws {Error} that says how to install it */
+/** Loads the driver, an optional dependency. @throws {Error} that says how to install it */
 export async function loadDriver() {
   try {
     return (await import('cassandra-driver')).default;
@@ -37,17 +40,20 @@ export async function loadDriver() {
 async function connect({ host, port }: Address): Promise<Client> {
   const driver = await loadDriver();
   const { loadBalancing, retry } = driver.policies;
-  const only = [`${host}:${port}`];
+  const contactPoints = [`${host}:${port}`];
   const { FallthroughRetryPolicy } = retry as unknown as Record<
     'FallthroughRetryPolicy',
     new () => policies.retry.RetryPolicy
   >;
   const client = new driver.Client({
-    contactPoints: only,
-    // The driver takes this port for that of all peers.
+    contactPoints,
+    // The driver assumes that all peers use this port.
     protocolOptions: { port, maxVersion: 4, maxSchemaAgreementWaitSeconds: 0 },
     policies: {
-      loadBalancing: new loadBalancing.AllowListPolicy(new loadBalancing.RoundRobinPolicy(), only),
+      loadBalancing: new loadBalancing.AllowListPolicy(
+        new loadBalancing.RoundRobinPolicy(),
+        contactPoints,
+      ),
       retry: new FallthroughRetryPolicy(),
     },
     isMetadataSyncEnabled: false,
@@ -62,7 +68,7 @@ async function connect({ host, port }: Address): Promise<Client> {
   }
 }
 
-/** Whatever is not known to have had no effect counts as `no-answer`. */
+/** An error counts as `no-answer` unless it is known to have had no effect. */
 async function codeOf(error: unknown): Promise<CassandraErrorCode> {
   const { errors, types } = await loadDriver();
   if (
@@ -83,8 +89,8 @@ async function codeOf(error: unknown): Promise<CassandraErrorCode> {
   return error.code >= codes.syntaxError ? 'invalid' : 'no-answer';
 }
 
-/** Connects when it is used, and again after trouble. */
-export class Session {
+/** Connects on first use, and reconnects after a failure. */
+export class CqlSession {
   readonly #name: string;
   readonly #address: Address;
   #client: Promise<Client> | undefined;
@@ -105,7 +111,7 @@ export class Session {
     )
       throw this.#error(
         'invalid',
-        "cql takes a text and options: cql('… id = ?', { values: [7], consistency: 'ONE' })",
+        "cql takes a string and options: cql('… id = ?', { values: [7], consistency: 'ONE' })",
       );
     if (!Object.hasOwn(LEVELS, consistency))
       throw this.#error(
@@ -119,9 +125,13 @@ export class Session {
       throw this.#error('unreachable', 'it takes no connection');
     });
     try {
-      // A page size of 0 is all rows at once.
-      const how = { consistency: LEVELS[consistency], prepare: values.length > 0, fetchSize: 0 };
-      const { rows = [] } = await client.execute(statement, [...values], how);
+      // A page size of 0 disables paging.
+      const queryOptions = {
+        consistency: LEVELS[consistency],
+        prepare: values.length > 0,
+        fetchSize: 0,
+      };
+      const { rows = [] } = await client.execute(statement, [...values], queryOptions);
       return JSON.parse(JSON.stringify(rows));
     } catch (error) {
       const code = await codeOf(error);
@@ -134,7 +144,7 @@ export class Session {
     return new CassandraError({ code, message: `${this.#name}: ${text}` });
   }
 
-  /** Does not wait: the node may be frozen. */
+  /** Does not wait, because the node may be frozen. */
   close(): void {
     this.#client?.then((client) => client.shutdown()).catch(() => {});
     this.#client = undefined;

@@ -1,9 +1,16 @@
-/** The settings of a node that an operator may change, checked. They name nodes, so no address leads out of the cluster. */
+/**
+ * Validates the settings that an operator may change. Values are node names, not addresses, so they
+ * cannot point outside the cluster.
+ */
 import { ServerError } from '../../common.ts';
 import type { Settings } from './api.ts';
 
-/** `changes` come from a submission. @throws {ServerError} */
-export function changed(settings: Settings, changes: object, nodes: readonly string[]): Settings {
+/** `changes` come from a submission and are untrusted. @throws {ServerError} */
+export function applySettings(
+  settings: Settings,
+  changes: object,
+  nodes: readonly string[],
+): Settings {
   const allowed: Record<keyof Settings, readonly string[]> = {
     seeds: nodes,
     auto_bootstrap: ['true', 'false'],
@@ -20,13 +27,13 @@ export function changed(settings: Settings, changes: object, nodes: readonly str
       continue;
     }
     const choices = allowed[name as keyof Settings];
-    const words = name === 'seeds' ? String(value).split(/, */) : [String(value)];
-    const wrong = words.find((word) => !choices.includes(word));
-    if (wrong !== undefined)
+    const values = name === 'seeds' ? String(value).split(/, */) : [String(value)];
+    const invalid = values.find((item) => !choices.includes(item));
+    if (invalid !== undefined)
       throw new ServerError(
-        `${name} cannot be ${JSON.stringify(wrong)}: there are ${choices.join(', ')}`,
+        `${name} cannot be ${JSON.stringify(invalid)}: there are ${choices.join(', ')}`,
       );
-    result[name] = words.join(',');
+    result[name] = values.join(',');
   }
   return result;
 }

@@ -1,13 +1,13 @@
-/** The numbered writes of a workload, as rows that are written and read at QUORUM. */
+/** Stores a workload's writes as rows, which are written and read at QUORUM. */
 import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
 import type { WriteStore } from '../../harness/cluster/workload.ts';
 import type { CassandraError } from './api.ts';
 import type { CassandraServer } from './server.ts';
-import { Session } from './session.ts';
+import { CqlSession } from './session.ts';
 
 export interface KeyspaceSpec {
   readonly replicas: number;
-  /** Each is what follows `CREATE TABLE keyspace.`. */
+  /** Table definitions: the text that follows `CREATE TABLE keyspace.`. */
   readonly tables: readonly string[];
 }
 
@@ -17,12 +17,12 @@ interface Ring {
   define(keyspace: string, spec: KeyspaceSpec): Promise<void>;
 }
 
-export function rowsOfWrites(ring: Ring): WriteStore {
+export function createWriteStore(ring: Ring): WriteStore {
   return {
     prepare: () =>
       ring.define('workload', { replicas: 3, tables: ['writes (id int PRIMARY KEY, body text)'] }),
     async connect(name) {
-      const session = new Session({ name, address: ring.links.address(CLIENTS, name) });
+      const session = new CqlSession({ name, address: ring.links.address(CLIENTS, name) });
       return {
         async write({ id }, body) {
           try {
@@ -39,7 +39,7 @@ export function rowsOfWrites(ring: Ring): WriteStore {
             };
           }
         },
-        // A session connects again by itself.
+        // A session reconnects by itself.
         isLost: () => false,
         close: async () => session.close(),
       };

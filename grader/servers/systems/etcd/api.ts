@@ -1,8 +1,8 @@
 /**
- * What a submission may use: the whole of `faultlab/etcd`.
+ * `faultlab/etcd`: everything that a submission may use.
  *
- * Each method of a node is one request to one member of a real etcd cluster. Nothing is tried again, and no other
- * member stands in: that is for you to decide. Keys and values are texts.
+ * Each method of a node is one request to one member of a real etcd cluster. Nothing is retried or
+ * sent to another member: that is for you to decide. Keys and values are strings.
  */
 import { ClientError, type ToolResult } from '../../common.ts';
 
@@ -20,9 +20,9 @@ export {
 export interface Entry {
   readonly key: string;
   readonly value: string;
-  /** When the key was created, after its last deletion. */
+  /** The revision at which the key was created, after its last deletion. */
   readonly createRevision: number;
-  /** When it was last written. */
+  /** The revision of its last write. */
   readonly modRevision: number;
   /** The key is deleted when this lease ends. */
   readonly lease: string | undefined;
@@ -36,7 +36,7 @@ export interface CallOptions {
 export interface ReadOptions extends CallOptions {
   /** The member answers from its own copy, without asking the others. @default false: linearizable */
   readonly serializable?: boolean;
-  /** Read the store as it was then. */
+  /** Reads the store as it was at this revision. */
   readonly revision?: number;
 }
 
@@ -45,13 +45,13 @@ export interface PutOptions extends CallOptions {
 }
 
 export interface Listing {
-  /** Of the whole store, when the member answered. */
+  /** The revision of the whole store when the member answered. */
   readonly revision: number;
   /** Sorted by key. */
   readonly entries: readonly Entry[];
 }
 
-/** Holds when the key has exactly this. Both revisions of a missing key are 0, and it has no value at all. */
+/** Holds when the field equals this value. A missing key has both revisions 0, and no value. */
 export type Comparison =
   | { readonly key: string; readonly value: string }
   | { readonly key: string; readonly createRevision: number }
@@ -69,7 +69,7 @@ export interface Transaction {
 
 export interface TransactionResult {
   readonly succeeded: boolean;
-  /** That of its changes, if it made any. */
+  /** The revision of its changes, if it made any. */
   readonly revision: number;
 }
 
@@ -90,38 +90,38 @@ export interface WatchOptions extends CallOptions {
 
 export interface Watch {
   /**
-   * The next events, in order; those of one revision come together. Empty when none came in time.
+   * The next events in order. Those of one revision arrive together. Empty if none arrive in time.
    * @throws {EtcdError} when the watch is over: `compacted`, `unavailable`, `no-answer`
    */
   next(options?: CallOptions): Promise<readonly WatchEvent[]>;
   close(): Promise<void>;
 }
 
-/** What an application does. Each method throws {@link EtcdError}. */
+/** The requests of an application. Each method throws {@link EtcdError}. */
 export interface EtcdClient {
   get(key: string, options?: ReadOptions): Promise<Entry | undefined>;
   /** All keys that begin with the prefix, at one revision. */
   range(prefix: string, options?: ReadOptions): Promise<Listing>;
   /** Resolves to the revision of the write. */
   put(key: string, value: string, options?: PutOptions): Promise<number>;
-  /** Resolves to whether the key was there. */
+  /** Resolves to whether the key existed. */
   delete(key: string, options?: CallOptions): Promise<boolean>;
   txn(transaction: Transaction, options?: CallOptions): Promise<TransactionResult>;
   /** Reports the changes of all keys that begin with the prefix. */
   watch(prefix: string, options?: WatchOptions): Promise<Watch>;
-  /** A new lease. It ends unless it is kept alive within this many whole seconds. */
+  /** Creates a lease. It expires unless it is renewed within this many whole seconds. */
   grant(ttlSeconds: number, options?: CallOptions): Promise<string>;
-  /** Renews a lease, and resolves to the seconds that it has now. A lease that has ended has 0: that is no error. */
+  /** Renews a lease and resolves to its TTL in seconds. An expired lease gives 0, not an error. */
   keepAlive(lease: string, options?: CallOptions): Promise<number>;
   /** Ends a lease, and deletes its keys. */
   revoke(lease: string, options?: CallOptions): Promise<void>;
 }
 
-/** What one member says about itself. It needs no quorum for that. */
+/** The state that one member reports about itself. That needs no quorum. */
 export interface Status {
   /** Hexadecimal, as etcdctl prints it. */
   readonly id: string;
-  /** The id of the member that it takes for the leader. */
+  /** The id of the member that it believes to be the leader. */
   readonly leader: string | undefined;
   readonly isLearner: boolean;
   readonly term: number;
@@ -131,7 +131,7 @@ export interface Status {
   /** The size of its database file, which is what the quota limits. */
   readonly dbBytes: number;
   readonly dbBytesInUse: number;
-  /** `NOSPACE`, `CORRUPT`: those of the whole cluster, as far as it knows. */
+  /** The cluster's alarms that this member knows of: `NOSPACE`, `CORRUPT`. */
   readonly alarms: readonly string[];
 }
 
@@ -140,29 +140,32 @@ export interface Member {
   /** Empty until it has started for the first time. */
   readonly name: string;
   readonly peerUrl: string;
-  /** It gets the log, and has no vote. */
+  /** A learner receives the log, but does not vote. */
   readonly isLearner: boolean;
 }
 
-/** What an operator does with etcdctl. Each method throws {@link EtcdError}. */
+/** The requests that an operator makes with etcdctl. Each method throws {@link EtcdError}. */
 export interface EtcdAdmin {
   status(options?: CallOptions): Promise<Status>;
-  /** As far as this member knows. */
+  /** The membership, as far as this member knows it. */
   members(): Promise<readonly Member[]>;
   /** Announces a member that is to be started next. */
   addMember(peerUrl: string, options?: { readonly isLearner?: boolean }): Promise<Member>;
-  /** Gives a learner its vote. */
+  /** Makes a learner a voting member. */
   promoteMember(id: string): Promise<void>;
   removeMember(id: string): Promise<void>;
-  /** All members forget the versions that were replaced before this revision. Waits until this member has. */
+  /**
+   * Discards, on all members, the versions that were superseded before this revision. Waits until
+   * this member has done so.
+   */
   compact(revision: number): Promise<void>;
-  /** This member writes its database file anew, without the free pages. */
+  /** Rewrites this member's database file without its free pages. */
   defragment(): Promise<void>;
   /** Clears all alarms of the cluster. */
   disarm(): Promise<void>;
 }
 
-/** The flags of `etcd` that are yours to set. */
+/** The flags of `etcd` that you may set. */
 export type Flag =
   | 'initial-cluster'
   | 'initial-cluster-state'
@@ -173,11 +176,11 @@ export type Flag =
 export interface EtcdNode extends EtcdClient, EtcdAdmin {
   /** `n1`, `n2` … */
   readonly name: string;
-  /** Where `etcdctl --endpoints 127.0.0.1:PORT` finds it. */
+  /** The client port, as in `etcdctl --endpoints 127.0.0.1:PORT`. */
   readonly port: number;
-  /** Where the other members find it. */
+  /** The URL at which the other members reach it. */
   readonly peerUrl: string;
-  /** A full path. */
+  /** An absolute path. */
   readonly dataDir: string;
 
   isRunning(): Promise<boolean>;
@@ -186,15 +189,16 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
    * @throws {ServerError} with the end of its log
    */
   start(): Promise<void>;
-  /** By SIGTERM. @throws {ServerError} when it is not running */
+  /** Stops it with SIGTERM. @throws {ServerError} when it is not running */
   stop(): Promise<void>;
   restart(): Promise<void>;
   /** Changes flags for every later start, as an edit of its unit file would. `null` removes a flag. */
   configure(flags: Readonly<Partial<Record<Flag, string | null>>>): Promise<void>;
   flags(): Promise<Partial<Record<Flag, string>>>;
   /**
-   * Makes the data directory, which must not be there, from a snapshot: `etcdutl snapshot restore`, with this node's
-   * name, URL, `initial-cluster` and `initial-cluster-token`. Does not start the member.
+   * Creates the data directory, which must not exist, from a snapshot. Runs `etcdutl snapshot
+   * restore` with this node's name, URL, `initial-cluster` and `initial-cluster-token`. Does not
+   * start the member.
    */
   restore(snapshotFile: string): Promise<void>;
   /** A checksum of this member's copy of all versions up to a revision: `etcdctl endpoint hashkv`. */
@@ -206,7 +210,10 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
    * @throws {ServerError} when an argument names a file outside of the cluster
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
-  /** File names in a directory; of the data directory by default. @throws {ServerError} when it is not there */
+  /**
+   * The file names in a directory, by default the data directory.
+   * @throws {ServerError} when it does not exist
+   */
   list(path?: string): Promise<string[]>;
   /** `rm -rf`. @default the whole data directory */
   remove(path?: string): Promise<void>;
@@ -228,10 +235,11 @@ export interface EtcdCluster {
 /**
  * - `unreachable`: there was no connection, so nothing was sent.
  * - `no-answer`: the request was sent; then time ran out, or the connection broke.
- * - `unavailable`: the member says that it has no leader, that the leader changed, or that its own wait ran out.
- * - `compacted`: the revision that was asked for is forgotten.
- * - `no-space`: the database has reached its quota. A write can be applied and get this answer all the same.
- * - `refused`: the member looked at the request and said no: an unknown lease, a value that is too large …
+ * - `unavailable`: the member has no leader, the leader changed, or the member itself timed out.
+ * - `compacted`: the requested revision has been compacted.
+ * - `no-space`: the database has reached its quota. The write may have been applied nevertheless.
+ * - `refused`: the member rejected the request, for example for an unknown lease or a value that is
+ *   too large.
  */
 export type EtcdErrorCode =
   | 'unreachable'

@@ -1,12 +1,12 @@
 /** The process of a submission that imports `faultlab/etcd`. */
-import { host, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
+import { hostSubmission, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
 import * as api from './api.ts';
 import type { EtcdServers } from './cluster.ts';
 
-host<ReturnType<EtcdServers['facts']>>({
+hostSubmission<ReturnType<EtcdServers['facts']>>({
   api,
   ClientError: api.EtcdError,
-  world: ({ nodes, archiveDir }): api.EtcdCluster => ({
+  createCluster: ({ nodes, archiveDir }): api.EtcdCluster => ({
     ...remoteCluster(nodes.map((known) => remoteNode<api.EtcdNode>(known))),
     archiveDir,
   }),

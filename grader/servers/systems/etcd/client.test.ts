@@ -1,10 +1,10 @@
-/** What the client makes of a gateway's answers, above all whether a request may have happened. Needs no etcd. */
+/** How the client interprets responses, above all whether a request may have taken effect. */
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { clientOf } from './client.ts';
-import { tellRequest } from './words.ts';
+import { describeRequest } from './format.ts';
 
 async function gateway(answer: (response: ServerResponse) => void) {
   const server = createServer((_, response) => answer(response));
@@ -55,19 +55,19 @@ test('a watch gives the events that came before its end, however they were split
 test('arguments of the wrong kind are named', async () => {
   const { client } = await gateway((response) => response.end('{}'));
   await expect(client.put('a', 1 as never)).rejects.toThrow(
-    'keys and values are texts, and 1 is none',
+    'keys and values must be strings, and 1 is not',
   );
   await expect(client.revoke('n1')).rejects.toThrow('"n1" is no id of a member or a lease');
 });
 
-test('the record has a transaction in words', () => {
+test('a transaction is formatted for the record', () => {
   const args = [
     {
       compare: [{ key: 'a', modRevision: 3 }],
       success: [{ put: 'a', value: 'b' }, { delete: 'c' }],
     },
   ];
-  expect(tellRequest({ node: 'n1', op: 'txn', args }).text).toBe(
+  expect(describeRequest({ node: 'n1', op: 'txn', args }).text).toBe(
     'n1: txn if a has modRevision 3: put a b, delete c',
   );
 });

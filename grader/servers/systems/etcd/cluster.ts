@@ -1,34 +1,37 @@
-/** A cluster of etcd members, each behind one door for all its peers. */
+/** A cluster of etcd members. Each has one proxy, which all its peers use. */
 import { basename } from 'node:path';
-import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+import type { NodeRequest, RequestDescription } from '../../harness/cluster/operations.ts';
 import {
-  type Ground,
-  type Introduction,
-  onNewGround,
+  type ClusterDescription,
+  type Infrastructure,
+  provision,
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
 import type { Backend } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
+import { describeRequest } from './format.ts';
 import { EtcdServer, peerAddressOf, urlOf } from './server.ts';
-import { tellRequest } from './words.ts';
-import { keysOfWrites } from './writes.ts';
+import { createWriteStore } from './writes.ts';
 
 const ELECT_WITHIN_MS = 30_000;
 
 export interface EtcdSpec extends ServersSpec {
-  /** For every member, without the dashes: `{ 'quota-backend-bytes': '4000000' }`. */
+  /** Flags for every member, without the dashes: `{ 'quota-backend-bytes': '4000000' }`. */
   readonly flags?: Readonly<Record<string, string>>;
 }
 
 export class EtcdServers extends Servers<EtcdServer> {
   readonly system = 'etcd';
-  readonly writes = keysOfWrites(this.links, (name) => this.node(name).client);
+  readonly writes = createWriteStore(this.links, (name) => this.node(name).client);
 
   /** Boots a cluster; resolves when every member serves clients. */
   static create(backend: Backend, spec: EtcdSpec): Promise<EtcdServers> {
-    return onNewGround(backend, spec, async (ground) => {
-      const cluster = new EtcdServers(ground, await membersOn(ground, backend, spec));
+    return provision(backend, spec, async (infrastructure) => {
+      const cluster = new EtcdServers(
+        infrastructure,
+        await createMembers(infrastructure, backend, spec),
+      );
       const { nodes, folder } = cluster;
       for (const node of nodes) {
         node.configure({
@@ -63,36 +66,45 @@ export class EtcdServers extends Servers<EtcdServer> {
     return { nodes, archiveDir: this.archiveDir };
   }
 
-  tell(request: Request): ToldRequest {
-    return tellRequest(request);
+  tell(request: NodeRequest): RequestDescription {
+    return describeRequest(request);
   }
 
-  async introduce(): Promise<Introduction> {
+  async introduce(): Promise<ClusterDescription> {
     return { nodes: this.nodes.map(({ peerUrl }) => `peer ${peerUrl}`), hasArchive: true };
   }
 }
 
-async function membersOn(
-  { site, links }: Ground,
+async function createMembers(
+  { group, links }: Infrastructure,
   { can }: Backend,
   { flags = {} }: EtcdSpec,
 ): Promise<EtcdServer[]> {
   const nodes: EtcdServer[] = [];
-  // Each request that carries messages of Raft names its sender's URL. Unlike an id, that outlasts a replacement.
+  // Each Raft request names its sender's URL, which unlike its id survives a replacement.
   const from = (bytes: Buffer) => {
     const url = /^x-peerurls: (\S+)/im.exec(bytes.toString('latin1'))?.[1];
     return nodes.find(({ peerUrl }) => peerUrl === url)?.name;
   };
-  for (const [i, machine] of site.machines.entries()) {
-    // Members that start together would each wait a second for every other one to answer.
+  for (const [i, machine] of group.machines.entries()) {
+    // Refuse connections during startup. Otherwise members that start together would each wait a
+    // second for every other one.
     const isOpen = () => !nodes[i]?.isStarting;
-    const door = await links.openDoor({
+    const proxyAddress = await links.openDoor({
       from,
       to: machine.name,
       target: peerAddressOf(machine),
       isOpen,
     });
-    nodes.push(new EtcdServer({ machine, links, can, peerUrl: urlOf(door), fixedFlags: flags }));
+    nodes.push(
+      new EtcdServer({
+        machine,
+        links,
+        capabilities: can,
+        peerUrl: urlOf(proxyAddress),
+        fixedFlags: flags,
+      }),
+    );
   }
   return nodes;
 }

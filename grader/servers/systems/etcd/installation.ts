@@ -1,23 +1,23 @@
 /** Finds etcd's binaries on this machine or in an image, and says how they are run. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Found, imageBackend } from '../../harness/machines/image.ts';
+import { type ImagePrograms, imageBackend } from '../../harness/containers/image-backend.ts';
 import { findPrograms, type Installation } from '../../harness/machines/installation.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 
 /** Commands of etcdctl whose arguments are keys and values, which may look like paths. */
-const ABOUT_KEYS = ['get', 'put', 'del'];
+const KEY_COMMANDS = ['get', 'put', 'del'];
 
 const TOOLS = ['etcdctl', 'etcdutl'];
 // The oldest version that the labs are tested on.
-const WANTED = { needed: ['etcd', 'etcdctl'], versionMin: '3.4.16' } as const;
+const REQUIREMENTS = { needed: ['etcd', 'etcdctl'], versionMin: '3.4.16' } as const;
 
 export const backends = {
   async local() {
     const { folder, version } = await findPrograms({
-      ...WANTED,
+      ...REQUIREMENTS,
       variable: 'FAULTLAB_ETCD_BIN',
-      advice: 'apt-get install etcd-server etcd-client, brew install etcd',
+      installHint: 'apt-get install etcd-server etcd-client, brew install etcd',
     });
     const tools = new Set(TOOLS.filter((tool) => existsSync(join(folder, tool))));
     return localBackend(installationOf({ folder, version, tools }));
@@ -25,10 +25,10 @@ export const backends = {
   containers: () =>
     imageBackend(
       {
-        ...WANTED,
+        ...REQUIREMENTS,
         variable: 'FAULTLAB_ETCD_IMAGE',
         tools: TOOLS,
-        knock: (port) => [
+        connectCommand: (port) => [
           'etcdctl',
           `--endpoints=127.0.0.1:${port}`,
           '--command-timeout=1s',
@@ -40,14 +40,14 @@ export const backends = {
     ),
 };
 
-function installationOf(found: Found): Installation {
+function installationOf(programs: ImagePrograms): Installation {
   return {
-    ...found,
+    ...programs,
     title: 'etcd',
     otherPorts: ['peer'],
     logFile: 'etcd.log',
     server: (_, args) => ({ program: 'etcd', args }),
     toolEnv: ({ address }) => ({ ETCDCTL_ENDPOINTS: `${address.host}:${address.port}` }),
-    pathsAmong: (_, args) => (ABOUT_KEYS.includes(args[0] ?? '') ? [] : args),
+    pathArguments: (_, args) => (KEY_COMMANDS.includes(args[0] ?? '') ? [] : args),
   };
 }

@@ -1,4 +1,4 @@
-/** The ports of a member that is down. Skipped where there is no etcd. */
+/** The ports of a member that is down. Skipped without a local etcd. */
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
@@ -12,7 +12,7 @@ const backend = await openBackend('etcd', 'local').catch(({ message }: Error) =>
 );
 
 test.skipIf(!backend)(
-  'a port is closed after a crash, and it is nobody’s fault if another takes it',
+  'a crash closes the port, and it is an infrastructure error if another program takes it',
   { timeout: 90_000 },
   async () => {
     const cluster = await EtcdServers.create(backend as Backend, { nodes: 1 });
@@ -20,9 +20,9 @@ test.skipIf(!backend)(
     const node = cluster.node('n1');
     await node.crash();
     await expect(node.client.get('a')).rejects.toMatchObject({ code: 'unreachable' });
-    const stranger = createServer();
-    onTestFinished(() => void stranger.close());
-    await once(stranger.listen(node.port, '127.0.0.1'), 'listening');
+    const otherServer = createServer();
+    onTestFinished(() => void otherServer.close());
+    await once(otherServer.listen(node.port, '127.0.0.1'), 'listening');
     await expect(node.start()).rejects.toThrow(InfrastructureError);
   },
 );

@@ -1,4 +1,4 @@
-/** One etcd member: its flags, its start, and the requests that it takes. */
+/** One etcd member: its flags, startup and operations. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
@@ -13,7 +13,7 @@ import type { EtcdAdmin, EtcdClient, EtcdNode, Flag, WatchOptions } from './api.
 import { adminOf, clientOf } from './client.ts';
 
 const START_WITHIN_MS = 30_000;
-const KNOCK_WITHIN_MS = 1000;
+const PROBE_WITHIN_MS = 1000;
 
 const FLAGS: readonly Flag[] = [
   'initial-cluster',
@@ -23,22 +23,22 @@ const FLAGS: readonly Flag[] = [
 ];
 
 const BASE_FLAGS = {
-  // Half of etcd's defaults, as nobody likes to wait in a lab.
+  // Half of etcd's defaults, to shorten the labs.
   'heartbeat-interval': 50,
   'election-timeout': 500,
   // These two are the defaults since etcd 3.5.
   'pre-vote': true,
   logger: 'zap',
-  // A killed process loses nothing by this, as the system's page cache survives.
+  // Skipping fsync is safe here, because the page cache survives a killed process.
   'unsafe-no-fsync': true,
 };
 
 export interface EtcdServerOptions {
   readonly machine: Machine;
   readonly links: Links;
-  readonly can: ReadonlySet<Capability>;
+  readonly capabilities: ReadonlySet<Capability>;
   readonly peerUrl: string;
-  /** Those of the scenario, which a submission cannot change. */
+  /** The scenario's flags, which a submission cannot change. */
   readonly fixedFlags: Readonly<Record<string, string>>;
 }
 
@@ -50,7 +50,7 @@ const argsOf = (flags: object) =>
 
 export class EtcdServer extends Server {
   readonly peerUrl: string;
-  /** Reaches the member directly, whichever links are cut. */
+  /** Reaches the member directly, regardless of cut links. */
   readonly client: EtcdClient & EtcdAdmin;
   readonly #options: EtcdServerOptions;
   readonly #flags = new Map<string, string>();
@@ -63,7 +63,7 @@ export class EtcdServer extends Server {
     this.client = { ...clientOf(options.machine), ...adminOf(options.machine) };
   }
 
-  /** Its port is open then, but nobody answers there. */
+  /** During startup its port is already open, but requests are not answered. */
   get isStarting(): boolean {
     return this.#isStarting;
   }
@@ -93,31 +93,34 @@ export class EtcdServer extends Server {
 
   async ready(): Promise<void> {
     const listens = async () => {
-      if (await this.isRunning()) return answers(peerAddressOf(this.machine));
-      throw new ServerError(`${this.name} did not start: ${await this.#lastWords()}`);
+      if (await this.isRunning()) return isResponding(peerAddressOf(this.machine));
+      throw new ServerError(`${this.name} did not start: ${await this.#describeFailure()}`);
     };
     try {
       await waitFor(`${this.name} to start`, listens, {
         withinMs: START_WITHIN_MS,
-        seen: () => this.#lastWords(),
+        seen: () => this.#describeFailure(),
       });
     } finally {
       this.#isStarting = false;
     }
   }
 
-  async #lastWords(): Promise<string> {
+  async #describeFailure(): Promise<string> {
     return (await this.whyEnded()) || (await this.logTail(1)) || '(its log is empty)';
   }
 
-  /** Why it has given up; '' when its log names no reason. @throws {InfrastructureError} when the machine is why */
+  /**
+   * The reason for its exit, or '' if its log has none.
+   * @throws {InfrastructureError} when the host is at fault
+   */
   async whyEnded(): Promise<string> {
     const lines = (await this.logTail(100)).split('\n');
-    const ofThisLife = lines.slice(
+    const sinceLastStart = lines.slice(
       lines.findLastIndex((line) => line.includes('configuring peer listeners')) + 1,
     );
-    const grave = /"level":"(fatal|panic)"|^panic: |^invalid .*value|has been permanently removed/;
-    const line = ofThisLife.findLast((text) => grave.test(text)) ?? '';
+    const fatal = /"level":"(fatal|panic)"|^panic: |^invalid .*value|has been permanently removed/;
+    const line = sinceLastStart.findLast((text) => fatal.test(text)) ?? '';
     const taken = /[\d.:]+: bind: address already in use/.exec(line)?.[0];
     if (taken)
       throw new InfrastructureError(
@@ -149,13 +152,15 @@ export class EtcdServer extends Server {
 
   async restore(snapshotFile: string): Promise<void> {
     if (await this.isRunning()) throw new ServerError(`${this.name} is running: stop it first`);
-    const ofCluster = [...this.#flags].filter(([name]) => /^initial-cluster(-token)?$/.test(name));
-    const flags = argsOf({ ...this.#identity, ...Object.fromEntries(ofCluster) });
-    const tool = this.#options.can.has('etcdutl') ? 'etcdutl' : 'etcdctl';
+    const clusterFlags = [...this.#flags].filter(([name]) =>
+      /^initial-cluster(-token)?$/.test(name),
+    );
+    const flags = argsOf({ ...this.#identity, ...Object.fromEntries(clusterFlags) });
+    const tool = this.#options.capabilities.has('etcdutl') ? 'etcdutl' : 'etcdctl';
     await this.mustRun(tool, 'snapshot', 'restore', snapshotFile, ...flags);
   }
 
-  /** By etcdctl, which finds it in every version. */
+  /** Uses etcdctl, which can get the hash from every version of etcd. */
   async hash(revision: number): Promise<number> {
     const output = await this.mustRun(
       'etcdctl',
@@ -169,14 +174,14 @@ export class EtcdServer extends Server {
     return Number(/"hash":(\d+)/.exec(output)?.[1] ?? 0);
   }
 
-  /** The output of a tool. @throws {ServerError} when it fails */
+  /** Runs a tool and resolves to its output. @throws {ServerError} when it fails */
   async mustRun(tool: string, ...args: readonly string[]): Promise<string> {
     const { exitCode, output } = await this.run(tool, ...args);
     if (exitCode === 0) return output;
     throw new ServerError(`${this.name}: ${tool}: ${output.trim().split('\n').at(-1)}`);
   }
 
-  /** A fault: wherever a file has these bytes, it gets others of the same length. */
+  /** Corrupts a file by replacing each occurrence of `from` with `to`, of the same length. */
   damage(path: string, { from, to }: { readonly from: string; readonly to: string }): void {
     const file = resolve(this.dataDir, path);
     const bytes = readFileSync(file, 'latin1');
@@ -209,9 +214,9 @@ export class EtcdServer extends Server {
   }
 }
 
-function answers(peer: Address): Promise<boolean> {
+function isResponding(peer: Address): Promise<boolean> {
   return new Promise((resolve) => {
-    const signal = AbortSignal.timeout(KNOCK_WITHIN_MS);
+    const signal = AbortSignal.timeout(PROBE_WITHIN_MS);
     get({ ...peer, path: '/version', agent: false, signal }, (response) => {
       response.resume();
       resolve(true);

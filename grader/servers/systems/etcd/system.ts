@@ -1,4 +1,4 @@
-/** etcd: members that keep one store by Raft. */
+/** etcd: a key-value store that is replicated with Raft. */
 import type { System } from '../../system.ts';
 import { EtcdServers, type EtcdSpec } from './cluster.ts';
 import { backends } from './installation.ts';
@@ -11,15 +11,15 @@ export const system: System<EtcdServers, EtcdSpec> = {
   shell: {
     client: 'etcdctl',
     example: 'member list',
-    verbs: {
+    commands: {
       set: {
-        takes: '<flag> [value]',
+        usage: '<flag> [value]',
         help: 'a flag of etcd, for every later start; without a value, it is removed',
         request: ([flag = '', value = null]) => ['configure', { [flag.replace(/^--/, '')]: value }],
       },
-      flags: { takes: '', help: 'the flags that are set', request: () => ['flags'] },
+      flags: { usage: '', help: 'the flags that are set', request: () => ['flags'] },
       restore: {
-        takes: '<snapshot>',
+        usage: '<snapshot>',
         help: 'makes the data directory from a snapshot, by the flags that are set',
         request: ([file]) => ['restore', file],
       },

@@ -1,14 +1,14 @@
-/** Between the values of `faultlab/etcd` and the messages of etcd's gateway. Pure. */
+/** Converts between the types of `faultlab/etcd` and the messages of etcd's gateway. */
 import { ServerError } from '../../common.ts';
 import type { Change, Comparison, Entry, Member, Status, WatchEvent } from './api.ts';
 import type { Json } from './gateway.ts';
 
 export function encode(text: string): string {
   if (typeof text === 'string') return Buffer.from(text).toString('base64');
-  throw new ServerError(`keys and values are texts, and ${JSON.stringify(text)} is none`);
+  throw new ServerError(`keys and values must be strings, and ${JSON.stringify(text)} is not`);
 }
 
-const decode = (coded = '') => Buffer.from(coded, 'base64').toString();
+const decode = (base64 = '') => Buffer.from(base64, 'base64').toString();
 
 export const hexOf = (decimal: string): string => BigInt(decimal).toString(16);
 
@@ -19,7 +19,7 @@ export function decimalOf(id: string): string {
   );
 }
 
-/** All keys that begin with a prefix. UTF-8 has no byte 255, so the last byte can always grow. */
+/** The key range of a prefix. UTF-8 has no byte 255, so the last byte can be incremented. */
 export function keysOf(prefix: string): Json {
   if (prefix === '') return { key: encode('\0'), range_end: encode('\0') };
   const key = encode(prefix);
@@ -37,18 +37,19 @@ export function changeOf(change: Change): Json {
   return { request_delete_range: { key: encode(change.delete) } };
 }
 
-export function comparisonOf(wanted: Comparison): Json {
-  const key = encode(wanted.key);
-  if ('value' in wanted) return { key, target: 'VALUE', value: encode(wanted.value) };
-  if ('modRevision' in wanted) return { key, target: 'MOD', mod_revision: wanted.modRevision };
-  if ('createRevision' in wanted)
-    return { key, target: 'CREATE', create_revision: wanted.createRevision };
+export function comparisonOf(comparison: Comparison): Json {
+  const key = encode(comparison.key);
+  if ('value' in comparison) return { key, target: 'VALUE', value: encode(comparison.value) };
+  if ('modRevision' in comparison)
+    return { key, target: 'MOD', mod_revision: comparison.modRevision };
+  if ('createRevision' in comparison)
+    return { key, target: 'CREATE', create_revision: comparison.createRevision };
   throw new ServerError(
-    `${JSON.stringify(wanted)} compares nothing: give value, createRevision or modRevision`,
+    `${JSON.stringify(comparison)} compares nothing: give value, createRevision or modRevision`,
   );
 }
 
-export const revisionOf = (answer: Json): number => Number(answer.header?.revision ?? 0);
+export const revisionOf = (response: Json): number => Number(response.header?.revision ?? 0);
 
 export const entryOf = (kv: Json): Entry => ({
   key: decode(kv.key),
@@ -72,14 +73,14 @@ export const memberOf = ({ ID, name = '', peerURLs, isLearner = false }: Json): 
   isLearner,
 });
 
-export const statusOf = (answer: Json): Status => ({
-  id: hexOf(answer.header.member_id),
-  leader: answer.leader && hexOf(answer.leader),
-  isLearner: answer.isLearner ?? false,
-  term: Number(answer.raftTerm ?? 0),
-  raftIndex: Number(answer.raftIndex ?? 0),
-  revision: revisionOf(answer),
-  dbBytes: Number(answer.dbSize ?? 0),
-  dbBytesInUse: Number(answer.dbSizeInUse ?? 0),
-  alarms: [...new Set(String(answer.errors).match(/NOSPACE|CORRUPT/g))],
+export const statusOf = (response: Json): Status => ({
+  id: hexOf(response.header.member_id),
+  leader: response.leader && hexOf(response.leader),
+  isLearner: response.isLearner ?? false,
+  term: Number(response.raftTerm ?? 0),
+  raftIndex: Number(response.raftIndex ?? 0),
+  revision: revisionOf(response),
+  dbBytes: Number(response.dbSize ?? 0),
+  dbBytesInUse: Number(response.dbSizeInUse ?? 0),
+  alarms: [...new Set(String(response.errors).match(/NOSPACE|CORRUPT/g))],
 });

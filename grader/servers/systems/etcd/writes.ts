@@ -1,36 +1,39 @@
-/** The numbered writes of a workload, as keys. */
+/** Stores a workload's writes as keys. */
 import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
-import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+import type { WriteResult, WriteStore } from '../../harness/cluster/workload.ts';
 import type { EtcdClient, EtcdError } from './api.ts';
 import { clientOf } from './client.ts';
 
 const PREFIX = 'writes/';
-/** A request that is lost in an election is never answered: better to go on with the next. */
+/** A request that is lost in an election is never answered, so the client gives up early. */
 const ANSWER_WITHIN_MS = 1000;
 
-const acknowledged = (): WriteAnswer => ({ outcome: 'ok', said: 'acknowledged' });
+const acknowledged = (): WriteResult => ({ outcome: 'ok', said: 'acknowledged' });
 
-function troubled({ code, message }: EtcdError): WriteAnswer {
+function resultOfError({ code, message }: EtcdError): WriteResult {
   return {
     outcome: code === 'unreachable' || code === 'refused' ? 'fail' : 'unknown',
     said: message,
   };
 }
 
-export function keysOfWrites(links: Links, find: (name: string) => EtcdClient): WriteStore {
+export function createWriteStore(links: Links, find: (name: string) => EtcdClient): WriteStore {
   return {
     async connect(name) {
       const { put } = clientOf({ name, address: links.address(CLIENTS, name) });
       return {
         write: ({ id }, body) =>
-          put(`${PREFIX}${id}`, body, { withinMs: ANSWER_WITHIN_MS }).then(acknowledged, troubled),
+          put(`${PREFIX}${id}`, body, { withinMs: ANSWER_WITHIN_MS }).then(
+            acknowledged,
+            resultOfError,
+          ),
         // Each request has a connection of its own.
         isLost: () => false,
         async close() {},
       };
     },
     async read(name) {
-      // A read fails when the leader changes, which says nothing about the writes.
+      // Retry, because a read fails when the leader changes, which says nothing about the writes.
       const read = () => find(name).range(PREFIX);
       const { entries } = await read().catch(read).catch(read);
       return entries.map(({ key }) => Number(key.slice(PREFIX.length)));

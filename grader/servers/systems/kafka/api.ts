@@ -1,8 +1,8 @@
 /**
- * What a submission may use: the whole of `faultlab/kafka`.
+ * `faultlab/kafka`: everything that a submission may use.
  *
- * Each method of a node is one request of Kafka's protocol to one broker. Nothing is tried again, and nobody looks for
- * the right broker: what a client library does is for you to write. Values are texts.
+ * Each method of a node is one request of Kafka's protocol to one broker. Nothing is retried or
+ * routed to the right broker: you write what a client library would do. Values are strings.
  */
 import { ClientError, type ToolResult } from '../../common.ts';
 
@@ -26,20 +26,23 @@ export interface PartitionState extends TopicPartition {
   readonly leader: string | undefined;
   /** Grows with each change of the leader. */
   readonly leaderEpoch: number;
-  /** An election takes the first of these that may lead. */
+  /** An election chooses the first of these that is eligible. */
   readonly replicas: readonly string[];
-  /** The ISR: those whom `acks: 'all'` waits for. */
+  /** The in-sync replicas (ISR), which `acks: 'all'` waits for. */
   readonly inSync: readonly string[];
-  /** The ELR: no longer in sync, and known to have all that is committed. */
+  /** The eligible leader replicas (ELR): out of sync, but known to have all committed records. */
   readonly eligible: readonly string[];
 }
 
 export interface ProduceOptions {
-  /** Who has the record when the answer comes: the leader, or all in sync. The leader waits for them for 2 s. */
+  /**
+   * Whether the leader alone or all in-sync replicas must have the record before the reply. The
+   * leader waits up to 2 s for them.
+   */
   readonly acks: 1 | 'all';
   /**
-   * Idempotence. A producer numbers its records for a partition 0, 1, 2 … When one of the last five numbers comes
-   * again, the leader appends nothing and answers with the old offset.
+   * Enables idempotence. A producer numbers its records for a partition 0, 1, 2 and so on. If one
+   * of the last five numbers is repeated, the leader appends nothing and returns the old offset.
    */
   readonly producer?: { readonly id: number; readonly sequence: number };
 }
@@ -53,23 +56,26 @@ export interface Membership {
   readonly group: string;
   /** Unique in the group. */
   readonly member: string;
-  /** From the last answer to a heartbeat. 0 joins, and -1 leaves. */
+  /** The epoch from the last heartbeat reply. 0 joins the group, and -1 leaves it. */
   readonly epoch: number;
 }
 
 export interface Heartbeat extends Membership {
   readonly topic: string;
-  /** What the member still works on: nobody else gets these. Empty when it joins. */
+  /** The partitions that the member still works on, which no other gets. Empty when it joins. */
   readonly partitions: readonly number[];
 }
 
 export interface Assignment {
   readonly epoch: number;
-  /** What the member is to work on from now on. */
+  /** The partitions that the member should work on from now on. */
   readonly partitions: readonly number[];
 }
 
-/** What an application does. Each method throws {@link KafkaError}. */
+/**
+ * The requests of an application. Each method throws {@link KafkaError}. Each comment begins with
+ * the broker to ask.
+ */
 export interface KafkaClient {
   /** Any broker: the partitions of a topic, in order. */
   partitions(topic: string): Promise<PartitionState[]>;
@@ -84,13 +90,14 @@ export interface KafkaClient {
   /** Any broker: the name of the broker that coordinates a group. */
   coordinator(group: string): Promise<string>;
   /**
-   * The coordinator: joins a consumer group, or stays in it. A member that is silent for 3 s is thrown out.
+   * The coordinator: joins a consumer group, or stays in it. A member that is silent for 3 s is
+   * evicted.
    * @throws {KafkaError} `UNKNOWN_MEMBER_ID` or `FENCED_MEMBER_EPOCH` when it has to join again
    */
   heartbeat(beat: Heartbeat): Promise<Assignment>;
-  /** The coordinator: remembers the offset at which the group goes on. It refuses a member with an old epoch. */
+  /** The coordinator: stores the offset at which the group resumes. It rejects a stale epoch. */
   commit(by: Membership, of: TopicPartition, offset: number): Promise<void>;
-  /** The coordinator: what was last committed. */
+  /** The coordinator: the offset that was last committed. */
   committed(group: string, of: TopicPartition): Promise<number | undefined>;
 }
 
@@ -99,29 +106,34 @@ export interface TopicOptions {
   readonly partitions?: number;
   /** How many brokers keep each partition. @default 1 */
   readonly replicationFactor?: number;
-  /** In place of those two, the brokers of each partition: `[['n1', 'n2'], ['n2', 'n3']]`. */
+  /**
+   * Replaces the two options above with the brokers of each partition: `[['n1', 'n2'], ['n2',
+   * 'n3']]`.
+   */
   readonly replicas?: readonly (readonly string[])[];
   /** `{ 'retention.ms': '60000' }` */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
 /**
- * What an operator does. Any broker passes a change on to the controller, and brokers hear of it a little later. Each
- * method throws {@link KafkaError}.
+ * The requests of an operator. Any broker forwards a change to the controller, and brokers learn of
+ * it a little later. Each method throws {@link KafkaError}.
  */
 export interface KafkaAdmin {
-  /** Without Kafka's own. */
+  /** All topics, except Kafka's internal ones. */
   topics(): Promise<string[]>;
   createTopic(topic: string, options?: TopicOptions): Promise<void>;
   /** All settings of a topic, with the defaults. */
   settings(topic: string): Promise<Record<string, string>>;
-  /** `null` brings back the default. */
+  /** Changes the settings of a topic. `null` restores the default. */
   configure(topic: string, settings: Readonly<Record<string, string | null>>): Promise<void>;
   /** The offset after the last record of this broker's own copy, committed or not. It needs no leader. */
   logEnd(of: TopicPartition): Promise<number>;
   /** Gives a partition other replicas, or the same in another order. */
   reassign(of: TopicPartition, replicas: readonly string[]): Promise<void>;
-  /** A partition without a leader gets the first of its replicas that is alive, whatever that one lacks. */
+  /**
+   * Elects the first live replica of a leaderless partition, even if it lacks committed records.
+   */
   electUnclean(of: TopicPartition): Promise<void>;
 }
 
@@ -133,7 +145,7 @@ export interface KafkaNode extends KafkaClient, KafkaAdmin {
   isRunning(): Promise<boolean>;
   /** Takes seconds. The broker catches up afterwards. @throws {ServerError} with the reason from its log */
   start(): Promise<void>;
-  /** A controlled shutdown: the broker first hands over what it leads. */
+  /** A controlled shutdown: the broker first hands over the partitions that it leads. */
   stop(): Promise<void>;
   restart(): Promise<void>;
   /** `kafka-storage format`: a broker does not start on a new disk without it. Refuses a disk that is in use. */
@@ -160,8 +172,9 @@ export interface KafkaCluster {
 export class KafkaError extends ClientError {
   override readonly name = 'KafkaError';
   /**
-   * Kafka's name for it, such as `NOT_LEADER_OR_FOLLOWER`, `NOT_ENOUGH_REPLICAS` or `REQUEST_TIMED_OUT`. Two more are
-   * about the connection: `UNREACHABLE` when nothing was sent, and `NO_ANSWER` when something was.
+   * Kafka's name for the error, such as `NOT_LEADER_OR_FOLLOWER`, `NOT_ENOUGH_REPLICAS` or
+   * `REQUEST_TIMED_OUT`. A connection failure is `UNREACHABLE` if nothing was sent, and otherwise
+   * `NO_ANSWER`.
    */
   readonly code: string;
 

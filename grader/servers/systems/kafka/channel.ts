@@ -1,17 +1,20 @@
-/** Single requests to one broker. The package kafka-ts speaks the protocol; its retries and routing are not used. */
+/**
+ * Sends single requests to one broker. kafka-ts provides the protocol, but its retries and routing
+ * are not used.
+ */
 import type { API, Client } from 'kafka-ts';
 import type { Address } from '../../harness/machines/machine.ts';
 import { KafkaError } from './api.ts';
 
 type Kind = keyof typeof API;
 type Body<K extends Kind> = Parameters<(typeof API)[K]['request']>[1];
-type Answer<K extends Kind> = Awaited<ReturnType<(typeof API)[K]['response']>>;
+type Response<K extends Kind> = Awaited<ReturnType<(typeof API)[K]['response']>>;
 type Connection = ReturnType<Client['createCluster']>;
 
 const CONNECT_WITHIN_MS = 5000;
 const ANSWER_WITHIN_MS = 10_000;
 
-/** Only who runs Kafka installs it. @throws {Error} that says how */
+/** Loads kafka-ts, an optional dependency. @throws {Error} that says how to install it */
 export async function loadLibrary() {
   const library = await import('kafka-ts').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
@@ -22,13 +25,13 @@ export async function loadLibrary() {
   return library;
 }
 
-/** The only item of a list in an answer: each request here is about one thing. */
-export const only = <T>([item]: readonly T[]): T => item as T;
+/** Each request here concerns a single topic or partition, so lists in responses have one item. */
+export const firstOf = <T>([item]: readonly T[]): T => item as T;
 
-export class Channel {
+export class BrokerChannel {
   readonly #name: string;
   readonly #address: Address;
-  /** A broker answers a connection in order, so each request has one to itself. */
+  /** A broker answers the requests of a connection in order, so each request gets its own. */
   readonly #idle: Connection[] = [];
   readonly #topicIds = new Map<string, string>();
 
@@ -38,7 +41,7 @@ export class Channel {
   }
 
   /** @throws {KafkaError} */
-  async send<K extends Kind>(kind: K, body: Body<K>): Promise<Answer<K>> {
+  async send<K extends Kind>(kind: K, body: Body<K>): Promise<Response<K>> {
     const { API, KafkaTSApiError, createKafkaClient } = await loadLibrary();
     const connection =
       this.#idle.pop() ??
@@ -54,24 +57,24 @@ export class Channel {
     try {
       const answer = await connection.sendRequest(API[kind] as never, body);
       this.#idle.push(connection);
-      return answer as Answer<K>;
+      return answer as Response<K>;
     } catch (error) {
       if (!(error instanceof KafkaTSApiError)) {
         void connection.disconnect();
         throw this.#error(`NO_ANSWER: ${(error as Error).message}`);
       }
       this.#idle.push(connection);
-      // A topic that was deleted and made again has another id.
+      // The cached ids may be stale, because a recreated topic gets a new id.
       this.#topicIds.clear();
       throw this.#error(error.message);
     }
   }
 
   #error(text: string): KafkaError {
-    return new KafkaError({ code: only(text.split(':')), message: `${this.#name}: ${text}` });
+    return new KafkaError({ code: firstOf(text.split(':')), message: `${this.#name}: ${text}` });
   }
 
-  /** One topic, or all. */
+  /** Describes one topic or, without a name, all topics. */
   async describe(...names: [] | [string]) {
     const topics = names.map((name) => ({ name }));
     return (
@@ -85,12 +88,12 @@ export class Channel {
 
   /** Newer versions of a request take a topic's id in place of its name. */
   async topic(name: string): Promise<{ name: string; topicId: string }> {
-    const topicId = this.#topicIds.get(name) ?? only(await this.describe(name)).topicId;
+    const topicId = this.#topicIds.get(name) ?? firstOf(await this.describe(name)).topicId;
     this.#topicIds.set(name, topicId);
     return { name, topicId };
   }
 
-  /** Closes the connections that are kept for later. */
+  /** Closes the idle connections. */
   close(): void {
     for (const connection of this.#idle.splice(0)) void connection.disconnect();
   }

@@ -6,29 +6,29 @@ import type {
   ProduceOptions,
   TopicPartition,
 } from './api.ts';
-import { type Channel, only } from './channel.ts';
+import { type BrokerChannel, firstOf } from './channel.ts';
 import { idOf, nameOf } from './ids.ts';
 
 const REPLICATE_WITHIN_MS = 2000;
-const DECIDE_WITHIN_MS = 8000;
-const HAND_OVER_WITHIN_MS = 60_000;
+const ADMIN_WITHIN_MS = 8000;
+const REBALANCE_WITHIN_MS = 60_000;
 const FETCH_BYTES_MAX = 1_000_000;
 
-// Numbers of the protocol.
+// Constants of the protocol.
 const NONE = -1;
 const ACKS_ALL = -1;
 const LATEST = -1n;
 const READ_UNCOMMITTED = 0;
-const ASKED_BY = { consumer: -1, debugger: -2 };
+const REPLICA_ID = { consumer: -1, debugger: -2 };
 const CONFIG = { ofTopic: 2, set: 0, delete: 1 };
-const KEY_OF_GROUP = 0;
+const GROUP_KEY_TYPE = 0;
 const UNCLEAN = 1;
 
-export function clientOf(channel: Channel): KafkaClient & KafkaAdmin {
+export function clientOf(channel: BrokerChannel): KafkaClient & KafkaAdmin {
   return { ...logsOf(channel), ...groupsOf(channel), ...adminOf(channel) };
 }
 
-/** All committed records, from the leader. A new leader refuses until it knows how many those are. */
+/** Reads all committed records. A new leader refuses until it knows its high watermark. */
 export async function readAll(leader: KafkaClient, log: TopicPartition): Promise<KafkaRecord[]> {
   const end = await leader.highWatermark(log);
   const records: KafkaRecord[] = [];
@@ -42,10 +42,10 @@ export async function readAll(leader: KafkaClient, log: TopicPartition): Promise
 
 type GroupRequest = 'coordinator' | 'heartbeat' | 'commit' | 'committed';
 
-function logsOf(channel: Channel): Omit<KafkaClient, GroupRequest> {
+function logsOf(channel: BrokerChannel): Omit<KafkaClient, GroupRequest> {
   return {
     async partitions(topic) {
-      return only(await channel.describe(topic)).partitions.map((state) => ({
+      return firstOf(await channel.describe(topic)).partitions.map((state) => ({
         topic,
         partition: state.partitionIndex,
         leader: state.leaderId === NONE ? undefined : nameOf(state.leaderId),
@@ -72,10 +72,10 @@ function logsOf(channel: Channel): Omit<KafkaClient, GroupRequest> {
         timeoutMs: REPLICATE_WITHIN_MS,
         topicData: [{ ...(await channel.topic(topic)), partitionData }],
       });
-      return Number(only(only(responses).partitionResponses).baseOffset);
+      return Number(firstOf(firstOf(responses).partitionResponses).baseOffset);
     },
     fetch: (from, offset) => fetch(channel, from, offset),
-    highWatermark: (of) => endOf(channel, of, ASKED_BY.consumer),
+    highWatermark: (of) => endOf(channel, of, REPLICA_ID.consumer),
   };
 }
 
@@ -96,7 +96,7 @@ function batchOf(value: string, producer: ProduceOptions['producer']) {
 }
 
 async function fetch(
-  channel: Channel,
+  channel: BrokerChannel,
   { topic, partition }: TopicPartition,
   offset: number,
 ): Promise<KafkaRecord[]> {
@@ -120,7 +120,9 @@ async function fetch(
     forgottenTopicsData: [],
     rackId: '',
   });
-  const batches = only(only(responses).partitions).records.filter((batch) => !batch.isControlBatch);
+  const batches = firstOf(firstOf(responses).partitions).records.filter(
+    (batch) => !batch.isControlBatch,
+  );
   return batches
     .flatMap(({ baseOffset, records }) =>
       records.map(({ offsetDelta, value }) => ({
@@ -132,7 +134,7 @@ async function fetch(
 }
 
 async function endOf(
-  channel: Channel,
+  channel: BrokerChannel,
   { topic, partition }: TopicPartition,
   replicaId: number,
 ): Promise<number> {
@@ -142,34 +144,34 @@ async function endOf(
     isolationLevel: READ_UNCOMMITTED,
     topics: [{ name: topic, partitions }],
   });
-  return Number(only(only(topics).partitions).offset);
+  return Number(firstOf(firstOf(topics).partitions).offset);
 }
 
-function groupsOf(channel: Channel): Pick<KafkaClient, GroupRequest> {
+function groupsOf(channel: BrokerChannel): Pick<KafkaClient, GroupRequest> {
   return {
     async coordinator(group) {
       const answer = await channel.send('FIND_COORDINATOR', {
-        keyType: KEY_OF_GROUP,
+        keyType: GROUP_KEY_TYPE,
         keys: [group],
       });
-      return nameOf(only(answer.coordinators).nodeId);
+      return nameOf(firstOf(answer.coordinators).nodeId);
     },
     async heartbeat({ group, member, epoch, topic, partitions }) {
       const { topicId } = await channel.topic(topic);
-      // A heartbeat that leaves out nothing is answered with the whole assignment.
+      // A heartbeat with all fields set is answered with the full assignment.
       const { memberEpoch, assignment } = await channel.send('CONSUMER_GROUP_HEARTBEAT', {
         groupId: group,
         memberId: member,
         memberEpoch: epoch,
         instanceId: null,
         rackId: null,
-        rebalanceTimeoutMs: HAND_OVER_WITHIN_MS,
+        rebalanceTimeoutMs: REBALANCE_WITHIN_MS,
         subscribedTopicNames: [topic],
         serverAssignor: null,
         topicPartitions: partitions.length > 0 ? [{ topicId, partitions: [...partitions] }] : [],
       });
-      const given = assignment?.topicPartitions.flatMap((of) => of.partitions) ?? [];
-      return { epoch: memberEpoch, partitions: given.sort((a, b) => a - b) };
+      const assigned = assignment?.topicPartitions.flatMap((of) => of.partitions) ?? [];
+      return { epoch: memberEpoch, partitions: assigned.sort((a, b) => a - b) };
     },
     async commit({ group, member, epoch }, { topic, partition }, offset) {
       const position = {
@@ -192,14 +194,14 @@ function groupsOf(channel: Channel): Pick<KafkaClient, GroupRequest> {
         groups: [{ groupId: group, topics }],
         requireStable: false,
       });
-      const offset = Number(only(only(only(groups).topics).partitions).committedOffset);
+      const offset = Number(firstOf(firstOf(firstOf(groups).topics).partitions).committedOffset);
       return offset === NONE ? undefined : offset;
     },
   };
 }
 
-function adminOf(channel: Channel): KafkaAdmin {
-  const timeoutMs = DECIDE_WITHIN_MS;
+function adminOf(channel: BrokerChannel): KafkaAdmin {
+  const timeoutMs = ADMIN_WITHIN_MS;
   const resourceOf = (topic: string) => ({ resourceType: CONFIG.ofTopic, resourceName: topic });
   return {
     topics: async () =>
@@ -224,7 +226,7 @@ function adminOf(channel: Channel): KafkaAdmin {
         includeSynonyms: false,
       });
       return Object.fromEntries(
-        only(results).configs.map(({ name, value }) => [name, value ?? '']),
+        firstOf(results).configs.map(({ name, value }) => [name, value ?? '']),
       );
     },
     async configure(topic, settings) {
@@ -236,7 +238,7 @@ function adminOf(channel: Channel): KafkaAdmin {
       const resources = [{ ...resourceOf(topic), configs }];
       await channel.send('INCREMENTAL_ALTER_CONFIGS', { resources, validateOnly: false });
     },
-    logEnd: (of) => endOf(channel, of, ASKED_BY.debugger),
+    logEnd: (of) => endOf(channel, of, REPLICA_ID.debugger),
     async reassign({ topic, partition }, replicas) {
       const partitions = [{ partitionIndex: partition, replicas: replicas.map(idOf) }];
       await channel.send('ALTER_PARTITION_REASSIGNMENTS', {

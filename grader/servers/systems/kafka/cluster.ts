@@ -1,9 +1,9 @@
-/** A Kafka cluster with a fixed quorum of controllers (KRaft). Nodes reach each other only through doors. */
-import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+/** A Kafka cluster with a static KRaft quorum. Nodes reach each other only through proxies. */
+import type { NodeRequest, RequestDescription } from '../../harness/cluster/operations.ts';
 import {
-  type Ground,
-  type Introduction,
-  onNewGround,
+  type ClusterDescription,
+  type Infrastructure,
+  provision,
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
@@ -13,40 +13,43 @@ import { waitFor } from '../../wait.ts';
 import { KafkaError, type KafkaRecord, type PartitionState, type TopicPartition } from './api.ts';
 import { readAll } from './client.ts';
 import { senderOf } from './ids.ts';
-import { tellRequest } from './requests.ts';
-import { KafkaServer, newUuid, STARTING } from './server.ts';
-import { type Role, type Seat, settingsOf } from './settings.ts';
-import { recordsOfWrites } from './writes.ts';
+import { describeRequest } from './requests.ts';
+import { KafkaServer, newUuid, STARTUP_WAIT } from './server.ts';
+import { type NodeConfig, type Role, settingsOf } from './settings.ts';
+import { createWriteStore } from './writes.ts';
 
 export interface KafkaSpec extends ServersSpec {
-  /** The last node is the only controller, and no broker: so any number of brokers can fail. @default all are both */
+  /**
+   * Makes the last node the only controller and not a broker, so any number of brokers can fail.
+   * @default every node has both roles
+   */
   readonly hasControllerApart?: boolean;
 }
 
 export class KafkaServers extends Servers<KafkaServer> {
   readonly system = 'kafka';
   readonly brokers = this.nodes.filter(({ isBroker }) => isBroker);
-  readonly writes: WriteStore = recordsOfWrites(this);
+  readonly writes: WriteStore = createWriteStore(this);
 
   /** Boots a cluster; resolves when every broker knows all others. */
   static create(backend: Backend, spec: KafkaSpec): Promise<KafkaServers> {
-    return onNewGround(backend, spec, async (ground) => {
-      const seats = await seatsOn(ground, spec);
+    return provision(backend, spec, async (infrastructure) => {
+      const configs = await createNodeConfigs(infrastructure, spec);
       const clusterId = newUuid();
       const nodes: KafkaServer[] = [];
-      for (const seat of seats) {
-        const node = new KafkaServer(seat, ground.links, clusterId);
-        await node.install(settingsOf(seat, seats));
+      for (const config of configs) {
+        const node = new KafkaServer(config, infrastructure.links, clusterId);
+        await node.install(settingsOf(config, configs));
         await node.launch();
         nodes.push(node);
       }
-      const cluster = new KafkaServers(ground, nodes);
-      await waitFor('the brokers to know each other', () => cluster.#isWhole(), STARTING);
+      const cluster = new KafkaServers(infrastructure, nodes);
+      await waitFor('the brokers to know each other', () => cluster.#isFormed(), STARTUP_WAIT);
       return cluster;
     });
   }
 
-  async #isWhole(): Promise<boolean> {
+  async #isFormed(): Promise<boolean> {
     for (const node of this.nodes) await node.requireAlive();
     for (const node of this.brokers) {
       if ((await node.countBrokers().catch(() => 0)) < this.brokers.length) return false;
@@ -54,18 +57,18 @@ export class KafkaServers extends Servers<KafkaServer> {
     return true;
   }
 
-  /** The newest that a broker knows of a partition; undefined when none knows it. */
+  /** The state with the highest leader epoch that any broker knows. Undefined if none has one. */
   async stateOf({ topic, partition }: TopicPartition): Promise<PartitionState | undefined> {
-    const awake = this.brokers.filter(({ isPaused }) => !isPaused);
+    const unpaused = this.brokers.filter(({ isPaused }) => !isPaused);
     const views = await Promise.all(
-      awake.map(({ client }) => client.partitions(topic).catch(() => [])),
+      unpaused.map(({ client }) => client.partitions(topic).catch(() => [])),
     );
     return views
       .flatMap((all) => all[partition] ?? [])
       .sort((a, b) => b.leaderEpoch - a.leaderEpoch)[0];
   }
 
-  /** @throws {KafkaError} when there is none now */
+  /** @throws {KafkaError} when the partition has no leader */
   async leaderOf(log: TopicPartition): Promise<KafkaServer> {
     const leader = (await this.stateOf(log))?.leader;
     if (leader) return this.node(leader);
@@ -84,29 +87,32 @@ export class KafkaServers extends Servers<KafkaServer> {
     return this.brokers.map(({ name }) => name);
   }
 
-  tell(request: Request): ToldRequest {
-    return tellRequest(request);
+  tell(request: NodeRequest): RequestDescription {
+    return describeRequest(request);
   }
 
-  async introduce(): Promise<Introduction> {
+  async introduce(): Promise<ClusterDescription> {
     return { nodes: this.nodes.map(({ roles }) => roles.join(' and ')), hasArchive: false };
   }
 }
 
-function seatsOn({ site, links }: Ground, { hasControllerApart }: KafkaSpec): Promise<Seat[]> {
+function createNodeConfigs(
+  { group, links }: Infrastructure,
+  { hasControllerApart }: KafkaSpec,
+): Promise<NodeConfig[]> {
   return Promise.all(
-    site.machines.map(async (machine): Promise<Seat> => {
-      const door = (role: Role) =>
+    group.machines.map(async (machine): Promise<NodeConfig> => {
+      const listen = (role: Role) =>
         links.openDoor({
           from: senderOf,
           to: machine.name,
           target: machine.otherAddresses[role] as Address,
         });
-      const single = machine === site.machines.at(-1) ? 'controller' : 'broker';
+      const single = machine === group.machines.at(-1) ? 'controller' : 'broker';
       return {
         machine,
         roles: hasControllerApart ? [single] : ['broker', 'controller'],
-        doors: { broker: await door('broker'), controller: await door('controller') },
+        proxyAddresses: { broker: await listen('broker'), controller: await listen('controller') },
       };
     }),
   );

@@ -1,4 +1,7 @@
-/** Finds Kafka's jars and a Java for them, and says how they are run. The scripts of a distribution are not used. */
+/**
+ * Finds Kafka's jars and Java, and builds the command lines. The distribution's scripts are not
+ * used.
+ */
 import { delimiter, dirname } from 'node:path';
 import type { Installation } from '../../harness/machines/installation.ts';
 import {
@@ -20,9 +23,9 @@ export async function findKafka(): Promise<Kafka> {
     variable: 'KAFKA_HOME',
     jarsIn: 'libs',
     mainJar: /^kafka_[\d.]+-([\d.]+)\.jar$/,
-    // Since then a new cluster tracks eligible leader replicas, which changes who may lead.
+    // Since 4.1 a new cluster tracks eligible leader replicas, which changes who may be elected.
     versionMin: '4.1',
-    advice:
+    installHint:
       'unpack the binary download of kafka.apache.org, and export KAFKA_HOME=/that/folder; it needs Java 17',
   });
   const java = await findJava({ majorMin: 17 });
@@ -35,14 +38,14 @@ export interface Tuning {
   readonly serverFlags?: readonly string[];
 }
 
-/** Its only tool is `java`, whose first argument is a class. */
+/** The only tool is `java`, with a class name as its first argument. */
 export function installationOf(
   { java, jars, version }: Kafka,
   { classArchive, serverFlags = [] }: Tuning,
 ): Installation {
   const flags = [
     ...quickJvmFlags({ heapMb: 256, classArchive }),
-    // Or a setting that a client sends could quote any file.
+    // With config providers, a setting that a client sends could read any file.
     '-Dorg.apache.kafka.automatic.config.providers=none',
   ];
   const env = { CLASSPATH: jars.join(delimiter) };
@@ -59,7 +62,7 @@ export function installationOf(
       env,
     }),
     toolEnv: () => env,
-    // A tool prints its error, and would log it again with a stack trace.
+    // A tool already prints its error. The log would repeat it with a stack trace.
     toolArgs: () => [...flags, '-Dlog4j2.level=OFF'],
   };
 }

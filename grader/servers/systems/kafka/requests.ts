@@ -1,11 +1,11 @@
-/** Requests that come from a student: their arguments are checked, and the record tells them in words. */
+/** Validates the arguments of a submission's requests, and formats requests for the record. */
 import { z } from 'zod';
 import { ServerError } from '../../common.ts';
 import {
+  describeGenericRequest,
+  type NodeRequest,
   type Operations,
-  type Request,
-  type ToldRequest,
-  tellPlainly,
+  type RequestDescription,
 } from '../../harness/cluster/operations.ts';
 import type { KafkaAdmin, KafkaClient } from './api.ts';
 
@@ -47,16 +47,16 @@ const PARAMETERS: Record<keyof Requests, Record<string, z.ZodType>> = {
   electUnclean: { of: log },
 };
 
-/** A wrong argument is no `KafkaError`, so that a loop of retries does not hide it. */
-export function checked(client: Requests): Operations {
+/** An invalid argument is not a `KafkaError`, so that a retry loop does not hide it. */
+export function withValidation(client: Requests): Operations {
   const entries = Object.entries(PARAMETERS).map(([op, parameters]) => {
     const perform = client[op as keyof Requests] as (...args: unknown[]) => unknown;
     const operation = (...args: unknown[]) => {
       for (const [i, [name, schema]] of Object.entries(parameters).entries()) {
         const issue = schema.safeParse(args[i]).error?.issues[0];
         if (issue === undefined) continue;
-        const place = [name, ...issue.path].join('.');
-        throw new ServerError(`${op} got ${JSON.stringify(args[i])}; ${place}: ${issue.message}`);
+        const path = [name, ...issue.path].join('.');
+        throw new ServerError(`${op} got ${JSON.stringify(args[i])}; ${path}: ${issue.message}`);
       }
       return perform(...args);
     };
@@ -65,13 +65,13 @@ export function checked(client: Requests): Operations {
   return Object.fromEntries(entries);
 }
 
-const DEEDS = ['produce', 'createTopic', 'configure', 'reassign', 'electUnclean', 'format'];
+const MUTATING_OPS = ['produce', 'createTopic', 'configure', 'reassign', 'electUnclean', 'format'];
 
-/** A partition is `orders-0`, as in Kafka's logs. */
-export function tellRequest(request: Request): ToldRequest {
+/** Formats a partition as `orders-0`, as Kafka's logs do. */
+export function describeRequest(request: NodeRequest): RequestDescription {
   const args = request.args.map((arg) => {
     const { data } = log.safeParse(arg);
     return data ? `${data.topic}-${data.partition}` : arg;
   });
-  return tellPlainly({ ...request, args }, DEEDS);
+  return describeGenericRequest({ ...request, args }, MUTATING_OPS);
 }

@@ -1,4 +1,4 @@
-/** One node of Kafka: a broker, a controller or both. Its start, its tools, and what it says about itself. */
+/** One Kafka node, which is a broker, a controller or both: its startup, tools and state. */
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -7,17 +7,17 @@ import { ServerError, type ToolResult } from '../../common.ts';
 import type { Links } from '../../harness/cluster/links.ts';
 import { type Operations, operationsOf } from '../../harness/cluster/operations.ts';
 import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
-import { type Address, NoProgram } from '../../harness/machines/machine.ts';
+import { type Address, ProgramNotFoundError } from '../../harness/machines/machine.ts';
 import { InfrastructureError, waitFor } from '../../wait.ts';
 import type { KafkaAdmin, KafkaClient } from './api.ts';
-import { Channel, only } from './channel.ts';
+import { BrokerChannel, firstOf } from './channel.ts';
 import { clientOf } from './client.ts';
 import { idOf, nameOf } from './ids.ts';
-import { checked } from './requests.ts';
-import { hostAndPort, propertiesOf, type Role, type Seat } from './settings.ts';
+import { withValidation } from './requests.ts';
+import { hostAndPort, type NodeConfig, propertiesOf, type Role } from './settings.ts';
 import { WRITES } from './writes.ts';
 
-export const STARTING = { withinMs: 120_000, everyMs: 100 };
+export const STARTUP_WAIT = { withinMs: 120_000, everyMs: 100 };
 const IDENTITY_FILE = 'meta.properties';
 
 /** The class behind each script of a distribution. */
@@ -30,22 +30,22 @@ const TOOLS = new Map([
   ['kafka-console-consumer', 'org.apache.kafka.tools.consumer.ConsoleConsumer'],
 ]);
 
-/** As Kafka writes them; none begins with a dash. */
+/** A UUID in Kafka's format, which must not begin with a dash. */
 export const newUuid = (): string => `F${randomBytes(16).toString('base64url').slice(1)}`;
 
 export class KafkaServer extends Server {
   readonly roles: readonly Role[];
-  /** Reaches the broker directly, whichever links are cut. */
+  /** Reaches the broker directly, regardless of cut links. */
   readonly client: KafkaClient & KafkaAdmin;
-  readonly #channel: Channel;
+  readonly #channel: BrokerChannel;
   readonly #clusterId: string;
   readonly #settingsFile = join(this.dataDir, '..', 'server.properties');
 
-  constructor({ machine, roles }: Seat, links: Links, clusterId: string) {
+  constructor({ machine, roles }: NodeConfig, links: Links, clusterId: string) {
     super(machine, links);
     this.roles = roles;
     this.#clusterId = clusterId;
-    this.#channel = new Channel(machine.name, machine.address);
+    this.#channel = new BrokerChannel(machine.name, machine.address);
     this.client = clientOf(this.#channel);
   }
 
@@ -53,7 +53,7 @@ export class KafkaServer extends Server {
     return this.roles.includes('broker');
   }
 
-  /** Before its first start. A copy of the template needs only an identity of its own. */
+  /** Prepares the first start. A copy of the template only needs its own identity file. */
   async install(settings: string): Promise<void> {
     await this.writeFile(this.#settingsFile, settings);
     if (!(await this.#isFormatted())) return this.format();
@@ -76,7 +76,7 @@ export class KafkaServer extends Server {
     const args = ['format', '--cluster-id', this.#clusterId, '--config', this.#settingsFile];
     const { exitCode, output } = await super.run('java', 'kafka.tools.StorageTool', ...args);
     if (exitCode !== 0)
-      throw new ServerError(`${this.name}: kafka-storage: ${only(output.split('\n'))}`);
+      throw new ServerError(`${this.name}: kafka-storage: ${firstOf(output.split('\n'))}`);
   }
 
   async launch(): Promise<void> {
@@ -85,27 +85,33 @@ export class KafkaServer extends Server {
     await this.machine.launch([this.#settingsFile]);
   }
 
-  /** A broker listens only once a quorum has let it in, and a controller may be the first of that quorum. */
+  /**
+   * On a controller, waits only for the controller port. A broker listens only once a quorum has
+   * registered it, and this node may be the first of that quorum to start.
+   */
   async ready(): Promise<void> {
     const { address, otherAddresses } = this.machine;
     const awaited = this.roles.includes('controller') ? otherAddresses.controller : address;
     const isUp = async () => {
       await this.requireAlive();
-      return listens(awaited as Address);
+      return isListening(awaited as Address);
     };
-    await waitFor(`${this.name} to start`, isUp, { ...STARTING, seen: () => this.logTail(1) });
+    await waitFor(`${this.name} to start`, isUp, { ...STARTUP_WAIT, seen: () => this.logTail(1) });
   }
 
-  /** @throws {ServerError} with the reason from its log, or {InfrastructureError} when the machine is why */
+  /**
+   * @throws {ServerError} with the reason from its log, if it has exited
+   * @throws {InfrastructureError} when the host is at fault
+   */
   async requireAlive(): Promise<void> {
     if (await this.isRunning()) return;
     const lines = (await this.logTail(300)).split('\n');
-    const why =
+    const reason =
       lines.findLast((line) => /^(Caused by: )?[\w.]*(Exception|Error)\b/.test(line)) ??
       lines.at(-1);
-    if (why?.includes('Address already in use'))
+    if (reason?.includes('Address already in use'))
       throw new InfrastructureError(`another program has a port of ${this.name}; try again`);
-    throw new ServerError(`${this.name} did not start: ${why}`);
+    throw new ServerError(`${this.name} did not start: ${reason}`);
   }
 
   /** How many brokers it knows to be alive. */
@@ -120,7 +126,7 @@ export class KafkaServer extends Server {
   override async run(program: string, ...args: readonly string[]): Promise<ToolResult> {
     const tool = TOOLS.get(String(program).replace(/\.sh$/, ''));
     if (tool) {
-      // A tool would try for a minute.
+      // Fail fast, because the tool would retry for a minute.
       if (!this.isBroker) throw new ServerError(`${this.name} is only a controller: ask a broker`);
       if (!(await this.isRunning()))
         throw new ServerError(`${this.name} is down: start it, or ask another broker`);
@@ -132,27 +138,36 @@ export class KafkaServer extends Server {
         ...args,
       );
     }
-    const words = `there is no program "${program}" on ${this.name}: Kafka here has ${[...TOOLS.keys()].join(', ')}`;
-    if (program === 'java') throw new ServerError(words);
+    const message = `there is no program "${program}" on ${this.name}: Kafka here has ${[...TOOLS.keys()].join(', ')}`;
+    if (program === 'java') throw new ServerError(message);
     return super.run(program, ...args).catch((error) => {
-      if (!(error instanceof NoProgram)) throw error;
-      // The shell hands what is no program to kafka-topics, which takes only options.
-      throw /^-/.test(program) ? new NoProgram(words) : new ServerError(words);
+      if (!(error instanceof ProgramNotFoundError)) throw error;
+      // `lab shell` retries an unknown program as arguments of kafka-topics, which takes only
+      // options.
+      throw /^-/.test(program) ? new ProgramNotFoundError(message) : new ServerError(message);
     });
   }
 
   operations(): Operations {
-    return { ...operationsOf(this, [...MACHINE_OPERATIONS, 'format']), ...checked(this.client) };
+    return {
+      ...operationsOf(this, [...MACHINE_OPERATIONS, 'format']),
+      ...withValidation(this.client),
+    };
   }
 
-  /** About one partition: the first of the clients' topic, or else of the first topic. */
+  /** Reports on partition 0 of the workload's topic, or else of the first topic. */
   async state(): Promise<ServerState> {
     const controller = await this.#controller();
     const topics = this.isBroker ? await this.client.topics() : [];
     const topic = topics.includes(WRITES.topic) ? WRITES.topic : topics[0];
     if (topic === undefined)
-      return { role: only(this.roles), takesWrites: false, figures: { controller }, remarks: [] };
-    const log = only(await this.client.partitions(topic));
+      return {
+        role: firstOf(this.roles),
+        takesWrites: false,
+        figures: { controller },
+        remarks: [],
+      };
+    const log = firstOf(await this.client.partitions(topic));
     const isLeader = log.leader === this.name;
     return {
       role: isLeader ? 'leader' : 'follower',
@@ -167,14 +182,14 @@ export class KafkaServer extends Server {
     };
   }
 
-  /** Whom it last knew as the active controller. Unlike a request, its file needs no quorum. */
+  /** The last known active controller. It is read from a file, since a request needs a quorum. */
   async #controller(): Promise<string> {
     const { leaderId } = JSON.parse(await this.readFile('__cluster_metadata-0/quorum-state'));
     return leaderId < 0 ? 'none' : nameOf(leaderId);
   }
 }
 
-function listens(address: Address): Promise<boolean> {
+function isListening(address: Address): Promise<boolean> {
   const socket = connect(address);
   return once(socket, 'connect')
     .then(

@@ -1,18 +1,21 @@
-/** The `server.properties` of a node: small, and quick to notice a failure. What decides safety is as Kafka ships it. */
+/**
+ * A node's `server.properties`: small, and quick to detect failures. Settings that affect safety
+ * keep Kafka's defaults.
+ */
 import type { Address, Machine } from '../../harness/machines/machine.ts';
 import { idOf } from './ids.ts';
 
 export type Role = 'broker' | 'controller';
 
-/** A node in the plan of its cluster. */
-export interface Seat {
+/** The machine, roles and addresses of one node. */
+export interface NodeConfig {
   readonly machine: Machine;
   readonly roles: readonly Role[];
   /** Where other nodes reach it in each role. */
-  readonly doors: Readonly<Record<Role, Address>>;
+  readonly proxyAddresses: Readonly<Record<Role, Address>>;
 }
 
-const SMALL = {
+const SMALL_FOOTPRINT = {
   'num.network.threads': 1,
   'num.io.threads': 2,
   'background.threads': 2,
@@ -22,7 +25,7 @@ const SMALL = {
   'offsets.topic.num.partitions': 1,
 };
 
-const QUICK = {
+const FAST_FAILURE_DETECTION = {
   'broker.heartbeat.interval.ms': 500,
   'broker.session.timeout.ms': 5000,
   'replica.lag.time.max.ms': 2000,
@@ -33,8 +36,8 @@ const QUICK = {
   'group.consumer.min.session.timeout.ms': 3000,
 };
 
-/** Nothing happens by itself while a person thinks. */
-const CALM = {
+/** The cluster must not change by itself while a student investigates. */
+const NO_AUTOMATION = {
   'auto.create.topics.enable': false,
   'auto.leader.rebalance.enable': false,
   'initial.broker.registration.timeout.ms': 3_600_000,
@@ -47,27 +50,30 @@ export const propertiesOf = (values: object): string =>
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
 
-export function settingsOf({ machine, roles, doors }: Seat, all: readonly Seat[]): string {
-  const having = (role: Role) => all.filter((seat) => seat.roles.includes(role));
-  const listeners = (at: Machine['otherAddresses']) => [
+export function settingsOf(
+  { machine, roles, proxyAddresses }: NodeConfig,
+  all: readonly NodeConfig[],
+): string {
+  const nodesWithRole = (role: Role) => all.filter((node) => node.roles.includes(role));
+  const listeners = (addresses: Machine['otherAddresses']) => [
     ...(roles.includes('broker') ? [`CLIENT://${hostAndPort(machine.address)}`] : []),
-    ...roles.map((role) => `${role.toUpperCase()}://${hostAndPort(at[role] as Address)}`),
+    ...roles.map((role) => `${role.toUpperCase()}://${hostAndPort(addresses[role] as Address)}`),
   ];
   return propertiesOf({
     'node.id': idOf(machine.name),
     'process.roles': roles,
     'log.dirs': machine.dataDir,
     listeners: listeners(machine.otherAddresses),
-    'advertised.listeners': listeners(doors),
+    'advertised.listeners': listeners(proxyAddresses),
     'listener.security.protocol.map': 'CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name': 'BROKER',
     'controller.listener.names': 'CONTROLLER',
-    'controller.quorum.voters': having('controller').map(
-      (seat) => `${idOf(seat.machine.name)}@${hostAndPort(seat.doors.controller)}`,
+    'controller.quorum.voters': nodesWithRole('controller').map(
+      (node) => `${idOf(node.machine.name)}@${hostAndPort(node.proxyAddresses.controller)}`,
     ),
-    'offsets.topic.replication.factor': Math.min(3, having('broker').length),
-    ...SMALL,
-    ...QUICK,
-    ...CALM,
+    'offsets.topic.replication.factor': Math.min(3, nodesWithRole('broker').length),
+    ...SMALL_FOOTPRINT,
+    ...FAST_FAILURE_DETECTION,
+    ...NO_AUTOMATION,
   });
 }

@@ -1,4 +1,4 @@
-/** Kafka: brokers that copy logs from their leaders, and controllers that choose those. */
+/** Kafka: brokers that replicate partitions from leaders, and controllers that elect them. */
 import type { System } from '../../system.ts';
 import { KafkaServers, type KafkaSpec } from './cluster.ts';
 import { findKafka } from './installation.ts';
@@ -18,29 +18,29 @@ export const system: System<KafkaServers, KafkaSpec> = {
   shell: {
     client: 'kafka-topics',
     example: '--describe',
-    verbs: {
+    commands: {
       format: {
-        takes: '',
+        usage: '',
         help: 'prepares a new disk, so that the node can start',
         request: () => ['format'],
       },
       set: {
-        takes: '<topic> <name> [value]',
+        usage: '<topic> <name> [value]',
         help: 'a setting of a topic; without a value, the default',
         request: ([topic, name = '', value = null]) => ['configure', topic, { [name]: value }],
       },
       end: {
-        takes: '<log>',
+        usage: '<log>',
         help: "where this broker's own copy ends; a log is a topic and a partition: writes-0",
         request: (args) => ['logEnd', logOf(args)],
       },
       reassign: {
-        takes: '<log> <nodes>',
+        usage: '<log> <nodes>',
         help: 'its replicas, in the order in which they are elected: n2,n3,n1',
         request: (args) => ['reassign', logOf(args), args[1]?.split(',')],
       },
       'elect-unclean': {
-        takes: '<log>',
+        usage: '<log>',
         help: 'the first replica that is alive becomes the leader, whatever it lacks',
         request: (args) => ['electUnclean', logOf(args)],
       },

@@ -1,13 +1,12 @@
 /**
- * What spares each node most of its start, made once for each Kafka and Java: a formatted data directory, and an
- * archive of the classes that a broker at work has loaded.
+ * The template for one combination of Kafka and Java, which saves most of a node's startup time. It
+ * has a formatted data directory and an archive of the classes that a working broker loads.
  */
-import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, statSync } from 'node:fs';
+import { renameSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { localBackend } from '../../harness/machines/local.ts';
 import type { Backend } from '../../harness/machines/machine.ts';
-import { stateFolder } from '../../harness/machines/registry.ts';
+import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { waitFor } from '../../wait.ts';
 import { readAll } from './client.ts';
 import { KafkaServers } from './cluster.ts';
@@ -15,49 +14,44 @@ import { installationOf, type Kafka } from './installation.ts';
 import type { KafkaServer } from './server.ts';
 import { WRITES } from './writes.ts';
 
-const CLASSES = 'classes.jsa';
-const STEP = { withinMs: 120_000, everyMs: 100 };
+const CLASS_ARCHIVE = 'classes.jsa';
+const STEP_WAIT = { withinMs: 120_000, everyMs: 100 };
 
 export function templatedBackend(kafka: Kafka): Backend {
   const { java, jars, version, home } = kafka;
-  // Java ignores an archive when a jar has been touched since.
-  const recipe = JSON.stringify([java, jars.map((jar) => [jar, statSync(jar).mtimeMs])]);
-  const key = createHash('sha256').update(recipe).digest('hex').slice(0, 12);
-  const folder = join(stateFolder(), 'templates', `kafka-${version}-${key}`);
-  let made: Promise<void> | undefined;
+  // A JVM ignores a class archive if the modification time of a jar has changed.
+  const jarTimes = jars.map((jar) => [jar, statSync(jar).mtimeMs]);
+  const folder = templateFolderOf(`kafka-${version}`, [java, jarTimes]);
   const template = async () => {
-    if (!existsSync(folder)) made ??= make(kafka, folder);
-    await made;
+    await ensureTemplate(folder, (staging) => build(kafka, staging));
     return join(folder, 'data');
   };
-  const installation = installationOf(kafka, { classArchive: join(folder, CLASSES) });
+  const installation = installationOf(kafka, { classArchive: join(folder, CLASS_ARCHIVE) });
   return {
     ...localBackend({ ...installation, template }),
     words: `Kafka ${version} in ${home}, on Java ${java.major}`,
   };
 }
 
-/** In a cluster like any other, so that Ctrl-C leaves nothing of it. */
-async function make(kafka: Kafka, target: string): Promise<void> {
-  const serverFlags = [`-XX:ArchiveClassesAtExit=${CLASSES}`];
+/** Runs one broker, so that Java archives its classes, and moves its folder to `target`. */
+async function build(kafka: Kafka, target: string): Promise<void> {
+  const serverFlags = [`-XX:ArchiveClassesAtExit=${CLASS_ARCHIVE}`];
   const cluster = await KafkaServers.create(localBackend(installationOf(kafka, { serverFlags })), {
     nodes: 1,
   });
   try {
     const node = cluster.node('n1');
     await cluster.writes.prepare?.(node.name);
-    await waitFor('a first broker to work', () => exercise(node).catch(() => false), STEP);
-    // Writing the archive can take longer than a stop may.
+    await waitFor('a first broker to work', () => exercise(node).catch(() => false), STEP_WAIT);
+    // Writing the archive can take longer than the time limit of `stop`.
     await node
       .stop()
-      .catch(() => waitFor('a first broker to stop', async () => !(await node.isRunning()), STEP));
+      .catch(() =>
+        waitFor('a first broker to stop', async () => !(await node.isRunning()), STEP_WAIT),
+      );
     await node.wipe();
     await node.format();
-    mkdirSync(dirname(target), { recursive: true, mode: 0o711 });
     renameSync(dirname(node.dataDir), target);
-  } catch (error) {
-    // Another grader may have been quicker.
-    if (!existsSync(target)) throw error;
   } finally {
     await cluster.destroy();
   }

@@ -1,15 +1,18 @@
-/** The numbered writes of a workload, as records of one partition. */
+/** Stores a workload's writes as records of one partition. */
 import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
-import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+import type { WriteResult, WriteStore } from '../../harness/cluster/workload.ts';
 import { waitFor } from '../../wait.ts';
 import type { KafkaAdmin, KafkaError, KafkaRecord, TopicPartition } from './api.ts';
-import { Channel } from './channel.ts';
+import { BrokerChannel } from './channel.ts';
 import { clientOf } from './client.ts';
 
 export const WRITES: TopicPartition = { topic: 'writes', partition: 0 };
 
-/** Not `NOT_LEADER_OR_FOLLOWER`: a leader also says that when it is deposed while it waits for its followers. */
-const BEFORE_THE_APPEND = ['UNREACHABLE', 'NOT_ENOUGH_REPLICAS', 'UNKNOWN_TOPIC_OR_PARTITION'];
+/**
+ * Errors that occur before the append. `NOT_LEADER_OR_FOLLOWER` is not one of them: a leader also
+ * returns it when it is deposed while waiting for its followers.
+ */
+const DEFINITE_FAILURES = ['UNREACHABLE', 'NOT_ENOUGH_REPLICAS', 'UNKNOWN_TOPIC_OR_PARTITION'];
 
 interface Brokers {
   readonly links: Links;
@@ -18,7 +21,7 @@ interface Brokers {
   read(log: TopicPartition): Promise<KafkaRecord[]>;
 }
 
-export function recordsOfWrites(cluster: Brokers): WriteStore {
+export function createWriteStore(cluster: Brokers): WriteStore {
   return {
     async prepare(name) {
       const { client } = cluster.node(name);
@@ -35,18 +38,18 @@ export function recordsOfWrites(cluster: Brokers): WriteStore {
       });
     },
     async connect(name) {
-      const channel = new Channel(name, cluster.links.address(CLIENTS, name));
+      const channel = new BrokerChannel(name, cluster.links.address(CLIENTS, name));
       const { produce } = clientOf(channel);
       let isClosed = false;
       return {
-        async write({ id }, body): Promise<WriteAnswer> {
+        async write({ id }, body): Promise<WriteResult> {
           try {
             await produce(WRITES, `${id} ${body}`, { acks: 'all' });
             return { outcome: 'ok', said: 'acknowledged' };
           } catch (error) {
             const { code, message } = error as KafkaError;
             return {
-              outcome: BEFORE_THE_APPEND.includes(code) ? 'fail' : 'unknown',
+              outcome: DEFINITE_FAILURES.includes(code) ? 'fail' : 'unknown',
               said: message,
             };
           } finally {
@@ -60,7 +63,7 @@ export function recordsOfWrites(cluster: Brokers): WriteStore {
         },
       };
     },
-    // Whichever node is asked: a deposed leader that has not heard of it lacks writes that are not lost.
+    // Always read from the current leader. A stale leader lacks writes that are not lost.
     read: async () => (await cluster.read(WRITES)).map(({ value }) => Number.parseInt(value, 10)),
   };
 }

@@ -1,10 +1,10 @@
 /**
- * What a runbook may use: the whole of `faultlab/postgres`.
+ * `faultlab/postgres`: everything that a runbook may use.
  *
- * A runbook is an ordinary program that runs beside a cluster of real PostgreSQL servers and
- * operates them: by SQL, by the tools of PostgreSQL, by starting and stopping servers, and by
- * editing their files. Nothing here knows what is wrong with the cluster; nothing here asks whether
- * you are sure. Times are real, and a database does not wait for you.
+ * A runbook is an ordinary program that operates a cluster of real PostgreSQL servers. It sends
+ * SQL, runs PostgreSQL's tools, starts and stops servers, and edits their files. Nothing here knows
+ * what is wrong with the cluster, and nothing asks for confirmation. Time is real, and the database
+ * does not wait for you.
  */
 import { ClientError, type ToolResult } from '../../common.ts';
 
@@ -19,12 +19,12 @@ export {
   until,
 } from '../../common.ts';
 
-/** What a node answers to one statement. */
+/** The result of one statement. */
 export interface SqlResult<Row = SqlRow> {
   readonly rows: Row[];
   /** Rows read or changed; 0 for statements that do neither. */
   readonly rowCount: number;
-  /** What else the server said: a notice of severity `WARNING` can change what an answer is worth. */
+  /** The server's notices. A `WARNING` can weaken the guarantee of a successful result. */
   readonly notices: readonly SqlNotice[];
 }
 
@@ -39,7 +39,7 @@ export interface SqlNotice {
   readonly message: string;
 }
 
-/** One connection, for what needs a single one: transactions, settings of a session, locks. */
+/** One connection, for transactions, session settings and locks. */
 export interface PgSession {
   /** @throws {SqlError} when the server refuses the statement, or the connection is lost */
   query<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<SqlResult<Row>>;
@@ -51,11 +51,12 @@ export interface PgNode {
   /** `n1`, `n2` … */
   readonly name: string;
   /**
-   * Where `psql -h 127.0.0.1 -p PORT -U postgres` finds it, on its own machine and on yours. There it needs the
-   * password, which `lab up` says how to get; programs that run on a node, and its server, know it.
+   * The port for `psql -h 127.0.0.1 -p PORT -U postgres`, both on the node and on your machine. On
+   * yours you need the password, and `lab up` says where it is. The node's programs already have
+   * it.
    */
   readonly port: number;
-  /** The data directory, a full path on the node's machine. */
+  /** The data directory, an absolute path on the node's machine. */
   readonly dataDir: string;
 
   /** One statement on a connection of its own. The user is a superuser. @throws {SqlError} */
@@ -63,7 +64,7 @@ export interface PgNode {
   connect(): Promise<PgSession>;
 
   isRunning(): Promise<boolean>;
-  /** Resolves when the server takes connections. @throws {ServerError} with the end of its log */
+  /** Resolves when the server accepts connections. @throws {ServerError} with the end of its log */
   start(): Promise<void>;
   /** As `pg_ctl stop -m MODE`. @default 'fast' */
   stop(mode?: 'smart' | 'fast' | 'immediate'): Promise<void>;
@@ -89,12 +90,15 @@ export interface PgNode {
    */
   baseBackup(from: string, options?: { readonly slot?: string }): Promise<void>;
 
-  /** Paths are relative to the data directory, or full. @throws {ServerError} when the file is not there */
+  /**
+   * Paths are absolute, or relative to the data directory.
+   * @throws {ServerError} when the file does not exist
+   */
   readFile(path: string): Promise<string>;
   writeFile(path: string, text: string): Promise<void>;
-  /** File names in a directory; of the data directory by default. */
+  /** The file names in a directory, by default the data directory. */
   list(path?: string): Promise<string[]>;
-  /** `rm -rf`. Nobody asks whether this is the right node. @default the whole data directory */
+  /** Like `rm -rf`, without any confirmation. @default the whole data directory */
   remove(path?: string): Promise<void>;
   /** The last lines of the server's log. @default 20 */
   logTail(lines?: number): Promise<string>;
@@ -112,9 +116,9 @@ export interface PgCluster {
 }
 
 /**
- * A linearizable store of texts that is replicated over all machines: your `kv-raft`, running for real.
- * A key that was never written holds the empty text. Each operation needs a majority of the members; one
- * that fails with {@link StoreError} may have happened, or happen a little later.
+ * A linearizable store of strings that is replicated over all machines: your `kv-raft`, running for
+ * real. A key that was never written holds the empty string. Each operation needs a majority of the
+ * members. One that fails with {@link StoreError} may have taken effect, or may do so later.
  */
 export interface Store {
   /** @throws {StoreError} */
@@ -130,7 +134,7 @@ export interface StoreOptions {
   readonly withinMs?: number;
 }
 
-/** The machine of one controller: what it reaches, and nothing else. */
+/** Everything that the controller of one machine can reach. */
 export interface PgMachine {
   /** Its own server. Other servers are reached by `node.conninfo(peer)` and `node.baseBackup(peer)`. */
   readonly node: PgNode;
@@ -149,7 +153,7 @@ export class SqlError extends ClientError {
   /** SQLSTATE: `40001`, `25006` … `08006` when the connection was lost. */
   readonly code: string;
   readonly detail: string | undefined;
-  /** False when nothing of the statement reached the server: then it certainly did not happen. */
+  /** False if nothing of the statement reached the server, so that it certainly had no effect. */
   readonly wasSent: boolean;
 
   constructor({ message, code, detail, wasSent }: SqlFault) {

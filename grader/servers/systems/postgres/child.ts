@@ -1,5 +1,5 @@
 /** The process of a submission that imports `faultlab/postgres`. */
-import { host, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
+import { hostSubmission, remoteCluster, remoteNode } from '../../harness/drill/remote.ts';
 import * as api from './api.ts';
 import type { PgServers } from './cluster.ts';
 
@@ -19,10 +19,10 @@ function nodeOf({ conninfo, ...known }: Facts['nodes'][number]): api.PgNode {
   });
 }
 
-host<Facts>({
+hostSubmission<Facts>({
   api,
   ClientError: api.SqlError,
-  world({ nodes, archiveDir }, machine): api.PgCluster | api.PgMachine {
+  createCluster({ nodes, archiveDir }, machine): api.PgCluster | api.PgMachine {
     const cluster = remoteCluster(nodes.map(nodeOf));
     if (machine === undefined) return { ...cluster, archiveDir };
     return {

@@ -1,66 +1,104 @@
 /** A cluster of servers: one primary, its standbys, and the links between them. */
 
 import type { NodeId } from '../../../node.ts';
-import { named } from '../../harness/cluster/named.ts';
-import type { Request, ToldRequest } from '../../harness/cluster/operations.ts';
+import { findNode } from '../../harness/cluster/find-node.ts';
+import type { NodeRequest, RequestDescription } from '../../harness/cluster/operations.ts';
 import {
-  type Ground,
-  type Introduction,
-  onNewGround,
+  type ClusterDescription,
+  type Infrastructure,
+  provision,
   Servers,
   type ServersSpec,
 } from '../../harness/cluster/servers.ts';
-import type { Backend } from '../../harness/machines/machine.ts';
+import type { WriteStore } from '../../harness/cluster/workload.ts';
+import type { Backend, MachineGroup } from '../../harness/machines/machine.ts';
 import { waitFor } from '../../wait.ts';
-import { keepAwake } from './awake.ts';
-import { settingLines } from './conf.ts';
-import { passFile } from './secret.ts';
+import { formatSettings } from './conf.ts';
+import { describeRequest } from './format.ts';
+import { keepPostmasterAwake } from './keep-awake.ts';
+import { passFile } from './password.ts';
 import { PgServer } from './server.ts';
-import { tellRequest } from './words.ts';
-import { tableOfWrites } from './writes.ts';
+import { createWriteStore } from './writes.ts';
 
 const STREAM_WITHIN_MS = 30_000;
 
 /** `n1` is the primary, the others are its standbys. */
-export interface ClusterSpec extends ServersSpec {
+export interface PostgresSpec extends ServersSpec {
   /** Added to every node's `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** Added to that of the nodes named. */
+  /** Added to the `postgresql.conf` of individual nodes. */
   readonly nodeSettings?: Readonly<Record<NodeId, Readonly<Record<string, string>>>>;
   /** Archive WAL into a folder that all nodes reach. */
   readonly archive?: boolean;
   /** A replication slot on the primary for each standby, with the standby's name. */
   readonly slots?: boolean;
+  /**
+   * Promises that the scenario and its submission only send SQL to a single server, and never stop
+   * it. In containers, a grading then reuses servers and restores a snapshot between runs. Needs
+   * `nodes: 1` and no other option.
+   */
+  readonly sqlOnly?: boolean;
+}
+
+/** Lends running servers with an empty database to `sqlOnly` scenarios. */
+export interface SqlOnlyPool {
+  readonly database: string;
+  /** One machine. Destroying the group returns it to the pool. */
+  acquire(): Promise<MachineGroup>;
+}
+
+interface PostgresBackend extends Backend {
+  readonly sqlOnlyPool?: SqlOnlyPool;
 }
 
 export class PgServers extends Servers<PgServer> {
   readonly system = 'postgres';
-  readonly writes = tableOfWrites(this.links, (name) => this.node(name));
-  readonly spec: ClusterSpec;
-  readonly #endKnocking: () => void;
+  readonly writes: WriteStore;
+  readonly spec: PostgresSpec;
+  readonly #stopPoking: () => void;
 
-  private constructor({ version, can }: Backend, ground: Ground, spec: ClusterSpec) {
-    const { site, links } = ground;
-    const find = (name: string): PgServer => named(nodes, name);
-    const nodes = site.machines.map((machine) => new PgServer({ machine, links, can, find }));
-    super(ground, nodes);
+  private constructor(
+    { version, can }: Backend,
+    infrastructure: Infrastructure,
+    spec: PostgresSpec,
+    database = 'postgres',
+  ) {
+    const { group, links } = infrastructure;
+    const find = (name: string): PgServer => findNode(nodes, name);
+    const nodes = group.machines.map(
+      (machine) => new PgServer({ machine, links, capabilities: can, database, find }),
+    );
+    super(infrastructure, nodes);
     this.spec = spec;
-    this.#endKnocking = keepAwake(
+    this.writes = createWriteStore(links, find, database);
+    this.#stopPoking = keepPostmasterAwake(
       version,
-      site.machines.map(({ address }) => address),
+      group.machines.map(({ address }) => address),
     );
   }
 
   /** Boots a cluster; resolves when every standby streams. */
-  static create(backend: Backend, spec: ClusterSpec): Promise<PgServers> {
-    return onNewGround(backend, spec, async (ground) => {
-      const cluster = new PgServers(backend, ground, spec);
+  static async create(backend: PostgresBackend, spec: PostgresSpec): Promise<PgServers> {
+    const { sqlOnly, nodes, ...otherOptions } = spec;
+    if (sqlOnly && (nodes !== 1 || Object.values(otherOptions).some(Boolean))) {
+      throw new Error('sqlOnly needs nodes: 1 and no other option');
+    }
+    const pool = sqlOnly ? backend.sqlOnlyPool : undefined;
+    if (pool) {
+      return provision(
+        { createMachines: () => pool.acquire() },
+        spec,
+        async (infrastructure) => new PgServers(backend, infrastructure, spec, pool.database),
+      );
+    }
+    return provision(backend, spec, async (infrastructure) => {
+      const cluster = new PgServers(backend, infrastructure, spec);
       await cluster.#boot(spec);
       return cluster;
     });
   }
 
-  /** The node that a cluster begins with as its primary. */
+  /** The initial primary. */
   get primary(): PgServer {
     return this.nodes[0] as PgServer;
   }
@@ -69,7 +107,7 @@ export class PgServers extends Servers<PgServer> {
     return this.nodes.slice(1);
   }
 
-  async #boot(spec: ClusterSpec): Promise<void> {
+  async #boot(spec: PostgresSpec): Promise<void> {
     const { primary, standbys } = this;
     const archive: Record<string, string> = spec.archive
       ? {
@@ -79,7 +117,7 @@ export class PgServers extends Servers<PgServer> {
       : {};
     const prepare = async (node: PgServer) => {
       const own = spec.nodeSettings?.[node.name] ?? {};
-      const settings = settingLines({ ...archive, ...spec.settings, ...own });
+      const settings = formatSettings({ ...archive, ...spec.settings, ...own });
       const conf = await node.readFile('postgresql.conf');
       await node.writeFile('postgresql.conf', `${conf}\n# This lab\n${settings}`);
       if (node === primary) return;
@@ -102,7 +140,7 @@ export class PgServers extends Servers<PgServer> {
   /** Waits until these nodes stream from the primary. */
   async streaming(names: readonly NodeId[], from = this.primary, withinMs = STREAM_WITHIN_MS) {
     let seen = '';
-    const ask = async () => {
+    const isStreaming = async () => {
       const rows = await from.sql<{ name: string; state: string }>(
         'SELECT application_name AS name, state FROM pg_stat_replication',
       );
@@ -110,7 +148,7 @@ export class PgServers extends Servers<PgServer> {
       return names.every((name) => rows.some((r) => r.name === name && r.state === 'streaming'));
     };
     const what = `${names.join(' and ')} to stream from ${from.name}`;
-    await waitFor(what, ask, { withinMs, everyMs: 5, seen: () => seen });
+    await waitFor(what, isStreaming, { withinMs, everyMs: 5, seen: () => seen });
   }
 
   facts() {
@@ -123,11 +161,11 @@ export class PgServers extends Servers<PgServer> {
     return { nodes, archiveDir: this.archiveDir };
   }
 
-  tell(request: Request): ToldRequest {
-    return tellRequest(request);
+  tell(request: NodeRequest): RequestDescription {
+    return describeRequest(request);
   }
 
-  async introduce(): Promise<Introduction> {
+  async introduce(): Promise<ClusterDescription> {
     return {
       nodes: this.nodes.map((node) => `began as ${node === this.primary ? 'primary' : 'standby'}`),
       hasArchive: this.spec.archive || (await this.primary.list(this.archiveDir)).length > 0,
@@ -136,7 +174,7 @@ export class PgServers extends Servers<PgServer> {
   }
 
   override destroy(): Promise<void> {
-    this.#endKnocking();
+    this.#stopPoking();
     return super.destroy();
   }
 }

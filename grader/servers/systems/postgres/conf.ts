@@ -2,8 +2,8 @@
 
 /** Written into the template's `postgresql.conf`. */
 export const BASE_SETTINGS: Readonly<Record<string, string>> = {
-  // A killed process loses nothing by this, as the system's page cache survives; only a power cut of
-  // the machine itself would, and no lab has one.
+  // Skipping fsync is safe here, because the page cache survives a killed process. Only a power cut
+  // of the host would lose data, and no lab causes one.
   fsync: 'off',
   shared_buffers: '4MB',
   max_connections: '60',
@@ -15,7 +15,8 @@ export const BASE_SETTINGS: Readonly<Record<string, string>> = {
   min_wal_size: '2MB',
   max_wal_size: '4MB',
   hot_standby: 'on',
-  // In the data directory, and gone with it: what is in /dev/shm outlives a server that is killed.
+  // With mmap the segments are in the data directory. In /dev/shm they would outlive a killed
+  // server.
   dynamic_shared_memory_type: 'mmap',
   autovacuum: 'off',
   track_commit_timestamp: 'on',
@@ -30,7 +31,7 @@ export const BASE_SETTINGS: Readonly<Record<string, string>> = {
   lc_messages: 'C',
 };
 
-/** What a template is initialised with; WAL segments of 1 MB, so that drills fill them fast. */
+/** WAL segments are 1 MB, so that scenarios fill them quickly. */
 export const INITDB_ARGS = [
   '--username=postgres',
   '--auth=scram-sha-256',
@@ -41,7 +42,7 @@ export const INITDB_ARGS = [
   '--no-sync',
 ];
 
-/** Whoever knows the password (secret.ts) may do anything; others on this machine may not. */
+/** Every connection needs the password (password.ts), which keeps out other users of the host. */
 export const PG_HBA = [
   'local all all scram-sha-256',
   'host all all all scram-sha-256',
@@ -49,29 +50,32 @@ export const PG_HBA = [
   '',
 ].join('\n');
 
-/** Lines of a configuration file. */
-export function settingLines(settings: Readonly<Record<string, string>>): string {
+/** Formats settings as lines of a configuration file. */
+export function formatSettings(settings: Readonly<Record<string, string>>): string {
   return Object.entries(settings)
-    .map(([name, value]) => `${name} = ${quoted(value)}\n`)
+    .map(([name, value]) => `${name} = ${quote(value)}\n`)
     .join('');
 }
 
-/** A value in quotes, for configuration files and SQL alike, or around a connection string. */
-export const quoted = (value: string): string => `'${value.replaceAll("'", "''")}'`;
+/** Quotes a value for a configuration file or for SQL. */
+export const quote = (value: string): string => `'${value.replaceAll("'", "''")}'`;
 
-/** The text of a `postgresql.auto.conf` with some settings changed, or removed by `null`. */
-export function changedSettings(
+/** Applies settings to the contents of a `postgresql.auto.conf`. `null` removes a setting. */
+export function updateAutoConf(
   text: string,
   settings: Readonly<Record<string, string | null>>,
 ): string {
-  const kept = text
+  const unchanged = text
     .split('\n')
     .filter((line) => line.trim() !== '')
     .filter(
       (line) => !Object.hasOwn(settings, (/^\s*([\w.]+)\s*=/.exec(line)?.[1] ?? '').toLowerCase()),
     );
   const added = Object.entries(settings).flatMap(([name, value]) =>
-    value === null ? [] : [`${name} = ${quoted(value)}`],
+    value === null ? [] : [`${name} = ${quote(value)}`],
   );
-  return `${[...kept, ...added].join('\n')}\n`;
+  return `${[...unchanged, ...added].join('\n')}\n`;
 }
+
+/** Appended to the `postgresql.conf` that `initdb` writes. */
+export const BASE_CONF = `\n# Faultlab\n${formatSettings(BASE_SETTINGS)}`;

@@ -1,13 +1,13 @@
-/** How PostgreSQL's binaries are run on machines that are folders. */
+/** How the local backend runs PostgreSQL's binaries. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerError } from '../../common.ts';
 import type { Installation, ServerCommand, ToolCall } from '../../harness/machines/installation.ts';
 import type { Machine } from '../../harness/machines/machine.ts';
-import { treeOf } from '../../harness/machines/tree.ts';
-import { type Binaries, pathsAmong } from './binaries.ts';
-import { password } from './secret.ts';
-import { templateFolder } from './template.ts';
+import { processTreeOf } from '../../harness/machines/process-tree.ts';
+import { type Binaries, pathArguments } from './binaries.ts';
+import { password } from './password.ts';
+import { templateDataDir } from './template.ts';
 
 export function installationOf(binaries: Binaries): Installation {
   return {
@@ -15,7 +15,7 @@ export function installationOf(binaries: Binaries): Installation {
     title: 'PostgreSQL',
     logFile: 'postgres.log',
     pidFile: 'postmaster.pid',
-    template: () => templateFolder(binaries),
+    template: () => templateDataDir(binaries),
     server,
     toolEnv: ({ address, dataDir }) => ({
       PGHOST: address.host,
@@ -24,7 +24,7 @@ export function installationOf(binaries: Binaries): Installation {
       PGPASSWORD: password(),
       PGDATA: dataDir,
     }),
-    pathsAmong,
+    pathArguments,
     checkTool,
   };
 }
@@ -38,7 +38,7 @@ function server({ name, dataDir, address }: Machine): ServerCommand {
     unix_socket_directories: '',
     cluster_name: name,
     logging_collector: 'off',
-    // initdb alone would choose otherwise, and what is in /dev/shm outlives a killed server.
+    // initdb's default would use /dev/shm, where segments outlive a killed server.
     dynamic_shared_memory_type: 'mmap',
   };
   const flags = Object.entries(settings).flatMap(([key, value]) => ['-c', `${key}=${value}`]);
@@ -46,15 +46,15 @@ function server({ name, dataDir, address }: Machine): ServerCommand {
     program: 'postgres',
     args: ['-D', dataDir, '-p', String(address.port), ...flags],
     cwd: dataDir,
-    // What it connects to is a server of this cluster, too.
+    // A standby needs the password to connect to its primary.
     env: { PGPASSWORD: password() },
   };
 }
 
-/** `pg_ctl kill` takes any process id. */
+/** `pg_ctl kill` accepts any pid, so restrict it to the node's own processes. */
 function checkTool({ node, program, args, serverPid }: ToolCall): void {
   if (program !== 'pg_ctl' || !args.includes('kill')) return;
   const id = Number(args.at(-1));
-  if (serverPid !== undefined && treeOf(serverPid).includes(id)) return;
+  if (serverPid !== undefined && processTreeOf(serverPid).includes(id)) return;
   throw new ServerError(`${id} is no process of ${node}, so nothing was done`);
 }

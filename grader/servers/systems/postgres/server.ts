@@ -1,10 +1,10 @@
-/** One PostgreSQL server: what runbooks may do to it (`PgNode`), and what only the grader may. */
+/** One PostgreSQL server: the `PgNode` of runbooks, plus what only the grader may do. */
 
 import type { Links } from '../../harness/cluster/links.ts';
 import { Handle, type Operations, operationsOf } from '../../harness/cluster/operations.ts';
 import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
 import type { Capability, Machine } from '../../harness/machines/machine.ts';
-import { Overdue, waitFor } from '../../wait.ts';
+import { DeadlineError, waitFor } from '../../wait.ts';
 import {
   type PgNode,
   type PgSession,
@@ -13,7 +13,7 @@ import {
   type SqlRow,
   type ToolResult,
 } from './api.ts';
-import { changedSettings, quoted } from './conf.ts';
+import { quote, updateAutoConf } from './conf.ts';
 import { openSqlSession, type SqlSession } from './sql.ts';
 
 const START_WITHIN_MS = 30_000;
@@ -25,29 +25,32 @@ const STATE = `SELECT standby, EXISTS (SELECT FROM pg_stat_wal_receiver WHERE st
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END AS timeline
   FROM pg_is_in_recovery() AS standby`;
 
-export interface ServerOptions {
+export interface PgServerOptions {
   readonly machine: Machine;
   readonly links: Links;
-  readonly can: ReadonlySet<Capability>;
+  readonly capabilities: ReadonlySet<Capability>;
+  readonly database: string;
   readonly find: (name: string) => PgServer;
 }
 
-/** A setting's name: SQL would take more, the labs do not. */
+/** Valid setting names. This is stricter than SQL, because names are put into statements. */
 const SETTING = /^[a-z_][a-z0-9_.]*$/i;
 
-const GRAVE = /\b(FATAL|PANIC|ERROR)\b/;
-/** Logged only as LOG, and the FATAL after it does not name the setting. */
+const SEVERE = /\b(FATAL|PANIC|ERROR)\b/;
+/** An invalid setting is logged at level LOG, and the FATAL after it does not name the setting. */
 const WRONG_SETTING = /LOG: .*(parameter|in file) "/;
 
 export class PgServer extends Server implements PgNode {
-  readonly #can: ReadonlySet<Capability>;
+  readonly #capabilities: ReadonlySet<Capability>;
+  readonly #database: string;
   readonly #find: (name: string) => PgServer;
-  /** A connection for single statements, when one is free. */
+  /** An idle connection, which the next single statement reuses. */
   #idle: SqlSession | undefined;
 
-  constructor({ machine, links, can, find }: ServerOptions) {
+  constructor({ machine, links, capabilities, database, find }: PgServerOptions) {
     super(machine, links);
-    this.#can = can;
+    this.#capabilities = capabilities;
+    this.#database = database;
     this.#find = find;
   }
 
@@ -55,71 +58,73 @@ export class PgServer extends Server implements PgNode {
     return (await this.query<Row>(text, params)).rows;
   }
 
-  /** As `sql`, with everything that the server answered. */
+  /** Like `sql`, but also returns the row count and the notices. */
   async query<Row = SqlRow>(text: string, params?: readonly unknown[]): Promise<SqlResult<Row>> {
-    const session = this.#take() ?? (await openSqlSession(this.machine.address));
+    const session = this.#acquire() ?? (await this.#openSession());
     try {
       return await session.query<Row>(text, params);
     } finally {
-      this.#giveBack(session);
+      this.#release(session);
     }
   }
 
-  #take(): SqlSession | undefined {
+  #acquire(): SqlSession | undefined {
     const session = this.#idle;
     this.#idle = undefined;
     return session?.isLost ? undefined : session;
   }
 
-  #giveBack(session: SqlSession): void {
+  #release(session: SqlSession): void {
     if (!session.isLost && this.#idle === undefined) this.#idle = session;
     else void session.close();
   }
 
-  /** Closes the connection that is kept for single statements. */
   override async forget(): Promise<void> {
-    await this.#take()?.close();
+    await this.#acquire()?.close();
   }
 
   connect(application?: string): Promise<PgSession> {
-    return openSqlSession(this.machine.address, application === undefined ? {} : { application });
+    return this.#openSession(application);
   }
 
-  /** Spawns the server without waiting for it. */
+  #openSession(application?: string): Promise<SqlSession> {
+    return openSqlSession(this.machine.address, { application, database: this.#database });
+  }
+
   async launch(): Promise<void> {
     await this.forget();
     await this.machine.launch();
   }
 
-  /** Waits until the server takes connections. @throws {ServerError} with the end of its log */
+  /** Waits until the server accepts connections. @throws {ServerError} with the end of its log */
   async ready(withinMs = START_WITHIN_MS): Promise<void> {
-    const take = async () => {
+    const isReady = async () => {
       const isUp = await this.machine.isUp();
       const text = await this.machine.readFile('postmaster.pid').catch(() => '');
-      // Line 8 is the server's own word on its state; "ready" on a standby, too, once it answers.
+      // Line 8 of the pid file is the server's status. A hot standby also reports "ready".
       if (isUp && text.split('\n')[7]?.trim() === 'ready') return true;
       if (isUp) return false;
-      throw new ServerError(`${this.name} did not start: ${await this.#lastWords()}`);
+      throw new ServerError(`${this.name} did not start: ${await this.#describeFailure()}`);
     };
     try {
-      await waitFor(`${this.name} to take connections`, take, { withinMs, everyMs: 5 });
+      await waitFor(`${this.name} to take connections`, isReady, { withinMs, everyMs: 5 });
     } catch (error) {
-      if (!(error instanceof Overdue)) throw error;
-      throw new ServerError(`${error.message}; its log ends: ${await this.#lastWords()}`);
+      if (!(error instanceof DeadlineError)) throw error;
+      throw new ServerError(`${error.message}; its log ends: ${await this.#describeFailure()}`);
     }
   }
 
-  async #lastWords(): Promise<string> {
+  async #describeFailure(): Promise<string> {
     const lines = (await this.machine.logTail(30)).split('\n');
-    const last = lines.findLast((line) => GRAVE.test(line));
-    // Of the same process: what an earlier start has left in the log would mislead.
+    const last = lines.findLast((line) => SEVERE.test(line));
+    // Keep only the lines of that process. Those of an earlier start would mislead.
     const process = last?.match(/\[\d+\]/)?.[0] ?? '';
     const own = lines.filter((line) => line.includes(process));
-    const first = own.findIndex((line) => GRAVE.test(line) || WRONG_SETTING.test(line));
-    const telling = own
+    const first = own.findIndex((line) => SEVERE.test(line) || WRONG_SETTING.test(line));
+    const relevant = own
       .slice(first)
       .filter((line) => !/ LOG: /.test(line) || WRONG_SETTING.test(line));
-    return (last ? telling : lines).slice(-3).join(' | ') || '(its log is empty)';
+    return (last ? relevant : lines).slice(-3).join(' | ') || '(its log is empty)';
   }
 
   override async stop(mode: 'smart' | 'fast' | 'immediate' = 'fast'): Promise<void> {
@@ -137,12 +142,12 @@ export class PgServer extends Server implements PgNode {
     if (!(await this.isRunning())) {
       const file = 'postgresql.auto.conf';
       const text = await this.machine.readFile(file).catch(() => '');
-      await this.machine.writeFile(file, changedSettings(text, settings));
+      await this.machine.writeFile(file, updateAutoConf(text, settings));
       return;
     }
     for (const [name, value] of Object.entries(settings)) {
       if (value === null) await this.sql(`ALTER SYSTEM RESET ${name}`);
-      else await this.sql(`ALTER SYSTEM SET ${name} = ${quoted(value)}`);
+      else await this.sql(`ALTER SYSTEM SET ${name} = ${quote(value)}`);
     }
     await this.sql('SELECT pg_reload_conf()');
   }
@@ -163,34 +168,37 @@ export class PgServer extends Server implements PgNode {
   async baseBackup(from: string, { slot }: { readonly slot?: string } = {}): Promise<void> {
     const source = this.#find(from);
     if (await this.isRunning()) throw new ServerError(`${this.name} is running: stop it first`);
-    const there = await this.machine.list(this.dataDir).catch(() => []);
-    if (there.length > 0) {
+    const files = await this.machine.list(this.dataDir).catch(() => []);
+    if (files.length > 0) {
       throw new ServerError(`the data directory of ${this.name} is not empty: ${this.dataDir}`);
     }
-    await (this.#can.has('pg_basebackup')
-      ? this.#backupByTool(source.name, slot)
-      : this.#backupByHand(source));
+    await (this.#capabilities.has('pg_basebackup')
+      ? this.#backupWithTool(source.name, slot)
+      : this.#backupWithSql(source));
     await this.machine.writeFile('standby.signal', '');
     const settings = { primary_conninfo: this.conninfo(from), primary_slot_name: slot ?? null };
     await this.configure(settings);
   }
 
-  async #backupByTool(from: string, slot: string | undefined): Promise<void> {
+  async #backupWithTool(from: string, slot: string | undefined): Promise<void> {
     const args = ['-D', this.dataDir, '-d', this.conninfo(from), '-X', 'stream', '-c', 'fast'];
     args.push('--no-sync', ...(slot === undefined ? [] : ['-S', slot]));
     const { exitCode, output } = await this.machine.run('pg_basebackup', args, BACKUP_WITHIN_MS);
     if (exitCode !== 0) throw new ServerError(`pg_basebackup: ${output.trim()}`);
   }
 
-  /** The low-level protocol, for installations without the tool; there, all disks are one disk. */
-  async #backupByHand(source: PgServer): Promise<void> {
+  /**
+   * Uses the low-level backup API, for installations without pg_basebackup. Those are local, so all
+   * nodes share one file system.
+   */
+  async #backupWithSql(source: PgServer): Promise<void> {
     const session = await source.connect('base backup');
     try {
       await session.query(
         "SELECT pg_create_physical_replication_slot('base_backup_' || pg_backend_pid(), true, true)",
       );
       await session.query("SELECT pg_backup_start('base backup', true)");
-      // Files may vanish while they are copied: the WAL since the start makes up for that.
+      // Files may vanish during the copy. Replaying the WAL since the backup's start repairs that.
       await this.machine.run('cp', ['-Rp', source.dataDir, this.dataDir], BACKUP_WITHIN_MS);
       const { rows } = await session.query('SELECT labelfile FROM pg_backup_stop(false)');
       await this.machine.run('cp', ['-Rp', `${source.dataDir}/pg_wal`, this.dataDir]);

@@ -1,13 +1,13 @@
-/** Connections to servers: `pg`, with the errors and the numbers that the labs promise. */
+/** SQL connections through `pg`, with the errors and number types that `api.ts` documents. */
 import pg from 'pg';
 import type { Address } from '../../harness/machines/machine.ts';
 import { type PgSession, SqlError, type SqlNotice, type SqlResult, type SqlRow } from './api.ts';
-import { password as ownPassword } from './secret.ts';
+import { password as ownPassword } from './password.ts';
 
 const CONNECT_WITHIN_MS = 5000;
 const INT8 = 20;
 const NUMERIC = 1700;
-/** SQLSTATE of connection failures, for errors that the driver makes itself. */
+/** The SQLSTATEs for connection failures, which the driver reports without one. */
 const CONNECTION_LOST = '08006';
 const CANNOT_CONNECT = '08001';
 
@@ -17,21 +17,27 @@ const parse = (oid: number, format?: 'text' | 'binary') =>
     : pg.types.getTypeParser(oid, format as 'text');
 
 export interface ConnectOptions {
-  readonly application?: string;
-  /** @default that of the servers of this user */
+  readonly application?: string | undefined;
+  /** @default 'postgres' */
+  readonly database?: string;
+  /** @default the password of this user's servers */
   readonly password?: string;
 }
 
 /** Opens a connection. @throws {SqlError} with `wasSent` false */
 export async function openSqlSession(
   address: Address,
-  { application = 'faultlab', password = ownPassword() }: ConnectOptions = {},
+  {
+    application = 'faultlab',
+    database = 'postgres',
+    password = ownPassword(),
+  }: ConnectOptions = {},
 ): Promise<SqlSession> {
   const client = new pg.Client({
     ...address,
     user: 'postgres',
     password,
-    database: 'postgres',
+    database,
     application_name: application,
     connectionTimeoutMillis: CONNECT_WITHIN_MS,
     types: { getTypeParser: parse as typeof pg.types.getTypeParser },
@@ -42,7 +48,7 @@ export async function openSqlSession(
     await client.connect();
   } catch (error) {
     client.end().catch(() => {});
-    throw faultOf(error, false);
+    throw toSqlError(error, false);
   }
   return new SqlSession(client);
 }
@@ -80,12 +86,12 @@ export class SqlSession implements PgSession {
     try {
       const values = params.length > 0 ? [...params] : undefined;
       const result = await this.#client.query(text, values);
-      // Several statements in one text: the last one's answer.
+      // For a string with several statements, return the result of the last one.
       const last = Array.isArray(result) ? (result.at(-1) as typeof result) : result;
       const notices = this.#notices;
       return { rows: last.rows as Row[], rowCount: last.rowCount ?? 0, notices };
     } catch (error) {
-      throw faultOf(error, true);
+      throw toSqlError(error, true);
     }
   }
 
@@ -95,7 +101,7 @@ export class SqlSession implements PgSession {
   }
 }
 
-function faultOf(error: unknown, wasSent: boolean): SqlError {
+function toSqlError(error: unknown, wasSent: boolean): SqlError {
   const { message, code, detail, severity } = error as pg.DatabaseError & { errors?: Error[] };
   // Node's own codes (ECONNREFUSED) are not SQLSTATEs.
   const isServer = severity !== undefined && code !== undefined;

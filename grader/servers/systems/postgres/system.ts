@@ -1,16 +1,20 @@
 /** PostgreSQL: a primary and its standbys. */
+import { requirePackage } from '../../harness/containers/optional-package.ts';
 import { localBackend } from '../../harness/machines/local.ts';
 import type { System } from '../../system.ts';
 import { findEmbedded, findLocal } from './binaries.ts';
-import { type ClusterSpec, PgServers } from './cluster.ts';
+import { PgServers, type PostgresSpec } from './cluster.ts';
 import { installationOf } from './installation.ts';
 
-export const system: System<PgServers, ClusterSpec> = {
+export const system: System<PgServers, PostgresSpec> = {
   title: 'PostgreSQL',
   backends: {
     local: async () => localBackend(installationOf(await findLocal())),
-    containers: async () =>
-      (await import('./containers.ts').catch(explainMissing)).containersBackend(),
+    async containers() {
+      // That package depends on `testcontainers`, so it is the only one to ask for.
+      const importing = import('./containers/backend.ts');
+      return (await requirePackage('@testcontainers/postgresql', importing)).containersBackend();
+    },
     embedded: async () => localBackend(installationOf(await findEmbedded())),
   },
   create: PgServers.create,
@@ -19,28 +23,22 @@ export const system: System<PgServers, ClusterSpec> = {
   shell: {
     client: 'psql',
     example: "-c 'SELECT now()'",
-    verbs: {
+    commands: {
       set: {
-        takes: '<name> [value]',
+        usage: '<name> [value]',
         help: 'a setting, as with ALTER SYSTEM, even while the server is down; without a value, its default',
         request: ([name = '', value = null]) => ['configure', { [name]: value }],
       },
       'base-backup': {
-        takes: '<from> [slot]',
+        usage: '<from> [slot]',
         help: 'pg_basebackup -R, when the server is down and its data directory is empty',
         request: ([from, slot]) => ['baseBackup', from, { slot }],
       },
       conninfo: {
-        takes: '<other>',
+        usage: '<other>',
         help: 'how it reaches another node, for primary_conninfo and --source-server',
         request: ([other]) => ['conninfo', other],
       },
     },
   },
 };
-
-/** The library for containers has more packages than all others together: only who uses it installs it. */
-function explainMissing(error: NodeJS.ErrnoException): never {
-  if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
-  throw new Error('the package testcontainers is not installed: npm install testcontainers');
-}

@@ -1,79 +1,47 @@
 /**
- * The data directory that every node begins as, made once for each version and configuration: a
- * copy takes a tenth of the time of `initdb`, and copies of one directory are members of one cluster
- * (their system identifier is the same), so a standby needs no base backup.
+ * The data directory that every node starts from. Copying it takes a tenth of the time of `initdb`.
+ * Copies also share one system identifier, so a standby needs no base backup.
  */
-import { createHash } from 'node:crypto';
-import {
-  appendFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { asServer, hand, runCommand } from '../../harness/machines/identity.ts';
-import { stateFolder } from '../../harness/machines/registry.ts';
+import { runCommand } from '../../harness/machines/exec.ts';
+import { asServerUser, chownToServerUser } from '../../harness/machines/server-user.ts';
+import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
 import { InfrastructureError } from '../../wait.ts';
 import type { Binaries } from './binaries.ts';
-import { BASE_SETTINGS, INITDB_ARGS, PG_HBA, settingLines } from './conf.ts';
-import { password } from './secret.ts';
+import { BASE_CONF, INITDB_ARGS, PG_HBA } from './conf.ts';
+import { password } from './password.ts';
 
-const MAKE_WITHIN_MS = 120_000;
+const STEP_WITHIN_MS = 120_000;
 
-/** Names a template by all that it is made from. */
-export function recipeKey(...programs: readonly string[]): string {
-  const recipe = JSON.stringify([...programs, BASE_SETTINGS, INITDB_ARGS, PG_HBA, password()]);
-  return createHash('sha256').update(recipe).digest('hex').slice(0, 12);
+/** Everything that a template depends on, apart from the programs that build it. */
+export const templateInputs = (): unknown[] => [BASE_CONF, INITDB_ARGS, PG_HBA, password()];
+
+/** The template's data directory, built on first use. */
+export async function templateDataDir({ folder: binDir, version }: Binaries): Promise<string> {
+  const folder = templateFolderOf(`postgres-${version}`, [binDir, ...templateInputs()]);
+  await ensureTemplate(folder, (staging) => build(binDir, staging));
+  return join(folder, 'data');
 }
 
-/** The folder of the template; made if it is not there. */
-export async function templateFolder(binaries: Binaries): Promise<string> {
-  const key = recipeKey(binaries.folder, binaries.version);
-  const base = join(stateFolder(), 'templates');
-  mkdirSync(base, { recursive: true, mode: 0o711 });
-  const folder = join(base, `${binaries.version}-${key}`);
-  if (!existsSync(folder)) await make(binaries, base, folder);
-  return folder;
-}
+async function build(binDir: string, folder: string): Promise<void> {
+  const dataDir = join(folder, 'data');
+  const passwordFile = join(folder, 'password');
+  const run = async (program: string, ...args: string[]) => {
+    const options = { cwd: folder, withinMs: STEP_WITHIN_MS };
+    const command = asServerUser(join(binDir, program), args);
+    const { exitCode, output } = await runCommand(command, options);
+    if (exitCode === 0) return;
+    throw new InfrastructureError(`${program} failed with ${exitCode}: ${output.trim()}`);
+  };
 
-async function make({ folder: bin }: Binaries, base: string, target: string): Promise<void> {
-  // Made beside it and then renamed: two graders may do this at the same time.
-  const part = mkdtempSync(join(base, 'new-'));
-  const data = join(part, 'data');
-  try {
-    hand(part);
-    const run = async (program: string, ...args: string[]) => {
-      const options = { cwd: part, withinMs: MAKE_WITHIN_MS };
-      const { exitCode, output } = await runCommand(asServer(join(bin, program), args), options);
-      if (exitCode === 0) return;
-      throw new InfrastructureError(`${program} failed with ${exitCode}: ${output.trim()}`);
-    };
-    const secret = join(part, 'password');
-    writeFileSync(secret, password(), { mode: 0o600 });
-    hand(secret);
-    await run('initdb', ...INITDB_ARGS, `--pwfile=${secret}`, '-D', data);
-    appendFileSync(join(data, 'postgresql.conf'), `\n# Faultlab\n${settingLines(BASE_SETTINGS)}`);
-    writeFileSync(join(data, 'pg_hba.conf'), PG_HBA);
-    // pg_control keeps the limits of the last start, and a standby with lower ones refuses to run.
-    // It also checkpoints, so that copies begin on a clean page.
-    await startOnce(bin, part, data);
-    try {
-      renameSync(data, target);
-    } catch (error) {
-      if (!existsSync(target)) throw error;
-    }
-  } finally {
-    rmSync(part, { recursive: true, force: true });
-  }
-}
-
-/** Single-user mode starts and ends a server without a port. */
-async function startOnce(bin: string, cwd: string, data: string): Promise<void> {
-  const args = ['--single', '-D', data, 'postgres'];
-  const options = { cwd, withinMs: MAKE_WITHIN_MS };
-  const { exitCode, output } = await runCommand(asServer(join(bin, 'postgres'), args), options);
-  if (exitCode !== 0) throw new InfrastructureError(`postgres --single failed: ${output.trim()}`);
+  writeFileSync(passwordFile, password(), { mode: 0o600 });
+  for (const path of [folder, passwordFile]) chownToServerUser(path);
+  await run('initdb', ...INITDB_ARGS, `--pwfile=${passwordFile}`, '-D', dataDir);
+  rmSync(passwordFile);
+  appendFileSync(join(dataDir, 'postgresql.conf'), BASE_CONF);
+  writeFileSync(join(dataDir, 'pg_hba.conf'), PG_HBA);
+  // pg_control records the limits of the last start, and a standby with lower ones refuses to run.
+  // So start once, in single-user mode, which needs no port. That also writes a checkpoint.
+  await run('postgres', '--single', '-D', dataDir, 'postgres');
 }

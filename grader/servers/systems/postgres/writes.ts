@@ -1,6 +1,6 @@
-/** The numbered writes of a workload, as rows of a table. */
+/** Stores a workload's writes as rows of a table. */
 import { CLIENTS, type Links } from '../../harness/cluster/links.ts';
-import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+import type { WriteResult, WriteStore } from '../../harness/cluster/workload.ts';
 import type { PgNode, SqlError, SqlNotice, SqlResult } from './api.ts';
 import { openSqlSession } from './sql.ts';
 
@@ -12,17 +12,17 @@ const CREATE_TABLE = `CREATE TABLE IF NOT EXISTS ${TABLE} (
 const INSERT = `INSERT INTO ${TABLE} VALUES ($1, $2, $3, current_setting('cluster_name'))
   RETURNING left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline`;
 
-/** Errors after which a statement may have been committed all the same. */
+/** Whether the statement may have been committed despite the error. */
 function mayHaveHappened({ wasSent, code }: SqlError): boolean {
   // The connection broke, an administrator or a crash ended it, or the wait for a standby was cancelled.
   return wasSent && (code.startsWith('08') || code.startsWith('57'));
 }
 
-/** "canceling wait for synchronous replication": it is committed here, and perhaps nowhere else. */
+/** "canceling wait for synchronous replication": committed locally, but perhaps not replicated. */
 export const isLocalOnly = ({ severity, message }: SqlNotice): boolean =>
   severity === 'WARNING' && /synchronous replication/.test(message);
 
-function answered({ notices, rows }: SqlResult): WriteAnswer {
+function resultOfReply({ notices, rows }: SqlResult): WriteResult {
   const warning = notices.find(isLocalOnly);
   if (warning) return { outcome: 'unknown', said: warning.message };
   return {
@@ -32,11 +32,15 @@ function answered({ notices, rows }: SqlResult): WriteAnswer {
   };
 }
 
-function refused(error: SqlError): WriteAnswer {
+function resultOfError(error: SqlError): WriteResult {
   return { outcome: mayHaveHappened(error) ? 'unknown' : 'fail', said: error.message };
 }
 
-export function tableOfWrites(links: Links, find: (name: string) => PgNode): WriteStore {
+export function createWriteStore(
+  links: Links,
+  find: (name: string) => PgNode,
+  database: string,
+): WriteStore {
   return {
     async prepare(node) {
       await find(node).sql(CREATE_TABLE);
@@ -44,9 +48,11 @@ export function tableOfWrites(links: Links, find: (name: string) => PgNode): Wri
     async connect(node, client) {
       const session = await openSqlSession(links.address(CLIENTS, node), {
         application: `client ${client}`,
+        database,
       });
       return {
-        write: ({ id }, body) => session.query(INSERT, [id, client, body]).then(answered, refused),
+        write: ({ id }, body) =>
+          session.query(INSERT, [id, client, body]).then(resultOfReply, resultOfError),
         isLost: () => session.isLost,
         close: () => session.close(),
       };

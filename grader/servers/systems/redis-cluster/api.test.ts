@@ -1,4 +1,4 @@
-/** Slots and members are read as Redis means them. Needs no Redis. */
+/** Hash slots, and the parser for `CLUSTER NODES`. Needs no Redis. */
 import { expect, test } from 'vitest';
 import { membersIn, slotOf } from './api.ts';
 

@@ -1,4 +1,4 @@
-/** `faultlab/redis-cluster`: all of `faultlab/redis`, and what it takes to read slots. */
+/** `faultlab/redis-cluster`: all of `faultlab/redis`, and helpers for hash slots. */
 export * from '../redis/api.ts';
 
 export const SLOTS = 16_384;
@@ -14,7 +14,7 @@ export function slotOf(key: string): number {
   return crc % SLOTS;
 }
 
-/** A line of `CLUSTER NODES`: what the node that was asked believes of one node. */
+/** A line of `CLUSTER NODES`: one node, as the queried node sees it. */
 export interface Member {
   readonly id: string;
   /** For `cluster.nodeAt`. */
@@ -24,7 +24,7 @@ export interface Member {
   /** Of two nodes that claim a slot, the one with the higher epoch gets it. */
   readonly epoch: number;
   readonly slots: readonly number[];
-  /** Slots on their way to or from the node with the id `peer`. A node knows only its own. */
+  /** Slots that are moving to or from the node with the id `peer`. A node reports only its own. */
   readonly open: readonly { slot: number; state: 'migrating' | 'importing'; peer: string }[];
 }
 

@@ -1,6 +1,6 @@
 /** The process of a submission that imports `faultlab/redis-cluster`. */
-import { host } from '../../harness/drill/remote.ts';
-import { world } from '../redis/world.ts';
+import { hostSubmission } from '../../harness/drill/remote.ts';
+import { createRemoteCluster } from '../redis/remote-cluster.ts';
 import * as api from './api.ts';
 
-host({ api, ClientError: api.RedisError, world });
+hostSubmission({ api, ClientError: api.RedisError, createCluster: createRemoteCluster });

@@ -1,12 +1,12 @@
-/** The grader's own client of a Redis Cluster: it follows redirects, and remembers none. */
+/** The grader's own Redis Cluster client. It follows redirects and does not cache them. */
 import type { WriteStore } from '../../harness/cluster/workload.ts';
 import { nodeAt } from '../redis/node-at.ts';
-import { answerTo, idsOf } from '../redis/writes.ts';
+import { idsOf, resultOf } from '../redis/writes.ts';
 import { RedisError, type Reply, type Word } from './api.ts';
 import type { ShardServer } from './server.ts';
 
 const REDIRECTS_MAX = 5;
-/** Enough that every master has some. */
+/** Enough lists for every master to own some. */
 const LISTS = Array.from({ length: 12 }, (_, i) => `writes:${i}`);
 
 interface Route {
@@ -15,13 +15,13 @@ interface Route {
   readonly by: 'connect' | 'connectAsClient';
 }
 
-/** @throws {RedisError} also when the redirects do not end */
+/** @throws {RedisError} also after too many redirects */
 export async function send<T extends Reply>(
   { nodes, first, by }: Route,
   words: readonly Word[],
 ): Promise<T> {
-  const way: string[] = [];
-  for (let node = first, isAsking = false; way.length <= REDIRECTS_MAX; ) {
+  const redirects: string[] = [];
+  for (let node = first, isAsking = false; redirects.length <= REDIRECTS_MAX; ) {
     const session = await node[by]();
     try {
       if (isAsking) await session.command('ASKING');
@@ -29,17 +29,17 @@ export async function send<T extends Reply>(
     } catch (error) {
       const [, kind, port] = /^(MOVED|ASK) .*:(\d+)$/.exec((error as RedisError).reply) ?? [];
       if (port === undefined) throw error;
-      way.push(`${node.name} says ${kind}`);
+      redirects.push(`${node.name} says ${kind}`);
       [node, isAsking] = [nodeAt(nodes, port), kind === 'ASK'];
     } finally {
       await session.close();
     }
   }
-  throw new RedisError({ code: 'refused', message: `${way.join(', ')} …` });
+  throw new RedisError({ code: 'refused', message: `${redirects.join(', ')} …` });
 }
 
-/** The numbered writes of a workload, in lists all over the cluster. */
-export function listsOfWrites(
+/** Stores a workload's writes in lists that are spread over the cluster. */
+export function createWriteStore(
   nodes: readonly ShardServer[],
   find: (name: string) => ShardServer,
 ): WriteStore {
@@ -47,7 +47,7 @@ export function listsOfWrites(
     connect: async (name) => ({
       write({ id }, body) {
         const words = ['RPUSH', LISTS[id % LISTS.length] as string, `${id} ${body}`];
-        return answerTo(send({ nodes, first: find(name), by: 'connectAsClient' }, words));
+        return resultOf(send({ nodes, first: find(name), by: 'connectAsClient' }, words));
       },
       isLost: () => false,
       async close() {},

@@ -4,12 +4,12 @@ import { RedisServer } from '../redis/server.ts';
 import { type Member, membersIn } from './api.ts';
 
 export class ShardServer extends RedisServer {
-  /** Itself first. */
+  /** Its view of the cluster, with itself first. */
   async members(): Promise<[Member, ...Member[]]> {
     return membersIn(await this.command<string>('CLUSTER', 'NODES'));
   }
 
-  /** Whether it takes the cluster for whole. Otherwise it answers `CLUSTERDOWN`. */
+  /** Whether it considers the cluster healthy. Otherwise it answers `CLUSTERDOWN`. */
   async isServing(): Promise<boolean> {
     return (await this.command<string>('CLUSTER', 'INFO')).includes('cluster_state:ok');
   }

@@ -1,13 +1,13 @@
-/** Redis Cluster: masters that share 16,384 slots, and replace each other by their replicas. */
+/** Redis Cluster: masters that share 16,384 hash slots, and fail over to their replicas. */
 
 import type { System } from '../../system.ts';
 import { system as redis } from '../redis/system.ts';
-import { ShardedServers, type ShardsSpec } from './cluster.ts';
+import { RedisClusterServers, type RedisClusterSpec } from './cluster.ts';
 
-export const system: System<ShardedServers, ShardsSpec> = {
+export const system: System<RedisClusterServers, RedisClusterSpec> = {
   title: 'Redis Cluster',
   backends: redis.backends,
-  create: ShardedServers.create,
+  create: RedisClusterServers.create,
   healthy: { nodes: 6, hasReplicas: true, downAfterMs: 2000 },
   shell: { ...redis.shell, example: 'cluster nodes' },
 };

@@ -11,18 +11,21 @@ export type Word = string | number;
 /** An error inside a list, as `EXEC` can give, is `{ error }`. */
 export type Reply = string | number | null | { readonly error: string } | readonly Reply[];
 
-/** One connection: for commands that refer to each other, as `WAIT`, `ASKING` and `MULTI` do. */
+/** One connection, for commands that depend on earlier ones: `WAIT`, `ASKING`, `MULTI`. */
 export interface RedisSession {
-  /** `T` is your word for what Redis answers; it is not checked. @throws {RedisError} */
+  /** `T` is the type of reply that you expect. It is not checked. @throws {RedisError} */
   command<T extends Reply = Reply>(...words: readonly Word[]): Promise<T>;
   close(): Promise<void>;
 }
 
-/** A machine with one server or one Sentinel. You reach it whichever links between the machines are cut. */
+/** A machine with one server or one Sentinel. Your requests reach it regardless of cut links. */
 export interface RedisNode {
   readonly name: string;
   readonly kind: 'server' | 'sentinel';
-  /** Where other nodes reach it: what `REPLICAOF` and `MIGRATE` take, and what Sentinels and redirects name. */
+  /**
+   * The address at which other nodes reach it. `REPLICAOF` and `MIGRATE` take it, and Sentinels and
+   * redirects report it.
+   */
   readonly address: { readonly host: string; readonly port: number };
 
   /** One command on a connection of its own: `command('SET', 'x', 1)`. @throws {RedisError} */
@@ -33,7 +36,10 @@ export interface RedisNode {
   info(section?: string): Promise<Readonly<Record<string, string>>>;
 
   isRunning(): Promise<boolean>;
-  /** With its configuration file, as `CONFIG REWRITE` has left it. Resolves when it has loaded its data. */
+  /**
+   * Starts it with its configuration file, as `CONFIG REWRITE` has left it. Resolves when it has
+   * loaded its data.
+   */
   start(): Promise<void>;
   /** @throws {ServerError} when it is not running */
   stop(): Promise<void>;
@@ -49,7 +55,7 @@ export interface RedisCluster {
   readonly nodes: readonly RedisNode[];
   readonly servers: readonly RedisNode[];
   readonly sentinels: readonly RedisNode[];
-  /** Your connections have given it already. `MIGRATE … AUTH` needs it. */
+  /** Your connections are already authenticated. `MIGRATE … AUTH` needs the password. */
   readonly password: string;
   /** @throws {ServerError} when there is no node of this name */
   node(name: string): RedisNode;
@@ -59,7 +65,7 @@ export interface RedisCluster {
   log(...values: readonly unknown[]): void;
 }
 
-/** A list of names and values, as `CONFIG GET` and `SENTINEL MASTER` give, as an object. */
+/** Converts a flat list of names and values, as from `CONFIG GET`, to an object. */
 export function fieldsOf(list: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(list.flatMap((name, i) => (i % 2 ? [] : [[name, list[i + 1] ?? '']])));
 }
@@ -74,7 +80,7 @@ export type RedisErrorCode = 'unreachable' | 'no-answer' | 'refused';
 export class RedisError extends ClientError {
   override readonly name = 'RedisError';
   readonly code: RedisErrorCode;
-  /** The server's own words, if it has refused: `MOVED 3999 127.0.0.1:6381`. Otherwise empty. */
+  /** The server's error reply, such as `MOVED 3999 127.0.0.1:6381`. Empty if there was none. */
   readonly reply: string;
 
   constructor(fields: { code: RedisErrorCode; message: string; reply?: string }) {

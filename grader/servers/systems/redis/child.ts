@@ -1,6 +1,6 @@
 /** The process of a submission that imports `faultlab/redis`. */
-import { host } from '../../harness/drill/remote.ts';
+import { hostSubmission } from '../../harness/drill/remote.ts';
 import * as api from './api.ts';
-import { world } from './world.ts';
+import { createRemoteCluster } from './remote-cluster.ts';
 
-host({ api, ClientError: api.RedisError, world });
+hostSubmission({ api, ClientError: api.RedisError, createCluster: createRemoteCluster });

@@ -1,4 +1,7 @@
-/** Finds the node that a Sentinel or a redirect names, in the grader and in the process of a submission alike. */
+/**
+ * Finds the node at the port that a Sentinel or a redirect names. Both the grader and the
+ * submission's process use this.
+ */
 import { ServerError } from '../../common.ts';
 import type { RedisNode, Word } from './api.ts';
 

@@ -1,28 +1,34 @@
-/** Redis's protocol, version 2. The clients on npm reconnect, retry and follow redirects, which is what the labs teach. */
+/**
+ * RESP2, the Redis protocol. It is implemented here because the clients on npm reconnect, retry and
+ * follow redirects, which is what the labs teach.
+ */
 import { inspect } from 'node:util';
 import { ServerError } from '../../common.ts';
 import type { Reply } from './api.ts';
 
 const isWord = (word: unknown) => typeof word === 'string' || Number.isFinite(word);
 
-/** @throws {ServerError} when these are not the words of a command */
+/** @throws {ServerError} unless there is at least one argument, and all are strings or numbers */
 export function encode(words: readonly unknown[]): string {
   if (words.length === 0 || !words.every(isWord)) {
     throw new ServerError(
-      `a command is texts and numbers, as in command('SET', 'x', 1), and this is command(${words.map((word) => inspect(word)).join(', ')})`,
+      `a command is strings and numbers, as in command('SET', 'x', 1), and this is command(${words.map((word) => inspect(word)).join(', ')})`,
     );
   }
-  const texts = words.map(String).map((text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`);
-  return `*${words.length}\r\n${texts.join('')}`;
+  const bulkStrings = words.map(String).map((text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`);
+  return `*${words.length}\r\n${bulkStrings.join('')}`;
 }
 
 interface Decoded {
   readonly reply: Reply;
-  /** Where the next one begins. */
+  /** The offset of the next reply. */
   readonly end: number;
 }
 
-/** The reply that begins at `start`; undefined while it is incomplete. @throws {Error} on another protocol */
+/**
+ * Decodes the reply at `start`, or returns undefined if it is incomplete.
+ * @throws {Error} on another protocol
+ */
 export function decode(bytes: Buffer, start = 0): Decoded | undefined {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;

@@ -1,17 +1,17 @@
-/** One Sentinel: a process of Redis that holds no data, watches the master, and says who that is. */
+/** One Sentinel: a Redis process without data that monitors the master and names it to clients. */
 import type { ServerState } from '../../harness/cluster/server.ts';
 import { fieldsOf, MASTER_NAME } from './api.ts';
 import { RedisServer } from './server.ts';
 
 export class Sentinel extends RedisServer {
   override readonly kind = 'sentinel';
-  /** All that a Sentinel remembers. */
+  /** A Sentinel keeps all its state in this file. */
   protected override readonly configFile = 'sentinel.conf';
   protected override readonly flags = ['--sentinel'];
 
   override async ready(): Promise<void> {
     await super.ready();
-    // Otherwise it looks at the replicas every 10 s, and does nothing for 30 s after the machine has stalled.
+    // By default it polls the replicas every 10 s, and stays in TILT mode for 30 s after a stall.
     await this.command('SENTINEL', 'DEBUG', 'info-period', 500, 'tilt-period', 1000);
   }
 
@@ -26,12 +26,14 @@ export class Sentinel extends RedisServer {
   }
 
   override async state(): Promise<ServerState> {
-    const seen = fieldsOf(await this.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME));
+    const master = fieldsOf(await this.command<string[]>('SENTINEL', 'MASTER', MASTER_NAME));
     return {
       role: 'sentinel',
       takesWrites: false,
-      figures: { master: await this.master(), epoch: Number(seen['config-epoch']) },
-      remarks: seen.flags?.includes('s_down') ? [`takes ${this.nameAt(seen.port)} for dead`] : [],
+      figures: { master: await this.master(), epoch: Number(master['config-epoch']) },
+      remarks: master.flags?.includes('s_down')
+        ? [`takes ${this.nameAt(master.port)} for dead`]
+        : [],
     };
   }
 }

@@ -1,50 +1,50 @@
-/** One process of Redis: its configuration file, its start, and the requests that it takes. */
+/** One Redis process: its configuration file, startup and operations. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ServerError } from '../../common.ts';
 import { CLIENTS } from '../../harness/cluster/links.ts';
 import { Handle, type Operations, operationsOf } from '../../harness/cluster/operations.ts';
 import { MACHINE_OPERATIONS, Server, type ServerState } from '../../harness/cluster/server.ts';
-import { hand } from '../../harness/machines/identity.ts';
 import type { Address } from '../../harness/machines/machine.ts';
+import { chownToServerUser } from '../../harness/machines/server-user.ts';
 import { waitFor } from '../../wait.ts';
 import type { RedisNode, Reply, Word } from './api.ts';
-import type { Place } from './places.ts';
-import { Session } from './session.ts';
+import type { RedisNodeConfig } from './node-config.ts';
+import { RespSession } from './session.ts';
 
 const START_WITHIN_MS = 30_000;
-/** A client of a workload had better go on with another node. */
-const CLIENT_WAITS_MS = 2000;
+/** After this long, a workload's client gives up, so that it can try another node. */
+const CLIENT_TIMEOUT_MS = 2000;
 
 export interface RedisServerOptions {
-  readonly place: Place;
+  readonly config: RedisNodeConfig;
   /** The lines of its first configuration file. Redis rewrites that file. */
   readonly settings: readonly string[];
-  /** Of all nodes. */
-  readonly places: readonly Place[];
+  /** The configurations of all nodes. */
+  readonly allConfigs: readonly RedisNodeConfig[];
 }
 
 export class RedisServer extends Server implements RedisNode {
   readonly kind: RedisNode['kind'] = 'server';
   readonly address: Address;
-  /** Beside the data directory: a server that has lost its data still knows its role. */
+  /** It is next to the data directory, so a server that has lost its data still knows its role. */
   protected readonly configFile: string = '../redis.conf';
   protected readonly flags: readonly string[] = [];
   readonly #options: RedisServerOptions;
 
   constructor(options: RedisServerOptions) {
-    super(options.place.machine, options.place.links);
+    super(options.config.machine, options.config.links);
     this.#options = options;
-    this.address = options.place.door;
+    this.address = options.config.proxyAddress;
   }
 
   get password(): string {
-    return this.#options.place.password;
+    return this.#options.config.password;
   }
 
-  /** Makes the data directory and a file, where they are missing. */
+  /** Creates the data directory and a file in it, unless they exist. */
   async provide(file: string, lines: readonly string[]): Promise<void> {
-    if (mkdirSync(this.dataDir, { recursive: true, mode: 0o700 })) hand(this.dataDir);
+    if (mkdirSync(this.dataDir, { recursive: true, mode: 0o700 })) chownToServerUser(this.dataDir);
     await this.readFile(file).catch(() => this.writeFile(file, `${lines.join('\n')}\n`));
   }
 
@@ -55,31 +55,31 @@ export class RedisServer extends Server implements RedisNode {
 
   async ready(): Promise<void> {
     const seen = () => this.logTail(4);
-    const answers = async () => {
+    const isResponding = async () => {
       if (await this.isRunning()) return this.command('PING').catch(() => false);
       throw new ServerError(`${this.name} did not start: ${await seen()}`);
     };
-    await waitFor(`${this.name} to start`, answers, {
+    await waitFor(`${this.name} to start`, isResponding, {
       withinMs: START_WITHIN_MS,
       everyMs: 40,
       seen,
     });
   }
 
-  /** Directly, whichever links are cut. */
-  connect(): Promise<Session> {
-    return Session.open({
+  /** Connects directly, regardless of cut links. */
+  connect(): Promise<RespSession> {
+    return RespSession.open({
       name: this.name,
       address: this.machine.address,
       password: this.password,
     });
   }
 
-  /** By the link of the clients. */
-  connectAsClient(): Promise<Session> {
+  /** Connects through the clients' link, which faults act on. */
+  connectAsClient(): Promise<RespSession> {
     const { name, password } = this;
     const address = this.links.address(CLIENTS, name);
-    return Session.open({ name, address, password, withinMs: CLIENT_WAITS_MS });
+    return RespSession.open({ name, address, password, withinMs: CLIENT_TIMEOUT_MS });
   }
 
   async command<T extends Reply = Reply>(...words: readonly Word[]): Promise<T> {
@@ -92,17 +92,19 @@ export class RedisServer extends Server implements RedisNode {
     return Object.fromEntries([...lines].map(([, name, value]) => [name, value]));
   }
 
-  /** Whether it is a replica of `master`, and has its stream up to an offset. */
+  /** Whether it replicates from `master` and has reached the given replication offset. */
   async follows(master: RedisServer, offset = 0): Promise<boolean> {
     const { master_port, master_link_status, slave_repl_offset } = await this.info();
     const isLinked = Number(master_port) === master.address.port && master_link_status === 'up';
     return isLinked && Number(slave_repl_offset) >= offset;
   }
 
-  /** For messages: the node that others reach at a port. */
+  /** The name of the node with this advertised port, for messages. */
   nameAt(port: Word | undefined): string {
-    const place = this.#options.places.find(({ door }) => door.port === Number(port));
-    return place?.machine.name ?? `port ${port}`;
+    const config = this.#options.allConfigs.find(
+      ({ proxyAddress }) => proxyAddress.port === Number(port),
+    );
+    return config?.machine.name ?? `port ${port}`;
   }
 
   operations(): Operations {

@@ -1,15 +1,19 @@
-/** What all clusters of Redis servers share, with Sentinels or with slots. */
-import { type Request, type ToldRequest, tellPlainly } from '../../harness/cluster/operations.ts';
-import { type Introduction, Servers } from '../../harness/cluster/servers.ts';
+/** The base class of both kinds of Redis cluster: with Sentinels, and with hash slots. */
+import {
+  describeGenericRequest,
+  type NodeRequest,
+  type RequestDescription,
+} from '../../harness/cluster/operations.ts';
+import { type ClusterDescription, Servers } from '../../harness/cluster/servers.ts';
 import type { RedisServer } from './server.ts';
 
 const NODE_ID = /\b([\da-f]{6})[\da-f]{34}\b/g;
-const ONLY_LOOKS =
+const READ_ONLY_COMMAND =
   /^(ping|info|role|keys|scan|config get|sentinel (get-|master|replicas)|cluster (nodes|slots|shards|info|myid|keyslot|\w+inslot))/i;
 
-/** In labs the script decides when a node counts as dead, so that a slow machine causes no failover. */
+/** By default the scenario decides when a node is dead, so a slow machine causes no failover. */
 export const NEVER_MS = 86_400_000;
-export const BOOT = { withinMs: 30_000, everyMs: 50 };
+export const STARTUP_WAIT = { withinMs: 30_000, everyMs: 50 };
 
 export abstract class RedisServers<N extends RedisServer = RedisServer> extends Servers<N> {
   get password(): string {
@@ -21,17 +25,17 @@ export abstract class RedisServers<N extends RedisServer = RedisServer> extends 
     return { nodes, password: this.password };
   }
 
-  tell(request: Request): ToldRequest {
-    if (request.op !== 'command') return tellPlainly(request, []);
+  tell(request: NodeRequest): RequestDescription {
+    if (request.op !== 'command') return describeGenericRequest(request, []);
     const words = request.args
       .map((word) => (word === '' ? '""' : word))
       .join(' ')
       .replaceAll(this.password, '…')
       .replace(NODE_ID, '$1…');
-    return { text: `${request.node}: ${words}`, isDeed: !ONLY_LOOKS.test(words) };
+    return { text: `${request.node}: ${words}`, isDeed: !READ_ONLY_COMMAND.test(words) };
   }
 
-  async introduce(): Promise<Introduction> {
+  async introduce(): Promise<ClusterDescription> {
     const nodes = this.nodes.map(
       ({ kind, address }) => `${kind}, known as ${address.host}:${address.port}`,
     );

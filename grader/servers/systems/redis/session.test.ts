@@ -1,13 +1,13 @@
-/** The protocol, and what a connection says about a command in doubt. Needs no Redis. */
+/** The protocol, and how a session reports an indeterminate command. Needs no Redis. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { userIn } from './places.ts';
+import { parseAuthUser } from './node-config.ts';
 import { decode, encode } from './resp.ts';
-import { Session } from './session.ts';
+import { RespSession } from './session.ts';
 
-/** With a server that gives these answers, one for each command, and then hangs up. */
-async function sessionWith(...answers: string[]): Promise<Session> {
+/** Connects to a server that sends these replies, one for each command, and then closes. */
+async function sessionWith(...answers: string[]): Promise<RespSession> {
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.on('data', () =>
@@ -17,7 +17,7 @@ async function sessionWith(...answers: string[]): Promise<Session> {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
   const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  return Session.open({ name: 'n1', address, password: 'secret' });
+  return RespSession.open({ name: 'n1', address, password: 'secret' });
 }
 
 test('a reply is read only when its last byte is there', () => {
@@ -32,16 +32,18 @@ test('a reply is read only when its last byte is there', () => {
   });
 });
 
-test('a command is texts and numbers', () => {
+test('a command is strings and numbers', () => {
   expect(encode(['é', 12])).toBe('*2\r\n$2\r\né\r\n$2\r\n12\r\n');
   expect(() => encode(['GET', undefined])).toThrow(
-    "a command is texts and numbers, as in command('SET', 'x', 1), and this is command('GET', undefined)",
+    "a command is strings and numbers, as in command('SET', 'x', 1), and this is command('GET', undefined)",
   );
 });
 
-test('a door knows a node by its login, and takes no client for one', () => {
-  expect(userIn(Buffer.from(encode(['PING']) + encode(['AUTH', 'n2', 'secret'])))).toBe('n2');
-  expect(userIn(Buffer.from(encode(['AUTH', 'n2'])))).toBeUndefined();
+test('the proxy identifies a node by its login, and mistakes no client for one', () => {
+  expect(parseAuthUser(Buffer.from(encode(['PING']) + encode(['AUTH', 'n2', 'secret'])))).toBe(
+    'n2',
+  );
+  expect(parseAuthUser(Buffer.from(encode(['AUTH', 'n2'])))).toBeUndefined();
 });
 
 test('an error says whether the command can have happened', async () => {

@@ -1,19 +1,19 @@
-/** Redis: a master that does not wait for its replicas, and Sentinels that replace it. */
+/** Redis: a master with asynchronous replicas, and Sentinels that fail it over. */
 import type { System } from '../../system.ts';
-import { type SentinelSpec, WatchedServers } from './cluster.ts';
+import { SentinelServers, type SentinelSpec } from './cluster.ts';
 import { backends } from './installation.ts';
 
-export const system: System<WatchedServers, SentinelSpec> = {
+export const system: System<SentinelServers, SentinelSpec> = {
   title: 'Redis',
   backends,
-  create: WatchedServers.create,
+  create: SentinelServers.create,
   healthy: { nodes: 6, downAfterMs: 2000 },
   shell: {
     client: 'redis-cli',
     example: 'info replication',
-    verbs: {
+    commands: {
       password: {
-        takes: '',
+        usage: '',
         help: 'for MIGRATE, and for programs of your own',
         request: () => ['getPassword'],
       },

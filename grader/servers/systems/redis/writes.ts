@@ -1,9 +1,9 @@
-/** The numbered writes of a workload, as a list. Its clients believe every answer, as most clients of Redis do. */
-import type { WriteAnswer, WriteStore } from '../../harness/cluster/workload.ts';
+/** Stores a workload's writes in a list. Like most Redis clients, these trust every reply. */
+import type { WriteResult, WriteStore } from '../../harness/cluster/workload.ts';
 import type { RedisError } from './api.ts';
 import type { RedisServer } from './server.ts';
 
-export function answerTo(write: Promise<unknown>): Promise<WriteAnswer> {
+export function resultOf(write: Promise<unknown>): Promise<WriteResult> {
   return write.then(
     () => ({ outcome: 'ok', said: 'acknowledged' }),
     ({ code, message }: RedisError) => ({
@@ -16,12 +16,12 @@ export function answerTo(write: Promise<unknown>): Promise<WriteAnswer> {
 export const idsOf = (entries: readonly string[]) =>
   entries.map((entry) => Number.parseInt(entry, 10));
 
-export function listOfWrites(find: (name: string) => RedisServer): WriteStore {
+export function createWriteStore(find: (name: string) => RedisServer): WriteStore {
   return {
     async connect(name) {
       const session = await find(name).connectAsClient();
       return {
-        write: ({ id }, body) => answerTo(session.command('RPUSH', 'writes', `${id} ${body}`)),
+        write: ({ id }, body) => resultOf(session.command('RPUSH', 'writes', `${id} ${body}`)),
         isLost: () => session.isLost,
         close: () => session.close(),
       };

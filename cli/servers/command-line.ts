@@ -1,0 +1,44 @@
+/** Splits and validates the commands of `lab shell`, and formats their help. */
+import { wrap } from '../../grader/results/text.ts';
+import { UsageError } from '../terminal/errors.ts';
+
+interface Usage {
+  /** The arguments, such as `<name> [value]` or `[other…]`. */
+  readonly usage: string;
+  readonly help: string;
+}
+
+const HELP_COLUMN = 30;
+
+export function formatHelp(operations: Readonly<Record<string, Usage>>): string[] {
+  return Object.entries(operations).flatMap(([name, { usage, help }]) =>
+    wrap(help, 80 - HELP_COLUMN).map(
+      (line, i) => (i === 0 ? `  ${name} ${usage}` : '').padEnd(HELP_COLUMN) + line,
+    ),
+  );
+}
+
+/**
+ * `shell` is the command line up to the node's name, for the error message.
+ * @throws {UsageError} when there are too few or too many arguments
+ */
+export function checkArgumentCount(
+  [op, ...args]: readonly string[],
+  { usage }: Usage,
+  shell: string,
+): void {
+  const needed = usage.split('<').length - 1;
+  const optional = usage.includes('…') ? Number.POSITIVE_INFINITY : usage.split('[').length - 1;
+  if (args.length >= needed && args.length <= needed + optional) return;
+  const got = args.length > 0 ? JSON.stringify(args.join(' ')) : 'nothing';
+  throw new UsageError({
+    what: `${op} takes ${usage || 'nothing'}, and got ${got}`,
+    todo: `${shell} ${op} ${usage}`.trim(),
+  });
+}
+
+/** Splits at spaces, except within quotes. */
+export function splitWords(line: string): string[] {
+  const words = line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+  return words.map((word) => word.replace(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+}

@@ -1,0 +1,183 @@
+/**
+ * Starts, finds and talks to the daemons of `lab up`. There is at most one for each lab, and it is
+ * described in `.lab/up/<lab>.json` until `lab down`.
+ */
+import { fork } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { writeWhole } from '../../grader/os/files.ts';
+import { ROOT } from '../../grader/os/root.ts';
+import type {
+  ClusterInfo,
+  ClusterStatus,
+  DaemonOptions,
+  DaemonRequest,
+  DaemonResponse,
+  FromDaemon,
+  ToDaemon,
+} from '../../grader/runners/servers/daemon-protocol.ts';
+import type { Reply } from '../../grader/servers/harness/drill/requests.ts';
+import { errorOf } from '../../grader/servers/harness/drill/requests.ts';
+import { startTimeOf } from '../../grader/servers/harness/machines/process-tree.ts';
+import { waitFor } from '../../grader/servers/wait.ts';
+import { nearest, UsageError } from '../terminal/errors.ts';
+
+const DAEMON_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'keeper.js');
+const EXIT_WITHIN_MS = 20_000;
+
+export interface RunningCluster extends ClusterInfo {
+  /** The lab's slug, or the system's name for `lab up --healthy`. */
+  readonly lab: string;
+  readonly scenario: string;
+  readonly seed: number;
+  /** Distinguishes the daemon from a later process with the same pid. */
+  readonly startedAt: string;
+}
+
+const upFolder = (root: string) => join(root, '.lab', 'up');
+const stateFile = (root: string, lab: string) => join(upFolder(root), `${lab}.json`);
+
+/** Starts a daemon, and resolves once the scenario has broken the cluster. @throws {Error} */
+export async function startDaemon(
+  root: string,
+  options: DaemonOptions,
+  onProgress: (text: string) => void,
+): Promise<RunningCluster> {
+  const daemon = fork(DAEMON_FILE, [JSON.stringify(options)], {
+    detached: true,
+    stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+  });
+  const info = await new Promise<ClusterInfo>((resolve, reject) => {
+    daemon.on('message', (message: FromDaemon) => {
+      if (message.type === 'ready') resolve(message.info);
+      else if (message.type === 'progress') onProgress(message.text);
+      else reject(new Error(message.text));
+    });
+    daemon.on('error', reject);
+    daemon.on('exit', () => reject(new Error('the daemon of the cluster has exited')));
+  });
+  const { lab, scenario, seed } =
+    'healthy' in options ? { lab: options.healthy, scenario: 'healthy', seed: 1 } : options;
+  const startedAt = startTimeOf(info.pid) ?? '';
+  const state: RunningCluster = { ...info, lab, scenario, seed, startedAt };
+  try {
+    mkdirSync(upFolder(root), { recursive: true });
+    writeWhole(stateFile(root, lab), `${JSON.stringify(state, null, 2)}\n`);
+  } catch (error) {
+    // Without its state file, no command could ever stop this cluster.
+    daemon.kill();
+    throw error;
+  }
+  const registered: ToDaemon = { type: 'registered' };
+  await new Promise<void>((resolve) => {
+    daemon.once('disconnect', resolve);
+    daemon.send(registered);
+  });
+  daemon.unref();
+  return state;
+}
+
+/** The running clusters. Removes the state files of daemons that have exited. */
+export function listClusters(root: string): RunningCluster[] {
+  if (!existsSync(upFolder(root))) return [];
+  // Other files may be temporary files of a concurrent `lab up`.
+  const names = readdirSync(upFolder(root)).filter((name) => name.endsWith('.json'));
+  return names.flatMap((name) => {
+    const file = join(upFolder(root), name);
+    try {
+      const state = JSON.parse(readFileSync(file, 'utf8')) as RunningCluster;
+      if (state.startedAt && startTimeOf(state.pid) === state.startedAt) return [state];
+    } catch {
+      // A foreign or damaged file is removed like a stale one.
+    }
+    rmSync(file, { force: true });
+    return [];
+  });
+}
+
+/** The cluster of a lab or, without a lab, the only one. @throws {UsageError} if there is none */
+export function findCluster(root: string, lab?: string): RunningCluster {
+  const all = listClusters(root);
+  const [only] = all;
+  const found = lab === undefined && all.length === 1 ? only : all.find((up) => up.lab === lab);
+  if (found) return found;
+  const allowed = all.map((up) => up.lab);
+  const isNode = all.some(({ nodes }) => nodes.some(({ name }) => name === lab));
+  if ((lab === undefined || isNode) && all.length > 0) {
+    const what = all.length > 1 ? 'several clusters are up' : `${lab} is a node, not a lab`;
+    throw new UsageError({ what, allowed, todo: 'name the lab first' });
+  }
+  if (lab === undefined) throw new UsageError({ what: 'no cluster is up', todo: 'lab up <lab>' });
+  const isMistyped = nearest(lab, allowed).length > 0;
+  const todo = isMistyped ? 'give the name of one that is up' : `lab up ${lab}`;
+  throw new UsageError({ what: `no cluster of ${lab} is up`, value: lab, allowed, todo });
+}
+
+/** Stops a cluster, and resolves once its daemon has cleaned up and exited. */
+export async function stopDaemon(root: string, up: RunningCluster): Promise<void> {
+  await sendToDaemon(up, { type: 'down' }).catch(() => undefined);
+  const isGone = () => startTimeOf(up.pid) !== up.startedAt;
+  await waitFor('the cluster to end', isGone, { withinMs: EXIT_WITHIN_MS });
+  removeStateFile(root, up.lab);
+}
+
+function removeStateFile(root: string, lab: string): void {
+  rmSync(stateFile(root, lab), { force: true });
+}
+
+/** Sends one request to a daemon and waits for the response. */
+export function sendToDaemon(up: RunningCluster, message: DaemonRequest): Promise<DaemonResponse> {
+  return new Promise((resolve, reject) => {
+    const client = connect(up.socket);
+    client.on('error', reject);
+    client.on('close', () => resolve({ type: 'gone' }));
+    createInterface({ input: client })
+      .on('error', reject)
+      .on('line', (line) => {
+        resolve(JSON.parse(line) as DaemonResponse);
+        client.end();
+      });
+    client.write(`${JSON.stringify(message)}\n`);
+  });
+}
+
+/** Performs an operation on a node. @throws {Error} the error that the node reports */
+export async function operate(
+  up: RunningCluster,
+  node: string,
+  op: string,
+  ...args: readonly unknown[]
+): Promise<unknown> {
+  return unwrapReply(await sendToDaemon(up, { type: 'op', node, op, args }));
+}
+
+/** Injects a fault, and resolves to a description of its effect. @throws {ServerError} */
+export async function injectFault(
+  up: RunningCluster,
+  fault: Extract<DaemonRequest, { type: 'fault' }>,
+): Promise<unknown> {
+  requireCurrent(up);
+  return unwrapReply(await sendToDaemon(up, fault));
+}
+
+/** Resolves to undefined if the cluster is gone. */
+export async function fetchStatus(up: RunningCluster): Promise<ClusterStatus | undefined> {
+  requireCurrent(up);
+  const response = await sendToDaemon(up, { type: 'look' }).catch(() => undefined);
+  return response?.type === 'overview' ? response.overview : undefined;
+}
+
+function requireCurrent({ system, lab }: RunningCluster): void {
+  if (system !== undefined) return;
+  const what = `an older version has started this cluster of ${lab}`;
+  throw new UsageError({ what, todo: `lab down ${lab}, then up again` });
+}
+
+function unwrapReply(response: DaemonResponse): unknown {
+  const reply: Reply | undefined = response.type === 'reply' ? response.reply : undefined;
+  if (reply === undefined) throw new Error('the daemon of the cluster has exited: lab up');
+  if (reply.ok) return reply.value;
+  throw errorOf(reply.fault);
+}

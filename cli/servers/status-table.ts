@@ -1,0 +1,80 @@
+/** Prints the state of a running cluster as a table, once or continuously. */
+
+import { wrap } from '../../grader/results/text.ts';
+import type { ClusterStatus } from '../../grader/runners/servers/daemon-protocol.ts';
+import { sleep } from '../../grader/servers/common.ts';
+import type { NodeHealth } from '../../grader/servers/harness/cluster/health.ts';
+import type { WriteStats } from '../../grader/servers/harness/cluster/traffic.ts';
+import type { Ui } from '../terminal/ui.ts';
+import { fetchStatus, type RunningCluster } from './daemons.ts';
+
+const EVERY_MS = 1000;
+
+function formatNodes(nodes: readonly NodeHealth[]): string[] {
+  const columns = [...new Set(nodes.flatMap(({ figures }) => Object.keys(figures)))];
+  const head = ['node', 'role', ...columns];
+  const rows = nodes.map(({ name, role, figures, remarks }) => [
+    name,
+    role,
+    ...columns.map((column) => String(figures[column] ?? '-')),
+    remarks.join('; '),
+  ]);
+  const all = [head, ...rows];
+  const widths = head.map((_, i) => Math.max(...all.map((row) => row[i]?.length ?? 0)));
+  return all.map((row) =>
+    row
+      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+function formatWriteStats({
+  acknowledged,
+  refused,
+  unknown,
+  lost,
+  longestGapMs,
+  isWriting,
+}: WriteStats): string[] {
+  const losses = lost
+    .filter(({ count }) => count > 0)
+    .map(({ node, count }) => `${count} LOST on ${node}`);
+  const found = lost.length === 0 ? 'no read works' : losses.join(', ') || 'none lost';
+  const gap = `longest gap ${(longestGapMs / 1000).toFixed(1)} s`;
+  const end = isWriting ? '' : '; the clients have finished';
+  return wrap(
+    `${acknowledged} acknowledged (${found}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
+    80,
+  );
+}
+
+export function formatStatus({ nodes, tally }: ClusterStatus): string[] {
+  return [...formatNodes(nodes), ...(tally ? formatWriteStats(tally) : [])];
+}
+
+/**
+ * Prints the status until the cluster is down. Each change of a role starts a new table, so the
+ * history stays on the screen. In between, a terminal has its last table redrawn, and a pipe gets
+ * only the write statistics.
+ */
+export async function follow(ui: Ui, up: RunningCluster): Promise<void> {
+  let [lastRoles, since, height] = ['', '', 0];
+  for (let status = await fetchStatus(up); status; status = await fetchStatus(up)) {
+    const roles = JSON.stringify(status.nodes.map(({ role, remarks }) => [role, remarks]));
+    const hasChanged = roles !== lastRoles;
+    if (hasChanged) since = new Date().toTimeString().slice(0, 8);
+    const lines = ['', `${up.lab}, since ${since}`, ...formatStatus(status)];
+    const { isTTY, columns } = process.stdout;
+    if (isTTY && !hasChanged) process.stdout.write(`\x1b[${height}F\x1b[J`);
+    if (isTTY || hasChanged) ui.out(...lines);
+    else if (status.tally) ui.out(...formatWriteStats(status.tally));
+    height = lines.reduce(
+      (sum, { length }) => sum + Math.max(1, Math.ceil(length / (columns || 80))),
+      0,
+    );
+    lastRoles = roles;
+    await sleep(EVERY_MS);
+  }
+  ui.out('', `${up.lab} is down`);
+}

@@ -1,0 +1,132 @@
+/** One process in a container of its own, on the host's network. The image needs no shell. */
+import { finished } from 'node:stream/promises';
+import { GenericContainer, getContainerRuntimeClient, StartupCheckStrategy } from 'testcontainers';
+import type { ToolResult } from '../../common.ts';
+import { InfrastructureError } from '../../wait.ts';
+import { timeoutResult } from '../machines/exec.ts';
+import type { ServerCommand } from '../machines/installation.ts';
+import { clusterLabelsOf } from '../machines/registry.ts';
+import { serverUser } from '../machines/server-user.ts';
+import { connectToDocker } from './docker.ts';
+
+export { requireImage } from './docker.ts';
+
+const RUN_WITHIN_MS = 60_000;
+const NOT_FOUND_EXIT_CODE = 127;
+
+export interface ProcessSpec extends ServerCommand {
+  readonly image: string;
+  /** The container is removed with this folder, at the latest. */
+  readonly clusterFolder: string;
+  /** The only folders of the host that the process sees, and the only ones it can write to. */
+  readonly mounts: readonly string[];
+  readonly cwd: string;
+}
+
+/** Signals to a process that has exited are ignored. */
+export interface ContainerProcess {
+  /** Resolves to the exit code, once all output has arrived and the container is removed. */
+  readonly exited: Promise<number>;
+  signal(name: NodeJS.Signals): Promise<void>;
+  pause(): Promise<void>;
+  unpause(): Promise<void>;
+  /** Kills the process, even a paused one, and waits until it has exited. */
+  kill(): Promise<void>;
+}
+
+/** The caller knows when its server is ready, and a tool may have exited already. */
+class NoWait extends StartupCheckStrategy {
+  override async checkStartupState() {
+    return 'SUCCESS' as const;
+  }
+}
+
+class ProcessContainer extends GenericContainer {
+  id: string | undefined;
+  outputEnded: Promise<unknown> | undefined;
+  readonly #onOutput: (text: string) => void;
+
+  constructor(spec: ProcessSpec, onOutput: (text: string) => void) {
+    super(spec.image);
+    this.#onOutput = onOutput;
+    const { uid = process.getuid?.(), gid = process.getgid?.() } = serverUser;
+    this.hostConfig.ReadonlyRootfs = true;
+    this.withEntrypoint([spec.program])
+      .withCommand([...spec.args])
+      .withEnvironment({ ...spec.env })
+      .withUser(`${uid}:${gid}`)
+      .withWorkingDir(spec.cwd)
+      .withBindMounts(spec.mounts.map((path) => ({ source: path, target: path, mode: 'rw' })))
+      .withNetworkMode('host')
+      .withDroppedCapabilities('ALL')
+      .withLabels(clusterLabelsOf(spec.clusterFolder))
+      .withWaitStrategy(new NoWait());
+  }
+
+  /** Attaches before the process starts, so that none of its output is missed. */
+  protected override async containerCreated(id: string): Promise<void> {
+    this.id = id;
+    const { container } = await getContainerRuntimeClient();
+    const output = await container.attach(container.getById(id));
+    this.outputEnded = finished(output.on('data', this.#onOutput)).catch(() => {});
+  }
+}
+
+/** @throws {InfrastructureError} when the container does not start */
+export async function startProcess(
+  spec: ProcessSpec,
+  onOutput: (text: string) => void,
+): Promise<ContainerProcess> {
+  const docker = await connectToDocker();
+  const container = new ProcessContainer(spec, onOutput);
+  const ignoreErrors = (request: Promise<unknown>) => request.then(noop, noop);
+  const remove = (id: string) =>
+    ignoreErrors(docker.getContainer(id).remove({ force: true, v: true }));
+
+  const started = await container.start().catch(async ({ message }: Error) => {
+    if (container.id !== undefined) await remove(container.id);
+    throw new InfrastructureError(`a container of ${spec.image} does not start: ${message}`);
+  });
+  const handle = docker.getContainer(started.getId());
+  const exited = (async () => {
+    // Waiting fails if `kill` has removed the container in the meantime.
+    const { StatusCode } = await handle.wait().catch(() => ({ StatusCode: 137 }));
+    await container.outputEnded;
+    await remove(handle.id);
+    return StatusCode as number;
+  })();
+  return {
+    exited,
+    signal: (signal) => ignoreErrors(handle.kill({ signal })),
+    pause: () => ignoreErrors(handle.pause()),
+    unpause: () => ignoreErrors(handle.unpause()),
+    async kill() {
+      await remove(handle.id);
+      await exited;
+    },
+  };
+}
+
+function noop(): void {}
+
+/** Runs a tool to its end. As in a shell, the exit code is 127 if the image lacks the program. */
+export async function runProcess(spec: ProcessSpec, withinMs = RUN_WITHIN_MS): Promise<ToolResult> {
+  let output = '';
+  let tool: ContainerProcess;
+  try {
+    tool = await startProcess(spec, (text) => {
+      output += text;
+    });
+  } catch (error) {
+    const { message } = error as Error;
+    if (!/executable file .*not found/.test(message)) throw error;
+    return { exitCode: NOT_FOUND_EXIT_CODE, output: message };
+  }
+  let hasTimedOut = false;
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    void tool.kill();
+  }, withinMs);
+  const exitCode = await tool.exited.finally(() => clearTimeout(timer));
+  return hasTimedOut ? timeoutResult(output, withinMs) : { exitCode, output };
+}

@@ -1,0 +1,141 @@
+/**
+ * Starts the programs of real servers, with execa. Loading execa takes about 120 ms, so nothing
+ * that `faultlab`, `lab --help` or a simulated grading imports statically may import this file.
+ *
+ * execa's `cleanup` is off throughout. It would install signal handlers in the grader, and the
+ * reaper (registry.ts) ends these processes even after a SIGKILL.
+ */
+import { closeSync, openSync } from 'node:fs';
+import { execa, execaSync } from 'execa';
+import type { ToolResult } from '../../common.ts';
+import { InfrastructureError } from '../../wait.ts';
+
+/** A program with its arguments, and the user to run it as. */
+export interface Command {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly uid?: number;
+  readonly gid?: number;
+}
+
+interface CommandOptions {
+  readonly cwd: string;
+  /** The whole environment, apart from `PATH` and `LC_ALL`. Nothing else is inherited. */
+  readonly env?: Readonly<Record<string, string>> | undefined;
+}
+
+const OUTPUT_LENGTH_MAX = 4 * 1024 * 1024;
+
+function execaOptions({ uid, gid }: Command, { cwd, env }: CommandOptions) {
+  return {
+    uid,
+    gid,
+    cwd,
+    env: { PATH: process.env.PATH ?? '', LC_ALL: 'C', ...env },
+    extendEnv: false,
+    cleanup: false,
+    reject: false,
+  } as const;
+}
+
+/** The result of a tool that was killed at its deadline. The exit code is that of timeout(1). */
+export const timeoutResult = (output: string, withinMs: number): ToolResult => ({
+  exitCode: 124,
+  output: `${output}\n(stopped after ${withinMs / 1000} s)`,
+});
+
+/** Runs a program to its end and interleaves its two streams. Rejects only if it cannot start. */
+export async function runCommand(
+  command: Command,
+  options: CommandOptions & { readonly withinMs: number },
+): Promise<ToolResult> {
+  const subprocess = execa(command.file, command.args, {
+    ...execaOptions(command, options),
+    stdin: 'ignore',
+    all: true,
+    stripFinalNewline: false,
+    maxBuffer: OUTPUT_LENGTH_MAX,
+    timeout: options.withinMs,
+    killSignal: 'SIGKILL',
+  });
+  // A child of the killed program may hold the pipes open, and execa would wait for it.
+  subprocess.once('exit', () => {
+    if (!subprocess.killed) return;
+    subprocess.stdout.destroy();
+    subprocess.stderr.destroy();
+  });
+  const result = await subprocess;
+  const { all: output = '', exitCode, signal } = result;
+  if (result.timedOut) return timeoutResult(output, options.withinMs);
+  if (result.isMaxBuffer) return { exitCode: 128, output: `${output}\n(too much output)` };
+  if (signal !== undefined) return { exitCode: 128, output: `${output}\n(${signal})` };
+  if (exitCode === undefined) throw new Error(result.originalMessage);
+  return { exitCode, output };
+}
+
+export interface ServerProcess {
+  readonly pid: number;
+  readonly exited: Promise<unknown>;
+}
+
+/**
+ * Starts a server in the background, with both streams appended to a log file. It leads its own
+ * process group, so Ctrl-C reaches only the grader, which then shuts the server down.
+ * @throws {InfrastructureError} when it cannot be spawned
+ */
+export async function spawnServer(
+  command: Command,
+  options: CommandOptions & { readonly program: string; readonly logFile: string },
+): Promise<ServerProcess> {
+  // execa takes any file descriptor, but its types list only 3 to 9.
+  const log = openSync(options.logFile, 'a') as 3;
+  const subprocess = execa(command.file, command.args, {
+    ...execaOptions(command, options),
+    detached: true,
+    stdio: ['ignore', log, log],
+  });
+  closeSync(log);
+  subprocess.unref();
+  if (subprocess.pid !== undefined) return { pid: subprocess.pid, exited: subprocess };
+  const { originalMessage } = await subprocess;
+  throw new InfrastructureError(`${options.program} does not start: ${originalMessage}`);
+}
+
+/**
+ * Starts a background process whose stdin is a pipe from this process. It reads end-of-file when
+ * this process exits, however that happens.
+ */
+export function spawnWatchdog(file: string, args: readonly string[]): void {
+  const subprocess = execa(file, args, {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+    cleanup: false,
+    reject: false,
+  });
+  subprocess.unref();
+  (subprocess.stdin as { unref?(): void } | null)?.unref?.();
+}
+
+export interface UtilityResult {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Why it failed or did not start; undefined if it exited with 0. */
+  readonly error: string | undefined;
+}
+
+const UTILITY_OPTIONS = { stdin: 'ignore', reject: false } as const;
+
+function utilityResultOf(result: Partial<UtilityResult> & { shortMessage?: string }) {
+  const { stdout = '', stderr = '', shortMessage } = result;
+  return { stdout, stderr, error: shortMessage && (stderr.trim() || shortMessage) };
+}
+
+/** Runs a short command as this user, with this process's environment. Never rejects. */
+export async function runUtility(file: string, args: readonly string[]): Promise<UtilityResult> {
+  return utilityResultOf(await execa(file, args, { ...UTILITY_OPTIONS, cleanup: false }));
+}
+
+/** Like {@link runUtility}, for cleanup that may be the last thing a process does. */
+export function runUtilitySync(file: string, args: readonly string[], cwd = '/'): UtilityResult {
+  return utilityResultOf(execaSync(file, args, { ...UTILITY_OPTIONS, cwd }));
+}

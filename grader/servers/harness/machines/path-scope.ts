@@ -1,0 +1,97 @@
+/**
+ * Restricts the paths in a node's commands to the files of its cluster, so that a mistake in a
+ * runbook or in `lab shell` cannot destroy anything else. There is no list of options. Instead,
+ * each argument is parsed in every way in which it could name a file, and all results must be in
+ * scope.
+ */
+import { lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
+import { ServerError } from '../../common.ts';
+
+export interface PathScope {
+  readonly node: string;
+  /** The working directory of programs. It contains the data directory. */
+  readonly home: string;
+  /** All folders whose files belong to the cluster. */
+  readonly folders: readonly string[];
+  /** Describes those folders, for error messages. */
+  readonly description: string;
+}
+
+/** Returns the absolute path. @throws {ServerError} when it is outside the cluster */
+export function resolveInScope(
+  { node, home, folders, description }: PathScope,
+  path: string,
+  from = home,
+): string {
+  const full = posix.resolve(from, path);
+  if (isInside(full, folders)) return full;
+  throw new ServerError(
+    `${path} is not a file of this cluster, so nothing was done: ${node} reaches ${description}`,
+  );
+}
+
+/** All files that the arguments could name. @throws {ServerError} if one is outside the cluster */
+export function resolveArgumentPaths(scope: PathScope, args: readonly string[]): string[] {
+  return args.flatMap(possiblePathsOf).map((path) => resolveInScope(scope, path));
+}
+
+/**
+ * The argument itself, and the values in `--option=value`, `-Dvalue`, `-nDvalue` and a conninfo.
+ */
+function possiblePathsOf(arg: string): string[] {
+  const attached = /^-[^-]/.test(arg) ? [arg.slice(2), arg.replace(/^-\w+(?=\/)/, '')] : [];
+  return [arg, ...attached, ...arg.split(/[=,]/).slice(1)]
+    .map((text) => text.trim().replace(/^['"]/, ''))
+    .filter((text) => text !== '' && !text.startsWith('-'));
+}
+
+const isInside = (path: string, folders: readonly string[]) =>
+  folders.some((folder) => path === folder || path.startsWith(`${folder}/`));
+
+/**
+ * The symlinks that an operation follows: those in the path of its `parent` folder, also the `file`
+ * itself, or also all in the `tree` below it.
+ */
+export type LinkCheck = 'parent' | 'file' | 'tree';
+
+/** Checks that no symlink leads an operation out of the cluster. @throws {ServerError} */
+export function checkLinks({ folders }: PathScope, path: string, mode: LinkCheck): void {
+  const real = folders.map((folder) => realpathSync(folder));
+  const check = (link: string) => {
+    const target = realPathOf(link);
+    if (target !== undefined && isInside(target, real)) return;
+    throw new ServerError(
+      `${link} leads out of this cluster, to ${target ?? 'a file that is not there'}, so nothing was done: rm the link first`,
+    );
+  };
+  if (mode !== 'parent') check(path);
+  else if (!folders.includes(path)) check(dirname(path));
+  if (mode === 'tree') for (const link of linksIn(path)) check(link);
+}
+
+/** Resolves symlinks in a path whose tail need not exist. Undefined for a dangling symlink. */
+function realPathOf(path: string): string | undefined {
+  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) {
+    const parent = realPathOf(dirname(path));
+    return parent === undefined ? undefined : join(parent, posix.basename(path));
+  }
+  try {
+    return realpathSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+/** All symlinks below a folder. Errors are ignored, since a server may be removing files. */
+function linksIn(folder: string): string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isSymbolicLink()) return [path];
+      return entry.isDirectory() ? linksIn(path) : [];
+    });
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * Lists processes and signals whole process trees. Commands such as `lab shell` check pids with
+ * this file on every call, so it avoids the load time of execa.
+ */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { waitFor } from '../../wait.ts';
+
+export interface ProcessInfo {
+  readonly pid: number;
+  readonly parent: number;
+  readonly command: string;
+  /** Empty on systems that do not report it. */
+  readonly cwd: string;
+}
+
+/** All visible processes, except zombies. */
+export function listProcesses(): ProcessInfo[] {
+  return process.platform === 'linux' ? fromProc() : fromPs();
+}
+
+function fromProc(): ProcessInfo[] {
+  return readdirSync('/proc').flatMap((name) => {
+    if (!/^\d+$/.test(name)) return [];
+    try {
+      // `pid (name) state parent …`; the name may hold spaces and brackets.
+      const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
+      const [state = '', parent = ''] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+      if (state === 'Z' || state === 'X') return [];
+      const command = readFileSync(`/proc/${name}/cmdline`, 'utf8').replaceAll('\0', ' ');
+      return [{ pid: Number(name), parent: Number(parent), command, cwd: cwdOf(name) }];
+    } catch {
+      return []; // The process has exited in the meantime.
+    }
+  });
+}
+
+function cwdOf(pid: string): string {
+  try {
+    return readlinkSync(`/proc/${pid}/cwd`);
+  } catch {
+    return '';
+  }
+}
+
+function fromPs(): ProcessInfo[] {
+  const output = execFileSync('ps', ['-axo', 'pid=,ppid=,stat=,command='], { encoding: 'utf8' });
+  return output.split('\n').flatMap((line) => {
+    const [, pid, parent, state, command] = /^\s*(\d+)\s+(\d+)\s+(\S+)\s+(.*)$/.exec(line) ?? [];
+    if (pid === undefined || state?.startsWith('Z')) return [];
+    return [{ pid: Number(pid), parent: Number(parent), command: command ?? '', cwd: '' }];
+  });
+}
+
+/** The pids of a process and all its descendants, the root first. */
+export function processTreeOf(root: number, all = listProcesses()): number[] {
+  const found = [root];
+  for (const pid of found) {
+    for (const child of all) if (child.parent === pid) found.push(child.pid);
+  }
+  return found;
+}
+
+/** A process's start time as an opaque string. Undefined if there is no such process. */
+export function startTimeOf(pid: number): string | undefined {
+  try {
+    if (process.platform === 'linux') {
+      const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+      return fields[0] === 'Z' ? undefined : fields[19];
+    }
+    const text = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], { encoding: 'utf8' });
+    return text.trim() || undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function isAlive(pid: number): boolean {
+  return startTimeOf(pid) !== undefined;
+}
+
+/** Sends a signal, and ignores a process that has already exited. */
+export function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+  }
+}
+
+/** Suspends a process tree. The root goes first, so that it forks no more children. */
+export function freeze(root: number): number[] {
+  signal(root, 'SIGSTOP');
+  const tree = processTreeOf(root);
+  for (const pid of tree) signal(pid, 'SIGSTOP');
+  return tree;
+}
+
+/** Resumes a suspended process tree, the root last. */
+export function thaw(root: number): void {
+  for (const pid of processTreeOf(root).reverse()) signal(pid, 'SIGCONT');
+}
+
+/**
+ * Kills a process tree at once, as a power cut would, and returns its pids. If only the root were
+ * killed, its children would keep writing for a while.
+ */
+export async function killTree(root: number): Promise<number[]> {
+  const tree = freeze(root);
+  for (const pid of tree.toReversed()) signal(pid, 'SIGKILL');
+  await waitFor(`processes ${tree.join(', ')} to be gone`, () => !tree.some(isAlive), {
+    withinMs: 10_000,
+    everyMs: 2,
+  });
+  return tree;
+}

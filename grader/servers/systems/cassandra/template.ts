@@ -1,0 +1,123 @@
+/**
+ * The template for one combination of Java and Cassandra. It contains:
+ * - the compiled LabNode.java;
+ * - an archive of the classes that a ring loads, so that later JVMs need not parse them;
+ * - a data directory with the built-in schema, which new nodes would otherwise each create and
+ *   exchange.
+ */
+import { chmodSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { basename, delimiter, join } from 'node:path';
+import { ROOT } from '../../../os/paths.ts';
+import { runCommand } from '../../harness/machines/exec.ts';
+import { quickJvmFlags } from '../../harness/machines/java.ts';
+import { localBackend } from '../../harness/machines/local.ts';
+import type { Backend } from '../../harness/machines/machine.ts';
+import { asServerUser } from '../../harness/machines/server-user.ts';
+import { ensureTemplate, templateFolderOf } from '../../harness/machines/template-cache.ts';
+import { InfrastructureError } from '../../wait.ts';
+import { CassandraServers } from './cluster.ts';
+import { LOGBACK_XML } from './conf.ts';
+import { type CassandraPrograms, findCassandra, installationOf } from './installation.ts';
+import type { CassandraServer } from './server.ts';
+
+const SOURCE = join(ROOT, 'grader', 'servers', 'systems', 'cassandra', 'LabNode.java');
+const STEP_WITHIN_MS = 300_000;
+
+const archiveFlag = (folder: string) => `-XX:SharedArchiveFile=${join(folder, 'classes.jsa')}`;
+
+/** @throws {Error} that says what is missing and what to install */
+export async function localCassandra(): Promise<Backend> {
+  const programs = await findCassandra();
+  // A JVM ignores a class archive if the modification time of a jar has changed.
+  const jarTimes = programs.jars.map((jar) => statSync(jar).mtimeMs);
+  const source = readFileSync(SOURCE, 'utf8');
+  const folder = templateFolderOf('cassandra', [programs, jarTimes, source, LOGBACK_XML]);
+  await ensureTemplate(folder, (staging) => build(programs, staging));
+  return localBackend({
+    ...installationOf(programs, { folder, classFlag: () => archiveFlag(folder) }),
+    template: async () => join(folder, 'data'),
+  });
+}
+
+async function build(programs: CassandraPrograms, folder: string): Promise<void> {
+  const classPath = ['-cp', programs.jars.join(delimiter)];
+  const options = { cwd: folder, withinMs: STEP_WITHIN_MS };
+  const java = async (what: string, ...extraArgs: string[]) => {
+    const args = [...quickJvmFlags({ heapMb: 256 }), ...classPath, ...extraArgs];
+    const { exitCode, output } = await runCommand({ file: programs.java.program, args }, options);
+    if (exitCode !== 0)
+      throw new InfrastructureError(`java could not ${what}: ${output.trim().slice(-600)}`);
+  };
+  const makeReadable = () => {
+    for (const name of ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })])
+      chmodSync(join(folder, name), 0o755);
+  };
+  writeFileSync(join(folder, 'logback.xml'), LOGBACK_XML);
+  // One of the other jars has a package java.lang, which the compiler rejects.
+  const needed = programs.jars.filter((jar) =>
+    /^(apache-cassandra|guava|slf4j-api)-/.test(basename(jar)),
+  );
+  // Cassandra ships with this compiler, so no JDK is needed.
+  await java(
+    'compile LabNode.java',
+    'org.eclipse.jdt.internal.compiler.batch.Main',
+    '-cp',
+    needed.join(delimiter),
+    '-17',
+    '-nowarn',
+    '-proc:none',
+    '-d',
+    folder,
+    SOURCE,
+  );
+  makeReadable();
+  if ((await runCommand(asServerUser('ls', programs.jars), options)).exitCode !== 0)
+    throw new InfrastructureError(
+      `root runs servers as another user, who cannot read ${programs.home}: move it to /opt`,
+    );
+  await warmUp(programs, folder);
+  await java(
+    'archive the classes',
+    '-Xshare:dump',
+    '-XX:SharedClassListFile=classes.txt',
+    archiveFlag(folder),
+  );
+  makeReadable();
+}
+
+/** Runs a small ring through typical operations, and saves its initial schema and class list. */
+async function warmUp(programs: CassandraPrograms, folder: string): Promise<void> {
+  const classFlag = (program: string) => `-XX:DumpLoadedClassList=${program}.classes`;
+  const cluster = await CassandraServers.create(
+    localBackend(installationOf(programs, { folder, classFlag })),
+    { nodes: 2 },
+  );
+  try {
+    const node = cluster.node('n1');
+    await copySchema(node, join(folder, 'data'));
+    await cluster.define('sample', { replicas: 2, tables: ['numbers (id int PRIMARY KEY)'] });
+    await node.cql('INSERT INTO sample.numbers (id) VALUES (?)', { values: [1] });
+    await node.held('sample.numbers');
+    await node.nodetool('repair', '--full', 'sample');
+    const lists = await Promise.all(
+      ['server', 'nodetool'].map((program) => node.readFile(`../${program}.classes`)),
+    );
+    // Drop the last line, which the server may still be writing.
+    const classes = new Set(lists.flatMap((list) => list.split('\n').slice(0, -1)));
+    writeFileSync(join(folder, 'classes.txt'), `${[...classes].join('\n')}\n`);
+  } finally {
+    await cluster.destroy();
+  }
+}
+
+async function copySchema(node: CassandraServer, dataDir: string): Promise<void> {
+  const keyspace = join('data', 'system_schema');
+  const tables = await node.list(keyspace);
+  for (const table of tables) await node.compact(`system_schema.${table.split('-')[0]}`);
+  await node.nodetool('snapshot', '--tag', 'first', 'system_schema');
+  for (const table of tables) {
+    const snapshot = join(node.dataDir, keyspace, table, 'snapshots', 'first');
+    const filter = (path: string) => !path.endsWith('.json');
+    cpSync(snapshot, join(dataDir, keyspace, table), { recursive: true, filter });
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * PostgreSQL in containers, one for each machine. The network between them consists of the same
+ * proxies as on every backend (links.ts).
+ */
+import type { Backend } from '../../../harness/machines/machine.ts';
+import { inspectPostgresImage } from './image.ts';
+import { createRestartableMachines } from './restartable.ts';
+import { SnapshotPool } from './snapshot-pool.ts';
+
+/** @throws {Error} that says whether Docker, the image or a program in it is missing */
+export async function containersBackend(): Promise<Backend> {
+  const image = await inspectPostgresImage();
+  const backend: Backend = {
+    kind: 'containers',
+    version: image.version,
+    can: new Set([...image.tools, 'disk-limit']),
+    words: `PostgreSQL ${image.version}, containers of ${image.name}`,
+    createMachines: (spec) => createRestartableMachines(image, spec),
+    pooled() {
+      const sqlOnlyPool = new SnapshotPool(image);
+      return { ...backend, sqlOnlyPool, close: () => sqlOnlyPool.close() };
+    },
+  };
+  return backend;
+}

@@ -1,0 +1,66 @@
+/** Checks that the PostgreSQL image has the programs that the labs need, and can reach the host. */
+import { connectToDocker, requireImage } from '../../../harness/containers/docker.ts';
+import {
+  claimFolder,
+  markHasContainers,
+  removeFolder,
+} from '../../../harness/machines/registry.ts';
+import { within } from '../../../wait.ts';
+import { checkVersion, TOOL_CAPABILITIES } from '../binaries.ts';
+import { RestartablePostgres } from './container.ts';
+import { findHostRoute, type HostRoute } from './host-route.ts';
+
+/** `FAULTLAB_PG_IMAGE` names another image, with PostgreSQL's programs on its PATH. */
+const DEFAULT_IMAGE = 'postgres:17-alpine';
+const INSPECT_WITHIN_MS = 120_000;
+
+export interface PostgresImage {
+  readonly name: string;
+  readonly id: string;
+  readonly version: string;
+  /** The optional tools that it has. */
+  readonly tools: readonly string[];
+  readonly hostRoute: HostRoute;
+}
+
+/** @throws {Error} that says whether Docker, the image, a program or the route is missing */
+export async function inspectPostgresImage(): Promise<PostgresImage> {
+  const name = process.env.FAULTLAB_PG_IMAGE || DEFAULT_IMAGE;
+  const id = await requireImage(name, 'FAULTLAB_PG_IMAGE');
+  const bridge = await (await connectToDocker()).getNetwork('bridge').inspect();
+  const { probe, ...hostRoute } = await findHostRoute(bridge.IPAM?.Config?.[0]);
+
+  const script = [
+    `pg_isready -t 3 -h ${hostRoute.proxyAddress} -p ${probe.port} >/dev/null`,
+    'postgres --version',
+    `for tool in initdb ${TOOL_CAPABILITIES.join(' ')}; do command -v $tool; done`,
+  ].join('; ');
+  const output = await runInImage(name, script).finally(probe.close);
+
+  const version = /\(PostgreSQL\) (\d+(\.\d+)?)/.exec(output)?.[1];
+  if (version === undefined || !output.includes('/initdb')) {
+    throw new Error(`${name} has no postgres and initdb on its PATH: set FAULTLAB_PG_IMAGE`);
+  }
+  checkVersion(version, name);
+  if (!probe.wasReached()) {
+    throw new Error(
+      `containers do not reach this machine at ${hostRoute.proxyAddress}, which the labs need for the network between servers: install PostgreSQL on it instead, or let Docker's containers connect to it`,
+    );
+  }
+  const tools = TOOL_CAPABILITIES.filter((tool) => output.includes(`/${tool}`));
+  return { name, id, version, tools, hostRoute };
+}
+
+async function runInImage(image: string, script: string): Promise<string> {
+  const clusterFolder = claimFolder();
+  markHasContainers(clusterFolder);
+  try {
+    const container = await new RestartablePostgres({ image, clusterFolder }).start();
+    const running = container.exec(['sh', '-c', script]);
+    const { output } = await within(`${image} to show its programs`, INSPECT_WITHIN_MS, running);
+    await container.stop();
+    return output;
+  } finally {
+    removeFolder(clusterFolder);
+  }
+}

@@ -1,0 +1,111 @@
+/** Clusters of containers in which the harness starts, stops and kills the servers. */
+import { chmodSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ServerError } from '../../../common.ts';
+import type {
+  MachineGroup,
+  MachineGroupSpec,
+  ServerSignal,
+} from '../../../harness/machines/machine.ts';
+import { allocatePorts } from '../../../harness/machines/ports.ts';
+import {
+  claimFolder,
+  markHasContainers,
+  removeFolder,
+  SHARED_FOLDER,
+} from '../../../harness/machines/registry.ts';
+import { ARCHIVE_DIR, DATA_DIR, HOME, LOG_FILE, RestartablePostgres } from './container.ts';
+import type { PostgresImage } from './image.ts';
+import { ContainerMachine } from './machine.ts';
+import { installTemplate } from './template.ts';
+
+const POSTMASTER_PID = `${DATA_DIR}/postmaster.pid`;
+/** Has the pid of a server until the server has written its own file. */
+const LAUNCHED_PID = `${HOME}/pid`;
+
+export async function createRestartableMachines(
+  image: PostgresImage,
+  { names, diskMb }: MachineGroupSpec,
+): Promise<MachineGroup> {
+  const folder = claimFolder();
+  markHasContainers(folder);
+  const shared = join(folder, 'shared');
+  mkdirSync(shared);
+  // The image's `postgres` user has a uid that the host does not know.
+  chmodSync(shared, 0o777);
+
+  const started: RestartableMachine[] = [];
+  const destroy = async () => {
+    await started[0]?.clearSharedFolder();
+    await Promise.all(started.map((machine) => machine.destroy()));
+    removeFolder(folder);
+  };
+  const start = async (name: string, port: number) => {
+    const spec = { image: image.name, clusterFolder: folder, diskMb: diskMb?.[name] };
+    const container = await new RestartablePostgres(spec)
+      .withBindMounts([{ source: shared, target: SHARED_FOLDER, mode: 'rw' }])
+      // The port is the same inside and outside, so `node.port` is also right for tools inside.
+      .withExposedPorts({ container: port, host: port })
+      .start();
+    const machine = new RestartableMachine(name, container, port);
+    started.push(machine);
+    return machine;
+  };
+  try {
+    const ports = await allocatePorts(folder, names.length);
+    const machines = await Promise.all(names.map((name, i) => start(name, ports[i] as number)));
+    await installTemplate(machines, image.id, shared);
+    // Made from inside, so that it belongs to the server's user.
+    await machines[0]?.runScript(`mkdir -m 777 ${ARCHIVE_DIR}`);
+    return { machines, folder, archiveDir: ARCHIVE_DIR, ...image.hostRoute, destroy };
+  } catch (error) {
+    await destroy();
+    throw error;
+  }
+}
+
+class RestartableMachine extends ContainerMachine {
+  async launch(): Promise<void> {
+    if (await this.isUp()) throw new ServerError(`${this.name} is already running`);
+    if ((await this.shell(`test -f ${DATA_DIR}/PG_VERSION`)).exitCode !== 0) {
+      throw new ServerError(`${this.name} has no data directory: ${DATA_DIR} is empty`);
+    }
+    const settings = {
+      listen_addresses: '*',
+      unix_socket_directories: '',
+      cluster_name: this.name,
+      logging_collector: 'off',
+    };
+    const flags = Object.entries(settings).map(([name, value]) => `-c ${name}='${value}'`);
+    const server = `postgres -D ${DATA_DIR} -p ${this.address.port} ${flags.join(' ')}`;
+    // A stale pid file would be mistaken for that of the new server.
+    await this.runScript(
+      `rm -f ${POSTMASTER_PID}; cd ${DATA_DIR}; ` +
+        `setsid ${server} >>${LOG_FILE} 2>&1 </dev/null & echo $! >${LAUNCHED_PID}`,
+    );
+  }
+
+  async isUp(): Promise<boolean> {
+    const readPid = `pid=$(head -n1 ${POSTMASTER_PID} 2>/dev/null || cat ${LAUNCHED_PID}) 2>/dev/null`;
+    const exists = 'test -n "$pid" && test -d /proc/$pid';
+    const isZombie = 'grep -q "^State:.Z" /proc/$pid/status';
+    return (await this.shell(`${readPid}; ${exists} && ! ${isZombie}`)).exitCode === 0;
+  }
+
+  async signalServer(name: ServerSignal): Promise<void> {
+    await this.shell(`kill -${name.slice(3)} $(head -n1 ${POSTMASTER_PID})`);
+  }
+
+  async powerOff(): Promise<void> {
+    // In the container, `kill -1` hits all other processes of the server's user at once.
+    await this.shell(`kill -KILL -1; rm -f ${POSTMASTER_PID} ${LAUNCHED_PID}`);
+  }
+
+  /** Removes the files of the server's user, which the user of this process could not. */
+  async clearSharedFolder(): Promise<void> {
+    // This fails if the container is paused or gone. `removeFolder` tries again.
+    await this.container
+      .exec(['sh', '-c', `rm -rf ${SHARED_FOLDER}/*`], { user: 'root' })
+      .catch(() => {});
+  }
+}
