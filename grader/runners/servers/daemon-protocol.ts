@@ -66,7 +66,7 @@ export type DaemonRequest =
 
 export type DaemonResponse =
   | { readonly type: 'reply'; readonly reply: Reply }
-  /** `again` marks the verdict of an earlier check. A check changes the cluster, so it runs once. */
+  /** `again` marks an earlier verdict. A check changes the cluster, so it runs only once. */
   | { readonly type: 'verdict'; readonly result: SeedResult; readonly again: boolean }
   | { readonly type: 'overview'; readonly overview: ClusterStatus }
   | { readonly type: 'gone' };

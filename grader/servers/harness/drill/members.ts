@@ -182,8 +182,8 @@ const controllerEnded = (evidence: string): Violation => ({
 });
 
 function describeError(error: Error): string {
-  const where = error instanceof ProgramError ? error.location : undefined;
-  return `threw${where ? ` at ${where}` : ''}: ${error.message}`;
+  const location = error instanceof ProgramError ? error.location : undefined;
+  return `threw${location ? ` at ${location}` : ''}: ${error.message}`;
 }
 
 interface FailureSignal {

@@ -20,10 +20,10 @@ export class ProgramError extends Error {
   /** Whether one of its own waits timed out, which on a busy machine may not be its fault. */
   readonly isTimeout: boolean;
 
-  constructor(message: string, where: string | undefined, isTimeout = false) {
+  constructor(message: string, location: string | undefined, isTimeout = false) {
     super(message);
     this.isTimeout = isTimeout;
-    this.location = where;
+    this.location = location;
   }
 }
 

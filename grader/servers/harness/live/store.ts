@@ -52,8 +52,8 @@ export class LiveStore {
     const ports = await allocatePorts(folder, names.length);
     const members = names.map((name, i) => {
       const reportCrash = (text: string, stack: string) => {
-        const where = locate(stack);
-        onCrash(name, where === undefined ? text : `${text} at ${where}`);
+        const location = locate(stack);
+        onCrash(name, location === undefined ? text : `${text} at ${location}`);
       };
       const { code } = loaded;
       return new StoreMember({
