@@ -1,17 +1,19 @@
 /**
- * The last calls of a run with their replies, as the picture of a finding. A story tells what was done to the nodes.
- * This tells what their code did, which sets apart the causes of one symptom. It only watches, and changes no run.
+ * Records the most recent RPCs of a run and formats them as the picture of a finding.
+ *
+ * The story of a finding lists the faults. This picture shows what the nodes' code did, which tells
+ * apart different causes of the same symptom. Recording never changes a run.
  */
 import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 
-/** When either is passed, the older half is forgotten. */
+/** When the log exceeds either limit, its older half is dropped. */
 const MESSAGES_MAX = 20_000;
 const BYTES_MAX = 4_000_000;
 const WIDTH = 76;
 const VALUE_CHARS_MAX = 130;
-/** Of receivers, replies and repetitions in one row. */
+/** The most receivers, replies or repetitions that one row lists. */
 const LISTED_MAX = 3;
-/** A reply that takes so long may have come after its timeout. */
+/** A reply that takes this long may have arrived after the caller's timeout. */
 const SLOW_MS = 300;
 
 interface Call {
@@ -20,117 +22,122 @@ interface Call {
   readonly to: NodeId;
   readonly method: string;
   readonly args: unknown;
-  /** Absent as long as none has arrived. */
+  /** Absent until a reply has arrived. */
   reply?: { readonly body: unknown; readonly afterMs: number };
 }
 
 type Run = Pick<InvariantContext, 'state'>;
 interface Log {
   readonly messages: { readonly atMs: number; readonly wire: WireMessage }[];
-  /** Up to here, messages are forgotten. */
-  forgottenMs?: number;
-  /** Only in a run with a trace. */
-  isKept?: boolean;
+  /** Messages up to this time have been dropped from the log. */
+  droppedUntilMs?: number;
+  /** Calls are recorded only in runs with a trace. */
+  isRecording?: boolean;
 }
 const logOf = (run: Run) => run.state<Log>('calls', () => ({ messages: [] }));
 
-/** Among the invariants of a scenario, it keeps the calls of these methods; of all, if none is named. */
+/**
+ * A diagnostic invariant that records the calls of these methods, or all calls if none is named.
+ */
 export function keepCalls(...methods: readonly string[]): Invariant {
   let log: Log | undefined;
   let sizeBytes = 0;
-  const keep = (kind: WireMessage['kind']) => (wire: WireMessage, watch: InvariantContext) => {
+  const record = (kind: WireMessage['kind']) => (wire: WireMessage, context: InvariantContext) => {
     if (wire.kind !== kind || (methods.length > 0 && !methods.includes(wire.method))) return;
-    log ??= logOf(watch);
+    log ??= logOf(context);
     const { messages } = log;
-    messages.push({ atMs: watch.nowMs, wire });
+    messages.push({ atMs: context.nowMs, wire });
     sizeBytes += wire.sizeBytes;
     if (messages.length <= MESSAGES_MAX && sizeBytes <= BYTES_MAX) return;
     for (const old of messages.splice(0, messages.length >> 1)) {
       sizeBytes -= old.wire.sizeBytes;
-      log.forgottenMs = old.atMs;
+      log.droppedUntilMs = old.atMs;
     }
   };
-  const onBoot = (_: NodeId, watch: InvariantContext) => {
-    logOf(watch).isKept = true;
+  const onBoot = (_: NodeId, context: InvariantContext) => {
+    logOf(context).isRecording = true;
   };
   return {
     name: 'keeps calls',
     isDiagnostic: true,
     onBoot,
-    onSend: keep('request'),
-    onDeliver: keep('reply'),
+    onSend: record('request'),
+    onDeliver: record('reply'),
   };
 }
 
-/** Those that are kept, oldest first. It reads the whole log: ask when a rule is broken, not before. */
+/**
+ * The recorded calls, oldest first. This scans the whole log, so call it only after a violation.
+ */
 export function callsOf(run: Run): readonly Call[] {
   const calls: Call[] = [];
-  const byWay = new Map<string, Call[]>();
+  const byLink = new Map<string, Call[]>();
   for (const { atMs, wire } of logOf(run).messages) {
     const { kind, from, to, method, args, body } = wire;
-    const way = kind === 'request' ? `${from} ${to} ${method}` : `${to} ${from} ${method}`;
-    const earlier = byWay.get(way) ?? [];
-    byWay.set(way, earlier);
+    const link = kind === 'request' ? `${from} ${to} ${method}` : `${to} ${from} ${method}`;
+    const earlier = byLink.get(link) ?? [];
+    byLink.set(link, earlier);
     if (kind === 'request') {
       const call = { atMs, from, to, method, args };
       earlier.push(call);
       calls.push(call);
     } else {
-      // A reply carries the very object that it answers.
-      const call = earlier.findLast((one) => one.args === args && one.reply === undefined);
+      // A reply's `args` is the same object as that of its request.
+      const call = earlier.findLast((sent) => sent.args === args && sent.reply === undefined);
       if (call !== undefined) call.reply = { body, afterMs: atMs - call.atMs };
     }
   }
   return calls;
 }
 
-interface Choice {
-  /** Ends the heading "Last calls …": `of c1`. */
+interface PictureOptions {
+  /** Completes the heading "Last calls …", for example `of c1`. */
   readonly title: string;
   readonly pick: (call: Call) => boolean;
   /** @default 6 */
   readonly rowsMax?: number;
-  /** Leaves out the replies, where they say nothing. */
+  /** Omits the replies, for methods whose replies carry no information. */
   readonly isOneWay?: boolean;
-  /** The part of arguments and replies that matters. @default all */
+  /** Reduces arguments and replies to the part that matters. @default the whole value */
   readonly gist?: (value: unknown, call: Call) => unknown;
 }
 
-/** One call to many nodes is one row, and so is a call that is repeated with the same outcome. */
-export function lastCalls(run: Run, choice: Choice): string[] {
-  if (!logOf(run).isKept) return [];
-  const { title, pick, rowsMax = 6, isOneWay = false, gist = (value) => value } = choice;
-  const asked = (call: Call) => `${call.method} ${valueWords(gist(call.args, call))}`;
-  const answered = (call: Call) => {
+/** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
+export function lastCalls(run: Run, options: PictureOptions): string[] {
+  if (!logOf(run).isRecording) return [];
+  const { title, pick, rowsMax = 6, isOneWay = false, gist = (value) => value } = options;
+  const formatRequest = (call: Call) => `${call.method} ${valueWords(gist(call.args, call))}`;
+  const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';
     const { body, afterMs } = call.reply;
     return `${valueWords(gist(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
   };
   const picked = callsOf(run).filter(pick);
-  const sendings = streaks(picked, (call) => `${call.atMs} ${call.from} ${asked(call)}`).map(
-    (calls) => {
-      const [first] = calls;
-      const receivers = [...new Set(calls.map(({ to }) => to))];
-      const to = receivers.length > LISTED_MAX ? `${receivers.length} nodes` : receivers.join(',');
-      const replies = isOneWay ? '' : ` ⇒ ${tally(calls.map(answered))}`;
-      return {
-        time: timeOf(first.atMs),
-        text: `${first.from} → ${to} ${asked(first)}${replies}`,
-      };
-    },
-  );
-  const rows = streaks(sendings, ({ text }) => text).slice(-rowsMax);
-  const lines = rows.flatMap(([{ time, text }, ...again]) => {
-    const times = again
-      .slice(-LISTED_MAX)
-      .map((one) => one.time)
-      .join(', ');
-    const how = again.length > LISTED_MAX ? `${again.length} × more, last` : 'again';
-    return wrapped(`  ${time} ${text}${again.length === 0 ? '' : `; ${how} at ${times}`}`);
+  const broadcasts = groupConsecutive(
+    picked,
+    (call) => `${call.atMs} ${call.from} ${formatRequest(call)}`,
+  ).map((calls) => {
+    const [first] = calls;
+    const receivers = [...new Set(calls.map(({ to }) => to))];
+    const to = receivers.length > LISTED_MAX ? `${receivers.length} nodes` : receivers.join(',');
+    const replies = isOneWay ? '' : ` ⇒ ${tally(calls.map(formatReply))}`;
+    return {
+      time: timeOf(first.atMs),
+      text: `${first.from} → ${to} ${formatRequest(first)}${replies}`,
+    };
   });
-  const { forgottenMs } = logOf(run);
-  const none = forgottenMs === undefined ? ' none' : ` none since ${timeOf(forgottenMs)}`;
-  return [...wrapped(`Last calls ${title}:${lines.length === 0 ? none : ''}`), ...lines];
+  const rows = groupConsecutive(broadcasts, ({ text }) => text).slice(-rowsMax);
+  const lines = rows.flatMap(([{ time, text }, ...repeats]) => {
+    const times = repeats
+      .slice(-LISTED_MAX)
+      .map((repeat) => repeat.time)
+      .join(', ');
+    const prefix = repeats.length > LISTED_MAX ? `${repeats.length} × more, last` : 'again';
+    return wrap(`  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`);
+  });
+  const { droppedUntilMs } = logOf(run);
+  const none = droppedUntilMs === undefined ? ' none' : ` none since ${timeOf(droppedUntilMs)}`;
+  return [...wrap(`Last calls ${title}:${lines.length === 0 ? none : ''}`), ...lines];
 }
 
 /** The last calls that these nodes have made. */
@@ -140,11 +147,11 @@ export const lastCallsOf = (run: Run, ...nodes: readonly (NodeId | undefined)[])
     pick: ({ from }) => nodes.includes(from),
   });
 
-/** As in a story. */
+/** Formats a time in seconds without a unit, as stories do. */
 export const timeOf = (ms: number) => (ms / 1000).toFixed(3);
 
-/** Neighbours with the same key, together. */
-function streaks<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
+/** Groups consecutive items that have the same key. */
+function groupConsecutive<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
   const found: [T, ...T[]][] = [];
   let last: string | undefined;
   for (const item of items) {
@@ -166,7 +173,7 @@ function tally(texts: readonly string[]): string {
   return [...all.slice(0, LISTED_MAX), ...(all.length > LISTED_MAX ? ['…'] : [])].join(', ');
 }
 
-/** As it would be written in a program, with places to break the line. */
+/** Formats a value like a JavaScript literal, with spaces at which a line can be wrapped. */
 export function valueWords(value: unknown): string {
   const json = JSON.stringify(value) ?? 'undefined';
   const text = json
@@ -180,9 +187,9 @@ export function valueWords(value: unknown): string {
     : text;
 }
 
-function wrapped(line: string): string[] {
+function wrap(line: string): string[] {
   if (line.length <= WIDTH) return [line];
   const space = line.lastIndexOf(' ', WIDTH);
   const end = space > WIDTH / 4 ? space : WIDTH;
-  return [line.slice(0, end), ...wrapped(`      ${line.slice(end).trimStart()}`)];
+  return [line.slice(0, end), ...wrap(`      ${line.slice(end).trimStart()}`)];
 }

@@ -1,7 +1,10 @@
-/** What the clients of a lab have in common: they ask, they are answered, and they ask again. */
+/** Helpers for driving the clients of a lab and checking their results. */
 import type { Cluster, NodeId, RequestOutcome } from 'faultlab';
 
-/** What an operation resolved to; ends the run if it was rejected. `what`: `c2: get domi`. */
+/**
+ * The value that an operation resolved to. Fails the run if it was rejected. `what` names the
+ * operation, as in `c2: get domi`.
+ */
 export function resolved(
   cluster: Cluster,
   outcome: RequestOutcome,
@@ -21,10 +24,11 @@ export function resolved(
 }
 
 /**
- * Each client does one thing after the other for `ms`, from some moment within the first `startWithinMs`. `act` begins
- * the next one, and calls `next` when it is time for another. Lets no time pass.
+ * Runs each client in a closed loop for `ms`, starting at a random time within `startWithinMs`.
+ * `act` invokes one operation and calls `next` when the following one is due. This function only
+ * schedules; it does not advance virtual time.
  */
-export function keepBusy(
+export function runClosedLoop(
   cluster: Cluster,
   clients: readonly NodeId[],
   { ms, startWithinMs = 20 }: { readonly ms: number; readonly startWithinMs?: number },
@@ -39,33 +43,38 @@ export function keepBusy(
   }
 }
 
-/** A single client sees the results of its own operations: no search is needed to check that. */
-export function expectAlone(
+/** Checks the result of a client that runs alone, which needs no linearizability search. */
+export function expectSequentialResult(
   cluster: Cluster,
   what: string,
-  results: { readonly given: unknown; readonly expected: unknown },
+  results: { readonly actual: unknown; readonly expected: unknown },
   lookAt: string,
 ): void {
-  const [given, expected] = [results.given, results.expected].map((one) => JSON.stringify(one));
-  cluster.expect(given === expected, {
+  const [actual, expected] = [results.actual, results.expected].map((result) =>
+    JSON.stringify(result),
+  );
+  cluster.expect(actual === expected, {
     kind: 'safety',
     ruleId: 'one-client',
     rule: 'A single client sees the results of its own operations (contract, Operation)',
-    evidence: `${what} gave ${given}, not ${expected}`,
+    evidence: `${what} gave ${actual}, not ${expected}`,
     lookAt,
   });
 }
 
-/** One operation that `ask` begins, and what it gave; undefined if that takes longer. Other clients go on meanwhile. */
-export function answerOf<Result>(
+/**
+ * Starts one operation and waits for its result, while other clients keep running. Returns
+ * undefined after `withinMs`.
+ */
+export function awaitResult<Result>(
   cluster: Cluster,
   withinMs: number,
-  ask: (then: (result: Result) => void) => void,
+  start: (then: (result: Result) => void) => void,
 ): Result | undefined {
   const results: Result[] = [];
-  // What ends and begins in one instant is concurrent to the checker.
+  // The checker treats an operation that begins at the instant another ends as concurrent.
   cluster.run(1);
-  ask((result) => results.push(result));
+  start((result) => results.push(result));
   cluster.runUntil(() => results.length > 0, withinMs);
   return results[0];
 }

@@ -1,32 +1,37 @@
-/** What the labs on etcd share: steps that outlast an election, and faults at an exact request of a submission. */
+/**
+ * Helpers for the etcd labs: steps that survive an election, and faults at a chosen request of the
+ * submission.
+ */
 import { type Drill, EtcdError, type ServerOf } from 'faultlab';
 
 export type EtcdDrill = Drill<'etcd'>;
 export type EtcdServer = ServerOf<'etcd'>;
 type Interceptor = NonNullable<Parameters<EtcdDrill['intercept']>[0]>;
 
-/** A request that is lost in an election is never answered, so it is better sent again than waited for. */
+/** A request that is lost in an election is never answered, so time out early and retry. */
 export const BRIEFLY = { withinMs: 1500 };
 
-/** A step of the script, tried until etcd answers: on a busy machine the leader can change at any time. */
+/**
+ * Retries a scenario step until etcd answers: on a busy machine the leader can change at any time.
+ */
 export async function surely<T>(
   drill: EtcdDrill,
   what: string,
   step: () => Promise<T>,
 ): Promise<T> {
   let result: T | undefined;
-  let said = '';
+  let lastError = '';
   const attempt = async () => {
     try {
       result = await step();
       return true;
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
-      said = error.message;
+      lastError = error.message;
       return false;
     }
   };
-  await drill.assume(what, attempt, { withinMs: 30_000, seen: () => said });
+  await drill.assume(what, attempt, { withinMs: 30_000, seen: () => lastError });
   return result as T;
 }
 
@@ -37,7 +42,7 @@ export const read = (drill: EtcdDrill, { name, client }: EtcdServer, key: string
 export const write = (drill: EtcdDrill, { name, client }: EtcdServer, key: string, value: string) =>
   surely(drill, `${name} to take a write`, () => client.put(key, value, BRIEFLY));
 
-/** The item of this variant: seeds 1, 2, 3 give the first, second, third. */
+/** Picks an item by the seed: seeds 1, 2, 3 give the first, second, third. */
 export function bySeed<T>({ seed }: EtcdDrill, items: readonly T[]): T {
   return items.at((seed - 1) % items.length) as T;
 }
@@ -54,7 +59,9 @@ export function besides({ cluster }: EtcdDrill, node: EtcdServer) {
 export const READS = ['get', 'range', 'status', 'watch', 'next', 'close'];
 export const OF_CLIENTS = [...READS, 'put', 'delete', 'txn', 'grant', 'keepAlive', 'revoke'];
 
-/** From now on the submission is an application, not an operator: it may ask only for these operations. */
+/**
+ * Restricts the submission to these operations, so that it acts as an application, not an operator.
+ */
 export function allowOnly(drill: EtcdDrill, allowed: readonly string[], inner?: Interceptor): void {
   drill.intercept(async (request, perform) => {
     if (allowed.includes(request.op)) return inner ? inner(request, perform) : perform();
@@ -62,20 +69,20 @@ export function allowOnly(drill: EtcdDrill, allowed: readonly string[], inner?: 
   });
 }
 
-/** A request of the submission on its way. The submission waits until `pass` or `lose` is called. */
+/** An intercepted request of the submission, which waits until `pass` or `lose` is called. */
 export interface HeldRequest {
   readonly op: string;
-  /** It arrives, and is answered. */
+  /** Delivers the request and returns its answer to the submission. */
   pass(): void;
-  /** It arrives, and nobody hears the answer. */
+  /** Delivers the request and discards the answer. */
   deliver(): Promise<void>;
-  /** The submission gets an error in place of an answer. */
+  /** Gives the submission an error instead of an answer. */
   lose(code: 'no-answer' | 'unavailable'): void;
 }
 
 /**
- * Begins a call of a client, and holds the first request that matches; they are counted from 1. `held` is undefined
- * when the call has ended without one.
+ * Starts a client call and holds back its first request that matches. Requests are counted from 1.
+ * `held` is undefined if the call ends without a match.
  */
 export async function holdRequest<T>(
   drill: EtcdDrill,

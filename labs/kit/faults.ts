@@ -1,4 +1,4 @@
-/** Faults that several labs use: on links, on all nodes at once, and on whoever leads when they strike. */
+/** Faults that several labs inject: on links, on all nodes at once, and on the current leader. */
 import { type Cluster, endAfter, endFaults, type NodeId, type WireMessage } from 'faultlab';
 import { without } from './nodes.ts';
 
@@ -10,39 +10,39 @@ export function restartAll(cluster: Cluster, nodes: readonly NodeId[] = cluster.
   for (const node of nodes) cluster.restart(node);
 }
 
-/** All nodes lose power; those that are not in `down` get it back. */
+/** Crashes all nodes, and restarts those that are not in `down`. */
 export function powerFailure(cluster: Cluster, ...down: readonly NodeId[]): void {
   crashAll(cluster);
   restartAll(cluster, without(cluster.nodes, ...down));
 }
 
 /** Cuts all links between two sets of nodes, both ways; other links stay. */
-export function cutBetween(cluster: Cluster, one: readonly NodeId[], other: readonly NodeId[]) {
-  for (const a of one)
+export function cutBetween(cluster: Cluster, side: readonly NodeId[], other: readonly NodeId[]) {
+  for (const a of side)
     for (const b of other) {
       cluster.cut(a, b);
       cluster.cut(b, a);
     }
 }
 
-/** Drops the first `count` messages for which `which` holds; `onDrop` is told of each. */
+/** Drops the first `count` messages that match, and calls `onDrop` for each. */
 export function dropFirst(
   cluster: Cluster,
   count: number,
-  which: (message: WireMessage) => boolean,
+  matches: (message: WireMessage) => boolean,
   onDrop: (message: WireMessage) => void = () => {},
 ): void {
-  let left = count;
+  let remaining = count;
   cluster.filter((message) => {
-    if (left === 0 || !which(message)) return undefined;
-    left--;
+    if (remaining === 0 || !matches(message)) return undefined;
+    remaining--;
     onDrop(message);
     return 'drop';
   });
 }
 
-/** All faults are over; `mend` does for each node what else is needed. */
-export function calm(cluster: Cluster, mend: (node: NodeId) => void = () => {}): void {
+/** Ends all faults. `repair` undoes any lab-specific fault on a node. */
+export function calm(cluster: Cluster, repair: (node: NodeId) => void = () => {}): void {
   endFaults(cluster);
   cluster.filter(undefined);
   cluster.heal();
@@ -50,39 +50,39 @@ export function calm(cluster: Cluster, mend: (node: NodeId) => void = () => {}):
   for (const node of cluster.nodes) {
     cluster.resume(node);
     cluster.restart(node);
-    mend(node);
+    repair(node);
   }
 }
 
-/** An action that strikes `inMs` from now, and ends `forMs` later. */
-export const forAWhile =
-  <Given>(
-    begin: (cluster: Cluster, given: Given) => void,
-    end: (cluster: Cluster, given: Given) => void,
+/** A plan action whose fault begins `inMs` after the step and lasts for `forMs`. */
+export const timedFault =
+  <Args>(
+    begin: (cluster: Cluster, args: Args) => void,
+    end: (cluster: Cluster, args: Args) => void,
   ) =>
   (
     cluster: Cluster,
-    given: NoInfer<Given> & { readonly inMs: number; readonly forMs: number },
+    args: NoInfer<Args> & { readonly inMs: number; readonly forMs: number },
   ): void => {
-    cluster.after(given.inMs, () => begin(cluster, given));
-    cluster.after(given.inMs + given.forMs, () => end(cluster, given));
+    cluster.after(args.inMs, () => begin(cluster, args));
+    cluster.after(args.inMs + args.forMs, () => end(cluster, args));
   };
 
-/** `Where` is what a step says of the leader: of which group it is, say. */
+/** `Where` holds the arguments of a step that select the leader, such as its group. */
 type LeaderOf<Where> = (cluster: Cluster, where: Where) => NodeId | undefined;
 
 /**
- * An action on the leader of that moment, for `forMs`. `begin` returns how the fault ends. Without a leader, nothing
- * happens.
+ * A plan action that injects a fault on the current leader for `forMs`. `begin` returns the
+ * function that ends the fault. The action does nothing while there is no leader.
  */
 export const onLeader =
   <Where>(
     leaderOf: LeaderOf<Where>,
     begin: (cluster: Cluster, leader: NodeId, forMs: number) => () => void,
   ) =>
-  (cluster: Cluster, given: NoInfer<Where> & { readonly forMs: number }): void => {
-    const leader = leaderOf(cluster, given);
-    if (leader !== undefined) endAfter(cluster, given.forMs, begin(cluster, leader, given.forMs));
+  (cluster: Cluster, args: NoInfer<Where> & { readonly forMs: number }): void => {
+    const leader = leaderOf(cluster, args);
+    if (leader !== undefined) endAfter(cluster, args.forMs, begin(cluster, leader, args.forMs));
   };
 
 /** The actions `crashLeader`, `pauseLeader` and `isolateLeader` of a lab with clients. */
@@ -95,7 +95,7 @@ export const leaderFaults = <Where>(leaderOf: LeaderOf<Where>) => ({
     cluster.pause(leader);
     return () => cluster.resume(leader);
   }),
-  /** With one client on its side, which hears what it says. */
+  /** One client stays on the leader's side, so that wrong answers are observed. */
   isolateLeader: onLeader(leaderOf, (cluster, leader) => {
     const client = cluster.clients[0] as NodeId;
     const rest = without([...cluster.nodes, ...cluster.clients], leader, client);

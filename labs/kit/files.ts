@@ -1,11 +1,11 @@
-/** For close-ups: what a node did to its files before a crash, as far as that is unsafe in any format. */
+/** For diagnoses: finds disk operations before a crash that are unsafe in any file format. */
 import type { Trace } from './exchanges.ts';
 
 export type DiskRequest = NonNullable<Trace[number]['facts']['request']>;
 
 /**
- * A question about the last time that a file was replaced, if a crash can spoil it.
- * `undoneNames` are those that the crash after `requests` has put back.
+ * A question about the last replacement of a file, if a crash can corrupt it. `undoneNames` are the
+ * file names whose change was rolled back by the crash that followed `requests`.
  */
 export function unsafeReplacement(
   requests: readonly DiskRequest[],
@@ -15,15 +15,17 @@ export function unsafeReplacement(
   const file = requests[written]?.file;
   if (file === undefined) return undefined;
   const since = requests.slice(written + 1);
-  const renamed = since.findIndex((one) => one.kind === 'rename' && one.file === file);
-  const isSynced = (one: DiskRequest) => one.kind === 'fsync' && one.file === file;
+  const renamed = since.findIndex(
+    (exchange) => exchange.kind === 'rename' && exchange.file === file,
+  );
+  const isSynced = (request: DiskRequest) => request.kind === 'fsync' && request.file === file;
   if (renamed < 0) {
-    const removed = since.find((one) => one.kind === 'remove' && one.file !== file);
+    const removed = since.find((exchange) => exchange.kind === 'remove' && exchange.file !== file);
     if (removed !== undefined)
       return `${removed.file} was removed before ${file} had its name: what does a crash in between leave?`;
     const isInUse =
       requests.slice(0, written).some(isSynced) &&
-      !requests.some((one) => one.kind === 'rename' && one.file === file);
+      !requests.some((request) => request.kind === 'rename' && request.file === file);
     return isInUse && !since.some(isSynced)
       ? `${file} was written anew in place: what does a crash leave of its old content, and of the new?`
       : undefined;

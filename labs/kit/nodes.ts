@@ -1,11 +1,11 @@
-/** Choosing nodes: all but some, or whoever leads. */
+/** Helpers for selecting nodes. */
 import type { Cluster, NodeId } from 'faultlab';
 
-/** All but those that are `gone`. */
-export const without = (nodes: readonly NodeId[], ...gone: readonly NodeId[]): NodeId[] =>
-  nodes.filter((node) => !gone.includes(node));
+/** All of `nodes` except the `excluded` ones. */
+export const without = (nodes: readonly NodeId[], ...excluded: readonly NodeId[]): NodeId[] =>
+  nodes.filter((node) => !excluded.includes(node));
 
-/** What `inspect()` of a node with a Raft in it returns, and perhaps more. */
+/** The fields that `inspect()` returns on every node that runs Raft. */
 interface Member {
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly term: number;

@@ -1,44 +1,44 @@
-/** Part R of outages: the trigger of a student takes its course, and the system is busy with work for nobody. */
+/** Helpers for part R of outages: they run the student's trigger and check for goodput collapse. */
 import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
 import { percent } from './words.ts';
 
-interface Timed {
+interface TimedEvent {
   readonly atMs: number;
   readonly forMs?: number;
 }
 
 /**
- * From now on, each event of the student's trigger happens at its time. Returns them in that order.
- * The budget has made sure that they are events of this outage.
+ * Schedules the events of the student's trigger, relative to now, and returns them in time order.
+ * The budget has already validated them as events of this outage.
  */
-export function pullTrigger<Event extends Timed>(
+export function pullTrigger<Event extends TimedEvent>(
   cluster: Cluster,
   budget: TriggerBudget,
-  disturb: (event: Event) => void,
+  inject: (event: Event) => void,
 ): readonly [Event, ...Event[]] {
   const events = readTrigger(cluster, budget) as unknown as readonly [Event, ...Event[]];
-  for (const event of events) cluster.after(event.atMs, () => disturb(event));
+  for (const event of events) cluster.after(event.atMs, () => inject(event));
   return events;
 }
 
 /** When the last event of a trigger is over. */
-export const overAtMs = (events: readonly Timed[]): number =>
+export const overAtMs = (events: readonly TimedEvent[]): number =>
   Math.max(...events.map(({ atMs, forMs = 0 }) => atMs + forMs));
 
-/** What a server has done within some time. */
-export interface Served {
+/** A server's load over some interval. */
+export interface ServerLoad {
   /** How busy its CPUs were, from 0 to 1. */
   readonly utilisation: number;
   readonly answers: number;
-  /** The share of its answers that somebody was still waiting for. */
+  /** The share of its answers that arrived before the caller's timeout. */
   readonly inTime: number;
 }
 
-/** The mark of a lasting overload: nothing is broken, and nearly all work is for nobody. */
+/** Checks for a metastable overload: nothing is broken, yet nearly all answers come too late. */
 export function expectWorkForNobody(
   cluster: Cluster,
   server: string,
-  { utilisation, answers, inTime }: Served,
+  { utilisation, answers, inTime }: ServerLoad,
   lookAt: string,
 ): void {
   cluster.expect(utilisation >= 0.95 && inTime <= 0.05, {

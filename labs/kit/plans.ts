@@ -1,17 +1,17 @@
-/** Steps of a plan whose arguments are drawn, by what they do. */
+/** Draws the random arguments of plan steps from a table with one generator per kind of step. */
 import type { Draw, NodeIds } from 'faultlab';
 
-/** How the arguments of each kind of step are drawn: `{ pause: (draw, cast) => ({ node: … }) }`. */
-export type Draws = Readonly<Record<string, (draw: Draw, cast: NodeIds) => object>>;
+/** The generator for each kind of step: `{ pause: (draw, ids) => ({ node: … }) }`. */
+export type Draws = Readonly<Record<string, (draw: Draw, ids: NodeIds) => object>>;
 
-type Drawn<D extends Draws> = {
+type GeneratedStep<D extends Draws> = {
   readonly [Kind in keyof D & string]: { readonly atMs: number; readonly do: Kind } & ReturnType<
     D[Kind]
   >;
 }[keyof D & string];
 
 export const drawStep = <D extends Draws>(
-  draws: D,
+  generators: D,
   step: { readonly atMs: number; readonly do: keyof D & string },
-  [draw, cast]: readonly [Draw, NodeIds],
-): Drawn<D> => ({ ...step, ...draws[step.do]?.(draw, cast) }) as Drawn<D>;
+  [draw, ids]: readonly [Draw, NodeIds],
+): GeneratedStep<D> => ({ ...step, ...generators[step.do]?.(draw, ids) }) as GeneratedStep<D>;

@@ -1,46 +1,48 @@
-/** What the labs on Redis share: a script that acts between two requests of a submission, whatever their speed. */
+/**
+ * Helpers for the Redis labs: hooks that run between two requests of a submission, so that
+ * scenarios do not depend on its speed.
+ */
 import { type Drill, RedisError } from 'faultlab';
 
 type RedisDrill = Drill<'redis'> | Drill<'redis-cluster'>;
 
 export interface Sent {
   readonly node: string;
-  /** `SET x 1`; of other requests than commands, their name and arguments: `info`. */
+  /** A command as `SET x 1`, or the name and arguments of any other request, as `info`. */
   readonly text: string;
 }
 
 export interface Between {
-  readonly before?: (sent: Sent) => unknown;
-  /** The answer waits for this. `refusal` is the server's error, or empty. */
-  readonly after?: (sent: Sent, refusal: string) => unknown;
-  /** Asked of each request that has succeeded. */
-  readonly losesAnswer?: (sent: Sent) => boolean;
+  readonly before?: (request: Sent) => unknown;
+  /** Runs before the answer is returned. `refusal` is the server's error, or empty. */
+  readonly after?: (request: Sent, refusal: string) => unknown;
+  /** Decides for each successful request whether its answer is lost. */
+  readonly losesAnswer?: (request: Sent) => boolean;
 }
 
-/** Runs `act`, and passes the requests of the submission one at a time. What a hook throws ends `act`. */
-export function stepping<T>(
-  drill: RedisDrill,
-  between: Between,
-  act: () => Promise<T>,
-): Promise<T> {
+/**
+ * Runs `act` and lets the submission's requests through one at a time. If a hook throws, the
+ * returned promise rejects with that error.
+ */
+export function stepping<T>(drill: RedisDrill, hooks: Between, act: () => Promise<T>): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     // After a verdict the submission gets no further answer, so that the story ends there.
     const hook = (step: () => unknown) =>
-      new Promise((goOn) => void Promise.resolve().then(step).then(goOn, reject));
-    const pass = async (sent: Sent, perform: () => Promise<unknown>) => {
-      await hook(() => between.before?.(sent));
+      new Promise((proceed) => void Promise.resolve().then(step).then(proceed, reject));
+    const pass = async (request: Sent, perform: () => Promise<unknown>) => {
+      await hook(() => hooks.before?.(request));
       const answer = perform();
       const refusal = await answer.then(
         () => '',
         (error) => (error instanceof RedisError ? error.reply : ''),
       );
-      await hook(() => between.after?.(sent, refusal));
+      await hook(() => hooks.after?.(request, refusal));
       const value = await answer;
-      if (!between.losesAnswer?.(sent)) return value;
-      drill.note(`the answer of ${sent.node} is lost`);
+      if (!hooks.losesAnswer?.(request)) return value;
+      drill.note(`the answer of ${request.node} is lost`);
       throw new RedisError({
         code: 'no-answer',
-        message: `${sent.node}: the connection was closed`,
+        message: `${request.node}: the connection was closed`,
       });
     };
     let last: Promise<unknown> = Promise.resolve();
@@ -53,13 +55,13 @@ export function stepping<T>(
   }).finally(() => drill.intercept(undefined));
 }
 
-/** True for the first request that has this word in it. */
-export function firstWith(word: string): (sent: Sent) => boolean {
+/** A predicate that is true only for the first request that contains this word. */
+export function firstWith(word: string): (request: Sent) => boolean {
   let count = 0;
   return ({ text }) => text.toLowerCase().includes(word.toLowerCase()) && ++count === 1;
 }
 
-/** The items in another order for each variant: seeds 1, 2, 3 begin with the first, second, third. */
+/** Rotates the items by the seed: seeds 1, 2, 3 begin with the first, second, third. */
 export function inTurn<T extends readonly unknown[]>({ seed }: RedisDrill, ...items: T): T {
   const first = (seed - 1) % items.length;
   return [...items.slice(first), ...items.slice(0, first)] as unknown as T;

@@ -1,9 +1,10 @@
-/** Figures in the words of evidence. */
+/** Formats times and shares for evidence. */
+import { seconds } from 'faultlab';
 
 /** `1.204 s`: a time in a run, or how long something took. */
-export { seconds as s } from 'faultlab';
+export const s = (ms: number) => seconds(ms);
 
-/** `61.2 s`, where runs take minutes. */
+/** `61.2 s`, for runs that take minutes. */
 export const at = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
 /** 0.125 → `12.5 %`. */

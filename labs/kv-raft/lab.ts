@@ -1,16 +1,16 @@
 /** A key-value store on Raft: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { storeCloseUp } from '../kit/store-close-ups.ts';
+import { diagnoseStore } from '../kit/store-diagnosis.ts';
 import { StoreTrace } from '../kit/store-trace.ts';
-import { hunts } from './hunts.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { machine } from './scenarios/machine.ts';
-import { once } from './scenarios/once.ts';
-import { reads } from './scenarios/reads.ts';
-import { snapshots } from './scenarios/snapshots.ts';
-import { messageFormatters, outputFormatters } from './words.ts';
-import { kv } from './workload.ts';
+import { invariants } from './checks/invariants.ts';
+import { kvWorkload } from './checks/workload.ts';
+import { messageFormatters, outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { stateMachine } from './scenarios/a-state-machine.ts';
+import { exactlyOnce } from './scenarios/b-exactly-once.ts';
+import { snapshots } from './scenarios/c-snapshots.ts';
+import { reads } from './scenarios/d-reads.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 export default defineLab({
   slug: 'kv-raft',
@@ -24,18 +24,18 @@ export default defineLab({
     n: ['start', 'inspect', 'dump', 'stall', 'unstall'],
     c: ['get', 'put', 'append', 'cas'],
   },
-  diagnose: (run) => storeCloseUp(run, new StoreTrace(run)),
+  diagnose: (run) => diagnoseStore(run, new StoreTrace(run)),
   hours: '8–15',
   randomize: { names: ['n', 'c'], clocksApartMs: 60_000 },
-  prepare: (cluster) => void kv(cluster),
+  prepare: (cluster) => void kvWorkload(cluster),
   outputFormatters,
   messageFormatters,
   invariants,
   hunts,
   explain,
   parts: [
-    { id: 'A', title: 'Replicated state machine', scenarios: machine },
-    { id: 'B', title: 'Exactly once', needs: ['A'], scenarios: once },
+    { id: 'A', title: 'Replicated state machine', scenarios: stateMachine },
+    { id: 'B', title: 'Exactly once', needs: ['A'], scenarios: exactlyOnce },
     { id: 'C', title: 'Snapshots', needs: ['B'], scenarios: snapshots },
     { id: 'D', title: 'Reads that write nothing', needs: ['B'], scenarios: reads },
   ],

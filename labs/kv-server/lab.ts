@@ -1,12 +1,12 @@
 /** A key-value server and a lock: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { lease } from './scenarios/lease.ts';
-import { lock } from './scenarios/lock.ts';
-import { network } from './scenarios/network.ts';
-import { server } from './scenarios/server.ts';
+import { invariants } from './checks/invariants.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { explain } from './feedback/questions.ts';
+import { server } from './scenarios/a-server.ts';
+import { network } from './scenarios/b-network.ts';
+import { lock } from './scenarios/c-lock.ts';
+import { lease } from './scenarios/d-lease.ts';
 
 export default defineLab({
   slug: 'kv-server',
@@ -22,7 +22,7 @@ export default defineLab({
   },
   hours: '5–10',
   randomize: { names: ['c'], clocksApartMs: 60_000 },
-  diagnose: closeUp,
+  diagnose,
   invariants,
   explain,
   parts: [

@@ -1,14 +1,14 @@
 /** A leaderless store: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { witnesses } from './invariants.ts';
-import { explain } from './questions.ts';
-import { deletes } from './scenarios/deletes.ts';
-import { entropy } from './scenarios/entropy.ts';
-import { prices } from './scenarios/prices.ts';
-import { quorums } from './scenarios/quorums.ts';
-import { ring } from './scenarios/ring.ts';
-import { standIns } from './scenarios/stand-ins.ts';
+import { trackParticipation } from './checks/invariants.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { explain } from './feedback/questions.ts';
+import { ring } from './scenarios/a-ring.ts';
+import { quorums } from './scenarios/b-quorums.ts';
+import { handoff } from './scenarios/c-hinted-handoff.ts';
+import { antiEntropy } from './scenarios/d-anti-entropy.ts';
+import { deletes } from './scenarios/e-deletes.ts';
+import { tradeoffs } from './scenarios/f-tradeoffs.ts';
 
 export default defineLab({
   slug: 'leaderless-kv',
@@ -19,16 +19,16 @@ export default defineLab({
   given: ['contract.ts', 'main.ts', 'storage.ts'],
   methods: ['get', 'put', 'inspect', 'preferenceLists', 'rowWith'],
   randomize: { names: ['n'], clocksApartMs: 1000 },
-  diagnose: closeUp,
+  diagnose,
   hours: '18–25',
   explain,
-  invariants: () => [witnesses],
+  invariants: () => [trackParticipation],
   parts: [
     { id: 'A', title: 'The ring', scenarios: ring },
     { id: 'B', title: 'Quorums and siblings', scenarios: quorums },
-    { id: 'C', title: 'Stand-ins', needs: ['B'], scenarios: standIns },
-    { id: 'D', title: 'Anti-entropy', needs: ['B'], scenarios: entropy },
+    { id: 'C', title: 'Stand-ins', needs: ['B'], scenarios: handoff },
+    { id: 'D', title: 'Anti-entropy', needs: ['B'], scenarios: antiEntropy },
     { id: 'E', title: 'Deletes', needs: ['C', 'D'], scenarios: deletes },
-    { id: 'F', title: 'The price of consistency', needs: ['B'], scenarios: prices },
+    { id: 'F', title: 'The price of consistency', needs: ['B'], scenarios: tradeoffs },
   ],
 });

@@ -1,6 +1,7 @@
 /**
- * The step in which a row lost a value that nobody had replaced, or kept or regained one that somebody had. A get shows
- * that much later. Rows are the student's own, so only the values in them are looked at.
+ * Finds the write at which a row lost a value that no client had replaced, or kept or regained a
+ * replaced one. A get reveals that only much later. Students choose the format of rows, so only the
+ * values in them are inspected.
  */
 import type { NodeId } from 'faultlab';
 import { timeOf } from '../kit/calls.ts';
@@ -13,7 +14,7 @@ export interface RowChange {
   readonly node: NodeId;
   readonly table: string;
   readonly name: string;
-  /** Undefined: deleted. */
+  /** Undefined if the row was deleted. */
   readonly row: unknown;
 }
 
@@ -21,11 +22,11 @@ interface Put {
   readonly atMs: number;
   readonly node: NodeId;
   readonly value: string | null;
-  /** What the get of its context returned, and what that had replaced. */
+  /** The values that the get of its context returned, and transitively all that they replaced. */
   readonly replaces: ReadonlySet<string>;
 }
 
-export interface Slip {
+export interface WrongRow {
   readonly change: RowChange;
   readonly lookAt: string;
 }
@@ -68,11 +69,14 @@ function putsOf(trace: Trace, key: string): Put[] {
   return puts;
 }
 
-/** The first one. A row may keep what was replaced, unless it is among the `named` values that a get has shown. */
+/**
+ * The first wrong row change. A row may keep a replaced value, unless it is one of the `named`
+ * values that a get has returned.
+ */
 export function firstSlip(
   trace: Trace,
   { key, changes, named }: { key: string; changes: readonly RowChange[]; named: readonly string[] },
-): Slip | undefined {
+): WrongRow | undefined {
   const puts = putsOf(trace, key);
   const values = puts.flatMap(({ value }) => value ?? []);
   const held = new Map<string, { atMs: number; values: readonly string[] }>();
@@ -82,13 +86,13 @@ export function firstSlip(
   for (const change of changes) {
     const { atMs, node, table, name, row } = change;
     const last = held.get(`${node} ${table} ${name}`);
-    // A crash may have taken the last change back.
+    // A crash may have undone the last change.
     const isKept =
-      last && !crashes.some((one) => one.node === node && between(last.atMs, atMs)(one));
+      last && !crashes.some((crash) => crash.node === node && between(last.atMs, atMs)(crash));
     const before = isKept ? last.values : [];
     const after = values.filter((value) => mentions(row, value));
     held.set(`${node} ${table} ${name}`, { atMs, values: after });
-    // From here on, a name that is used again is likelier than a wrong merge.
+    // After a deletion or a wipe, a reused dot is a likelier cause than a wrong merge.
     if (row === undefined || atMs >= wipedMs) break;
     const begun = puts.filter((put) => put.atMs <= atMs);
     const own = begun.find(
@@ -125,7 +129,7 @@ export function firstSlip(
   return undefined;
 }
 
-/** Either the copy claimed to know of a value that it lacked, or the merge is wrong. */
+/** Either the received copy's clock covered a value that the copy lacked, or the merge is wrong. */
 function whyDropped(
   trace: Trace,
   changes: readonly RowChange[],
@@ -136,7 +140,7 @@ function whyDropped(
     ({ to, arrivedMs = Infinity, args }) =>
       to === node && arrivedMs <= atMs && mentions(args, name),
   );
-  const had = changes.findLast((one) => one.node === copy?.from && one.atMs < copy.atMs);
+  const had = changes.findLast((change) => change.node === copy?.from && change.atMs < copy.atMs);
   return mentions(had?.row, lost) && !mentions(copy?.args, lost)
     ? `${copy?.from} had it, and left it out: what must a copy hold of all that its clock covers?`
     : 'is a copy merged with the row as it is when it is stored, and which siblings does the merge keep?';

@@ -1,16 +1,18 @@
 /** A replicated store: the definition of the lab. */
-import { defineLab, type Scenario } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { disk } from './scenarios/a.ts';
-import { replication } from './scenarios/b.ts';
-import { failover } from './scenarios/c.ts';
-import { sessions } from './scenarios/d.ts';
-import { damage } from './scenarios/damage.ts';
-import { messageFormatters } from './words.ts';
 
-const inOrder = (scenarios: Scenario[]) =>
+import { defineLab, type Scenario } from 'faultlab';
+import { invariants } from './checks/invariants.ts';
+import type { ReplicatedKvContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { messageFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { damage } from './scenarios/a-disk-faults.ts';
+import { disk } from './scenarios/a-durability.ts';
+import { replication } from './scenarios/b-replication.ts';
+import { failover } from './scenarios/c-failover.ts';
+import { sessions } from './scenarios/d-sessions.ts';
+
+const sortById = (scenarios: Scenario<ReplicatedKvContract>[]) =>
   scenarios.sort((a, b) => Number(a.id.slice(1)) - Number(b.id.slice(1)));
 
 export default defineLab({
@@ -27,14 +29,14 @@ export default defineLab({
     v: ['configure'],
     c: ['put', 'get', 'read'],
   },
-  diagnose: closeUp,
+  diagnose,
   hours: '20–30',
   randomize: { names: ['s', 'n', 'c'], clocksApartMs: 60_000 },
   messageFormatters,
   invariants,
   explain,
   parts: [
-    { id: 'A', title: 'One disk', scenarios: inOrder([...disk, ...damage]) },
+    { id: 'A', title: 'One disk', scenarios: sortById([...disk, ...damage]) },
     { id: 'B', title: 'Copies', needs: ['A'], scenarios: replication },
     { id: 'C', title: 'Failover', needs: ['B'], scenarios: failover },
     { id: 'D', title: 'Sessions', needs: ['C'], scenarios: sessions },

@@ -2,11 +2,11 @@
 import { timeOf } from '../kit/calls.ts';
 import { between, type Exchange, mentions } from '../kit/exchanges.ts';
 import {
-  type Applied,
-  type Called,
+  type AppliedStep,
+  type ClientCall,
   hasEffect,
+  isAccepted,
   isOk,
-  isTaken,
   requestIn,
   type StoreTrace,
 } from '../kit/store-trace.ts';
@@ -22,7 +22,7 @@ const resultOf = (one: Exchange | undefined) =>
 /** The last requests and entries about one shard. */
 export interface Move {
   readonly asked: readonly Exchange[];
-  readonly entries: readonly Applied[];
+  readonly entries: readonly AppliedStep[];
   readonly nowMs: number;
 }
 
@@ -81,7 +81,11 @@ function operationIn(value: unknown) {
 }
 
 /** A snapshot that names one time, and has read a key at another. */
-export function whyAtOtherTime(store: StoreTrace, call: Called, key: string): string | undefined {
+export function whyAtOtherTime(
+  store: StoreTrace,
+  call: ClientCall,
+  key: string,
+): string | undefined {
   const read = store.requestsOf(call).findLast((one) => isOk(one) && mentions(one.args, key));
   const { at } = (call.value ?? {}) as Partial<Snapshot>;
   return call.method === 'snapshot' && read && at !== operationIn(read.args).at
@@ -92,7 +96,7 @@ export function whyAtOtherTime(store: StoreTrace, call: Called, key: string): st
 /** Why what a call has appended to a key may be lost. `moves` are the entries that moved or split its shard. */
 export function whyLost(
   store: StoreTrace,
-  { call, key, moves }: { call: Called; key: string; moves: readonly Applied[] },
+  { call, key, moves }: { call: ClientCall; key: string; moves: readonly AppliedStep[] },
 ): string | undefined {
   const steps = (call.method === 'transact' ? call.args[0] : []) as readonly Step[];
   const isWrite = (kind: string, of: unknown) => kind === 'append' && of === key;
@@ -152,7 +156,7 @@ const versionRead = (command: unknown, key: string) =>
   operationIn(command).part?.reads.find(([one]) => one === key)?.[1];
 
 /** A part has aborted what its client was told is committed. */
-function whyAborted(store: StoreTrace, id: string, abort: Applied): string {
+function whyAborted(store: StoreTrace, id: string, abort: AppliedStep): string {
   const isInquiry = (value: unknown) =>
     operationIn(value).kind === 'inquire' && operationIn(value).id === id;
   const what = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
@@ -162,7 +166,7 @@ function whyAborted(store: StoreTrace, id: string, abort: Applied): string {
   if (inquiry === undefined)
     return `${what}, without asking its anchor: who may decide a transaction?`;
   const answer = store.exchanges.findLast(
-    (one) => isInquiry(one.args) && isTaken(one) && one.atMs <= abort.atMs,
+    (one) => isInquiry(one.args) && isAccepted(one) && one.atMs <= abort.atMs,
   );
   if (resultOf(answer)?.done !== false)
     return `${what}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;

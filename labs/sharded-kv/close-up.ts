@@ -2,17 +2,17 @@
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { between, mentions, withoutRepeats } from '../kit/exchanges.ts';
 import {
-  contradiction,
+  diagnoseAnomaly,
+  diagnoseStore,
   lastRequests,
-  storeCloseUp,
   suspectsOf,
-  wayOf,
-} from '../kit/store-close-ups.ts';
+  timelineOf,
+} from '../kit/store-diagnosis.ts';
 import {
-  type Applied,
-  type Called,
-  isTaken,
-  parsed,
+  type AppliedStep,
+  type ClientCall,
+  isAccepted,
+  parseOrKeep,
   requestIn,
   StoreTrace,
 } from '../kit/store-trace.ts';
@@ -34,7 +34,7 @@ export function closeUp(run: FailedRun): Diagnosis | undefined {
     case 'linearizability': {
       const suspects = suspectsOf(run, store);
       const steps = movesOf(store, [String(suspects[0]?.args[0])]);
-      const told = contradiction(store, suspects, steps);
+      const told = diagnoseAnomaly(store, suspects, steps);
       return { ...told, lookAt: told.lookAt ?? lastStep(suspects, steps) };
     }
     case 'not-once':
@@ -45,7 +45,7 @@ export function closeUp(run: FailedRun): Diagnosis | undefined {
     case 'sent-again':
       return moves(run, store);
     case 'no-answer':
-      return about.keys.length > 0 ? moves(run, store) : storeCloseUp(run, store);
+      return about.keys.length > 0 ? moves(run, store) : diagnoseStore(run, store);
     case 'not-quiet':
       return lastRequests(
         store,
@@ -55,7 +55,7 @@ export function closeUp(run: FailedRun): Diagnosis | undefined {
     case 'others-wait':
     case 'others-stuck':
     case 'not-relieved': {
-      const { client } = store.calls.at(-1) as Called;
+      const { client } = store.calls.at(-1) as ClientCall;
       return lastRequests(
         store,
         `Last requests of ${client}`,
@@ -68,13 +68,13 @@ export function closeUp(run: FailedRun): Diagnosis | undefined {
       );
       return {
         title: 'Its last entries that are no requests',
-        moments: store.told([], own.slice(-4)),
+        moments: store.timeline([], own.slice(-4)),
       };
     }
     case 'transaction-hangs':
       return hanging(run, store);
     default:
-      return storeCloseUp(run, store);
+      return diagnoseStore(run, store);
   }
 }
 
@@ -83,7 +83,7 @@ function gist(run: FailedRun, value: unknown): unknown {
   const { ruleId } = run.finding;
   if (typeof value === 'number')
     return Math.abs(value / TICKS - run.epochMs) < DAY_MS ? t(run, value) : value;
-  if (typeof value === 'string' && value.startsWith('{')) return outline(run, parsed(value));
+  if (typeof value === 'string' && value.startsWith('{')) return outline(run, parseOrKeep(value));
   if (typeof value === 'string') return value.replace(/(?:\d+\.){2,}?((?:\d+\.){2})(?!\d)/g, '…$1');
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((one) => gist(run, one));
@@ -121,7 +121,7 @@ const configIn = (command: unknown): Config | undefined =>
   Object.values(command ?? {}).find((one) => Array.isArray(one?.shards));
 
 /** Entries that bring one of the keys into a group, or that change which of their shards it serves. */
-function movesOf(store: StoreTrace, keys: readonly string[]): Applied[] {
+function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
   const own = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && !requestIn(command),
   );
@@ -146,7 +146,7 @@ function movesOf(store: StoreTrace, keys: readonly string[]): Applied[] {
 }
 
 /** For a write that took effect, and that a later get lacks: the last step of its shard between the two. */
-function lastStep(calls: readonly Called[], steps: readonly Applied[]): string | undefined {
+function lastStep(calls: readonly ClientCall[], steps: readonly AppliedStep[]): string | undefined {
   const write = calls.findLast(({ method }) => method !== 'get');
   const get = calls.findLast(({ method }) => method === 'get');
   const step = write && get && steps.findLast(between(write.returnAtMs, get.atMs));
@@ -158,7 +158,7 @@ function lastStep(calls: readonly Called[], steps: readonly Applied[]): string |
 }
 
 /** The attempts of a transaction, if its requests name them as the contract proposes. */
-const attemptsOf = (store: StoreTrace, call: Called) => [
+const attemptsOf = (store: StoreTrace, call: ClientCall) => [
   ...new Set(
     store
       .requestsOf(call)
@@ -170,7 +170,7 @@ const attemptsOf = (store: StoreTrace, call: Called) => [
 function operations(
   { about: { keys, atMs }, finding }: FailedRun,
   store: StoreTrace,
-  calls: readonly Called[],
+  calls: readonly ClientCall[],
 ): Diagnosis {
   const attempts = calls.flatMap((call) =>
     attemptsOf(store, call).slice(calls.length > 1 ? -1 : -2),
@@ -183,11 +183,11 @@ function operations(
     return isOfKeys(value) || (kind !== 'prepare' && kind !== 'decide');
   };
   const own = calls.flatMap((call) => {
-    const taken = store.requestsOf(call).filter((one) => isTaken(one) && isOfKeys(one.args));
+    const taken = store.requestsOf(call).filter((one) => isAccepted(one) && isOfKeys(one.args));
     return taken.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
   });
   const isInquiry = (value: unknown) => requestIn(value)?.operation.kind === 'inquire';
-  const all = store.exchanges.filter((one) => isTaken(one) && isOfAttempts(one.args));
+  const all = store.exchanges.filter((one) => isAccepted(one) && isOfAttempts(one.args));
   const lastInquiry = all.findLast(({ args }) => isInquiry(args));
   const others = all.filter((one) => one === lastInquiry || !isInquiry(one.args));
   const isMeanwhile = between(
@@ -213,7 +213,7 @@ function operations(
   );
   return {
     title: `What these operations did to ${keys.join(', ')}`,
-    moments: withoutRepeats(store.told([...own, ...others], entries)),
+    moments: withoutRepeats(store.timeline([...own, ...others], entries)),
     lookAt: causes.find(Boolean),
   };
 }
@@ -231,17 +231,17 @@ function moves({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
   const config = own.map(({ command }) => configIn(command)).findLast(Boolean) ?? NO_CONFIG;
   const shard = key === undefined ? named(all.at(-1)?.args) : shardIn(config, key);
   const configs = own.filter((one) => configIn(one.command) && one.state !== one.before);
-  const lastOfEachGroup = (steps: readonly Applied[]) =>
+  const lastOfEachGroup = (steps: readonly AppliedStep[]) =>
     new Map(steps.map((one) => [one.node[0], one])).values();
   // Refusals of several replicas are one row.
   const asked = all
     .filter(({ args }) => named(args) === shard)
-    .map((one) => (isTaken(one) ? one : { ...one, to: groupOf(one.to) }));
+    .map((one) => (isAccepted(one) ? one : { ...one, to: groupOf(one.to) }));
   const entries = own.filter(({ command }) => shard !== undefined && named(command) === shard);
   const move = { asked, entries, nowMs: finding.atMs };
   const isStuck = ['no-answer', 'not-settled'].includes(finding.ruleId);
   const stuck = isStuck ? whyNotArrived(move) : undefined;
-  const told = store.told(asked, [
+  const told = store.timeline(asked, [
     ...entries,
     ...lastOfEachGroup(configs),
     ...lastOfEachGroup(store.applied.filter(({ isRestored }) => isRestored)),
@@ -274,7 +274,7 @@ function repeatedChange(store: StoreTrace): Diagnosis | undefined {
     );
     return {
       title: `What became of one ${call.method} of ${call.client}`,
-      moments: wayOf(store, [call], [...entries, ...restores]),
+      moments: timelineOf(store, [call], [...entries, ...restores]),
       lookAt:
         made.length > 1
           ? undefined
@@ -287,7 +287,7 @@ function repeatedChange(store: StoreTrace): Diagnosis | undefined {
 /** What the client is told, and the last word of the logs about the keys that it waits for. */
 function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace): Diagnosis {
   const asked = store.exchanges
-    .filter((one) => one.from === nodes[0] && isTaken(one) && one.reply)
+    .filter((one) => one.from === nodes[0] && isAccepted(one) && one.reply)
     .slice(-2);
   const entries = store.entries.filter(
     ({ command }) =>
@@ -312,11 +312,11 @@ function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace)
     );
     return {
       title: `An attempt with a prepare that no decide has followed, and the last requests of ${nodes[0]}`,
-      moments: store.told(asked, ofAttempt.slice(-8)),
+      moments: store.timeline(asked, ofAttempt.slice(-8)),
     };
   }
   return {
     title: `The last entries about these keys, reads aside, and the last requests of ${nodes[0]}`,
-    moments: store.told(asked, entries.slice(-7)),
+    moments: store.timeline(asked, entries.slice(-7)),
   };
 }

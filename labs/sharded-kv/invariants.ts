@@ -1,6 +1,6 @@
 /** What must hold at every event: one state per log, one owner per shard, one step at a time. */
 import type { Invariant, NodeId } from 'faultlab';
-import { forwards } from '../kit/replicated.ts';
+import { monotonicApply } from '../kit/state-machines.ts';
 import { s } from '../kit/words.ts';
 import type { GroupId, Shard, Split } from './contract.ts';
 import { type Applied, type Configured, type GroupState, groupOf, shards } from './view.ts';
@@ -160,4 +160,4 @@ function served(
 }
 
 /** Fresh ones for each run. */
-export const invariants = (): Invariant[] => [oneState(), oneOwner(), forwards()];
+export const invariants = (): Invariant[] => [oneState(), oneOwner(), monotonicApply()];

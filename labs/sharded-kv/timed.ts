@@ -3,7 +3,7 @@
  * write that was answered has a time, so it is known what each read at a time must have seen.
  */
 import type { Cluster, NodeId } from 'faultlab';
-import { keepBusy } from '../kit/clients.ts';
+import { runClosedLoop } from '../kit/clients.ts';
 import { s } from '../kit/words.ts';
 import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from './contract.ts';
 import { askedBy, expectLogged } from './logged.ts';
@@ -205,7 +205,7 @@ export class TimedWorkload {
   /** The same, but lets no time pass. */
   begin(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { draw } = this.#cluster;
-    keepBusy(this.#cluster, clients, { ms }, (client, next) => {
+    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
       const again = () => this.#cluster.after(draw.int(1, 40), next);
       const some = draw.shuffle(keys).slice(0, draw.int(2, keys.length));

@@ -5,7 +5,7 @@
  * its own is a transaction of one step.
  */
 import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from 'faultlab';
-import { keepBusy } from '../kit/clients.ts';
+import { runClosedLoop } from '../kit/clients.ts';
 import { s } from '../kit/words.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from './contract.ts';
 import { type Asked as AskedBy, askedBy, expectLogged } from './logged.ts';
@@ -153,7 +153,7 @@ export class TransactedWorkload {
   /** Clients do transactions of two or three steps on some keys, one after the other. */
   begin(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { draw } = this.#cluster;
-    keepBusy(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
+    runClosedLoop(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
       if (this.isBusy(client)) return;
       const some = draw.shuffle(keys).slice(0, draw.int(2, 3));
       const isReader = draw.chance(0.25);

@@ -10,11 +10,11 @@ import {
   type NodeId,
   randomName,
 } from 'faultlab';
-import { answerOf, keepBusy, resolved } from '../kit/clients.ts';
+import { awaitResult, resolved, runClosedLoop } from '../kit/clients.ts';
 import { powerFailure } from '../kit/faults.ts';
 import { without } from '../kit/nodes.ts';
-import { failWithoutLeader } from '../kit/replicated.ts';
-import { hasWritten, resultOf } from '../kit/stores.ts';
+import { failWithoutLeader } from '../kit/state-machines.ts';
+import { hasWritten, resultOf } from '../kit/store-results.ts';
 import { s } from '../kit/words.ts';
 import {
   type Change,
@@ -208,7 +208,7 @@ export class ShardWorkload {
   /** One operation of one client, and what it gave; other clients go on meanwhile. */
   ask1(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
     const ask = (then: (result: Result) => void) => this.ask(client, input, then);
-    return answerOf(this.#cluster, withinMs, ask) ?? this.failUnanswered(withinMs);
+    return awaitResult(this.#cluster, withinMs, ask) ?? this.failUnanswered(withinMs);
   }
 
   /** One change or query of one client, and the configuration that it gave. */
@@ -326,7 +326,7 @@ export class ShardWorkload {
     }: MingleOptions,
   ): void {
     const { draw } = this.#cluster;
-    keepBusy(this.#cluster, clients, { ms }, (client, next) => {
+    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       // With something from before: this one begins when that has ended.
       if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
       const key = draw.pick(keys);

@@ -1,15 +1,15 @@
-/** The client: asks one server after the other until one has done it, and remembers which one did. */
+/** The client tries the servers in turn until one succeeds, and remembers that one as leader. */
 import { sleep } from 'faultlab/node';
 import type { Kv, KvContext, Operation, Result } from './contract.ts';
 
 /** Longer than a commit takes, shorter than an election. */
 const REPLY_MS = 300;
-/** Between two rounds in which nobody led. */
+/** The pause after a round in which no server was leader. */
 const PAUSE_MS = 50;
 
 export default class Client implements Kv {
   readonly #node: KvContext;
-  /** Which of the peers led when it was asked last. */
+  /** The index in `peers` of the last known leader. */
   #leader = 0;
   #seq = 0;
 
@@ -33,7 +33,7 @@ export default class Client implements Kv {
     return (await this.#do({ kind: 'cas', key, from, to })).done ?? false;
   }
 
-  /** All attempts carry one number, by which servers know that they are one request. */
+  /** All attempts carry the same sequence number, so that servers can detect duplicates. */
   async #do(operation: Operation): Promise<Result> {
     const { id, peers } = this.#node;
     const args = { client: id, seq: ++this.#seq, operation };
@@ -43,7 +43,7 @@ export default class Client implements Kv {
         const reply = await this.#node.call(server, 'request', args, { timeoutMs: REPLY_MS });
         if (reply.ok) return reply.result;
       } catch {
-        // It may have been done: the number sees to it that it is not done again.
+        // The operation may have taken effect. The sequence number makes a retry safe.
       }
       this.#leader = (this.#leader + 1) % peers.length;
       if (attempt % peers.length === 0) await sleep(PAUSE_MS);

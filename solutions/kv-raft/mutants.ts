@@ -46,14 +46,14 @@ export default defineMutants([
     id: 'K02',
     common: true,
     shown: true,
-    find: 'waiting?.answer(waiting.term === term ? { ok: true, result } : NOT_LEADER);',
-    put: 'waiting?.answer({ ok: true, result });',
+    find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+    put: 'waiter?.answer({ ok: true, result });',
   }),
   server('waits-for-index-but-not-at-a-no-op', {
     bug: 'An entry of Raft’s own answers nobody, any other answers whoever waits at its index.',
     by: 'B4',
-    find: 'waiting?.answer(waiting.term === term ? { ok: true, result } : NOT_LEADER);',
-    put: 'if (command !== null) waiting?.answer({ ok: true, result });',
+    find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
+    put: 'if (command !== null) waiter?.answer({ ok: true, result });',
   }),
   server('own-entries-of-raft-not-skipped', {
     bug: 'The entry that Raft adds for itself is parsed as a command.',
@@ -65,16 +65,16 @@ export default defineMutants([
     bug: 'The reply is sent by a timer that looks every 100 ms for what has been applied.',
     by: 'A3',
     id: 'K03',
-    find: 'waiting?.answer(waiting.term === term ? { ok: true, result } : NOT_LEADER);',
+    find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
     put: `setTimeout(() => {
-      waiting?.answer(waiting.term === term ? { ok: true, result } : NOT_LEADER);
+      waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
     }, 100 - (Date.now() % 100));`,
   }),
   server('only-leader-applies', {
     bug: 'A server executes only the entries that somebody waits for on it.',
     by: 'A1',
     find: 'command === null ? {} :',
-    put: 'command === null || !this.#waiting.has(index) ? {} :',
+    put: 'command === null || !this.#waiters.has(index) ? {} :',
   }),
   server('append-replaces', {
     bug: 'An append overwrites, as a put does.',
@@ -122,7 +122,7 @@ export default defineMutants([
     id: 'K05',
     common: true,
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: 'if (last !== undefined && seq <= last.seq && this.#waiting.size === 0) return last.result;',
+    put: 'if (last !== undefined && seq <= last.seq && this.#waiters.size === 0) return last.result;',
   }),
   server('dedup-same-number-only', {
     bug: 'Only a repetition of the very last request is noticed; an older one is executed.',
@@ -152,7 +152,7 @@ export default defineMutants([
     by: 'B3',
     id: 'K08',
     find: 'this.#sessions.set(client, { seq, result });',
-    put: 'if (this.#waiting.size > 0) this.#sessions.set(client, { seq, result });',
+    put: 'if (this.#waiters.size > 0) this.#sessions.set(client, { seq, result });',
   }),
   server('sessions-expire-by-the-clock', {
     bug: 'A server forgets clients that it has not heard from for a second, by its own clock.',
@@ -223,8 +223,8 @@ export default defineMutants([
     bug: 'snapshot() is never called.',
     by: 'C1',
     id: 'K09',
-    find: 'index - this.#snapshotAt >= SNAPSHOT_EVERY',
-    put: 'index - this.#snapshotAt >= SNAPSHOT_EVERY * 1000',
+    find: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY',
+    put: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY * 1000',
   }),
   server('sessions-not-in-the-snapshot', {
     bug: 'The snapshot holds the keys, but not what clients were answered.',
@@ -246,8 +246,8 @@ export default defineMutants([
     by: 'C2',
     id: 'K11',
     find: `    const result = command === null`,
-    put: `    if (index - this.#snapshotAt === SNAPSHOT_EVERY - 1) {
-      this.#snapshotAt = index;
+    put: `    if (index - this.#snapshotIndex === SNAPSHOT_EVERY - 1) {
+      this.#snapshotIndex = index;
       const text = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
       queueMicrotask(() => this.#raft.snapshot(index, text));
     }
@@ -284,9 +284,9 @@ export default defineMutants([
     by: 'C2',
     common: true,
     find: `const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
-      this.#snapshotAt = index;
+      this.#snapshotIndex = index;
       this.#raft.snapshot(index, data);`,
-    put: `this.#snapshotAt = index;
+    put: `this.#snapshotIndex = index;
       setTimeout(() => {
         const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
         this.#raft.snapshot(index, data);
@@ -304,14 +304,14 @@ export default defineMutants([
   server('only-the-leader-saves', {
     bug: 'Only the server that answers somebody takes snapshots.',
     by: 'C1',
-    find: 'if (index - this.#snapshotAt >= SNAPSHOT_EVERY) {',
-    put: 'if (waiting !== undefined && index - this.#snapshotAt >= SNAPSHOT_EVERY) {',
+    find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+    put: 'if (waiter !== undefined && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
   }),
   server('snapshot-every-minute', {
     bug: 'Snapshots are taken by the clock, once a minute, however much has happened.',
     by: 'C1',
-    find: 'if (index - this.#snapshotAt >= SNAPSHOT_EVERY) {',
-    put: 'if (performance.now() % 60_000 < 20 && index - this.#snapshotAt >= SNAPSHOT_EVERY) {',
+    find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+    put: 'if (performance.now() % 60_000 < 20 && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
   }),
   // ── Reads ─────────────────────────────────────────────────────────────────────────────────────
   server('reads-by-the-log', {
@@ -416,7 +416,7 @@ export default defineMutants([
   client('timeout-is-success', {
     bug: 'When no reply comes, the client takes the operation as done.',
     by: 'B7',
-    find: '// It may have been done: the number sees to it that it is not done again.',
+    find: '// The operation may have taken effect. The sequence number makes a retry safe.',
     put: 'return {};',
   }),
   client('one-server-only', {

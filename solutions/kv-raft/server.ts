@@ -1,6 +1,6 @@
 /**
- * A key-value server on a replicated log. Requests become entries; an entry is executed when Raft
- * applies it, on every server, and answered where somebody waits for it.
+ * A key-value server on a replicated log. Each request becomes an entry. Every server executes the
+ * entry when Raft applies it, and the server that proposed it answers the client.
  */
 import {
   type Entry,
@@ -15,13 +15,13 @@ import {
   type StateMachine,
 } from './contract.ts';
 
-/** What a client was answered last. It has one request at a time, so it never needs an older answer. */
+/** A client's last result. It has one request at a time, so older results are never needed. */
 interface Session {
   readonly seq: number;
   readonly result: Result;
 }
 
-interface Waiting {
+interface Waiter {
   readonly term: number;
   readonly answer: (reply: Reply) => void;
 }
@@ -33,8 +33,8 @@ export default class Server implements StateMachine {
   #data = new Map<string, string>();
   #sessions = new Map<string, Session>();
   #applied: LogIndex = 0;
-  #snapshotAt: LogIndex = 0;
-  readonly #waiting = new Map<LogIndex, Waiting>();
+  #snapshotIndex: LogIndex = 0;
+  readonly #waiters = new Map<LogIndex, Waiter>();
   #readers: { readonly index: LogIndex; readonly read: () => void }[] = [];
 
   constructor(node: KvContext, raft: Raft) {
@@ -47,13 +47,13 @@ export default class Server implements StateMachine {
     const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));
     if (!isLeader) return Promise.resolve(NOT_LEADER);
     return new Promise((answer) => {
-      // An entry of an earlier term at this place is gone: Raft has put this one there.
-      this.#waiting.get(index)?.answer(NOT_LEADER);
-      this.#waiting.set(index, { term, answer });
+      // An entry of an earlier term at this index has just been overwritten by this one.
+      this.#waiters.get(index)?.answer(NOT_LEADER);
+      this.#waiters.set(index, { term, answer });
     });
   }
 
-  /** What was committed before the question must be applied before the answer (thesis §6.4). */
+  /** ReadIndex: apply everything committed before the request, then answer (thesis §6.4). */
   async #read(key: string): Promise<Reply> {
     const index = await this.#raft.readIndex();
     if (index === null) return NOT_LEADER;
@@ -67,22 +67,22 @@ export default class Server implements StateMachine {
 
   apply({ index, term, command }: Entry): void {
     const result = command === null ? {} : this.#executeOnce(JSON.parse(command) as RequestArgs);
-    this.#reach(index);
-    const waiting = this.#waiting.get(index);
-    this.#waiting.delete(index);
-    // Another term: somebody else's entry has taken the place of the one that is waited for.
-    waiting?.answer(waiting.term === term ? { ok: true, result } : NOT_LEADER);
-    if (index - this.#snapshotAt >= SNAPSHOT_EVERY) {
+    this.#advanceTo(index);
+    const waiter = this.#waiters.get(index);
+    this.#waiters.delete(index);
+    // A different term means that another leader's entry has replaced the proposed one.
+    waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
+    if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {
       const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
-      this.#snapshotAt = index;
+      this.#snapshotIndex = index;
       this.#raft.snapshot(index, data);
     }
   }
 
-  /** A request may stand in the log twice: what counts is decided here, the same on all servers. */
+  /** A request may be in the log twice. Deduplicating here gives the same result on all servers. */
   #executeOnce({ client, seq, operation }: RequestArgs): Result {
     const last = this.#sessions.get(client);
-    // A smaller number is a late copy of a request that was answered long ago: nobody waits for it.
+    // A lower number is a late duplicate of an old request, whose result nobody waits for.
     if (last !== undefined && seq <= last.seq) return last.result;
     const result = this.#execute(operation);
     this.#sessions.set(client, { seq, result });
@@ -115,17 +115,17 @@ export default class Server implements StateMachine {
     };
     this.#data = new Map(snapshot.data);
     this.#sessions = new Map(snapshot.sessions);
-    this.#snapshotAt = index;
-    this.#reach(index);
-    // The snapshot does not tell what became of these entries: the clients ask again.
-    for (const [at, { answer }] of this.#waiting) {
+    this.#snapshotIndex = index;
+    this.#advanceTo(index);
+    // The snapshot does not say what became of these entries, so their clients must retry.
+    for (const [at, { answer }] of this.#waiters) {
       if (at > index) continue;
-      this.#waiting.delete(at);
+      this.#waiters.delete(at);
       answer(NOT_LEADER);
     }
   }
 
-  #reach(index: LogIndex): void {
+  #advanceTo(index: LogIndex): void {
     this.#applied = index;
     const ready = this.#readers.filter((reader) => reader.index <= index);
     if (ready.length === 0) return;

@@ -1,6 +1,6 @@
 /**
- * Correct implementations that decide otherwise where the contract leaves it open, as edits of the
- * reference; and the reference on other correct Rafts. None may be accused.
+ * Correct implementations that choose differently where the contract allows it, as edits of the
+ * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 import rafts from '../raft/variants.ts';
@@ -19,18 +19,18 @@ const server = (find: string, replace: string) => ({ file: 'server.ts', find, re
 
 const READ = "if (args.operation.kind === 'get') return this.#read(args.operation.key);";
 
-/** Without an entry of its own term, no leader can know how far the one before has committed. */
+/** A leader learns the commit index only by committing an entry of its own term. */
 const NEEDS_NO_OP = 'reads by ReadIndex need a leader that begins its term with an entry (Part D)';
 const mayHang = Object.fromEntries(
   ['A1', 'A2', 'B7', 'B8', 'C2', 'C4', 'C5', 'D2', 'D3', 'D5', 'D6'].map((id) => [id, NEEDS_NO_OP]),
 );
 
-/** Same edits, but of the Raft that the store is built on. */
+/** The variants of the Raft lab, applied to the Raft that this store is built on. */
 const onOtherRafts = rafts.map(({ name, what, edit }): Variant => {
   return vary(
     `on-${name}`,
     what,
-    edit.map((one) => ({ ...one, file: `../raft/${one.file}` })),
+    edit.map((change) => ({ ...change, file: `../raft/${change.file}` })),
     name === 'no-no-op' ? mayHang : {},
   );
 });
@@ -58,7 +58,7 @@ const variants: readonly Variant[] = [
     D1: 'part D asks for gets that write nothing',
   }),
   vary('many-snapshots', 'A snapshot after every ten entries.', [
-    server('index - this.#snapshotAt >= SNAPSHOT_EVERY', 'index - this.#snapshotAt >= 10'),
+    server('index - this.#snapshotIndex >= SNAPSHOT_EVERY', 'index - this.#snapshotIndex >= 10'),
   ]),
   vary('answers-known-requests-at-once', 'A repetition is answered without the log.', [
     server(

@@ -133,7 +133,7 @@ export default defineMutants([
     edit: [
       { file: 'client.ts', find: 'TIMEOUT_MS_MIN = 150', replace: 'TIMEOUT_MS_MIN = 30' },
       { file: 'client.ts', find: 'TIMEOUT_MS_MAX = 1500', replace: 'TIMEOUT_MS_MAX = 30' },
-      { file: 'client.ts', find: 'PAUSE_MS_MAX = 500', replace: 'PAUSE_MS_MAX = 20' },
+      { file: 'client.ts', find: 'BACKOFF_MS_MAX = 500', replace: 'BACKOFF_MS_MAX = 20' },
     ],
   },
   client('no-key-is-definite', {
@@ -152,8 +152,8 @@ export default defineMutants([
   client('pause-without-limit', {
     bug: 'The pause between attempts grows without limit, so the server is not found again.',
     by: 'B5',
-    find: 'pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);',
-    put: 'pauseMs = Math.min(5 * pauseMs, 50 * PAUSE_MS_MAX);',
+    find: 'backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX);',
+    put: 'backoffMs = Math.min(5 * backoffMs, 50 * BACKOFF_MS_MAX);',
   }),
   client('retries-at-the-new-version', {
     bug: 'A put that meets another version fetches it and tries again there.',
@@ -166,7 +166,7 @@ export default defineMutants([
     bug: 'A get that hears nothing says that the key was never written.',
     by: 'B1',
     common: true,
-    find: "const { reply } = await this.#insist((timeoutMs) => {\n      return this.#node.call(SERVER, 'get', { key }, { timeoutMs });\n    });\n    return reply;",
+    find: "const { reply } = await this.#retry((timeoutMs) => {\n      return this.#node.call(SERVER, 'get', { key }, { timeoutMs });\n    });\n    return reply;",
     put: "try {\n      return await this.#node.call(SERVER, 'get', { key }, { timeoutMs: 150 });\n    } catch {\n      return { ok: false, error: 'no-key' };\n    }",
   }),
   {

@@ -1,6 +1,6 @@
 /**
- * Correct implementations that decide differently where the contract leaves it open, as edits of the
- * reference. None may be accused.
+ * Correct implementations that choose differently where the contract allows it, as edits of the
+ * reference solution. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 
@@ -23,7 +23,7 @@ const variants: readonly Variant[] = [
   {
     name: 'even-pace',
     what: 'The client always pauses for 150 ms after a failure, with no growth and no randomness.',
-    edit: [client('await sleep(pauseMs * (0.5 + Math.random()));', 'await sleep(150);')],
+    edit: [client('await sleep(backoffMs * (0.5 + Math.random()));', 'await sleep(150);')],
   },
   {
     name: 'lock-polls-evenly',

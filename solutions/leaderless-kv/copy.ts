@@ -1,18 +1,21 @@
-/** What a node knows of one key, as a dotted version vector, and how two such copies merge. */
+/** A node's copy of one key as a dotted version vector, and the merge of two copies. */
 
-/** By writer: all its puts up to this count have been seen. */
-export type Clock = Readonly<Record<string, number>>;
+/** Maps each writer to a count: all its puts up to that count have been seen. */
+export type VersionVector = Readonly<Record<string, number>>;
 
-/** `writer` and `count` are its dot: the name of the put that made it. */
+/** A value with its dot: `writer` and `count` identify the put that wrote it. */
 interface Sibling {
   readonly writer: string;
   readonly count: number;
   readonly value: string;
 }
 
-/** A put that the clock covers, and that is no sibling, has been replaced. A copy without siblings is a tombstone. */
+/**
+ * A put that the clock covers but that is not among the siblings has been replaced. A copy without
+ * siblings is a tombstone.
+ */
 export interface Copy {
-  readonly clock: Clock;
+  readonly clock: VersionVector;
   readonly siblings: readonly Sibling[];
   /** The wall clock at the last put. It decides when a copy expires, never which value wins. */
   readonly putAtMs: number;
@@ -20,34 +23,42 @@ export interface Copy {
 
 export const EMPTY: Copy = { clock: {}, siblings: [], putAtMs: 0 };
 
-const covers = (clock: Clock, { writer, count }: Sibling) => count <= (clock[writer] ?? 0);
+const covers = (clock: VersionVector, { writer, count }: Sibling) => count <= (clock[writer] ?? 0);
 const dotOf = ({ writer, count }: Sibling) => `${writer}:${count}`;
 const has = ({ siblings }: Copy, { writer, count }: Sibling) =>
   siblings.some((other) => other.writer === writer && other.count === count);
 
-function join(a: Clock, b: Clock): Clock {
+function join(a: VersionVector, b: VersionVector): VersionVector {
   const clock = { ...a };
   for (const [writer, count] of Object.entries(b)) clock[writer] = Math.max(count, a[writer] ?? 0);
   return clock;
 }
 
 export function merge(a: Copy, b: Copy): Copy {
-  const kept = a.siblings.filter((one) => has(b, one) || !covers(b.clock, one));
-  const added = b.siblings.filter((one) => !covers(a.clock, one));
+  const kept = a.siblings.filter((sibling) => has(b, sibling) || !covers(b.clock, sibling));
+  const added = b.siblings.filter((sibling) => !covers(a.clock, sibling));
   const putAtMs = Math.max(a.putAtMs, b.putAtMs);
   return { clock: join(a.clock, b.clock), siblings: [...kept, ...added], putAtMs };
 }
 
-/** The copy after a put. `own` must have seen all earlier puts of `writer`, because the new clock says so. */
-export function written(own: Copy, writer: string, value: string | null, seen: Clock): Copy {
+/**
+ * The copy after a put. `own` must include all earlier puts of `writer`, because the new clock
+ * covers them.
+ */
+export function applyPut(
+  own: Copy,
+  writer: string,
+  value: string | null,
+  seen: VersionVector,
+): Copy {
   const clock = join(own.clock, seen);
   const count = (clock[writer] ?? 0) + 1;
-  const siblings = own.siblings.filter((one) => !covers(seen, one));
+  const siblings = own.siblings.filter((sibling) => !covers(seen, sibling));
   if (value !== null) siblings.push({ writer, count, value });
   return { clock: { ...clock, [writer]: count }, siblings, putAtMs: Date.now() };
 }
 
-/** The same text for equal copies, in whichever order they were merged. */
+/** A canonical string: equal copies have the same one, in whichever order they were merged. */
 export const versionOf = ({ clock, siblings }: Copy) =>
   `${Object.entries(clock)
     .map(([writer, count]) => `${writer}:${count}`)

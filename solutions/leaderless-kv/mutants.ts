@@ -3,9 +3,9 @@ import { defineMutants, mutantsIn } from 'faultlab';
 
 const ring = mutantsIn('ring.ts');
 const copy = mutantsIn('copy.ts');
-const shelf = mutantsIn('shelf.ts');
+const store = mutantsIn('local-store.ts');
 const replica = mutantsIn('replica.ts');
-const tree = mutantsIn('tree.ts');
+const tree = mutantsIn('merkle-tree.ts');
 
 export default defineMutants([
   ring('node-listed-twice', {
@@ -41,7 +41,7 @@ export default defineMutants([
     by: 'A2',
     bug: 'The first token is the hash of the key modulo the number of tokens.',
     common: true,
-    find: 'this.#firstFrom(hash(key))',
+    find: 'this.#successorIndex(hash(key))',
     put: 'hash(key) % tokens.length',
   }),
   ring('one-token', {
@@ -71,13 +71,13 @@ export default defineMutants([
   copy('union-of-values', {
     by: 'B1',
     bug: 'A merge keeps the values of both copies.',
-    find: 'has(b, one) || !covers(b.clock, one)',
+    find: 'has(b, sibling) || !covers(b.clock, sibling)',
     put: 'true',
   }),
   copy('common-sibling-dropped', {
     by: 'B2',
     bug: 'A sibling that both copies have is covered by both clocks, and is dropped.',
-    find: 'has(b, one) || ',
+    find: 'has(b, sibling) || ',
     put: '',
   }),
   replica('write-one', {
@@ -136,8 +136,8 @@ export default defineMutants([
     bug: 'A put replaces all that its node has, not what its client has seen.',
     common: true,
     shown: true,
-    find: '!covers(seen, one)',
-    put: '!covers(clock, one)',
+    find: '!covers(seen, sibling)',
+    put: '!covers(clock, sibling)',
   }),
   copy('count-from-context', {
     by: 'B4',
@@ -145,13 +145,13 @@ export default defineMutants([
     find: '(clock[writer] ?? 0) + 1',
     put: '(seen[writer] ?? 0) + 1',
   }),
-  shelf('received-replaces-own', {
+  store('received-replaces-own', {
     by: 'B4',
     bug: 'A copy that arrives is stored in place of the own one.',
     find: 'merge(own, copy)',
     put: 'copy',
   }),
-  shelf('await-before-save', {
+  store('await-before-save', {
     by: 'B4',
     bug: 'There is an await between reading a copy and storing the merged one.',
     common: true,
@@ -168,10 +168,10 @@ export default defineMutants([
     by: 'B5',
     bug: 'A put replaces all siblings or none, as with one version vector for the key.',
     common: true,
-    find: '!covers(seen, one)',
+    find: '!covers(seen, sibling)',
     put: '!own.siblings.every((each) => covers(seen, each))',
   }),
-  shelf('name-for-each-put', {
+  store('name-for-each-put', {
     by: 'B5',
     bug: 'Each put adds an entry to the clock.',
     find: 'this.#writers.get(key) ?? ',
@@ -190,13 +190,13 @@ export default defineMutants([
     find: 'JSON.stringify(merged.clock)',
     put: 'JSON.stringify(Object.fromEntries(merged.siblings.map(({ writer }) => [writer, merged.clock[writer]])))',
   }),
-  shelf('reply-before-disk', {
+  store('reply-before-disk', {
     by: 'B7',
     bug: 'An owner replies before its disk has the copy.',
     find: 'await this.#save(key, merged);',
     put: 'void this.#save(key, merged);',
   }),
-  shelf('duplicate-answered-at-once', {
+  store('duplicate-answered-at-once', {
     by: 'B7',
     bug: 'A copy that is known already is confirmed at once, while the disk is still busy with it.',
     common: true,
@@ -209,7 +209,7 @@ export default defineMutants([
     bug: 'A put leaves before its count is on the disk, and after a crash the count is used again.',
     edit: [
       {
-        file: 'shelf.ts',
+        file: 'local-store.ts',
         find: 'this.#writers.get(key) ?? this.#newWriter()',
         replace: 'this.#id',
       },
@@ -238,8 +238,8 @@ export default defineMutants([
   copy('late-copy-is-new', {
     by: 'B8',
     bug: 'A sibling that arrives is added unless it is there, even if it has been replaced.',
-    find: '!covers(a.clock, one)',
-    put: '!has(a, one)',
+    find: '!covers(a.clock, sibling)',
+    put: '!has(a, sibling)',
   }),
   replica('no-read-repair', {
     by: 'B9',
@@ -250,7 +250,7 @@ export default defineMutants([
   replica('reader-not-repaired', {
     by: 'B9',
     bug: 'A get repairs the others, and not its own node.',
-    find: 'void this.#shelf.absorb(key, merged);',
+    find: 'void this.#store.mergeCopy(key, merged);',
     put: 'return;',
   }),
   replica('repairs-missing-keys-only', {
@@ -269,8 +269,8 @@ export default defineMutants([
     by: 'B10',
     bug: 'A put sends only its own value, with a clock that also covers the other siblings.',
     common: true,
-    find: 'const copy = this.#shelf.copyOf(key);',
-    put: 'const own = this.#shelf.copyOf(key);\nconst copy = { ...own, siblings: own.siblings.slice(-1) };',
+    find: 'const copy = this.#store.copyOf(key);',
+    put: 'const own = this.#store.copyOf(key);\nconst copy = { ...own, siblings: own.siblings.slice(-1) };',
   }),
   copy('clocks-overwritten', {
     by: 'B10',
@@ -312,13 +312,13 @@ export default defineMutants([
     edit: [
       {
         file: 'replica.ts',
-        find: '(key) => shelf.copyOf(key)',
-        replace: '(key) => (shelf.owns(key) ? shelf.copyOf(key) : EMPTY)',
+        find: '(key) => store.copyOf(key)',
+        replace: '(key) => (store.owns(key) ? store.copyOf(key) : EMPTY)',
       },
       {
         file: 'replica.ts',
-        find: 'return this.#shelf.copyOf(key);',
-        replace: 'return this.#shelf.owns(key) ? this.#shelf.copyOf(key) : EMPTY;',
+        find: 'return this.#store.copyOf(key);',
+        replace: 'return this.#store.owns(key) ? this.#store.copyOf(key) : EMPTY;',
       },
     ],
   },
@@ -331,7 +331,7 @@ export default defineMutants([
   replica('hint-stays', {
     by: 'C2',
     bug: 'A hint stays after the owners have confirmed it.',
-    find: 'this.#shelf.remove(key);',
+    find: 'this.#store.remove(key);',
     put: ';',
   }),
   replica('hint-dropped-unanswered', {
@@ -350,22 +350,22 @@ export default defineMutants([
         file: 'replica.ts',
         find: 'setInterval(() => {',
         replace:
-          'const found = new Set(shelf.entries().map(([, copy]) => copy));\nsetInterval(() => {',
+          'const found = new Set(store.entries().map(([, copy]) => copy));\nsetInterval(() => {',
       },
       {
         file: 'replica.ts',
-        find: 'if (!shelf.owns(key))',
-        replace: 'if (!shelf.owns(key) && !found.has(copy))',
+        find: 'if (!store.owns(key))',
+        replace: 'if (!store.owns(key) && !found.has(copy))',
       },
     ],
   },
-  shelf('hint-expires-early', {
+  store('hint-expires-early', {
     by: 'C3',
     bug: 'A hint expires before an owner has to be back.',
-    find: 'ageMs > HINT_MS',
+    find: 'ageMs > HINT_TTL_MS',
     put: 'ageMs > 5000',
   }),
-  shelf('name-reused-after-handoff', {
+  store('name-reused-after-handoff', {
     by: 'C4',
     bug: 'A stand-in counts from 1 again when it has removed its copy.',
     common: true,
@@ -379,37 +379,37 @@ export default defineMutants([
     common: true,
     edit: [
       {
-        file: 'shelf.ts',
+        file: 'local-store.ts',
         find: 'this.#writers.delete(key);',
         replace:
           'const name = this.#writers.get(key);\nif (name) this.counts = { ...this.counts, [key]: { [name]: this.copyOf(key).clock[name] } };',
       },
       {
-        file: 'shelf.ts',
-        find: 'written(this.copyOf(key),',
-        replace: 'written(this.#copies.get(key) ?? { ...EMPTY, clock: this.counts?.[key] ?? {} },',
+        file: 'local-store.ts',
+        find: 'applyPut(this.copyOf(key),',
+        replace: 'applyPut(this.#copies.get(key) ?? { ...EMPTY, clock: this.counts?.[key] ?? {} },',
       },
     ],
   },
   replica('grown-hint-dropped', {
     by: 'C5',
     bug: 'The reply to a handoff removes the hint, though it has changed since.',
-    find: ' && this.#shelf.copyOf(key) === hint',
+    find: ' && this.#store.copyOf(key) === hint',
     put: '',
   }),
-  shelf('put-ignores-own-hint', {
+  store('put-ignores-own-hint', {
     by: 'C6',
     bug: 'A node that is no owner begins each put from an empty copy, though it keeps a hint.',
-    find: 'written(this.copyOf(key),',
-    put: 'written(this.owns(key) ? this.copyOf(key) : EMPTY,',
+    find: 'applyPut(this.copyOf(key),',
+    put: 'applyPut(this.owns(key) ? this.copyOf(key) : EMPTY,',
   }),
-  shelf('hint-confirmed-before-disk', {
+  store('hint-confirmed-before-disk', {
     by: 'C3',
     bug: 'A stand-in replies before its disk has the hint.',
     find: 'await this.#save(key, merged);',
     put: 'const saved = this.#save(key, merged);\nif (this.owns(key)) await saved;',
   }),
-  shelf('hint-overwritten', {
+  store('hint-overwritten', {
     by: 'C2',
     bug: 'A stand-in keeps only the last copy that it got for a key.',
     find: 'merge(own, copy)',
@@ -418,7 +418,7 @@ export default defineMutants([
   replica('no-anti-entropy', {
     by: 'D1',
     bug: 'Owners never compare their copies.',
-    find: 'void this.#compare(peer, [ROOT]);',
+    find: 'void this.#syncWith(peer, [ROOT]);',
     put: ';',
   }),
   tree('hashes-of-keys-only', {
@@ -434,13 +434,13 @@ export default defineMutants([
     find: 'of node.peers)',
     put: 'of node.peers.slice(0, 1))',
   }),
-  shelf('tree-not-rebuilt', {
+  store('tree-not-rebuilt', {
     by: 'D2',
     bug: 'After a restart, the tree lacks the keys that are on the disk.',
     find: 'of this.entries()) this.#index',
     put: 'of []) this.#index',
   }),
-  shelf('name-reused-after-wipe', {
+  store('name-reused-after-wipe', {
     by: 'D2',
     bug: 'An owner counts under its own name, and on an empty disk it begins at 1 again (riak_kv#679).',
     common: true,
@@ -450,17 +450,17 @@ export default defineMutants([
   replica('sends-everything', {
     by: 'D3',
     bug: 'Each round sends all keys.',
-    find: 'tree.sumOf(branch) !== sums[i]',
-    put: 'tree.sumOf(branch) !== 0',
+    find: 'tree.hashOf(branch) !== sums[i]',
+    put: 'tree.hashOf(branch) !== 0',
   }),
-  shelf('hash-depends-on-order', {
+  store('hash-depends-on-order', {
     by: 'D3',
     bug: 'The hash is that of the JSON text, which depends on the order in which puts arrived.',
     common: true,
     find: 'this.#index(key, versionOf(copy));\n    return',
     put: 'this.#index(key, JSON.stringify(copy));\n    return',
   }),
-  shelf('one-tree-for-all-peers', {
+  store('one-tree-for-all-peers', {
     by: 'D3',
     bug: 'Nodes compare all their keys, also those that the other does not own.',
     common: true,
@@ -470,38 +470,38 @@ export default defineMutants([
   replica('root-only', {
     by: 'D4',
     bug: 'When the roots differ, all keys are sent.',
-    find: 'tree.sumOf(branch) !== sums[i]',
-    put: 'branch !== ROOT || tree.sumOf(branch) !== sums[i]',
+    find: 'tree.hashOf(branch) !== sums[i]',
+    put: 'branch !== ROOT || tree.hashOf(branch) !== sums[i]',
   }),
   replica('one-direction', {
     by: 'D5',
     bug: 'Of two owners only one begins a comparison, and it only sends.',
-    find: 'void this.#compare(peer, [ROOT]);',
-    put: 'if (node.id < peer) void this.#compare(peer, [ROOT]);',
+    find: 'void this.#syncWith(peer, [ROOT]);',
+    put: 'if (node.id < peer) void this.#syncWith(peer, [ROOT]);',
   }),
   copy('delete-takes-unseen', {
     by: 'E1',
     bug: 'A delete removes all siblings.',
-    find: '!covers(seen, one)',
-    put: 'value !== null && !covers(seen, one)',
+    find: '!covers(seen, sibling)',
+    put: 'value !== null && !covers(seen, sibling)',
   }),
-  shelf('no-tombstone', {
+  store('no-tombstone', {
     by: 'E1',
     bug: 'A copy without values is removed at once.',
     common: true,
     find: 'return this.#copies.set(key, copy);',
     put: 'if (copy.siblings.length === 0) setTimeout(() => this.remove(key), 0);\nreturn this.#copies.set(key, copy);',
   }),
-  shelf('tombstone-expires-early', {
+  store('tombstone-expires-early', {
     by: 'E2',
     bug: 'A tombstone expires before an owner has to be back.',
-    find: '2 * HINT_MS',
+    find: '2 * HINT_TTL_MS',
     put: 'AWAY_MS / 2',
   }),
-  shelf('tombstone-stays', {
+  store('tombstone-stays', {
     by: 'E2',
     bug: 'Tombstones are never removed.',
-    find: '2 * HINT_MS',
+    find: '2 * HINT_TTL_MS',
     put: 'Infinity',
   }),
   copy('tombstone-returns', {
@@ -517,48 +517,48 @@ export default defineMutants([
     find: 'putAtMs: Date.now()',
     put: 'putAtMs: own.putAtMs || Date.now()',
   }),
-  shelf('values-expire', {
+  store('values-expire', {
     by: 'E2',
     bug: 'Old copies are removed, even if they have values.',
     find: ' && siblings.length === 0',
     put: '',
   }),
-  shelf('name-reused-after-delete', {
+  store('name-reused-after-delete', {
     by: 'E3',
     bug: 'An owner counts from 1 again when it has forgotten a key (riak_kv#1094).',
     find: 'this.#writers.delete(key);',
     put: 'if (!this.owns(key)) this.#writers.delete(key);',
   }),
-  shelf('hint-outlives-tombstone', {
+  store('hint-outlives-tombstone', {
     by: 'E4',
     bug: 'Hints never expire.',
     common: true,
-    find: 'ageMs > HINT_MS',
+    find: 'ageMs > HINT_TTL_MS',
     put: 'false',
   }),
-  shelf('hint-expires-too-late', {
+  store('hint-expires-too-late', {
     by: 'E4',
     bug: 'Hints expire, but later than tombstones.',
-    find: 'ageMs > HINT_MS',
-    put: 'ageMs > TOMBSTONE_MS + 10_000',
+    find: 'ageMs > HINT_TTL_MS',
+    put: 'ageMs > TOMBSTONE_TTL_MS + 10_000',
   }),
-  shelf('hint-age-from-boot', {
+  store('hint-age-from-boot', {
     by: 'E4',
     bug: 'The age of a hint begins again at each boot.',
-    find: 'ageMs > HINT_MS',
-    put: 'Math.min(ageMs, nowMs - (this.bootMs ??= nowMs)) > HINT_MS',
+    find: 'ageMs > HINT_TTL_MS',
+    put: 'Math.min(ageMs, nowMs - (this.bootMs ??= nowMs)) > HINT_TTL_MS',
   }),
   replica('tombstones-not-compared', {
     by: 'E2',
     bug: 'Anti-entropy sends only copies that have values.',
     find: 'keys.map((key)',
-    put: 'keys.filter((key) => this.#shelf.copyOf(key).siblings.length > 0).map((key)',
+    put: 'keys.filter((key) => this.#store.copyOf(key).siblings.length > 0).map((key)',
   }),
   replica('tombstones-not-handed-off', {
     by: 'E4',
     bug: 'A stand-in hands off only copies that have values.',
-    find: 'if (!shelf.owns(key))',
-    put: 'if (!shelf.owns(key) && copy.siblings.length > 0)',
+    find: 'if (!store.owns(key))',
+    put: 'if (!store.owns(key) && copy.siblings.length > 0)',
   }),
   copy('delete-wins', {
     by: 'E5',

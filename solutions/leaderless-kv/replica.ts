@@ -1,4 +1,7 @@
-/** One node of the store: it coordinates calls, hands hints to their owners, and compares its copies with theirs. */
+/**
+ * One node of the store. It coordinates gets and puts, hands off hints to their owners, and runs
+ * anti-entropy with its peers.
+ */
 import type { NodeId } from 'faultlab/node';
 import {
   type GetResult,
@@ -12,8 +15,8 @@ import {
   type Storage,
 } from './contract.ts';
 import { type Copy, EMPTY, merge, versionOf } from './copy.ts';
-import { Shelf } from './shelf.ts';
-import { childrenOf, isLeaf, ROOT } from './tree.ts';
+import { LocalStore } from './local-store.ts';
+import { childrenOf, isLeaf, ROOT } from './merkle-tree.ts';
 
 const TIMEOUT_MS = 250;
 const ROUND_MS = 2000;
@@ -27,32 +30,32 @@ interface Rpcs {
 export default class Replica implements ReplicaLike {
   readonly #node: ReplicaNode<Rpcs>;
   readonly #ring: RingLike;
-  readonly #shelf: Shelf;
+  readonly #store: LocalStore;
 
   constructor(node: ReplicaNode<Rpcs>, ring: RingLike, storage: Storage) {
-    const shelf = new Shelf(node.id, ring, storage);
+    const store = new LocalStore(node.id, ring, storage);
     this.#node = node;
     this.#ring = ring;
-    this.#shelf = shelf;
-    node.serve('read', (key) => shelf.copyOf(key));
+    this.#store = store;
+    node.serve('read', (key) => store.copyOf(key));
     node.serve('store', async (copies) => {
-      await Promise.all(copies.map(([key, copy]) => shelf.absorb(key, copy)));
+      await Promise.all(copies.map(([key, copy]) => store.mergeCopy(key, copy)));
       return true as const;
     });
     node.serve('sums', (branches, from) =>
-      branches.map((branch) => shelf.sharedWith(from).sumOf(branch)),
+      branches.map((branch) => store.treeFor(from).hashOf(branch)),
     );
     setInterval(() => {
-      shelf.expire();
-      for (const [key, copy] of shelf.entries())
-        if (!shelf.owns(key)) void this.#handOff(key, copy);
-      for (const peer of node.peers) void this.#compare(peer, [ROOT]);
+      store.expire();
+      for (const [key, copy] of store.entries())
+        if (!store.owns(key)) void this.#handOff(key, copy);
+      for (const peer of node.peers) void this.#syncWith(peer, [ROOT]);
     }, ROUND_MS);
   }
 
   async get(key: string, level: Level): Promise<GetResult> {
     const answers = await this.#gather(key, level, async (node) => {
-      if (node === this.#node.id) return this.#shelf.copyOf(key);
+      if (node === this.#node.id) return this.#store.copyOf(key);
       return level === 'one' ? undefined : this.#call(node, 'read', key);
     });
     if (answers === undefined) return { ok: false, error: 'unavailable' };
@@ -64,8 +67,8 @@ export default class Replica implements ReplicaLike {
   }
 
   async put(key: string, value: string | null, context: string, level: Level): Promise<PutResult> {
-    const saved = this.#shelf.write(key, value, JSON.parse(context || '{}'));
-    const copy = this.#shelf.copyOf(key);
+    const saved = this.#store.write(key, value, JSON.parse(context || '{}'));
+    const copy = this.#store.copyOf(key);
     await saved;
     const stored = await this.#gather(key, level, async (node) => {
       return node === this.#node.id || this.#call(node, 'store', [[key, copy]]);
@@ -74,13 +77,16 @@ export default class Replica implements ReplicaLike {
   }
 
   inspect() {
-    const some = this.#shelf.entries().slice(0, 5);
+    const some = this.#store.entries().slice(0, 5);
     return Object.fromEntries(
       some.map(([key, { siblings }]) => [key, siblings.map(({ value }) => value).join(' ')]),
     );
   }
 
-  /** Asks all owners at once, and resolves as soon as the level has enough answers; to undefined if it gets too few. */
+  /**
+   * Asks all owners in parallel, and resolves as soon as there are enough answers for the level.
+   * Resolves to undefined if there are too few.
+   */
   #gather<Answer>(key: string, level: Level, ask: (node: NodeId) => Promise<Answer | undefined>) {
     const list = this.#ring.preferenceList(key);
     const standIns = level === 'sloppy' ? list.slice(OWNERS) : [];
@@ -98,28 +104,31 @@ export default class Replica implements ReplicaLike {
   }
 
   #repair(node: NodeId, key: string, merged: Copy): void {
-    if (!this.#shelf.ownersOf(key).includes(node)) return;
-    if (node === this.#node.id) void this.#shelf.absorb(key, merged);
+    if (!this.#store.ownersOf(key).includes(node)) return;
+    if (node === this.#node.id) void this.#store.mergeCopy(key, merged);
     else void this.#call(node, 'store', [[key, merged]]);
   }
 
-  /** A hint goes to all owners, so it need not say for which of them it was taken. */
+  /** Sends a hint to all owners, so a hint need not record which owner it stands in for. */
   async #handOff(key: string, hint: Copy): Promise<void> {
-    const owners = this.#shelf.ownersOf(key);
+    const owners = this.#store.ownersOf(key);
     const oks = await Promise.all(owners.map((owner) => this.#call(owner, 'store', [[key, hint]])));
-    if (oks.every(Boolean) && this.#shelf.copyOf(key) === hint) this.#shelf.remove(key);
+    if (oks.every(Boolean) && this.#store.copyOf(key) === hint) this.#store.remove(key);
   }
 
-  /** Descends where the trees differ, and sends those leaves. The peer does the same in its own round. */
-  async #compare(peer: NodeId, branches: readonly string[]): Promise<void> {
-    const tree = this.#shelf.sharedWith(peer);
+  /**
+   * Descends where the Merkle trees differ and pushes those leaves. The peer pushes its own copies
+   * in its own round.
+   */
+  async #syncWith(peer: NodeId, branches: readonly string[]): Promise<void> {
+    const tree = this.#store.treeFor(peer);
     const sums = await this.#call(peer, 'sums', branches);
     if (sums === undefined) return;
-    const differing = branches.filter((branch, i) => tree.sumOf(branch) !== sums[i]);
+    const differing = branches.filter((branch, i) => tree.hashOf(branch) !== sums[i]);
     if (differing.length === 0) return;
-    if (!differing.every(isLeaf)) return this.#compare(peer, differing.flatMap(childrenOf));
+    if (!differing.every(isLeaf)) return this.#syncWith(peer, differing.flatMap(childrenOf));
     const keys = differing.flatMap((leaf) => tree.keysIn(leaf));
-    const copies = keys.map((key) => [key, this.#shelf.copyOf(key)] as const);
+    const copies = keys.map((key) => [key, this.#store.copyOf(key)] as const);
     await this.#call(peer, 'store', copies);
   }
 

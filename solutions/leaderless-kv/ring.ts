@@ -5,7 +5,7 @@ import { hash, type RingLike } from './contract.ts';
 const TOKENS_PER_NODE = 64;
 
 interface Token {
-  readonly place: number;
+  readonly position: number;
   readonly node: NodeId;
 }
 
@@ -17,25 +17,25 @@ export default class Ring implements RingLike {
     this.#size = nodes.length;
     for (const node of nodes)
       for (let i = 0; i < TOKENS_PER_NODE; i++)
-        this.#tokens.push({ place: hash(`${node}#${i}`), node });
-    this.#tokens.sort((a, b) => a.place - b.place || (a.node < b.node ? -1 : 1));
+        this.#tokens.push({ position: hash(`${node}#${i}`), node });
+    this.#tokens.sort((a, b) => a.position - b.position || (a.node < b.node ? -1 : 1));
   }
 
   preferenceList(key: string): readonly NodeId[] {
     const tokens = this.#tokens;
     const list: NodeId[] = [];
-    for (let i = this.#firstFrom(hash(key)); list.length < this.#size; i++) {
+    for (let i = this.#successorIndex(hash(key)); list.length < this.#size; i++) {
       const { node } = tokens[i % tokens.length] as Token;
       if (!list.includes(node)) list.push(node);
     }
     return list;
   }
 
-  #firstFrom(place: number): number {
+  #successorIndex(position: number): number {
     let [low, high] = [0, this.#tokens.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#tokens[middle] as Token).place < place) low = middle + 1;
+      if ((this.#tokens[middle] as Token).position < position) low = middle + 1;
       else high = middle;
     }
     return low;

@@ -1,4 +1,6 @@
-/** Correct stores that decide differently where the contract leaves it open. None may be accused. */
+/**
+ * Correct stores that choose differently where the contract allows it. No scenario may fail them.
+ */
 import type { Variant } from 'faultlab';
 
 const from = (other: string, name: 'Ring' | 'Replica') => ({
@@ -12,17 +14,17 @@ const notYet = (ids: string, what: string) =>
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'Rendezvous hashing, a past for each version, a hint for each owner, retries, buckets: alternatives/second/solution.ts.',
+    name: 'per-version-clocks',
+    what: 'Rendezvous hashing, a past for each version, a hint for each owner, retries, buckets: alternatives/per-version-clocks/solution.ts.',
     edit: [
-      from('alternatives/second/solution.ts', 'Ring'),
-      from('alternatives/second/solution.ts', 'Replica'),
+      from('alternatives/per-version-clocks/solution.ts', 'Ring'),
+      from('alternatives/per-version-clocks/solution.ts', 'Replica'),
     ],
   },
   {
-    name: 'third',
-    what: 'Single puts with exact ranges, owners that fetch hints, messages that cannot be read: alternatives/third/solution.ts.',
-    edit: [from('alternatives/third/solution.ts', 'Replica')],
+    name: 'operation-based',
+    what: 'Single puts with exact ranges, owners that fetch hints, messages that cannot be read: alternatives/operation-based/solution.ts.',
+    edit: [from('alternatives/operation-based/solution.ts', 'Replica')],
   },
   {
     name: 'independent',
@@ -54,7 +56,7 @@ const variants: readonly Variant[] = [
   {
     name: 'before-part-d',
     what: 'Parts B, C and F can be passed without anti-entropy.',
-    edit: [inReplica('void this.#compare(peer, [ROOT]);', ';')],
+    edit: [inReplica('void this.#syncWith(peer, [ROOT]);', ';')],
     mayFail: notYet('D1 D2 D3 D4 D5 E2 E5', 'anti-entropy'),
   },
 ];

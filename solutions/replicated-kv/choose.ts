@@ -1,7 +1,7 @@
 /**
- * Who becomes primary: the one whose last entry is of the highest epoch, and of these the one with the
- * longest log. A log that is longer but ends in an earlier epoch has entries that a later primary did
- * not have: they were never acknowledged, or it would have had them.
+ * Chooses the next primary: the replica whose last entry has the highest epoch, and among those the
+ * longest log. A longer log that ends in an earlier epoch has entries that a later primary lacked,
+ * so they were never acknowledged.
  */
 import type { NodeId } from 'faultlab/node';
 import type { Report } from './contract.ts';

@@ -1,6 +1,6 @@
 /**
- * A client, which is one session: it remembers the highest version that it has put or seen, and asks
- * a replica for nothing older. The replica waits, or says that it is behind.
+ * A client, which is one session. It remembers the highest version that it has written or read, and
+ * asks replicas for at least that version. A replica waits to catch up, or replies `behind`.
  */
 import { type NodeId, sleep } from 'faultlab/node';
 import type {
@@ -23,7 +23,7 @@ const PAUSE_MS = 40;
 export default class Client implements ClientLike {
   readonly #node: ReplicaContext;
   #view: View | undefined;
-  /** What this session knows of. */
+  /** The highest version that this session has written or read. */
   #version = 0;
 
   constructor(node: ReplicaContext) {
@@ -40,11 +40,11 @@ export default class Client implements ClientLike {
       try {
         if (view) reply = await this.#node.call(view.primary, 'put', { key, value }, { timeoutMs });
       } catch {
-        // It may have been done, or may still be: to send it again could do it twice.
+        // The put may have happened, or may still happen. A retry could apply it twice.
         this.#view = undefined;
         return { ok: false, error: 'maybe' };
       }
-      if (reply?.ok) return this.#seen(reply);
+      if (reply?.ok) return this.#observe(reply);
       this.#view = undefined;
       if (reply?.error === 'maybe') return { ok: false, error: 'maybe' };
       await sleep(PAUSE_MS);
@@ -64,7 +64,7 @@ export default class Client implements ClientLike {
       } catch {
         // A get changes nothing: it can be sent again.
       }
-      if (reply?.ok) return this.#seen(reply);
+      if (reply?.ok) return this.#observe(reply);
       this.#view = undefined;
       await sleep(PAUSE_MS);
     }
@@ -76,13 +76,13 @@ export default class Client implements ClientLike {
     const [version, timeoutMs] = [this.#version, GET_TIMEOUT_MS];
     try {
       const reply = await this.#node.call(replica, 'read', { key, version }, { timeoutMs });
-      return reply.ok ? this.#seen(reply) : reply;
+      return reply.ok ? this.#observe(reply) : reply;
     } catch {
       return { ok: false, error: 'unavailable' };
     }
   }
 
-  #seen<Reply extends { readonly version: number }>(reply: Reply): Reply {
+  #observe<Reply extends { readonly version: number }>(reply: Reply): Reply {
     this.#version = Math.max(this.#version, reply.version);
     return reply;
   }

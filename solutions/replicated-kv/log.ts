@@ -1,11 +1,11 @@
 /**
- * The replicated log in memory, and its form on the disk. A snapshot stands for everything up to its
- * index; an entry that is appended replaces whatever stood at its index and after it, so that the log
- * on the disk needs no operation to cut it.
+ * The replicated log in memory, and its records on disk. A snapshot replaces everything up to its
+ * index. An appended entry overwrites the one at its index and all after it, so the file needs no
+ * truncation record.
  */
 import type { Entry, LogIndex, Place, Snapshot } from './contract.ts';
 
-/** What a replica writes: an entry, a snapshot, or the epoch that it has promised itself to. */
+/** A record on disk: an entry, a snapshot, or the epoch that the replica has promised. */
 export type Item = Entry | { readonly snapshot: Snapshot } | { readonly promised: number };
 
 export class Log {
@@ -20,12 +20,12 @@ export class Log {
     return this.#entries[index - this.base.index - 1];
   }
 
-  /** True if this log has that entry, as far as it can tell. */
+  /** Whether this log has an entry with this index and epoch. False for compacted entries. */
   has({ index, epoch }: Place): boolean {
     return (index === this.base.index ? this.base : this.at(index))?.epoch === epoch;
   }
 
-  place(index: LogIndex): Place {
+  positionAt(index: LogIndex): Place {
     const { index: i, epoch } = this.at(index) ?? this.base;
     return { index: i, epoch };
   }
@@ -42,7 +42,9 @@ export class Log {
     this.#entries.push(entry);
   }
 
-  /** The snapshot becomes the base; the entries after it stay if this log has its place. */
+  /**
+   * Makes the snapshot the base. Later entries are kept if the log has the snapshot's last entry.
+   */
   rebase(snapshot: Snapshot): void {
     this.#entries = this.has(snapshot) ? this.from(snapshot.index + 1) : [];
     this.base = snapshot;

@@ -1,20 +1,20 @@
 /** Bugs that people write around logs, disks and replicas. Each must be killed by the scenario it names. */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
-import { SECOND, THIRD } from './variants.ts';
+import { FORWARDING, WRITE_BEHIND } from './variants.ts';
 
 const records = mutantsIn('records.ts');
 const wal = mutantsIn('wal.ts');
 const store = mutantsIn('store.ts');
 const log = mutantsIn('log.ts');
 const replica = mutantsIn('replica.ts');
-const office = mutantsIn('office.ts');
+const primary = mutantsIn('primary.ts');
 const choose = mutantsIn('choose.ts');
 const client = mutantsIn('client.ts');
 
-/** In `alternatives/second/solution.ts`, where a follower that does not answer is sent no entries. */
-const inSecond = (find: string, replace: string): Mutant['edit'] => [
-  ...SECOND,
-  { file: 'alternatives/second/solution.ts', find, replace },
+/** In `alternatives/write-behind/solution.ts`, where a follower that does not answer is sent no entries. */
+const inWriteBehind = (find: string, replace: string): Mutant['edit'] => [
+  ...WRITE_BEHIND,
+  { file: 'alternatives/write-behind/solution.ts', find, replace },
 ];
 
 export default defineMutants([
@@ -251,13 +251,13 @@ export default defineMutants([
     find: '    await this.#written;\n    if (epoch < this.#promised) return this.#reply(false);\n    this.#commit',
     put: '    this.#commit',
   }),
-  office('sync-counts-one', {
+  primary('sync-counts-one', {
     bug: 'In mode sync the primary waits for one follower, not for all.',
     by: 'B2',
     find: 'sync: others.length }',
     put: 'sync: 1 }',
   }),
-  office('quorum-without-follower', {
+  primary('quorum-without-follower', {
     bug: 'The primary counts itself twice.',
     by: 'B3',
     common: true,
@@ -268,8 +268,8 @@ export default defineMutants([
     bug: 'The primary counts its own copy before it is durable.',
     by: 'B4',
     common: true,
-    find: 'void durable.then(() => office.wrote(index));',
-    put: 'office.wrote(index);\n    void durable;',
+    find: 'void durable.then(() => primary.onDurable(index));',
+    put: 'primary.onDurable(index);\n    void durable;',
   }),
   replica('checkpoint-without-the-end', {
     bug: 'A shorter log begins with the values, and lacks the entries that are not committed yet.',
@@ -287,28 +287,28 @@ export default defineMutants([
     bug: 'A follower appends without looking at what comes before.',
     by: 'C2',
     common: true,
-    find: 'if (!this.#log.has(prev) || isOurs) return this.#reply(false);',
-    put: 'if (isOurs) return this.#reply(false);',
+    find: 'if (!this.#log.has(prev) || conflictsWithApplied) return this.#reply(false);',
+    put: 'if (conflictsWithApplied) return this.#reply(false);',
   }),
-  office('commit-not-told', {
+  primary('commit-not-told', {
     bug: 'A follower learns of a commit only with the next entry.',
     by: 'B5',
     find: 'const args = { epoch, prev, entries, commit };',
     put: 'const args = { epoch, prev, entries, commit: entries.length > 0 ? commit : 0 };',
   }),
-  office('no-pause-between-heartbeats', {
+  primary('no-pause-between-heartbeats', {
     bug: 'The primary sends heartbeats as fast as they are answered.',
     by: 'B5',
     find: 'const HEARTBEAT_MS = 50;',
     put: 'const HEARTBEAT_MS = 1;',
   }),
-  office('whole-log-again', {
+  primary('whole-log-again', {
     bug: 'A follower whose log is not as expected is sent everything from the beginning, entry by entry.',
     by: 'B6',
-    find: '      if (reply.ok) toldCommit = sentCommit;',
-    put: '      if (reply.ok) toldCommit = sentCommit;\n      follower.next = Math.min(follower.next, this.#log.base.index + 1);',
+    find: '      if (reply.ok) ackedCommit = sentCommit;',
+    put: '      if (reply.ok) ackedCommit = sentCommit;\n      follower.next = Math.min(follower.next, this.#log.base.index + 1);',
   }),
-  office('snapshot-never-sent', {
+  primary('snapshot-never-sent', {
     bug: 'The primary has thrown away what a follower lacks, and sends what it still has.',
     by: 'B7',
     common: true,
@@ -370,11 +370,11 @@ export default defineMutants([
     find: "this.#node.emit('restore', { index: snapshot.index });",
     put: "if (this.#serving > 0) this.#node.emit('restore', { index: snapshot.index });",
   }),
-  office('ok-counts-for-all', {
+  primary('ok-counts-for-all', {
     bug: 'The reply to an append counts for all that the primary has in its log by then.',
     by: 'B3',
-    find: 'if (reply.ok) this.#agree(follower, prev.index + entries.length);',
-    put: 'if (reply.ok) this.#agree(follower, this.#log.last.index);',
+    find: 'if (reply.ok) this.#recordMatch(follower, prev.index + entries.length);',
+    put: 'if (reply.ok) this.#recordMatch(follower, this.#log.last.index);',
   }),
   replica('failed-write-forgotten', {
     bug: 'A replica takes a failed write for done.',
@@ -391,10 +391,10 @@ export default defineMutants([
   replica('snapshot-ahead-of-its-values', {
     bug: 'A snapshot has the values of what is committed, and the index of the last entry.',
     by: 'B7',
-    find: 'return { ...this.#log.place(this.#applied), values: Object.fromEntries(this.#values) };',
+    find: 'return { ...this.#log.positionAt(this.#applied), values: Object.fromEntries(this.#values) };',
     put: 'return { ...this.#log.last, values: Object.fromEntries(this.#values) };',
   }),
-  office('two-are-a-majority', {
+  primary('two-are-a-majority', {
     bug: 'In mode quorum the primary always waits for one follower, however many there are.',
     by: 'C14',
     find: 'quorum: Math.floor(replicas.length / 2)',
@@ -447,41 +447,41 @@ export default defineMutants([
   replica('old-snapshot-taken', {
     bug: 'A follower looks at the epoch of an append, and not at that of a snapshot.',
     by: 'C15',
-    find: '    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    // A snapshot',
-    put: '    void this.#promise(epoch);\n    // A snapshot',
+    find: '    if (epoch < this.#promised) return this.#reply(false);\n    void this.#promise(epoch);\n    // Ignore a stale snapshot',
+    put: '    void this.#promise(epoch);\n    // Ignore a stale snapshot',
   }),
   {
     name: 'committed-up-to-its-own-end',
     bug: 'A follower takes what the primary has committed for committed in its own log, which ends differently.',
     killedBy: 'C4',
-    edit: inSecond('this.#applyUpTo(Math.min(commit, end))', 'this.#applyUpTo(commit)'),
+    edit: inWriteBehind('this.#applyUpTo(Math.min(commit, end))', 'this.#applyUpTo(commit)'),
   },
   {
     name: 'followed-epoch-not-written',
     bug: 'An epoch that a follower learns of from an append is kept in memory only.',
     killedBy: 'C14',
-    edit: inSecond(
-      '      this.#record({ promised: epoch, served: this.#served });\n    }\n    if (this.#reign) this.#stepDown();\n    return true;',
-      '    }\n    if (this.#reign) this.#stepDown();\n    return true;',
+    edit: inWriteBehind(
+      '      this.#record({ promised: epoch, served: this.#served });\n    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
+      '    }\n    if (this.#primaryState) this.#stepDown();\n    return true;',
     ),
   },
   replica('promised-though-the-fsync-failed', {
     bug: 'The fsync of a promise fails, and the fence is answered with yes.',
     by: 'C5',
     find: 'if (ok) await this.#promise(epoch);',
-    put: 'if (ok) {\n      this.#promised = epoch;\n      this.#office?.close();\n      this.#office = undefined;\n      await this.#wal.append({ promised: epoch }).catch(() => {});\n    }',
+    put: 'if (ok) {\n      this.#promised = epoch;\n      this.#primary?.close();\n      this.#primary = undefined;\n      await this.#wal.append({ promised: epoch }).catch(() => {});\n    }',
   }),
-  office('get-not-confirmed', {
+  primary('get-not-confirmed', {
     bug: 'A primary answers a get without asking whether it still is primary.',
     by: 'C4',
     common: true,
     find: 'const isAsync = this.#view.mode ===',
     put: "const isAsync = this.#view.mode !== 'sync' || this.#view.mode ===",
   }),
-  office('refusal-confirms', {
+  primary('refusal-confirms', {
     bug: 'A primary takes any answer for a yes when it asks whether it still is one.',
     by: 'C3',
-    find: 'if (reply.epoch > this.#view.epoch) return this.#duties.deposed(reply.epoch);\n',
+    find: 'if (reply.epoch > this.#view.epoch) return this.#callbacks.deposed(reply.epoch);\n',
     put: '',
   }),
   {
@@ -489,10 +489,10 @@ export default defineMutants([
     bug: 'A new primary answers gets although it does not know yet what the last one has committed.',
     killedBy: 'C16',
     edit: [
-      ...THIRD,
+      ...FORWARDING,
       {
-        file: 'alternatives/third/solution.ts',
-        find: 'const knowsAll = this.#applied.index >= reign.first;',
+        file: 'alternatives/forwarding/solution.ts',
+        find: 'const knowsAll = this.#applied.index >= primary.first;',
         replace: 'const knowsAll = true;',
       },
     ],
@@ -502,9 +502,9 @@ export default defineMutants([
     bug: 'A replaced primary says ok to an open put as soon as anything is committed at its index.',
     killedBy: 'C4',
     edit: [
-      ...THIRD,
+      ...FORWARDING,
       {
-        file: 'alternatives/third/solution.ts',
+        file: 'alternatives/forwarding/solution.ts',
         find: 'if (this.#has({ index, epoch })) answer',
         replace: 'if (this.#has({ index, epoch }) || index > 0) answer',
       },
@@ -522,7 +522,7 @@ export default defineMutants([
     find: 'snapshot.index > this.#applied) {',
     put: 'snapshot.index > this.#log.last.index) {',
   }),
-  office('old-confirmation-counted', {
+  primary('old-confirmation-counted', {
     bug: 'A get is confirmed by a reply to something that was sent before it began.',
     by: 'C4',
     find: 'const round = ++this.#round;',
@@ -557,21 +557,21 @@ export default defineMutants([
     bug: 'A replica answers a fence with the last entry that it knows to be committed, not the last it has.',
     by: 'C2',
     common: true,
-    find: 'return { ok, last: this.#log.place(this.#log.last.index) };',
-    put: 'return { ok, last: this.#log.place(this.#applied) };',
+    find: 'return { ok, last: this.#log.positionAt(this.#log.last.index) };',
+    put: 'return { ok, last: this.#log.positionAt(this.#applied) };',
   }),
-  office('older-epochs-counted', {
+  primary('older-epochs-counted', {
     bug: 'Entries of an older epoch are committed by counting their copies.',
     by: 'C11',
     common: true,
-    find: 'if (copied >= this.#first && copied > this.#duties.applied()) {',
-    put: 'if (copied > this.#duties.applied()) {',
+    find: 'if (copied >= this.#first && copied > this.#callbacks.applied()) {',
+    put: 'if (copied > this.#callbacks.applied()) {',
   }),
   replica('all-committed-when-promoted', {
     bug: 'A new primary takes everything in its log for committed.',
     by: 'C11',
-    find: '    this.#office.wrote(first.index);',
-    put: '    this.#commit(first.index - 1);\n    this.#office.wrote(first.index);',
+    find: '    this.#primary.onDurable(first.index);',
+    put: '    this.#commit(first.index - 1);\n    this.#primary.onDurable(first.index);',
   }),
   replica('open-puts-not-done', {
     bug: 'A primary that is replaced answers its open puts with "certainly not done".',
@@ -589,7 +589,7 @@ export default defineMutants([
   replica('waiting-puts-forgotten', {
     bug: 'A primary that is deposed leaves its open puts without an answer, and goes on counting.',
     by: 'C3',
-    find: '      this.#office?.close();\n      this.#office = undefined;\n',
+    find: '      this.#primary?.close();\n      this.#primary = undefined;\n',
     put: '',
   }),
   replica('fence-refused', {
@@ -609,14 +609,14 @@ export default defineMutants([
     bug: 'The session remembers what it has read, but not what it has put.',
     by: 'D1',
     common: true,
-    find: '      if (reply?.ok) return this.#seen(reply);\n      this.#view = undefined;\n      if (reply?.error',
+    find: '      if (reply?.ok) return this.#observe(reply);\n      this.#view = undefined;\n      if (reply?.error',
     put: '      if (reply?.ok) return reply;\n      this.#view = undefined;\n      if (reply?.error',
   }),
   client('read-not-remembered', {
     bug: 'The session remembers what it has put, but not what it has read.',
     by: 'D2',
     common: true,
-    find: 'return reply.ok ? this.#seen(reply) : reply;',
+    find: 'return reply.ok ? this.#observe(reply) : reply;',
     put: 'return reply;',
   }),
   client('lower-version-remembered', {
@@ -628,7 +628,7 @@ export default defineMutants([
   client('get-not-remembered', {
     bug: 'The session does not remember what it got from the primary.',
     by: 'D2',
-    find: '      if (reply?.ok) return this.#seen(reply);\n      this.#view = undefined;\n      await',
+    find: '      if (reply?.ok) return this.#observe(reply);\n      this.#view = undefined;\n      await',
     put: '      if (reply?.ok) return reply;\n      this.#view = undefined;\n      await',
   }),
   replica('version-not-looked-at', {

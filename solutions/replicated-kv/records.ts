@@ -13,7 +13,7 @@ import { crc32 } from './crc32.ts';
 const DIGITS = 8;
 const HEADER_BYTES = 3 * DIGITS;
 
-/** What is in the file is not what was written: to go on would be to guess. */
+/** The file does not contain what was written to it. Continuing would mean guessing. */
 export class CorruptLog extends Error {
   override readonly name = 'CorruptLog';
 }

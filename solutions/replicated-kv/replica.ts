@@ -1,12 +1,11 @@
 /**
- * A replica: primary of one epoch or follower, with one log. What makes it safe:
+ * A replica, which is either the primary of an epoch or a follower. Safety rests on three rules:
  *
- * - A replica never takes anything of an epoch below the one it has promised itself to, and the
- *   promise is durable before it is announced.
- * - A follower has the primary's log, from the beginning and without a gap, up to what it has confirmed.
- * - An entry is committed when as many durable copies as the mode demands are known, in the epoch of
- *   the primary that counts them; earlier entries are committed with it. So a new primary begins with
- *   an entry of its own.
+ * 1. A replica accepts nothing from an epoch below the one that it has promised, and a promise is
+ * durable before it is announced.
+ * 2. A follower's log matches the primary's, without gaps, up to the index that it acknowledged.
+ * 3. A primary commits an entry of its own epoch once it knows of as many durable copies as the
+ * mode requires. Earlier entries are committed with it, so a new primary first appends a no-op.
  */
 import { sleep } from 'faultlab/node';
 import type {
@@ -32,7 +31,7 @@ import type {
 } from './contract.ts';
 import { VIEW_SERVICE } from './contract.ts';
 import { type Item, Log } from './log.ts';
-import { Office } from './office.ts';
+import { Primary } from './primary.ts';
 import { Wal } from './wal.ts';
 
 const ASK_EVERY_MS = 50;
@@ -40,7 +39,7 @@ const ASK_EVERY_MS = 50;
 const READ_WAIT_MS = 200;
 const DISK_PAUSE_MS = 20;
 
-/** `refuted`: what the receiver takes for agreed, but the sender does not have. */
+/** `refuted` is an entry that the receiver has committed, but that the sender does not have. */
 type Install = InstallArgs & { readonly refuted?: Place | undefined };
 
 export default class Replica implements ReplicaLike {
@@ -50,9 +49,9 @@ export default class Replica implements ReplicaLike {
   readonly #ready: Promise<void>;
   #started: () => void = () => {};
   #promised = 0;
-  /** The epoch of the view that was taken in this life. */
+  /** The epoch of the last view that this incarnation adopted. */
   #serving = 0;
-  #office: Office | undefined;
+  #primary: Primary | undefined;
   #values = new Map<string, string>();
   /** Everything up to here is committed and in the values. */
   #applied = 0;
@@ -94,7 +93,7 @@ export default class Replica implements ReplicaLike {
   }
 
   inspect(): ReplicaState {
-    const role = this.#office === undefined ? 'follower' : 'primary';
+    const role = this.#primary === undefined ? 'follower' : 'primary';
     const lastIndex = this.#log.last.index;
     return { role, epoch: this.#promised, lastIndex, commit: this.#applied };
   }
@@ -109,20 +108,20 @@ export default class Replica implements ReplicaLike {
 
   #checkpoint(): Item[] {
     const values = Object.fromEntries(this.#values);
-    this.#log.rebase({ ...this.#log.place(this.#applied), values });
+    this.#log.rebase({ ...this.#log.positionAt(this.#applied), values });
     const snapshot = this.#log.base;
     return [{ promised: this.#promised }, { snapshot }, ...this.#log.from(snapshot.index + 1)];
   }
 
-  /** Resolves when this, and everything before it, is durable. */
+  /** Resolves when this item and all earlier ones are durable. */
   #write(item: Item): Promise<void> {
     const write = async () => {
       for (let next = item; ; next = { promised: this.#promised }) {
         try {
           return await this.#wal.append(next);
         } catch {
-          // The next write rewrites everything, this item too. To append it again would be wrong: by
-          // then it may be outdated, and replace what has followed it.
+          // The next write rewrites the whole log, including this item. Appending the item again
+          // would be wrong: it may be outdated by then, and would overwrite later entries.
           await sleep(DISK_PAUSE_MS);
         }
       }
@@ -132,7 +131,7 @@ export default class Replica implements ReplicaLike {
     return this.#written;
   }
 
-  // ── What follows from the log ─────────────────────────────────────────────────────────────────
+  // ── Applying the log ──────────────────────────────────────────────────────────────────────────
 
   #restore(snapshot: Snapshot): void {
     this.#log.rebase(snapshot);
@@ -157,43 +156,44 @@ export default class Replica implements ReplicaLike {
     try {
       const epoch = this.#serving;
       const view = await this.#node.call(VIEW_SERVICE, 'view', { epoch }, { timeoutMs: 100 });
-      await this.#take(view);
+      await this.#adoptView(view);
     } catch {
-      // It is asked again soon.
+      // The next poll retries.
     }
   }
 
-  async #take(view: View): Promise<void> {
+  async #adoptView(view: View): Promise<void> {
     if (view.epoch <= this.#serving || view.epoch < this.#promised) return;
     if (view.primary !== this.#node.id) {
       await this.#promise(view.epoch);
       this.#serving = Math.max(this.#serving, view.epoch);
       return;
     }
-    // A primary of this epoch in an earlier life may have sent what it has lost since.
+    // An earlier incarnation was primary of this epoch, and may have sent entries that it then
+    // lost.
     if (this.#log.last.epoch >= view.epoch) return;
     this.#serving = view.epoch;
     await this.#promise(view.epoch);
     const first = this.#newEntry(view.epoch, null, '');
     await this.#write(first);
     if (this.#promised !== view.epoch) return;
-    this.#office = new Office(this.#node, view, this.#log, {
+    this.#primary = new Primary(this.#node, view, this.#log, {
       commit: (index) => this.#commit(index),
       applied: () => this.#applied,
       deposed: (epoch) => void this.#promise(epoch),
       snapshot: () => {
-        return { ...this.#log.place(this.#applied), values: Object.fromEntries(this.#values) };
+        return { ...this.#log.positionAt(this.#applied), values: Object.fromEntries(this.#values) };
       },
     });
-    this.#office.wrote(first.index);
+    this.#primary.onDurable(first.index);
   }
 
-  /** From now on nothing of an earlier epoch counts. Resolves when that is durable. */
+  /** Promises to refuse all earlier epochs. Resolves when the promise is durable. */
   async #promise(epoch: number): Promise<void> {
     if (epoch > this.#promised) {
       this.#promised = epoch;
-      this.#office?.close();
-      this.#office = undefined;
+      this.#primary?.close();
+      this.#primary = undefined;
       void this.#write({ promised: epoch });
     }
     await this.#written;
@@ -203,7 +203,7 @@ export default class Replica implements ReplicaLike {
     await this.#ready;
     const ok = epoch > this.#promised;
     if (ok) await this.#promise(epoch);
-    return { ok, last: this.#log.place(this.#log.last.index) };
+    return { ok, last: this.#log.positionAt(this.#log.last.index) };
   }
 
   // ── The primary ───────────────────────────────────────────────────────────────────────────────
@@ -215,20 +215,20 @@ export default class Replica implements ReplicaLike {
   }
 
   async #onPut({ key, value }: PutArgs): Promise<PutReply> {
-    const office = this.#office;
-    if (office === undefined) return { ok: false, error: 'not-primary' };
+    const primary = this.#primary;
+    if (primary === undefined) return { ok: false, error: 'not-primary' };
     const { index } = this.#newEntry(this.#promised, key, value);
     const durable = this.#write(this.#log.at(index) as Entry);
-    office.send();
-    void durable.then(() => office.wrote(index));
-    const isCommitted = await office.committed(index);
+    primary.send();
+    void durable.then(() => primary.onDurable(index));
+    const isCommitted = await primary.waitForCommit(index);
     return isCommitted ? { ok: true, version: index } : { ok: false, error: 'maybe' };
   }
 
   async #onGet({ key }: GetArgs): Promise<GetReply> {
-    const office = this.#office;
-    if (office === undefined) return { ok: false, error: 'not-primary' };
-    if (!(await office.confirmed())) return { ok: false, error: 'unavailable' };
+    const primary = this.#primary;
+    if (primary === undefined) return { ok: false, error: 'not-primary' };
+    if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };
     return { ok: true, value: this.#values.get(key) ?? null, version: this.#applied };
   }
 
@@ -239,8 +239,8 @@ export default class Replica implements ReplicaLike {
     if (epoch < this.#promised) return this.#reply(false);
     void this.#promise(epoch);
     const conflict = entries.find((entry) => !this.#log.has(entry));
-    const isOurs = conflict !== undefined && conflict.index <= this.#applied;
-    if (!this.#log.has(prev) || isOurs) return this.#reply(false);
+    const conflictsWithApplied = conflict !== undefined && conflict.index <= this.#applied;
+    if (!this.#log.has(prev) || conflictsWithApplied) return this.#reply(false);
     const fresh = conflict === undefined ? [] : entries.slice(conflict.index - prev.index - 1);
     for (const entry of fresh) {
       this.#log.put(entry);
@@ -256,7 +256,7 @@ export default class Replica implements ReplicaLike {
     await this.#ready;
     if (epoch < this.#promised) return this.#reply(false);
     void this.#promise(epoch);
-    // A snapshot that comes late would take back what has followed it.
+    // Ignore a stale snapshot, which would undo the entries after it.
     const isWrong = refuted !== undefined && this.#log.has(refuted);
     if (isWrong || snapshot.index > this.#applied) {
       this.#restore(snapshot);
@@ -267,7 +267,7 @@ export default class Replica implements ReplicaLike {
   }
 
   #reply(ok: boolean): AppendReply {
-    return { ok, epoch: this.#promised, agreed: this.#log.place(this.#applied) };
+    return { ok, epoch: this.#promised, agreed: this.#log.positionAt(this.#applied) };
   }
 
   async #onRead({ key, version }: ReadArgs): Promise<ReadReply> {

@@ -1,7 +1,6 @@
 /**
- * A key-value store on one disk. A value enters the map when its record is durable and not before:
- * the map is what reads show and what a checkpoint holds, and neither may know what a crash can
- * still take back.
+ * A key-value store on one disk. A value enters the map only once its record is durable, because
+ * reads and checkpoints use the map, and neither may expose what a crash could still undo.
  */
 import type { NodeContext } from 'faultlab/node';
 import type { StoreGet, StoreLike, StorePut } from './contract.ts';
@@ -16,8 +15,8 @@ interface Item {
 export default class Store implements StoreLike {
   readonly #values = new Map<string, string>();
   readonly #wal: Wal<Item>;
-  /** Resolves to false when the log has rotted. */
-  #isSound: Promise<boolean> = Promise.resolve(true);
+  /** Resolves to false if the log is corrupt. */
+  #isIntact: Promise<boolean> = Promise.resolve(true);
 
   constructor(node: NodeContext<Record<never, never>, unknown>) {
     this.#wal = new Wal<Item>({
@@ -29,12 +28,12 @@ export default class Store implements StoreLike {
   }
 
   async start(): Promise<void> {
-    this.#isSound = this.#recover();
-    await this.#isSound;
+    this.#isIntact = this.#recover();
+    await this.#isIntact;
   }
 
   async put(key: string, value: string): Promise<StorePut> {
-    if (!(await this.#isSound)) return { ok: false, error: 'corrupt' };
+    if (!(await this.#isIntact)) return { ok: false, error: 'corrupt' };
     try {
       await this.#wal.append({ key, value });
       return { ok: true };
@@ -44,7 +43,7 @@ export default class Store implements StoreLike {
   }
 
   async get(key: string): Promise<StoreGet> {
-    if (!(await this.#isSound)) return { ok: false, error: 'corrupt' };
+    if (!(await this.#isIntact)) return { ok: false, error: 'corrupt' };
     return { ok: true, value: this.#values.get(key) ?? null };
   }
 

@@ -1,13 +1,13 @@
 /**
- * Correct implementations that decide differently where the contract leaves it open: edits of the
- * reference, and a second implementation. None may be accused.
+ * Correct implementations that choose differently where the contract allows it: edits of the
+ * reference solution, and two alternative replicas. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 
 const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });
 const choose = file('choose.ts');
 const client = file('client.ts');
-const office = file('office.ts');
+const primary = file('primary.ts');
 const replica = file('replica.ts');
 const wal = file('wal.ts');
 
@@ -16,41 +16,41 @@ const TIMEOUT = 'const TIMEOUT_MS = 150;';
 const BATCH = 'const BATCH = 100;';
 const READ = `    try {
       const reply = await this.#node.call(replica, 'read', { key, version }, { timeoutMs });
-      return reply.ok ? this.#seen(reply) : reply;
+      return reply.ok ? this.#observe(reply) : reply;
     } catch {
       return { ok: false, error: 'unavailable' };
     }`;
 
-/** The replica of another file in place of ours. */
+/** The edits that replace the reference replica by the one in another file. */
 const replicaOf = (name: string) => [
   replica(
-    '/**\n * A replica: primary',
-    `export { default } from './${name}';\n/**\n * A replica: primary`,
+    '/**\n * A replica, which is',
+    `export { default } from './${name}';\n/**\n * A replica, which is`,
   ),
   replica('export default class Replica', 'export class FirstReplica'),
 ];
 
-export const SECOND = replicaOf('alternatives/second/solution.ts');
-export const THIRD = replicaOf('alternatives/third/solution.ts');
+export const WRITE_BEHIND = replicaOf('alternatives/write-behind/solution.ts');
+export const FORWARDING = replicaOf('alternatives/forwarding/solution.ts');
 
 const variants: readonly Variant[] = [
   {
-    name: 'second',
-    what: 'Another replica, written from the handout alone: alternatives/second/solution.ts.',
-    edit: SECOND,
+    name: 'write-behind',
+    what: 'Another replica, written from the handout alone: alternatives/write-behind/solution.ts.',
+    edit: WRITE_BEHIND,
   },
   {
-    name: 'third',
-    what: 'A third replica, whose followers pass puts on, and whose gets ask the view service: alternatives/third/solution.ts.',
-    edit: THIRD,
+    name: 'forwarding',
+    what: 'A third replica, whose followers pass puts on, and whose gets ask the view service: alternatives/forwarding/solution.ts.',
+    edit: FORWARDING,
   },
   {
     name: 'refuses-what-its-disk-refuses',
     what: 'A follower whose disk refuses an entry says so at once, with the last committed place.',
     edit: [
-      ...THIRD,
+      ...FORWARDING,
       {
-        file: 'alternatives/third/solution.ts',
+        file: 'alternatives/forwarding/solution.ts',
         find: 'if (lacking >= 0) await this.#save(entries.slice(lacking).map((entry) => ({ entry })));',
         replace: `if (lacking >= 0) {
       try {
@@ -76,47 +76,47 @@ const variants: readonly Variant[] = [
         "    const first = this.#newEntry(view.epoch, null, '');\n    await this.#write(first);\n",
         '    const { index } = this.#log.last;\n',
       ),
-      replica('this.#office.wrote(first.index);', 'this.#office.wrote(index);'),
-      office('this.#first = log.last.index;', 'this.#first = log.last.index + 1;'),
+      replica('this.#primary.onDurable(first.index);', 'this.#primary.onDurable(index);'),
+      primary('this.#first = log.last.index;', 'this.#first = log.last.index + 1;'),
     ],
   },
   {
     name: 'heartbeats-25',
     what: 'Heartbeats every 25 ms.',
-    edit: [office(HEARTBEAT, 'const HEARTBEAT_MS = 25;')],
+    edit: [primary(HEARTBEAT, 'const HEARTBEAT_MS = 25;')],
   },
   {
     name: 'heartbeats-120',
     what: 'Heartbeats every 120 ms.',
-    edit: [office(HEARTBEAT, 'const HEARTBEAT_MS = 120;')],
+    edit: [primary(HEARTBEAT, 'const HEARTBEAT_MS = 120;')],
   },
   {
     name: 'hasty-primary',
     what: 'The primary waits 50 ms for a reply.',
-    edit: [office(TIMEOUT, 'const TIMEOUT_MS = 50;')],
+    edit: [primary(TIMEOUT, 'const TIMEOUT_MS = 50;')],
   },
   {
     name: 'patient-primary',
     what: 'The primary waits 300 ms for a reply.',
-    edit: [office(TIMEOUT, 'const TIMEOUT_MS = 300;')],
+    edit: [primary(TIMEOUT, 'const TIMEOUT_MS = 300;')],
   },
   {
     name: 'one-by-one',
     what: 'One entry per request.',
-    edit: [office(BATCH, 'const BATCH = 1;')],
+    edit: [primary(BATCH, 'const BATCH = 1;')],
   },
   {
     name: 'all-at-once',
     what: 'A request carries all that the follower lacks.',
-    edit: [office(BATCH, 'const BATCH = 10_000;')],
+    edit: [primary(BATCH, 'const BATCH = 10_000;')],
   },
   {
     name: 'disk-first',
     what: 'The primary sends an entry only when it is on its own disk.',
     edit: [
       replica(
-        '    office.send();\n    void durable',
-        '    void durable.then(() => office.send());\n    void durable',
+        '    primary.send();\n    void durable',
+        '    void durable.then(() => primary.send());\n    void durable',
       ),
     ],
   },
@@ -125,11 +125,11 @@ const variants: readonly Variant[] = [
     what: 'A get is an entry that changes nothing, and is answered when that is committed.',
     edit: [
       replica(
-        "if (!(await office.confirmed())) return { ok: false, error: 'unavailable' };",
+        "if (!(await primary.confirmLeadership())) return { ok: false, error: 'unavailable' };",
         `const { index } = this.#newEntry(this.#promised, null, '');
-    void this.#write(this.#log.at(index) as Entry).then(() => office.wrote(index));
-    office.send();
-    const isKnown = await Promise.race([office.committed(index), sleep(400).then(() => false)]);
+    void this.#write(this.#log.at(index) as Entry).then(() => primary.onDurable(index));
+    primary.send();
+    const isKnown = await Promise.race([primary.waitForCommit(index), sleep(400).then(() => false)]);
     if (!isKnown) return { ok: false, error: 'unavailable' };`,
       ),
     ],
@@ -138,7 +138,7 @@ const variants: readonly Variant[] = [
     name: 'sync-gets-ask-nobody',
     what: 'In mode sync a get is answered at once: without this replica nobody else can acknowledge.',
     edit: [
-      office(
+      primary(
         "const isAsync = this.#view.mode === 'async';",
         "const isAsync = this.#view.mode !== 'quorum';",
       ),
@@ -147,7 +147,7 @@ const variants: readonly Variant[] = [
   {
     name: 'silent-when-deposed',
     what: 'A primary that is replaced does not answer its open puts.',
-    edit: [office('    for (const { done } of this.#waiting) done(false);\n', '')],
+    edit: [primary('    for (const { done } of this.#waiting) done(false);\n', '')],
   },
   {
     name: 'last-of-equals',
@@ -159,7 +159,7 @@ const variants: readonly Variant[] = [
     what: 'A follower gets the snapshot that the log begins with, and entries from there.',
     edit: [
       replica(
-        '        return { ...this.#log.place(this.#applied), values: Object.fromEntries(this.#values) };',
+        '        return { ...this.#log.positionAt(this.#applied), values: Object.fromEntries(this.#values) };',
         '        return this.#log.base;',
       ),
     ],
@@ -175,7 +175,7 @@ const variants: readonly Variant[] = [
     for (;;) {
       try {
         const reply = await this.#node.call(replica, 'read', { key, version }, { timeoutMs });
-        if (reply.ok) return this.#seen(reply);
+        if (reply.ok) return this.#observe(reply);
         if (performance.now() > endMs) return reply;
       } catch {
         if (performance.now() > endMs) return { ok: false, error: 'unavailable' };
@@ -201,7 +201,7 @@ const variants: readonly Variant[] = [
     }
     try {
       const reply = await this.#node.call(replica, 'read', { key, version }, { timeoutMs });
-      if (reply.ok) return this.#seen(reply);
+      if (reply.ok) return this.#observe(reply);
       this.#behindUntil.set(replica, performance.now() + 20);
       return reply;
     } catch {

@@ -1,11 +1,11 @@
 /**
- * A write-ahead log in one file. A single worker writes: while one fsync is under way, everything
- * else that is appended waits and goes into the next (group commit).
+ * A write-ahead log in one file, with group commit: records that are appended during an fsync wait,
+ * and share the next one.
  *
- * There is one way to get a log that can be trusted out of one that is too long or whose fsync has
- * failed: write a new one beside it, fsync, rename, fsync the directory. After a failed fsync the
- * kernel has dropped the pages and forgotten about it; a second fsync would succeed and mean nothing
- * ("fsyncgate", Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
+ * When the log is too long or an fsync has failed, it is rewritten: write a new file, fsync it,
+ * rename it, fsync the directory. Retrying a failed fsync is not safe, because the kernel has
+ * dropped the dirty pages and the retry would succeed without writing them ("fsyncgate"; Rebello et
+ * al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020).
  */
 import type { Disk } from 'faultlab/node';
 import { decode, encode } from './records.ts';
@@ -19,43 +19,45 @@ export interface WalOptions<Item> {
   durable(records: readonly Item[]): void;
 }
 
-interface Waiting<Item> {
+interface PendingWrite<Item> {
   readonly record: Item;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** A log may grow to this, or to so many times its size when it was last rewritten. */
+/**
+ * The log is rewritten when it exceeds both this size and `GROWTH` times its last rewritten size.
+ */
 const LOG_BYTES_MIN = 16 * 1024;
 const GROWTH = 4;
 
 export class Wal<Item> {
   readonly #options: WalOptions<Item>;
-  #waiting: Waiting<Item>[] = [];
+  #waiting: PendingWrite<Item>[] = [];
   #isWorking = false;
   #bytes = 0;
   /** Size of the log when it was last rewritten. */
   #baseBytes = 0;
-  /** What the file holds is no longer known. */
+  /** Whether a failed write has left the file's contents unknown. */
   #isSuspect = false;
 
   constructor(options: WalOptions<Item>) {
     this.#options = options;
   }
 
-  /** Reads what an earlier life has left. @throws {CorruptLog} */
+  /** Recovers the records of earlier incarnations. @throws {CorruptLog} */
   async open(): Promise<Item[]> {
     const { disk, file } = this.#options;
     const bytes = await disk.readBytes(file);
     if (bytes === undefined) return [];
     const { records, wholeBytes } = decode(bytes);
-    // What is appended next must begin where a reader looks for it.
+    // Cut off a torn tail, so that the next record starts at a record boundary.
     if (wholeBytes < bytes.length) await disk.truncate(file, wholeBytes);
     this.#bytes = wholeBytes;
     return records as Item[];
   }
 
-  /** Resolves when the record is safe. @throws {DiskError} when it cannot be made so */
+  /** Resolves when the record is durable. @throws {DiskError} if it cannot be made durable */
   append(record: Item): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ record, resolve, reject });
@@ -100,7 +102,7 @@ export class Wal<Item> {
     await this.#rewrite(records);
   }
 
-  /** Replaces the log by one of the checkpoint and `records`. */
+  /** Atomically replaces the log with the checkpoint followed by `records`. */
   async #rewrite(records: readonly Item[]): Promise<void> {
     const { disk, file, checkpoint } = this.#options;
     const next = `${file}.next`;

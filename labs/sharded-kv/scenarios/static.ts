@@ -1,6 +1,6 @@
 /** Part B: a store in shards, each with one group; the configuration does not change. */
 import { type Cluster, planned, type Scenario } from 'faultlab';
-import { expectAlone } from '../../kit/clients.ts';
+import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { s } from '../../kit/words.ts';
 import { MAX_OFFSET_MS, type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
@@ -26,7 +26,7 @@ function expectResult(cluster: Cluster, input: KeyOperation, expected: Result): 
   const given = sharded(cluster).ask1(cluster.ids.c1, input);
   const lookAt =
     'does an operation go to the group that owns the shard of its key, and to its key only?';
-  expectAlone(cluster, describe(input), { given, expected }, lookAt);
+  expectSequentialResult(cluster, describe(input), { actual: given, expected }, lookAt);
 }
 
 /** A request that is later than this may be refused for its time alone. */

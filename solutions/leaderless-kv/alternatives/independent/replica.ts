@@ -16,36 +16,36 @@ import {
   type Storage,
   type Table,
 } from './contract.ts';
-import { contextOf, type Facts, same, unite } from './facts.ts';
+import { contextOf, isSame, type KeyState, merge } from './key-state.ts';
 
-type Row = [key: string, facts: Facts];
+type Row = [key: string, facts: KeyState];
 
 interface Rpcs {
   tell(args: { row: Row }): boolean;
-  ask(args: { key: string }): Facts;
+  ask(args: { key: string }): KeyState;
   agrees(args: { digest: number }): boolean;
   pull(args: { digests: number[] }): Row[];
 }
 
-const PATIENCE = { timeoutMs: 900 };
+const CALL_OPTIONS = { timeoutMs: 900 };
 const PULL_EVERY_MS = 2500;
-const TIDY_EVERY_MS = 2000;
-const HINT_LIFE_MS = 24_000;
-const TOMBSTONE_LIFE_MS = 54_000;
+const SWEEP_EVERY_MS = 2000;
+const HINT_TTL_MS = 24_000;
+const TOMBSTONE_TTL_MS = 54_000;
 const BUCKETS = 32;
 
 const digestOf = (data: unknown) => hash(JSON.stringify(data));
-const forgotten = (facts: Facts) =>
-  facts.live.length === 0 && Date.now() - facts.atMs > TOMBSTONE_LIFE_MS;
+const isExpired = (state: KeyState) =>
+  state.live.length === 0 && Date.now() - state.atMs > TOMBSTONE_TTL_MS;
 const ignore = () => {};
 
-export default class Courier implements ReplicaLike {
+export default class Replica implements ReplicaLike {
   readonly #net: ReplicaNode<Rpcs>;
   readonly #placement: RingLike;
   readonly #disk: Storage;
-  readonly #owned: Table<Facts>;
+  readonly #owned: Table<KeyState>;
   readonly #outbox: Table<Row>;
-  /** Only in memory: each life begins a new series for each key. */
+  /** Kept only in memory: each incarnation starts a new series for each key. */
   readonly #lastPut = new Map<string, readonly [series: string, serial: number]>();
 
   constructor(net: ReplicaNode<Rpcs>, placement: RingLike, disk: Storage) {
@@ -54,13 +54,13 @@ export default class Courier implements ReplicaLike {
     this.#disk = disk;
     this.#owned = disk.table('owned');
     this.#outbox = disk.table('outbox');
-    net.serve('tell', ({ row }) => this.#learn(row));
-    net.serve('ask', ({ key }) => this.#known(key));
+    net.serve('tell', ({ row }) => this.#store(row));
+    net.serve('ask', ({ key }) => this.#stateOf(key));
     net.serve('agrees', ({ digest }, from) => digest === digestOf(this.#sharedWith(from)));
     net.serve('pull', ({ digests }, from) =>
       this.#sharedWith(from).flatMap((rows, i) => (digestOf(rows) === digests[i] ? [] : rows)),
     );
-    setInterval(() => this.#tidy(), TIDY_EVERY_MS);
+    setInterval(() => this.#sweep(), SWEEP_EVERY_MS);
     setInterval(() => {
       for (const peer of net.peers) this.#pull(peer).catch(ignore);
     }, PULL_EVERY_MS);
@@ -68,23 +68,23 @@ export default class Courier implements ReplicaLike {
 
   async get(key: string, level: Level): Promise<GetResult> {
     const answers = await this.#gather(key, level, async (id) =>
-      id === this.#net.id ? this.#known(key) : this.#net.call(id, 'ask', { key }, PATIENCE),
+      id === this.#net.id ? this.#stateOf(key) : this.#net.call(id, 'ask', { key }, CALL_OPTIONS),
     );
     if (!answers) return { ok: false, error: 'unavailable' };
-    const facts = unite([...answers.values()]);
+    const state = merge([...answers.values()]);
     for (const id of this.#owners(key)) {
-      if (!same(answers.get(id) ?? facts, facts)) this.#tell(id, [key, facts]).catch(ignore);
+      if (!isSame(answers.get(id) ?? state, state)) this.#send(id, [key, state]).catch(ignore);
     }
-    return { ok: true, values: facts.live.map((entry) => entry[2]), context: contextOf(facts) };
+    return { ok: true, values: state.live.map((entry) => entry[2]), context: contextOf(state) };
   }
 
   async put(key: string, value: string | null, context: string, level: Level): Promise<PutResult> {
-    const live = value === null ? [] : [[...this.#nextName(key), value] as const];
+    const live = value === null ? [] : [[...this.#nextDot(key), value] as const];
     const row: Row = [key, { live, replaced: JSON.parse(context || '[]'), atMs: Date.now() }];
     if (level === 'one') {
-      for (const id of this.#owners(key)) this.#tell(id, row).catch(ignore);
+      for (const id of this.#owners(key)) this.#send(id, row).catch(ignore);
     }
-    return (await this.#gather(key, level, (id) => this.#tell(id, row)))
+    return (await this.#gather(key, level, (id) => this.#send(id, row)))
       ? { ok: true }
       : { ok: false, error: 'maybe' };
   }
@@ -93,7 +93,7 @@ export default class Courier implements ReplicaLike {
     return { outbox: this.#outbox.entries().length };
   }
 
-  #nextName(key: string) {
+  #nextDot(key: string) {
     const [series, serial] = this.#lastPut.get(key) ?? [Math.random().toString(36).slice(2), 0];
     const name = [series, serial + 1] as const;
     this.#lastPut.set(key, name);
@@ -104,11 +104,14 @@ export default class Courier implements ReplicaLike {
     return this.#placement.preferenceList(key).slice(0, OWNERS);
   }
 
-  /** The first answers that satisfy the level. All other nodes stand in, but only if the owners were too few. */
+  /**
+   * Collects the first answers that satisfy the level. Falls back on all other nodes, but only if
+   * too few owners answer.
+   */
   async #gather<Answer>(key: string, level: Level, request: (id: NodeId) => Promise<Answer>) {
     const answers = new Map<NodeId, Answer>();
     const enough = () => answers.size >= NEEDED[level];
-    const wave = (ids: readonly NodeId[]) =>
+    const askAll = (ids: readonly NodeId[]) =>
       new Promise<unknown>((done) => {
         const requests = ids.map(async (id) => {
           answers.set(id, await request(id));
@@ -116,42 +119,44 @@ export default class Courier implements ReplicaLike {
         });
         void Promise.allSettled(requests).then(done);
       });
-    await wave(level === 'one' ? [this.#net.id] : this.#owners(key));
+    await askAll(level === 'one' ? [this.#net.id] : this.#owners(key));
     if (!enough() && level === 'sloppy')
-      await wave(this.#placement.preferenceList(key).slice(OWNERS));
+      await askAll(this.#placement.preferenceList(key).slice(OWNERS));
     return enough() ? answers : undefined;
   }
 
-  #tell(id: NodeId, row: Row): Promise<boolean> {
-    return id === this.#net.id ? this.#learn(row) : this.#net.call(id, 'tell', { row }, PATIENCE);
+  #send(id: NodeId, row: Row): Promise<boolean> {
+    return id === this.#net.id
+      ? this.#store(row)
+      : this.#net.call(id, 'tell', { row }, CALL_OPTIONS);
   }
 
-  #known(key: string): Facts {
+  #stateOf(key: string): KeyState {
     return (
       this.#owned.get(key) ??
-      unite(this.#hints().flatMap(([, row]) => (row[0] === key ? [row[1]] : [])))
+      merge(this.#hints().flatMap(([, row]) => (row[0] === key ? [row[1]] : [])))
     );
   }
 
   #hints() {
-    return this.#outbox.entries().filter(([, [, facts]]) => Date.now() - facts.atMs < HINT_LIFE_MS);
+    return this.#outbox.entries().filter(([, [, state]]) => Date.now() - state.atMs < HINT_TTL_MS);
   }
 
-  async #learn(row: Row): Promise<boolean> {
-    const [key, news] = row;
+  async #store(row: Row): Promise<boolean> {
+    const [key, incoming] = row;
     if (this.#owners(key).includes(this.#net.id)) {
-      const before = this.#known(key);
-      const after = unite([before, news]);
-      if (forgotten(after)) void this.#owned.delete(key);
-      else if (!same(before, after)) void this.#owned.set(key, after);
+      const before = this.#stateOf(key);
+      const after = merge([before, incoming]);
+      if (isExpired(after)) void this.#owned.delete(key);
+      else if (!isSame(before, after)) void this.#owned.set(key, after);
     } else void this.#outbox.set(JSON.stringify(row), row);
     await this.#disk.synced();
     return true;
   }
 
-  #tidy(): void {
-    for (const [key, facts] of this.#owned.entries())
-      if (forgotten(facts)) void this.#owned.delete(key);
+  #sweep(): void {
+    for (const [key, state] of this.#owned.entries())
+      if (isExpired(state)) void this.#owned.delete(key);
     const fresh = new Map(this.#hints());
     for (const [name, row] of this.#outbox.entries()) {
       if (fresh.has(name)) void this.#handOff(name, row);
@@ -160,7 +165,7 @@ export default class Courier implements ReplicaLike {
   }
 
   async #handOff(name: string, row: Row): Promise<void> {
-    if (await this.#gather(row[0], 'quorum', (id) => this.#tell(id, row)))
+    if (await this.#gather(row[0], 'quorum', (id) => this.#send(id, row)))
       await this.#outbox.delete(name);
   }
 
@@ -174,8 +179,13 @@ export default class Courier implements ReplicaLike {
 
   async #pull(peer: NodeId): Promise<void> {
     const buckets = this.#sharedWith(peer);
-    if (await this.#net.call(peer, 'agrees', { digest: digestOf(buckets) }, PATIENCE)) return;
-    const rows = await this.#net.call(peer, 'pull', { digests: buckets.map(digestOf) }, PATIENCE);
-    await Promise.all(rows.map((row) => this.#learn(row)));
+    if (await this.#net.call(peer, 'agrees', { digest: digestOf(buckets) }, CALL_OPTIONS)) return;
+    const rows = await this.#net.call(
+      peer,
+      'pull',
+      { digests: buckets.map(digestOf) },
+      CALL_OPTIONS,
+    );
+    await Promise.all(rows.map((row) => this.#store(row)));
   }
 }

@@ -1,16 +1,19 @@
-/** Rendezvous hashing in place of a circle: each node draws a lot for each key, and the highest comes first. */
+/**
+ * Rendezvous hashing instead of a ring: each node has a score for each key, and the highest comes
+ * first.
+ */
 import type { NodeId } from 'faultlab/node';
 import { hash, type RingLike } from './contract.ts';
 
-export default class Lottery implements RingLike {
-  readonly #entrants: readonly NodeId[];
+export default class RendezvousRing implements RingLike {
+  readonly #nodes: readonly NodeId[];
 
   constructor(nodes: readonly NodeId[]) {
-    this.#entrants = [...nodes].sort();
+    this.#nodes = [...nodes].sort();
   }
 
   preferenceList(key: string): readonly NodeId[] {
-    return this.#entrants
+    return this.#nodes
       .map((id) => ({ id, lot: hash(`${id} ${key}`) }))
       .sort((a, b) => b.lot - a.lot)
       .map(({ id }) => id);

@@ -1,0 +1,61 @@
+/** Records the invocations and completions of a run as a history for the consistency checkers. */
+import type { Cluster, Operation } from 'faultlab';
+
+/** The start of an operation. A lab may add fields of its own. */
+export interface Invocation {
+  readonly client: string;
+  readonly input: unknown;
+  readonly callAt: number;
+}
+
+export class HistoryRecorder<Call extends Invocation, Output> {
+  readonly #cluster: Cluster;
+  readonly #pending = new Set<Call>();
+  readonly #completed: Operation<Call['input'], Output>[] = [];
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** The operations that have not ended, oldest first. */
+  get pending(): ReadonlySet<Call> {
+    return this.#pending;
+  }
+
+  /** The operations that have ended, in that order. */
+  get completed(): readonly Operation<Call['input'], Output>[] {
+    return this.#completed;
+  }
+
+  /** The whole history so far. Pending operations are indeterminate. */
+  get operations(): Operation<Call['input'], Output>[] {
+    return [...this.#completed, ...[...this.#pending].map(indeterminate)];
+  }
+
+  invoke(call: Call): void {
+    this.#pending.add(call);
+  }
+
+  /** Records that the operation returns now, and has taken effect (`ok`) or certainly has not. */
+  complete(call: Call, output: Output, outcome: 'ok' | 'fail' = 'ok'): void {
+    this.#pending.delete(call);
+    this.#completed.push({ ...call, output, outcome, returnAt: this.#cluster.nowMs });
+  }
+
+  /** Records that the client has stopped waiting, and that the operation may still take effect. */
+  completeIndeterminate(call: Call, output: Output): void {
+    this.#pending.delete(call);
+    this.#completed.push({ ...indeterminate(call), output });
+  }
+
+  /** Leaves the operation out of the history. */
+  discard(call: Call): void {
+    this.#pending.delete(call);
+  }
+}
+
+const indeterminate = <Call extends Invocation>(call: Call) => ({
+  ...call,
+  outcome: 'unknown' as const,
+  returnAt: Number.POSITIVE_INFINITY,
+});

@@ -1,0 +1,51 @@
+/** Checks for every lab that builds state machines on Raft. */
+import type { Cluster, Invariant, NodeId } from 'faultlab';
+import { s } from './words.ts';
+
+/** What `inspect()` of a replica returns. */
+export interface ReplicaState {
+  readonly role: 'follower' | 'candidate' | 'leader';
+  readonly term: number;
+  readonly lastLogIndex: number;
+  /** The last log index that its state machine has applied. */
+  readonly applied: number;
+}
+
+const CHECK_OWN_RAFT =
+  'does your Raft pass its own lab? --with-reference raft tests on the reference solution';
+
+/** Fails the run for lack of a leader. `evidence` names the nodes that had time to elect one. */
+export const failWithoutLeader = (cluster: Cluster, evidence: string): never =>
+  cluster.fail({
+    kind: 'liveness',
+    ruleId: 'no-leader',
+    rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
+    evidence,
+    lookAt: CHECK_OWN_RAFT,
+  });
+
+/** Within one incarnation, a replica's applied index never decreases (Raft, Figure 2). */
+export function monotonicApply(
+  rule = 'A state machine goes forwards: each index is applied once in a life',
+): Invariant {
+  const reached = new Map<NodeId, number>();
+  return {
+    name: 'forwards',
+    onBoot(node) {
+      reached.set(node, 0);
+    },
+    onState(node, state, context) {
+      const { applied = 0 } = (state ?? {}) as Partial<ReplicaState>;
+      const before = reached.get(node) ?? 0;
+      reached.set(node, applied);
+      if (applied >= before) return;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'backwards',
+        rule,
+        evidence: `${node} had applied up to ${before} and is at ${applied} at ${s(context.nowMs)}`,
+        lookAt: CHECK_OWN_RAFT,
+      });
+    },
+  };
+}

@@ -1,0 +1,269 @@
+/**
+ * Diagnoses for stores on Raft: the path of a lost or duplicated write, and the step at which two
+ * replicas diverge.
+ */
+import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
+
+import { between, type Exchange, LATE_MS, mentions, withoutRepeats } from './exchanges.ts';
+import { causeIn } from './store-causes.ts';
+import {
+  type AppliedStep,
+  type ClientCall,
+  isAccepted,
+  isOk,
+  requestIn,
+  type StoreTrace,
+} from './store-trace.ts';
+
+/** Splits `301.305.` into the tokens `301.` and `305.`. Each token is written once in a run. */
+const tokensOf = (value: unknown): string[] => JSON.stringify(value)?.match(/\d+\./g) ?? [];
+
+/**
+ * A timeline of these operations' requests and of `entries`. It also shows operations that the
+ * client resolved without a successful reply.
+ */
+export function timelineOf(
+  store: StoreTrace,
+  calls: readonly ClientCall[],
+  entries: readonly AppliedStep[] = [],
+): TimelineEntry[] {
+  const requests = calls.flatMap((call) => store.requestsOf(call).filter(isAccepted));
+  const unacknowledged = calls.flatMap((call) => {
+    const own = store.requestsOf(call);
+    if (own.some((step) => isOk(step) && !step.isLost) || !Number.isFinite(call.returnAtMs))
+      return [];
+    const why =
+      own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
+    return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${why}` };
+  });
+  return withoutRepeats([...store.timeline(requests, entries), ...unacknowledged]);
+}
+
+/** The operations of the counterexample, plus the write of a duplicated or unexplained token. */
+export function suspectsOf({ finding: { core = [] } }: FailedRun, store: StoreTrace): ClientCall[] {
+  const calls = core.slice(-3).flatMap((operation) => store.callAt(operation));
+  const [first = [], second] = calls
+    .filter(({ method }) => method === 'get')
+    .map(({ value }) => tokensOf(value));
+  if (calls.some(({ method }) => method !== 'get')) return calls;
+  const token =
+    first.find((word, i) => first.indexOf(word) < i) ??
+    second?.findLast((word) => first.includes(word)) ??
+    first.at(-1);
+  return [...store.calls.filter(({ args }) => args.at(-1) === token), ...calls];
+}
+
+/**
+ * Follows the operations through the log. `more` are other entries that may have touched their key.
+ */
+export function diagnoseAnomaly(
+  store: StoreTrace,
+  calls: readonly ClientCall[],
+  more: readonly AppliedStep[] = [],
+): Diagnosis {
+  const isMeanwhile = between(
+    Math.min(...calls.map(({ atMs }) => atMs)),
+    Math.max(...calls.map(({ returnAtMs }) => returnAtMs)),
+  );
+  const writes = calls.filter(({ method }) => method !== 'get');
+  const entriesOf = ({ args }: ClientCall) =>
+    store.entries.filter(({ command }) => args.every((arg) => mentions(command, String(arg))));
+  const requests = calls.flatMap((call) => store.requestsOf(call).filter(isAccepted));
+  const restores = store.applied.filter(
+    ({ isRestored, node }) => isRestored && requests.some(({ to }) => to === node),
+  );
+  // The entries that a server had just applied when it acknowledged a write that has no entry.
+  const appliedInstead = writes
+    .filter((write) => entriesOf(write).length === 0)
+    .flatMap((write) => store.requestsOf(write))
+    .flatMap(({ to, reply }) =>
+      store.applied.filter(({ node, atMs }) => node === to && atMs === reply?.atMs).slice(0, 3),
+    );
+  // For a write that was skipped as a duplicate, the entries that it may have been mistaken for.
+  const beforeSkipped = writes.flatMap((write) => {
+    const [entry] = entriesOf(write).filter(between(write.atMs));
+    if (write.method === 'cas' || entry === undefined || entry.state !== entry.before) return [];
+    return store.entries
+      .filter(({ node, index }) => node[0] === entry.node[0] && index < entry.index)
+      .slice(-2);
+  });
+  const entries = [...writes.flatMap(entriesOf), ...restores, ...appliedInstead, ...more].filter(
+    isMeanwhile,
+  );
+  const lags = requests.flatMap((exchange) => lagAt(store, exchange));
+  return {
+    title: 'What became of these operations',
+    moments: [...timelineOf(store, calls, [...beforeSkipped, ...entries]), ...lags],
+    lookAt: causeIn(store, calls),
+  };
+}
+
+/** A timeline entry for a get that a server answers while others in its group are ahead of it. */
+function lagAt(
+  store: StoreTrace,
+  { to, args, atMs, arrivedMs = atMs, reply }: Exchange,
+): TimelineEntry[] {
+  if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
+  const ownAt = (ms: number) =>
+    store.applied.findLast((step) => step.node === to && step.atMs <= ms)?.index ?? 0;
+  const ahead = store.entries.findLast((entry) => entry.node[0] === to[0] && entry.atMs <= atMs);
+  if (ahead === undefined || ahead.index <= ownAt(atMs)) return [];
+  const text = `${to} answers, having applied ${ownAt(reply.atMs)}; when the get was sent it was at ${ownAt(atMs)}, and ${ahead.node} at ${ahead.index}; ${store.describeHeartbeats(to, arrivedMs, reply.atMs)}`;
+  return [{ atMs: reply.atMs, text }];
+}
+
+/** Shows the step at which two replicas diverge, on both of them. */
+function diagnoseDivergence(
+  { about: { nodes } }: FailedRun,
+  store: StoreTrace,
+): Diagnosis | undefined {
+  const groupEntries = store.entries.filter(({ node }) => node[0] === nodes[0]?.[0]);
+  const firstOf = ({ index }: AppliedStep) => groupEntries.find((step) => step.index === index);
+  const own = store.applied.filter(({ node }) => node === nodes[0]);
+  const diverged = own.find((step) => step.state !== firstOf(step)?.state);
+  const first = diverged && firstOf(diverged);
+  if (diverged === undefined || first === undefined) return undefined;
+  const title = `Where ${diverged.node} and ${first.node} part`;
+  const request = requestIn(first.command);
+  const earlier = groupEntries.filter(({ index, command }) => {
+    const other = requestIn(command);
+    return (
+      !diverged.isRestored &&
+      request &&
+      index < diverged.index &&
+      other?.client === request.client &&
+      other.seq === request.seq
+    );
+  });
+  const same = groupEntries.find(
+    ({ state, node }) => node !== diverged.node && state === diverged.state,
+  );
+  const sameState = same
+    ? [
+        {
+          atMs: diverged.atMs,
+          text: `${diverged.node} now holds what ${same.node} held after entry ${same.index}`,
+        },
+      ]
+    : [];
+  const previous = own.filter((step) => step.index === diverged.index - 1).slice(-1);
+  const answered = store.exchanges.filter(
+    (exchange) =>
+      exchange.to === first.node &&
+      isAccepted(exchange) &&
+      exchange.reply &&
+      between(first.atMs - 5, first.atMs)(exchange.reply),
+  );
+  // The internal steps that the group had in progress when the snapshot was taken.
+  const pending = groupEntries.filter(
+    ({ index, command }) => index <= diverged.index && command && !requestIn(command),
+  );
+  const restored = own.filter((step) => step.isRestored && step.atMs <= diverged.atMs).slice(-1);
+  const steps = diverged.isRestored
+    ? store.timeline([], [...pending.slice(-2), diverged])
+    : store.timeline(answered.slice(-2), [...earlier, ...restored, ...previous, first, diverged]);
+  const lookAt = diverged.isRestored
+    ? whyRestoreDiverged(diverged, same)
+    : whyApplyDiverged(first, {
+        isRepeated: earlier.length > 0,
+        isFresh: restored.length === 0,
+      });
+  return { title, moments: [...steps, ...sameState], lookAt };
+}
+
+/** `same` is the step at which another replica had the state that `diverged` restored. */
+function whyRestoreDiverged(
+  diverged: AppliedStep,
+  same: AppliedStep | undefined,
+): string | undefined {
+  const offset = (same?.index ?? Number.POSITIVE_INFINITY) - diverged.index;
+  if (Math.abs(offset) < 10)
+    return `the snapshot of index ${diverged.index} has the state after entry ${same?.index}: when is its text made, and which index goes with it?`;
+  return diverged.before !== undefined && diverged.state !== diverged.before && same === undefined
+    ? `${diverged.node} had a state of its own before: what does restore keep of that?`
+    : undefined;
+}
+
+function whyApplyDiverged(
+  first: AppliedStep,
+  { isRepeated, isFresh }: { isRepeated: boolean; isFresh: boolean },
+): string | undefined {
+  if (isRepeated)
+    return 'this request is in the log twice: which replicas notice that, and is it in apply?';
+  if (!isFresh) return undefined;
+  if (first.command === null)
+    return `entry ${first.index} is no command, and ${first.node} holds more after it: what changes the state outside of apply?`;
+  return undefined;
+}
+
+/** The last entries that a server applied before it threw, and its last request. */
+function diagnoseThrow(
+  { about: { nodes, atMs } }: FailedRun,
+  store: StoreTrace,
+): Diagnosis | undefined {
+  const [node = ''] = nodes;
+  const own = store.applied.filter((step) => step.node === node);
+  const steps = own.filter(({ command }) => command && !requestIn(command));
+  const requests = store.exchanges.filter(
+    (exchange) =>
+      exchange.to === node &&
+      isAccepted(exchange) &&
+      exchange.reply === undefined &&
+      exchange.atMs > atMs - LATE_MS,
+  );
+  const moments = store.timeline(requests.slice(-1), [...steps.slice(-3), ...own.slice(-1)]);
+  return moments.length === 0 ? undefined : { title: `The last steps of ${node}`, moments };
+}
+
+/** The last few exchanges, including refusals and retries. */
+export const lastRequests = (
+  store: StoreTrace,
+  title: string,
+  exchanges: readonly Exchange[],
+): Diagnosis => ({
+  title,
+  moments: withoutRepeats(store.timeline(exchanges.slice(-200))).slice(-7),
+});
+
+/** The diagnosis for the rules that kv-raft and sharded-kv have in common. */
+export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | undefined {
+  const client = run.about.nodes.find((node) => node.startsWith('c'));
+  const calls = store.calls.filter((call) => client === undefined || call.client === client);
+  const last = calls.at(-1);
+  if (run.finding.ruleId === 'one-state') return diagnoseDivergence(run, store);
+  if (run.finding.ruleId === 'node-threw') return diagnoseThrow(run, store);
+  if (last === undefined) return undefined;
+  switch (run.finding.ruleId) {
+    case 'linearizability':
+      return diagnoseAnomaly(store, suspectsOf(run, store));
+    case 'one-client': {
+      const keyCalls = calls.filter(({ args }) => args[0] === last.args[0]).slice(-4);
+      return {
+        title: 'The requests that led there',
+        moments: timelineOf(store, keyCalls),
+        lookAt: causeIn(store, keyCalls),
+      };
+    }
+    case 'not-logged':
+    case 'minority-answered':
+      return {
+        title: `The ${last.method} of ${last.client}`,
+        moments: timelineOf(store, [last]),
+        lookAt: causeIn(store, [last]),
+      };
+    case 'no-answer':
+      return lastRequests(
+        store,
+        `Last requests of ${last.client} for this ${last.method}`,
+        store.requestsOf(last),
+      );
+    case 'leader-forgotten':
+      return lastRequests(
+        store,
+        `Last requests of ${last.client}`,
+        store.exchanges.filter(({ from }) => from === last.client),
+      );
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+/** The invariants: all servers have the same state at each log index, and apply in order. */
+
+import type { Invariant, NodeId } from 'faultlab';
+import { monotonicApply } from '../../kit/state-machines.ts';
+import { s } from '../../kit/words.ts';
+import type { Reached } from '../contract.ts';
+import type { KvRaftContract } from './types.ts';
+
+/** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
+function sameStatePerIndex(): Invariant<KvRaftContract> {
+  const first = new Map<number, Reached & { readonly node: NodeId; readonly atMs: number }>();
+  return {
+    name: 'one-state',
+    onEmit(node, name, reached, context) {
+      if (name !== 'applied' && name !== 'restored') return;
+
+      const { index, keys, digest } = reached;
+      const earlier = first.get(index);
+      if (earlier === undefined) {
+        first.set(index, { ...reached, node, atMs: context.nowMs });
+        return;
+      }
+      if (earlier.digest === digest) return;
+      const isRestored = name === 'restored';
+      const when = isRestored ? `with the snapshot of index ${index}` : `after index ${index}`;
+      const mine = keys === earlier.keys ? 'other keys or values' : formatKeyCount(keys);
+      const theirs = keys === earlier.keys ? 'did' : `held ${formatKeyCount(earlier.keys)}`;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'one-state',
+        rule: 'State machines that have applied the same log hold the same keys (Raft §2)',
+        evidence: `${when}, ${node} holds ${mine} at ${s(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${theirs} at ${s(earlier.atMs)}`,
+        lookAt: isRestored
+          ? 'what does the text of the snapshot hold, and what does restore make of it?'
+          : 'what does apply use that is not in the log, and what changes the keys before it is called or after it has returned?',
+      });
+    },
+  };
+}
+
+const formatKeyCount = (keys: number) => `${keys || 'no'} key${keys === 1 ? '' : 's'}`;
+
+const MONOTONIC_APPLY_RULE =
+  'A state machine goes forwards: each index is applied once in a life (contract, StateMachine)';
+
+/** Creates the invariants of one run. */
+export const invariants = (): Invariant<KvRaftContract>[] => [
+  sameStatePerIndex(),
+  monotonicApply(MONOTONIC_APPLY_RULE),
+];

@@ -1,0 +1,48 @@
+/** The actions and the random plans of scenarios and hunts. */
+
+import type { Actions, Cluster, Draw, NodeIds, StepOf } from 'faultlab';
+import { leaderFaults, onLeader, powerFailure } from '../../kit/faults.ts';
+import { ask, drawOperations, type OperationOptions } from './operations.ts';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+const leader = (cluster: Cluster<KvRaftContract>) => kvWorkload(cluster).leader();
+
+/** The actions of random plans. Each fault hits the current leader. */
+export const actions = {
+  ask,
+  ...leaderFaults(leader),
+  skewLeader: onLeader(leader, (cluster, node, forMs) => {
+    cluster.jumpClock(node, forMs * -20);
+    cluster.clockRate(node, 0.2);
+    return () => cluster.clockRate(node, 1);
+  }),
+  powerCycle: (cluster) => powerFailure(cluster),
+} satisfies Actions;
+
+export type KvStep = StepOf<typeof actions>;
+export type KvFault = Exclude<keyof typeof actions, 'ask'>;
+
+export interface PlanOptions extends OperationOptions {
+  readonly faults: readonly KvFault[];
+}
+
+/** A plan with continuous operations, a lossy network, and a fault about once a second. */
+export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => KvStep[] {
+  const { durationMs, faults } = options;
+  return (draw, ids) => {
+    const profile = {
+      dropChance: draw.pick([0, 0.05, 0.2]),
+      duplicateChance: draw.pick([0, 0.1]),
+      tailChance: draw.pick([0.02, 0.2]),
+      tailMs: draw.pick([50, 400, 1200]),
+    };
+    const steps: KvStep[] = [
+      { atMs: 0, do: 'network', profile },
+      ...drawOperations([draw, ids], options),
+    ];
+    for (let atMs = 800; atMs < durationMs; atMs += draw.int(500, 1400))
+      steps.push({ atMs, do: draw.pick(faults), forMs: draw.int(100, 900) });
+    return steps;
+  };
+}

@@ -1,0 +1,49 @@
+/** Client operations as steps of a plan, so that a failing run can be shrunk. */
+
+import {
+  type Cluster,
+  clientsOf,
+  type Draw,
+  type NodeId,
+  type NodeIds,
+  randomName,
+  type StepOf,
+} from 'faultlab';
+import type { KvRaftContract } from './types.ts';
+import { kvWorkload } from './workload.ts';
+
+export interface OperationOptions {
+  readonly durationMs: number;
+  /** @default 2 */
+  readonly keys?: number;
+  /** The share of gets. @default 0.4 */
+  readonly reads?: number;
+}
+
+export interface OperationStep {
+  readonly client: NodeId;
+  readonly kind: 'get' | 'put' | 'append';
+  readonly key: string;
+}
+
+/** The action of an `ask` step. */
+export function ask(cluster: Cluster<KvRaftContract>, { client, kind, key }: OperationStep): void {
+  const workload = kvWorkload(cluster);
+  // A client has one operation at a time: a step that comes meanwhile is skipped.
+  if (workload.isBusy(client)) return;
+  workload[kind](client, randomName(cluster, key));
+}
+
+/** Draws `ask` steps for all clients, starting when a leader can have been elected. */
+export function drawOperations(
+  [draw, ids]: readonly [Draw, NodeIds],
+  { durationMs, keys = 2, reads = 0.4 }: OperationOptions,
+) {
+  const steps: StepOf<{ ask: typeof ask }>[] = [];
+  const clients = clientsOf(ids);
+  for (let atMs = 200; atMs < durationMs; atMs += draw.int(4, 24)) {
+    const kind = draw.chance(reads) ? 'get' : draw.chance(0.2) ? 'put' : 'append';
+    steps.push({ atMs, do: 'ask', client: draw.pick(clients), kind, key: `k${draw.int(1, keys)}` });
+  }
+  return steps;
+}

@@ -1,0 +1,17 @@
+/** The lab's contract as the grader sees it. */
+import type { ReplicaState } from '../../kit/state-machines.ts';
+import type { Kv, KvOutputs, KvRpcs, StateMachine } from '../contract.ts';
+
+/** The methods of `ServerProgram` in `skeleton/main.ts`. */
+interface ServerMethods extends Pick<StateMachine, 'dump'> {
+  stall(): void;
+  unstall(): void;
+}
+
+export interface KvRaftContract {
+  methods: Kv & ServerMethods;
+  /** Raft's messages use the same network, so test `method` before reading a body. */
+  rpcs: KvRpcs;
+  outputs: KvOutputs;
+  state: ReplicaState;
+}

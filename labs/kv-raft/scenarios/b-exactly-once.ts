@@ -1,0 +1,264 @@
+/** Part B: each operation takes effect exactly once (Raft §8; thesis §6.3). */
+
+import { planned, type Scenario } from 'faultlab';
+import { cutBetween, powerFailure } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { actions, randomPlan } from '../checks/nemesis.ts';
+import { drawOperations } from '../checks/operations.ts';
+import { DIRECTED_RACES, RANDOM_B } from '../checks/seeds.ts';
+import {
+  delayNextRequest,
+  dropReplies,
+  healAndFinish,
+  isSuccessReply,
+  readAndFinish,
+  startWithLeader,
+} from '../checks/steps.ts';
+import type { KvRaftContract } from '../checks/types.ts';
+import { kvWorkload } from '../checks/workload.ts';
+
+export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
+  {
+    id: 'B1',
+    title: 'an append whose reply was lost happens once',
+    points: 3,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'how does a server know that it has done this request before?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      dropReplies(cluster, 3);
+      workload.appendAndWait(c1, x);
+      workload.appendAndWait(c1, x);
+      workload.get(c1, x);
+      cluster.sometimes('a reply was lost', cluster.faultCount('filtered') > 0);
+      workload.finish();
+    },
+  },
+  {
+    id: 'B2',
+    title: 'a cas whose reply was lost gives its first answer again',
+    points: 3,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'is it enough to remember that a request was done?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      const from = workload.putAndWait(c1, x);
+      for (let i = 0; i < 2; i++) {
+        dropReplies(cluster, 1);
+        workload.callAndWait(c1, { kind: 'cas', key: x, from, to: workload.newValue() });
+      }
+      readAndFinish(cluster, c1, x);
+    },
+  },
+  {
+    id: 'B3',
+    title: 'an operation that a leader committed but could not answer happens once',
+    points: 4,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
+    run(cluster) {
+      const { workload, x, leader } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      cluster.filter((message) =>
+        message.from === leader && isSuccessReply(message) ? 'drop' : undefined,
+      );
+      const applied = workload.state(leader)?.applied ?? 0;
+      workload.append(c1, x);
+      cluster.runUntil(
+        () => cluster.nodes.every((n) => (workload.state(n)?.applied ?? 0) > applied),
+        2000,
+      );
+      cluster.crash(leader);
+      cluster.note(`${leader} has committed the append, and crashes before anybody hears of it`);
+      workload.settle();
+      cluster.filter(undefined);
+      workload.get(c1, x);
+      workload.settle();
+      cluster.restart(leader);
+      workload.finish();
+    },
+  },
+  {
+    id: 'B4',
+    title: 'a deposed leader does not answer a client because of the entry of another',
+    points: 4,
+    nodes: { n: 3, c: 3 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'is the entry that was applied at this index the one that this client waits for?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2, c3 } = cluster.ids;
+      const [x, y, z] = workload.keys;
+      const oldLeader = workload.awaitLeader();
+      workload.putAndWait(c1, x);
+      workload.putAndWait(c2, y);
+      workload.putAndWait(c3, z);
+      const others = without(cluster.nodes, oldLeader);
+      const stranded = [c1, c3];
+      cluster.partition([oldLeader, ...stranded], [...others, c2]);
+      // Slow clocks keep these clients from timing out on the only server that they reach.
+      for (const client of stranded) cluster.clockRate(client, 0.05);
+      // Two entries, because the new leader may put a no-op at the first index but not the second.
+      workload.append(c1, x);
+      cluster.run(30);
+      workload.append(c3, z);
+      cluster.run(30);
+      cluster.note(
+        `${oldLeader} has proposed the appends of ${c1} and ${c3}, which no other server gets`,
+      );
+      workload.awaitLeader(others);
+      for (let i = 0; i < 3; i++) workload.appendAndWait(c2, y);
+      cluster.heal();
+      cutBetween(cluster, others, stranded);
+      cluster.note(`${oldLeader} hears of what the others have put in its place`);
+      cluster.run(800);
+      cluster.heal();
+      for (const client of stranded) cluster.clockRate(client, 1);
+      workload.settle(60_000); // timers that were set on a slow clock stay slow
+      readAndFinish(cluster, c2, x);
+    },
+  },
+  {
+    id: 'B5',
+    title: 'an old request that arrives late changes nothing',
+    points: 4,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'what happens to a request older than the last one that was done?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      delayNextRequest(cluster, 'put');
+      workload.putAndWait(c1, x);
+      workload.appendAndWait(c1, x);
+      cluster.run(2200);
+      readAndFinish(cluster, c1, x);
+    },
+  },
+  {
+    id: 'B6',
+    title: 'a power failure of all servers loses nothing and repeats nothing',
+    points: 3,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'how does a server that has just booted learn what clients were answered?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1, c2 } = cluster.ids;
+      workload.runRandomClients(800, { keys: 1 });
+      workload.settle();
+      cluster.filter((message) => (isSuccessReply(message) ? 'drop' : undefined));
+      workload.append(c1, x);
+      cluster.run(200);
+      powerFailure(cluster);
+      cluster.filter(undefined);
+      workload.settle();
+      readAndFinish(cluster, c2, x);
+    },
+  },
+  {
+    id: 'B7',
+    title: 'with a fifth of all messages lost there is one history',
+    points: 3,
+    nodes: { n: 3, c: 4 },
+    seeds: RANDOM_B,
+    lookAt: 'which attempts belong together, and which of their answers counts?',
+    ...planned(actions, (draw, ids) => [
+      { atMs: 0, do: 'network', profile: { dropChance: 0.2, duplicateChance: 0.1 } },
+      ...drawOperations([draw, ids], { durationMs: 4000 }),
+    ]),
+    run: healAndFinish,
+  },
+  {
+    id: 'B8',
+    title: 'through crashes, partitions, pauses and loss there is one history',
+    points: 4,
+    nodes: { n: 5, c: 4 },
+    seeds: RANDOM_B,
+    lookAt:
+      'did a write take effect again, or was it lost, or did a server answer that no longer led?',
+    ...planned(
+      actions,
+      randomPlan({
+        durationMs: 5000,
+        faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'],
+      }),
+    ),
+    run: healAndFinish,
+  },
+  {
+    id: 'B9',
+    title: 'a repeated cas gives its first answer, whatever others have written since',
+    points: 2,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt:
+      'does the answer to a repetition come from the first answer, or from the keys as they are now?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1, c2 } = cluster.ids;
+      const from = workload.putAndWait(c1, x);
+      // After its cas is executed, c1 is cut off until c2 has read and overwritten the value.
+      let isDoneOnce = false;
+      cluster.filter((message) => {
+        isDoneOnce ||= isSuccessReply(message) && message.to === c1;
+        return isDoneOnce && (message.to === c1 || message.from === c1) ? 'drop' : undefined;
+      });
+      workload.invoke(c1, { kind: 'cas', key: x, from, to: workload.newValue() });
+      cluster.runUntil(() => isDoneOnce, 3000);
+      workload.callAndWait(c2, { kind: 'get', key: x });
+      workload.putAndWait(c2, x);
+      cluster.filter(undefined);
+      cluster.note(`${c2} has overwritten what the cas of ${c1} wrote; ${c1} asks again`);
+      workload.settle();
+      cluster.sometimes('the reply to a cas was lost', isDoneOnce);
+      workload.finish();
+    },
+  },
+  {
+    id: 'B10',
+    title: 'a cas that has failed does not succeed later, when a copy of it arrives late',
+    points: 1,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'what does a server remember of an operation that changed nothing?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1, c2 } = cluster.ids;
+      for (const client of [c2, c1]) workload.putAndWait(client, x);
+      const [from, to] = [workload.newValue(), workload.newValue()];
+      delayNextRequest(cluster, 'cas');
+      workload.callAndWait(c1, { kind: 'cas', key: x, from, to });
+      workload.callAndWait(c2, { kind: 'put', key: x, value: from });
+      cluster.note(`${x} holds now what the cas of ${c1} had looked for in vain`);
+      cluster.run(2200);
+      readAndFinish(cluster, c2, x);
+    },
+  },
+  {
+    id: 'B11',
+    title: 'two equal operations are both done, and one number that is sent twice is done once',
+    points: 1,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'how does a server tell a repetition from a new operation that is equal to the last?',
+    run(cluster) {
+      const { workload, x } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      const value = workload.newValue();
+      for (let i = 0; i < 3; i++) {
+        dropReplies(cluster, i % 2);
+        workload.callAndWait(c1, { kind: 'append', key: x, value });
+      }
+      readAndFinish(cluster, c1, x);
+    },
+  },
+];

@@ -1,0 +1,237 @@
+/** Part D: linearizable reads that write nothing to the log (Raft §8; thesis §6.4). */
+
+import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { calm } from '../../kit/faults.ts';
+import { without } from '../../kit/nodes.ts';
+import { actions, randomPlan } from '../checks/nemesis.ts';
+import { DIRECTED_RACES, RANDOM_D } from '../checks/seeds.ts';
+import { startWithLeader } from '../checks/steps.ts';
+import type { KvRaftContract } from '../checks/types.ts';
+import { kvWorkload } from '../checks/workload.ts';
+
+/**
+ * Partitions the old leader away with one client that keeps reading, while another client writes
+ * through the other servers. Then heals the partition.
+ */
+function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: NodeId): void {
+  const workload = kvWorkload(cluster);
+  const { c1, c2 } = cluster.ids;
+  const [x] = workload.keys;
+  const others = without(cluster.nodes, oldLeader);
+  cluster.partition([oldLeader, c1], [...others, c2]);
+  let isOver = false;
+  const read = () => {
+    if (!isOver) workload.get(c1, x, () => cluster.after(5, read));
+  };
+  read();
+  workload.awaitLeader(others);
+  for (let i = 0; i < 3; i++) workload.appendAndWait(c2, x);
+  cluster.run(400);
+  workload.expectLinearizable();
+  cluster.heal();
+  isOver = true;
+  workload.settle();
+}
+
+export const reads: readonly Scenario<KvRaftContract>[] = [
+  {
+    id: 'D1',
+    title: 'gets add nothing to the log, and no leader answers them alone',
+    points: 5,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'what has to be known before a read, and how can it be known without an entry?',
+    run(cluster) {
+      const { workload, x, leader } = startWithLeader(cluster);
+      const { c1, c2 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      workload.callAndWait(c2, { kind: 'get', key: x });
+      const length = () => workload.state(leader)?.lastLogIndex ?? 0;
+      const before = length();
+      for (let i = 0; i < 50; i++)
+        workload.callAndWait(i % 2 === 0 ? c1 : c2, { kind: 'get', key: x });
+      const added = length() - before;
+      cluster.expect(added <= 5, {
+        kind: 'contract',
+        ruleId: 'reads-write',
+        rule: 'A get writes nothing to the log (handout, Part D)',
+        evidence: `50 gets added ${added} entries to the log of ${leader}`,
+      });
+      cluster.partition([leader, c1], [...without(cluster.nodes, leader), c2]);
+      cluster.run(1000); // longer than any lease could be
+      workload.get(c1, x);
+      cluster.run(300);
+      cluster.expect(workload.isBusy(c1), {
+        kind: 'safety',
+        ruleId: 'minority-answered',
+        rule: 'A read that writes nothing asks a majority whether this server still leads (thesis §6.4)',
+        evidence: `${leader} has heard from no other server for a second, and answered the get of ${c1}`,
+        lookAt: 'when did this server last learn that it leads, and from whom?',
+      });
+      cluster.heal();
+      // In a Raft without no-op entries, a new leader needs this write to learn the commit index.
+      workload.putAndWait(c2, x);
+      workload.finish();
+    },
+  },
+  {
+    id: 'D2',
+    title: 'a leader that is cut off answers no read with old data',
+    points: 4,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'when did this server last learn that it leads, and from whom?',
+    run(cluster) {
+      const { workload, x, leader: oldLeader } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      readFromDeposedLeader(cluster, oldLeader);
+      workload.finish();
+    },
+  },
+  {
+    id: 'D3',
+    title: 'a leader that has just been elected knows what the one before has committed',
+    points: 4,
+    nodes: { n: 3, c: 7 },
+    seeds: DIRECTED_RACES,
+    lookAt:
+      'how far has a new leader applied, and what must it have committed before it may answer?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1 } = cluster.ids;
+      const [x] = workload.keys;
+      // Slow disks delay the commit of the new leader's no-op entry.
+      for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 40 });
+      for (let i = 0; i < 4; i++) {
+        const leader = workload.awaitLeader();
+        // The followers apply committed entries only after one of them has become leader.
+        const others = without(cluster.nodes, leader);
+        for (const node of others) cluster.invoke(node, 'stall');
+        workload.appendAndWait(c1, x);
+        cluster.note(`${leader} has answered the append, which the others have not executed yet`);
+        cluster.crash(leader);
+        // Spread the gets, so that one reaches the new leader before it knows the commit index.
+        for (const client of without(cluster.clients, c1))
+          cluster.after(cluster.draw.int(1, 360), () => workload.get(client, x));
+        cluster.run(480);
+        for (const node of others) cluster.invoke(node, 'unstall');
+        workload.settle();
+        cluster.restart(leader);
+      }
+      workload.finish();
+    },
+  },
+  {
+    id: 'D4',
+    title: 'a leader with a wrong clock answers no read with old data',
+    points: 4,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'which part of this answer depends on a clock?',
+    run(cluster) {
+      const { workload, x, leader: oldLeader } = startWithLeader(cluster);
+      const { c1 } = cluster.ids;
+      workload.putAndWait(c1, x);
+      workload.callAndWait(c1, { kind: 'get', key: x });
+      cluster.clockRate(oldLeader, cluster.draw.pick([0.1, 0.25]));
+      cluster.jumpClock(oldLeader, -cluster.draw.int(5_000, 60_000));
+      readFromDeposedLeader(cluster, oldLeader);
+      cluster.clockRate(oldLeader, 1);
+      workload.finish();
+    },
+  },
+  {
+    id: 'D5',
+    title: 'a leader that was paused answers with current data when it continues',
+    points: 4,
+    nodes: { n: 3, c: 2 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'what may have happened between deciding on a reply and sending it?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { c1, c2 } = cluster.ids;
+      const [x] = workload.keys;
+      for (let i = 0; i < 3; i++) {
+        const oldLeader = workload.awaitLeader();
+        workload.appendAndWait(c1, x);
+        cluster.pause(oldLeader);
+        workload.get(c1, x);
+        const others = without(cluster.nodes, oldLeader);
+        workload.awaitLeader(others);
+        workload.appendAndWait(c2, x);
+        cluster.resume(oldLeader);
+        workload.settle();
+      }
+      workload.finish();
+    },
+  },
+  {
+    id: 'D6',
+    title: 'under clock skew, pauses and partitions no read is stale',
+    points: 5,
+    nodes: { n: 5, c: 4 },
+    seeds: RANDOM_D,
+    lookAt: 'which server answered this get, and what made it sure?',
+    ...planned(
+      actions,
+      randomPlan({
+        durationMs: 5000,
+        faults: ['isolateLeader', 'pauseLeader', 'skewLeader', 'crashLeader', 'isolateLeader'],
+        keys: 1,
+        reads: 0.7,
+      }),
+    ),
+    run(cluster) {
+      calm(cluster);
+      for (const node of cluster.nodes) cluster.clockRate(node, 1);
+      kvWorkload(cluster).finish();
+    },
+  },
+  {
+    id: 'D7',
+    title: 'a confirmation from before a read arrived does not count for that read',
+    points: 1,
+    nodes: { n: 3, c: 3 },
+    seeds: DIRECTED_RACES,
+    lookAt: 'was this server sure after the get had come, or before?',
+    run(cluster) {
+      const { workload, x, leader: oldLeader } = startWithLeader(cluster);
+      const { c1, c2, c3 } = cluster.ids;
+      for (const client of cluster.clients) workload.putAndWait(client, x);
+      const others = without(cluster.nodes, oldLeader);
+      const stranded = [c1, c3];
+      for (const [side, other] of [
+        [stranded, others],
+        [[oldLeader], [c2]],
+      ] as const) {
+        cluster.cut(side, other);
+        cluster.cut(other, side);
+      }
+      // Slow clocks keep the old leader and its clients from timing out on the delayed replies.
+      for (const node of [oldLeader, ...stranded]) cluster.clockRate(node, 0.05);
+      const askedAtMs = cluster.nowMs;
+      cluster.filter((message) => {
+        if (!others.includes(message.from) || message.to !== oldLeader) return undefined;
+        return cluster.nowMs < askedAtMs + 20 ? 1500 - (cluster.nowMs - askedAtMs) : 'drop';
+      });
+      workload.get(c1, x);
+      cluster.note(
+        `${oldLeader} asks the others for ${c1} whether it still leads; they say yes, slowly`,
+      );
+      cluster.run(30);
+      workload.awaitLeader(others);
+      workload.appendAndWait(c2, x);
+      cluster.note(`${c2} has appended through a new leader; now ${c3} asks ${oldLeader}`);
+      cluster.run(1); // so that the checker orders the get after the append
+      workload.get(c3, x);
+      cluster.run(1500);
+      workload.expectLinearizable();
+      cluster.filter(undefined);
+      cluster.heal();
+      for (const node of [oldLeader, ...stranded]) cluster.clockRate(node, 1);
+      workload.settle(60_000); // timers that were set on a slow clock stay slow
+      workload.finish();
+    },
+  },
+];

@@ -1,0 +1,62 @@
+/** The hunts of `lab hunt kv-raft`: busy clients, and a few kinds of faults in each run. */
+
+import { clientsOf, type Draw, type Hunt, type NodeId, type NodeIds, planned } from 'faultlab';
+import { calm } from '../../kit/faults.ts';
+import { actions, type KvFault, type KvStep, randomPlan } from '../checks/nemesis.ts';
+import type { KvRaftContract } from '../checks/types.ts';
+import { kvWorkload } from '../checks/workload.ts';
+
+const FAULTS: readonly KvFault[] = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'];
+
+/** Crashes a server at a write, fsync or send, and restarts it later. */
+function drawCrash(draw: Draw, ids: NodeIds, atMs: number): KvStep[] {
+  const clients = clientsOf(ids);
+  const node = draw.pick(Object.values<NodeId>(ids).filter((id) => !clients.includes(id)));
+  const boundary = draw.pick(['write', 'fsync', 'send'] as const);
+  return [
+    { atMs, do: 'crashAt', node, boundary, after: draw.int(1, 8) },
+    { atMs: atMs + draw.int(50, 400), do: 'restart', node },
+  ];
+}
+
+function drawPlan(draw: Draw, ids: NodeIds): KvStep[] {
+  const durationMs = draw.int(1000, 4000);
+  const faults = draw.shuffle(FAULTS).slice(0, draw.int(1, FAULTS.length));
+  const options = { durationMs, faults, keys: draw.int(1, 3), reads: draw.pick([0.1, 0.4, 0.7]) };
+  // A leader may serve reads only after committing an entry of its term, so one client always
+  // writes.
+  const [writer] = clientsOf(ids);
+  const steps = randomPlan(options)(draw, ids).map((step): KvStep => {
+    const isRead = step.do === 'ask' && step.client === writer && step.kind === 'get';
+    return isRead ? { ...step, kind: 'append' } : step;
+  });
+  for (let crashes = draw.pick([0, 2, 6]); crashes > 0; crashes--)
+    steps.push(...drawCrash(draw, ids, draw.int(300, durationMs)));
+  return steps;
+}
+
+const common = {
+  needs: ['A', 'B'],
+  lookAt: 'which server answered, what had it applied by then, and who knew of that answer?',
+  ...planned(actions, drawPlan),
+  run(cluster) {
+    for (const node of cluster.nodes) cluster.disarm(node);
+    calm(cluster);
+    kvWorkload(cluster).finish();
+  },
+} satisfies Partial<Hunt<KvRaftContract>>;
+
+export const hunts: readonly Hunt<KvRaftContract>[] = [
+  {
+    ...common,
+    id: 'H1',
+    title: 'three servers, and power that fails between disk and answer',
+    nodes: { n: 3, c: 3 },
+  },
+  {
+    ...common,
+    id: 'H2',
+    title: 'five servers, and power that fails between disk and answer',
+    nodes: { n: 5, c: 4 },
+  },
+];

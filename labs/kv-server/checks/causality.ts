@@ -1,0 +1,95 @@
+/**
+ * Tracks causality with vector clocks over virtual time. Every message carries its sender's clock,
+ * so knowledge also spreads through third parties. Clients share no clock, so a lock on a server
+ * can change hands only along such a causal chain.
+ */
+import type { Cluster, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
+import { lastCalls } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import { SERVER } from '../contract.ts';
+
+/** For each node, the latest virtual time of it that is in the causal past. */
+type Clock = ReadonlyMap<NodeId, number>;
+
+const EMPTY_CLOCK: Clock = new Map();
+
+class VectorClocks {
+  readonly #clocks = new Map<NodeId, Clock>();
+  readonly #messageClocks = new WeakMap<WireMessage, Clock>();
+
+  send(message: WireMessage, nowMs: number): void {
+    const clock = this.#clocks.get(message.from) ?? EMPTY_CLOCK;
+    this.#messageClocks.set(message, new Map([...clock, [message.from, nowMs]]));
+  }
+
+  deliver(message: WireMessage): void {
+    const clock = new Map(this.#clocks.get(message.to));
+    for (const [node, ms] of this.#messageClocks.get(message) ?? EMPTY_CLOCK) {
+      clock.set(node, Math.max(ms, clock.get(node) ?? 0));
+    }
+    this.#clocks.set(message.to, clock);
+  }
+
+  /** Whether what `node` did at `atMs` is in the causal past of `observer`. */
+  knows(observer: NodeId, node: NodeId, atMs: number): boolean {
+    return observer === node || (this.#clocks.get(observer)?.get(node) ?? -1) >= atMs;
+  }
+}
+
+const clocksOf = (run: Pick<Cluster, 'state'>) => run.state('causality', () => new VectorClocks());
+
+export function trackCausality(): Invariant {
+  return {
+    name: 'causality',
+    onSend: (message, context: InvariantContext) => clocksOf(context).send(message, context.nowMs),
+    onDeliver: (message, context: InvariantContext) => clocksOf(context).deliver(message),
+  };
+}
+
+/** An action of a client that must causally precede the next acquisition of the lock. */
+export interface LockEvent {
+  readonly client: NodeId;
+  readonly atMs: number;
+  /** Describes the action, as in `released it`. */
+  readonly what: string;
+}
+
+/**
+ * Checks that a new holder has heard from the server since it asked, and that `after`, the last
+ * action of the previous holder, is in its causal past.
+ */
+export function expectCausalHandover(
+  cluster: Cluster,
+  client: NodeId,
+  askedMs: number,
+  after: LockEvent | undefined,
+): void {
+  const clocks = clocksOf(cluster);
+  const isAnswered = clocks.knows(client, SERVER, askedMs);
+  const isInformed = after === undefined || clocks.knows(client, after.client, after.atMs);
+  const missing = isAnswered
+    ? `${after?.client} ${after?.what} at ${s(after?.atMs ?? 0)}, and no message since then can have told ${client} of it`
+    : `since it asked, at ${s(askedMs)}, ${SERVER} has told it nothing`;
+  if (!isAnswered || !isInformed)
+    cluster.fail({
+      kind: 'safety',
+      ruleId: 'not-told',
+      rule: 'A client has a lock because the server told it so (handout, The contract)',
+      evidence: `${client} took the lock at ${s(cluster.nowMs)}; ${missing}`,
+      lookAt: 'which answer of the server says that the lock is its own?',
+      picture: lastWrites(cluster, client),
+    });
+}
+
+/**
+ * A picture of a client's last calls, together with the puts of other clients that may have
+ * succeeded.
+ */
+export const lastWrites = (cluster: Cluster, client: NodeId | undefined): string[] =>
+  lastCalls(cluster, {
+    title: client === undefined ? 'that may have written' : `of ${client}, and puts of others`,
+    pick: ({ from, method, reply }) =>
+      from === client ||
+      (method === 'put' && (reply?.body as { ok?: unknown } | undefined)?.ok !== false),
+    rowsMax: 5,
+  });

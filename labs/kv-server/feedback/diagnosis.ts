@@ -1,0 +1,17 @@
+/** Shows the requests of the client whose result fits no linearization. */
+import type { Diagnosis, FailedRun } from 'faultlab';
+import { between, exchangesOf, toldExchange } from '../../kit/exchanges.ts';
+
+export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
+  const culprit = finding.core?.find(({ isCulprit }) => isCulprit);
+  if (culprit === undefined) return undefined;
+  // `c4.2` stands for a second concurrent call of c4.
+  const [client] = culprit.client.split('.');
+  const requests = exchangesOf(trace, () => true)
+    .filter(({ from }) => from === client)
+    .filter(between(culprit.callAtMs, culprit.returnAtMs));
+  return {
+    title: `Requests of ${client} during that call`,
+    moments: requests.slice(-6).map((request) => toldExchange(request)),
+  };
+}

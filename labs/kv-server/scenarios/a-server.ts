@@ -1,0 +1,142 @@
+/** Part A: a server and a client on a reliable network. */
+
+import { type Draw, type NodeId, planned, randomName, type Scenario } from 'faultlab';
+import { lastCallsOf } from '../../kit/calls.ts';
+import { DIRECTED_FEW, RANDOM_FEW } from '../checks/seeds.ts';
+import type { KvServerContract } from '../checks/types.ts';
+import {
+  actions,
+  describeInput,
+  drawOperations,
+  type Input,
+  kvWorkload,
+} from '../checks/workload.ts';
+import type { GetResult, PutResult, Version } from '../contract.ts';
+
+export const server: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'A1',
+    title: 'a get returns what was put, and versions count the puts',
+    points: 5,
+    nodes: { n: 1, c: 2 },
+    seeds: DIRECTED_FEW,
+    lookAt:
+      'which version does a key have before it is ever written, and after its first put? (contract)',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const { clients, draw } = cluster;
+      const [a, b, unusualKey] = [
+        randomName(cluster, 'a'),
+        randomName(cluster, 'b'),
+        randomString(draw, 40),
+      ];
+      const [x, y, long] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
+      // A key that every plain object inherits.
+      const inheritedKey = draw.pick(['constructor', 'toString', 'hasOwnProperty', '__proto__']);
+      const none = { ok: false, error: 'no-key' } as const;
+      const other = { ok: false, error: 'version' } as const;
+      const get = (key: string): Input => ({ kind: 'get', key });
+      const put = (key: string, value: string, version: Version): Input => {
+        return { kind: 'put', key, value, version };
+      };
+      const steps: [Input, GetResult | PutResult][] = [
+        [get(a), none],
+        [put(a, x, 3), none],
+        [put(a, x, 0), { ok: true, version: 1 }],
+        [put(a, y, 0), other],
+        [get(a), { ok: true, value: x, version: 1 }],
+        [put(a, y, 1), { ok: true, version: 2 }],
+        [put(a, x, 3), other],
+        [get(a), { ok: true, value: y, version: 2 }],
+        [put(b, '', 0), { ok: true, version: 1 }],
+        [get(b), { ok: true, value: '', version: 1 }],
+        [put(unusualKey, long, 0), { ok: true, version: 1 }],
+        [get(unusualKey), { ok: true, value: long, version: 1 }],
+        [get(inheritedKey), none],
+        [put(inheritedKey, x, 0), { ok: true, version: 1 }],
+        [get(inheritedKey), { ok: true, value: x, version: 1 }],
+      ];
+      for (const [i, [input, expected]] of steps.entries()) {
+        // The clients alternate, so each reads what the other wrote.
+        const client = clients[i % clients.length] as NodeId;
+        let answer: GetResult | PutResult | undefined;
+        workload.call(client, input, (result) => {
+          answer = result;
+        });
+        workload.settle();
+        if (!isSame(answer, expected))
+          cluster.fail({
+            kind: 'safety',
+            ruleId: 'wrong-answer',
+            rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
+            evidence: `${client}: ${describeInput(input)} was answered with ${JSON.stringify(answer)}, not ${JSON.stringify(expected)}`,
+            picture: lastCallsOf(cluster, ...clients),
+          });
+      }
+    },
+  },
+  {
+    id: 'A2',
+    title: 'exactly one of several puts at the same version happens',
+    points: 5,
+    nodes: { n: 1, c: 5 },
+    seeds: DIRECTED_FEW,
+    lookAt: 'what does the server compare, and what happens between comparing and writing?',
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      const key = randomName(cluster, 'k');
+      for (let version = 0; version < 10; version++) {
+        const winners: string[] = [];
+        for (const client of cluster.clients) {
+          workload.put(client, key, version, (result) => {
+            if (result.ok) winners.push(client);
+          });
+        }
+        workload.settle();
+        if (winners.length !== 1)
+          cluster.fail({
+            kind: 'safety',
+            ruleId: 'one-winner',
+            rule: 'Exactly one of the puts that name the same version happens (contract, PutArgs)',
+            evidence: `${winners.join(', ') || 'nobody'} replaced version ${version} of ${key}; all five tried`,
+            picture: lastCallsOf(cluster, ...cluster.clients),
+          });
+      }
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'A3',
+    title: 'ten clients see one history, with one request for each call',
+    points: 5,
+    nodes: { n: 1, c: 10 },
+    seeds: RANDOM_FEW,
+    lookAt: 'when does a call of the client take effect at the server?',
+    ...planned(actions, (draw, ids) => drawOperations([draw, ids], { keys: 3, durationMs: 1500 })),
+    run(cluster) {
+      const workload = kvWorkload(cluster);
+      workload.settle();
+      workload.expectPuts();
+      workload.expectLinearizable();
+      const requests = cluster.count('requests', 'get') + cluster.count('requests', 'put');
+      cluster.expect(requests === workload.answered, {
+        kind: 'contract',
+        ruleId: 'needless-requests',
+        rule: 'On a calm network a call costs one request (handout, The contract)',
+        evidence: `${workload.answered} calls cost ${requests} requests`,
+      });
+      workload.expectNoMaybe();
+    },
+  },
+];
+
+function isSame(answer: GetResult | PutResult | undefined, expected: GetResult | PutResult) {
+  const all = { ...answer } as Record<string, unknown>;
+  return Object.entries(expected).every(([name, value]) => all[name] === value);
+}
+
+/** A random string: any string is a valid key or value. */
+function randomString(draw: Draw, lengthMax: number): string {
+  const letters = [...'abcxyzABCXYZ0189 ./:-_=äé漢🙂'];
+  return Array.from({ length: draw.int(1, lengthMax) }, () => draw.pick(letters)).join('');
+}

@@ -1,0 +1,187 @@
+/** Part C: a lock that is stored under a single key. Its holders never crash. */
+
+import { planned, type Scenario, type WireMessage } from 'faultlab';
+import { ACQUIRE_WITHIN_MS, lockWorkload } from '../checks/lock-workload.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { KvServerContract } from '../checks/types.ts';
+import { ANSWER_WITHIN_MS } from '../checks/workload.ts';
+import { SERVER } from '../contract.ts';
+
+const isPutReply = (message: WireMessage) => message.kind === 'reply' && message.method === 'put';
+
+export const lock: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'C1',
+    title: 'five clients take turns, and never two at a time',
+    points: 4,
+    nodes: { n: 1, c: 5 },
+    seeds: DIRECTED,
+    lookAt: 'two clients find the lock free at the same time: who decides?',
+    run(cluster) {
+      const workload = lockWorkload(cluster);
+      workload.contend({ ms: 4000, holdMs: 20, restMs: 5 });
+      workload.settle();
+    },
+  },
+  {
+    id: 'C2',
+    title: 'a client that took the lock and was never told still has it',
+    points: 5,
+    nodes: { n: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'put said maybe: who knows the truth?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = lockWorkload(cluster);
+      let lost = 0;
+      cluster.filter((message) => (isPutReply(message) && lost++ === 0 ? 'drop' : undefined));
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.acquire(c2);
+      cluster.run(500);
+      workload.release(c1);
+      workload.expectHolder(c2);
+      workload.release(c2);
+      workload.settle();
+    },
+  },
+  {
+    id: 'C3',
+    title: 'a lock whose release was not confirmed is still freed, and only once',
+    points: 5,
+    nodes: { n: 1, c: 3 },
+    seeds: DIRECTED,
+    lookAt: 'who may hold the lock by the time a release is retried?',
+    run(cluster) {
+      const { c1, c2, c3 } = cluster.ids;
+      const workload = lockWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.acquire(c2);
+      workload.acquire(c3);
+      // However rarely the others poll, c1 gets no reply to its release until one of them holds the
+      // lock.
+      cluster.filter((message) => {
+        const isFree = workload.holder === undefined;
+        return isPutReply(message) && message.to === c1 && isFree ? 'drop' : undefined;
+      });
+      workload.release(c1);
+      cluster.note(`${c1} releases the lock, and hears no reply to its puts`);
+      workload.conflictQuestion = 'who may hold the lock by the time a release is retried?';
+      cluster.runUntil(() => workload.holder !== undefined, ACQUIRE_WITHIN_MS);
+      const first = workload.holder ?? workload.failStuck();
+      cluster.note(`${first} has the lock; from now on ${c1} hears replies again`);
+      // c1 retries. If that wrongly frees the lock, the waiting client has time to take it.
+      cluster.run(ANSWER_WITHIN_MS + ACQUIRE_WITHIN_MS);
+      workload.release(first);
+      workload.expectHolder(first === c2 ? c3 : c2);
+      workload.release(first === c2 ? c3 : c2);
+      workload.settle();
+    },
+  },
+  {
+    id: 'C4',
+    title: 'through loss and delays there is one holder at a time, and in the end none',
+    points: 5,
+    nodes: { n: 1, c: 4 },
+    seeds: RANDOM,
+    lookAt: 'what can have happened between the get and the put?',
+    ...planned({}, (draw) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: {
+          dropChance: draw.pick([0.05, 0.2, 0.3]),
+          tailChance: draw.pick([0.05, 0.2]),
+          tailMs: draw.pick([200, 900]),
+        },
+      },
+    ]),
+    run(cluster) {
+      const workload = lockWorkload(cluster);
+      workload.contend({ ms: 6000, holdMs: 30, restMs: 10 });
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      workload.settle();
+      cluster.sometimes('somebody held the lock', workload.turns.size > 0);
+    },
+  },
+  {
+    id: 'C5',
+    title: 'waiting clients ask rarely, and still get a free lock soon',
+    points: 4,
+    nodes: { n: 1, c: 5 },
+    seeds: DIRECTED,
+    lookAt: 'how often does a client look while the lock is taken?',
+    run(cluster) {
+      const { c1 } = cluster.ids;
+      const workload = lockWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      for (const client of cluster.clients.slice(1)) workload.acquire(client);
+      cluster.run(1000);
+      const before = cluster.count('requests');
+      cluster.run(3000);
+      const perSecond = (cluster.count('requests') - before) / 3 / 4;
+      cluster.expect(perSecond <= 30, {
+        kind: 'contract',
+        ruleId: 'impatient',
+        rule: 'A client waiting for a lock sends at most 30 requests a second (handout, The contract)',
+        evidence: `${perSecond.toFixed(1)} requests a second from each of four waiting clients`,
+      });
+      // Release just after a poll, which is the worst case for a client with a long backoff.
+      const polls = cluster.count('requests');
+      cluster.runUntil(() => cluster.count('requests') > polls, ACQUIRE_WITHIN_MS);
+      cluster.run(20);
+      workload.release(c1);
+      if (!cluster.runUntil(() => workload.holder !== undefined, 1500))
+        workload.failStuck('how soon after a release must somebody look? (handout)');
+    },
+  },
+  {
+    id: 'C6',
+    title: 'nobody waits forever',
+    points: 4,
+    nodes: { n: 1, c: 4 },
+    seeds: DIRECTED,
+    lookAt: 'who is faster: the client that has just released the lock, or one that waits?',
+    run(cluster) {
+      const workload = lockWorkload(cluster);
+      workload.contend({ ms: 30_000, holdMs: 40, restMs: 30 });
+      workload.settle();
+      for (const client of cluster.clients) {
+        const turns = workload.turns.get(client) ?? 0;
+        cluster.expect(turns >= 5, {
+          kind: 'liveness',
+          ruleId: 'starved',
+          rule: 'Four clients that contend for 30 s all get their turns (handout, The contract)',
+          evidence: `${client} had ${turns} turns; in all: ${[...workload.turns].map(([id, n]) => `${id} ${n}`).join(', ')}; at least 5 are expected`,
+        });
+      }
+    },
+  },
+  {
+    id: 'C7',
+    title: 'while the server cannot be reached nobody gets the lock; then everybody does',
+    points: 3,
+    nodes: { n: 1, c: 4 },
+    seeds: DIRECTED,
+    lookAt: 'what does a client know of the lock while nobody answers?',
+    run(cluster) {
+      const workload = lockWorkload(cluster);
+      const [first = '', ...others] = cluster.clients;
+      // The lock has had a holder, and is free again.
+      workload.takeTurn(first, 50);
+      workload.settle();
+      cluster.isolate(SERVER);
+      for (const client of [...others, first]) {
+        workload.takeTurn(client, 20);
+        cluster.run(cluster.draw.int(1, 400));
+      }
+      // A client that acquires the lock now has not heard from the server, which the workload
+      // detects.
+      cluster.run(cluster.draw.int(500, 2500));
+      cluster.heal();
+      workload.settle();
+    },
+  },
+];

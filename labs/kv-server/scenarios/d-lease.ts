@@ -1,0 +1,239 @@
+/** Part D: holders stop, crash, and come back. A lease ends, and a fence keeps late writers out. */
+
+import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { leaseWorkload } from '../checks/lease-workload.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { KvServerContract } from '../checks/types.ts';
+
+const faults = {
+  crashHolder: (cluster) => suspendHolder(cluster, 'crash'),
+  pauseHolder: (cluster) => suspendHolder(cluster, 'pause'),
+  jump(cluster) {
+    const client = cluster.draw.pick(cluster.clients);
+    cluster.jumpClock(client, cluster.draw.int(-100_000, 100_000));
+  },
+} satisfies Actions;
+
+const FAULTS = ['crashHolder', 'pauseHolder', 'jump'] as const;
+
+export const lease: readonly Scenario<KvServerContract>[] = [
+  {
+    id: 'D1',
+    title: 'holders take turns, and each token is higher than the one before',
+    points: 5,
+    nodes: { n: 1, s: 1, c: 3 },
+    seeds: DIRECTED,
+    lookAt: 'what grows with each holder, and is known to all?',
+    run(cluster) {
+      const workload = leaseWorkload(cluster);
+      for (let turn = 0; turn < 9; turn++) {
+        const client = cluster.clients[turn % 3] as NodeId;
+        workload.acquire(client);
+        workload.expectHolder(client);
+        workload.write(client);
+        cluster.run(60);
+        workload.expectWritten(client);
+        workload.release(client);
+        cluster.run(60);
+      }
+    },
+  },
+  {
+    id: 'D2',
+    title: 'the lease of a crashed holder ends, and another client gets the lock',
+    points: 6,
+    nodes: { n: 1, s: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'how does a waiting client notice that the holder is silent?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = leaseWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.acquire(c2);
+      cluster.run(100);
+      cluster.crash(c1);
+      workload.expectHolder(c2);
+      workload.write(c2);
+      cluster.run(100);
+      workload.expectWritten(c2);
+      // c1 comes back, and remembers nothing.
+      cluster.restart(c1);
+      workload.release(c2);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      // The same with a restart before the lease expires: c1 finds its own name from its previous
+      // incarnation.
+      cluster.crash(c1);
+      cluster.restart(c1);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+    },
+  },
+  {
+    id: 'D3',
+    title: 'a holder that renews in time keeps the lock, whatever the wall clocks say',
+    points: 5,
+    nodes: { n: 1, s: 1, c: 3 },
+    seeds: DIRECTED,
+    lookAt: 'which clock says that a lease is over, and whose?',
+    run(cluster) {
+      const { c1, c2, c3 } = cluster.ids;
+      const workload = leaseWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.renewEvery(c1, workload.leaseMs / 4);
+      workload.acquire(c2);
+      workload.acquire(c3);
+      // The first round has no clock jump, so a failure there is not blamed on a clock.
+      for (const ms of [0, 120_000, -3_600_000, 5000, -700, 60_000]) {
+        if (ms !== 0) {
+          cluster.jumpClock(c2, ms);
+          cluster.jumpClock(c1, -ms);
+        }
+        cluster.run(800);
+        workload.write(c1);
+        cluster.run(100);
+        workload.expectWritten(c1);
+      }
+    },
+  },
+  {
+    id: 'D4',
+    title: 'a holder that was paused beyond its lease does no damage when it continues',
+    points: 6,
+    nodes: { n: 1, s: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'who is able to notice that this writer is late?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = leaseWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.write(c1);
+      cluster.run(100);
+      cluster.pause(c1);
+      workload.acquire(c2);
+      workload.expectHolder(c2);
+      workload.write(c2);
+      cluster.run(100);
+      workload.expectWritten(c2);
+      cluster.resume(c1);
+      workload.write(c1); // it still believes in its lease
+      cluster.run(200);
+      workload.expectRefused(c1);
+      // On even seeds the client must retry, and the reply to a retry is less conclusive.
+      let isLost = cluster.seed % 2 === 0;
+      cluster.filter((message) => {
+        const isAnswer = message.kind === 'reply' && message.method === 'put' && message.to === c1;
+        if (!isLost || !isAnswer) return undefined;
+        isLost = false;
+        cluster.note(`the reply to the put of ${c1} is lost`);
+        return 'drop';
+      });
+      workload.expectRenewal(c1, false);
+      workload.write(c2);
+      cluster.run(200);
+      workload.expectWritten(c2);
+      // A lease that was lost or released cannot be regained by renewing it.
+      workload.expectRenewal(c1, false);
+      workload.release(c2);
+      cluster.run(200);
+      workload.expectRenewal(c2, false);
+    },
+  },
+  {
+    id: 'D5',
+    title: 'delayed writes are refused once the lock has a new holder',
+    points: 4,
+    nodes: { n: 1, s: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'what does the storage remember, and since when?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = leaseWorkload(cluster);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      cluster.filter((message) =>
+        message.method === 'write' && message.from === c1 && message.kind === 'request'
+          ? 2500
+          : undefined,
+      );
+      workload.write(c1);
+      workload.write(c1);
+      cluster.run(50);
+      workload.release(c1);
+      workload.acquire(c2);
+      workload.expectHolder(c2);
+      workload.write(c2);
+      cluster.run(100);
+      workload.expectWritten(c2);
+      // The delayed writes arrive now, and the invariant `fence` checks them.
+      cluster.run(3000);
+      workload.write(c2);
+      cluster.run(100);
+      workload.expectWritten(c2);
+      cluster.filter(undefined);
+      // c2 is paused beyond its lease, and then releases a lock that it no longer holds.
+      cluster.pause(c2);
+      workload.acquire(c1);
+      workload.expectHolder(c1);
+      workload.renewEvery(c1, workload.leaseMs / 4);
+      cluster.run(workload.leaseMs / 2);
+      cluster.resume(c2);
+      workload.release(c2);
+      cluster.note(`${c2} wakes up, and releases what it no longer has`);
+      cluster.run(100);
+      workload.acquire(c2);
+      cluster.run(2 * workload.leaseMs);
+      workload.write(c1);
+      cluster.run(100);
+      workload.expectWritten(c1);
+    },
+  },
+  {
+    id: 'D6',
+    title: 'through crashes, pauses, loss and clock jumps the fence holds, and work continues',
+    points: 4,
+    nodes: { n: 1, s: 1, c: 4 },
+    seeds: RANDOM,
+    lookAt: 'what is true of a holder when its write arrives?',
+    ...planned(faults, (draw) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: {
+          dropChance: draw.pick([0, 0.1, 0.2]),
+          tailChance: draw.pick([0.05, 0.2]),
+          tailMs: draw.pick([200, 1500]),
+        },
+      },
+      ...Array.from({ length: 8 }, (_, i) => {
+        return { atMs: 500 + 700 * i, do: draw.pick(FAULTS) };
+      }),
+    ]),
+    run(cluster) {
+      const workload = leaseWorkload(cluster);
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      cluster.run(2000);
+      for (const client of cluster.clients) {
+        cluster.resume(client);
+        cluster.restart(client);
+      }
+      workload.expectWork(5000);
+    },
+  },
+];
+
+/** Crashes or pauses the holder for longer than its lease. */
+function suspendHolder(cluster: Cluster<KvServerContract>, how: 'crash' | 'pause'): void {
+  const workload = leaseWorkload(cluster);
+  workload.work();
+  const holder = workload.holder ?? cluster.draw.pick(cluster.clients);
+  if (how === 'crash') cluster.crash(holder);
+  else cluster.pause(holder);
+  cluster.after(1200, () => {
+    cluster.resume(holder);
+    cluster.restart(holder);
+  });
+}

@@ -1,0 +1,131 @@
+/**
+ * Random plans: clients read and write a few keys with their latest context while faults come and
+ * go.
+ */
+
+import { type Actions, type Cluster, type Draw, type NodeId, planned, type StepOf } from 'faultlab';
+import { calm, powerFailure } from '../../kit/faults.ts';
+import { type Level, OWNERS } from '../contract.ts';
+import type { Get } from './history.ts';
+import { isRunning, preferenceListOf } from './placement.ts';
+import { RANDOM } from './seeds.ts';
+import type { LeaderlessContract } from './types.ts';
+import { BOOT_MS, workloadOf } from './workload.ts';
+
+const DURATION_MS = 4000;
+const TAIL_MS = 400;
+
+interface OperationStep {
+  readonly client: number;
+  readonly what: 'get' | 'put' | 'delete';
+  readonly key: string;
+  /** The index of the called node in the key's preference list. */
+  readonly place: number;
+  readonly level: Level;
+}
+
+const actions = {
+  blackout: (cluster) => powerFailure(cluster),
+  ask(cluster, { client, what, key, place: index, level }: OperationStep) {
+    if (!cluster.nodes.some((node) => isRunning(cluster, node))) return;
+    const node = preferenceListOf(cluster, key)[index] as NodeId;
+    if (!isRunning(cluster, node)) return;
+    const gets = cluster.state<Get[]>(`gets of ${key} by ${client}`, () => []);
+    const over = gets.findLast(({ answer }) => answer?.ok);
+    if (what === 'get') gets.push(workloadOf(cluster).beginGet(node, key, level));
+    else workloadOf(cluster).beginPut(node, key, level, { over, deletes: what === 'delete' });
+  },
+} satisfies Actions;
+
+type Steps = StepOf<typeof actions>[];
+
+interface CallMix {
+  readonly levels: readonly Level[];
+  readonly hasDeletes?: boolean;
+}
+
+function drawCalls(draw: Draw, { levels, hasDeletes }: CallMix): Steps {
+  const steps: Steps = [];
+  const firstKey = draw.int(1000, 9000);
+  for (let atMs = BOOT_MS; atMs < DURATION_MS; atMs += draw.pick([1, 5, 30, 80])) {
+    const level = draw.pick(levels);
+    // Keys go out of use, so that later calls do not repair all that a fault has left.
+    const key = `cart${firstKey + Math.floor(atMs / 1500) + draw.int(0, 1)}`;
+    const what = draw.pick<OperationStep['what']>([
+      'get',
+      'get',
+      'put',
+      hasDeletes ? 'delete' : 'put',
+    ]);
+    const index = draw.int(0, level === 'sloppy' ? 4 : OWNERS - 1);
+    steps.push({ atMs, do: 'ask', client: draw.int(1, 3), what, key, place: index, level });
+  }
+  return steps;
+}
+
+function drawFaults(draw: Draw, nodes: readonly NodeId[]): Steps {
+  const profile = {
+    dropChance: draw.pick([0, 0.05, 0.2]),
+    duplicateChance: draw.pick([0, 0.2]),
+    tailChance: draw.pick([0, 0.15]),
+    tailMs: TAIL_MS,
+  };
+  const steps: Steps = [
+    { atMs: 0, do: 'network', profile },
+    { atMs: 0, do: 'disk', node: draw.pick(nodes), profile: { fsyncMs: 20 } },
+  ];
+  for (let atMs = draw.int(200, 600); atMs < DURATION_MS; atMs += draw.int(200, 800)) {
+    const [node, second, ...rest] = draw.shuffle(nodes) as [NodeId, NodeId, ...NodeId[]];
+    const endMs = atMs + draw.int(200, 1200);
+    const heal = { atMs: endMs, do: 'heal' } as const;
+    steps.push(
+      ...draw.pick<Steps>([
+        [
+          { atMs, do: 'crash', node },
+          { atMs: endMs, do: 'restart', node },
+        ],
+        [
+          { atMs, do: 'pause', node },
+          { atMs: endMs, do: 'resume', node },
+        ],
+        [{ atMs, do: 'isolate', node }, heal],
+        [{ atMs, do: 'partition', groups: [[node, second], rest] }, heal],
+        [{ atMs, do: 'cut', from: rest, to: [node, second] }, heal],
+        [{ atMs, do: 'blackout' }],
+      ]),
+    );
+  }
+  return steps;
+}
+
+/**
+ * A random scenario. After the faults it runs `expectAtRest`, and then checks that each key still
+ * works at the last of `levels`.
+ */
+export const randomScenario = (
+  mix: CallMix,
+  expectAtRest?: (cluster: Cluster<LeaderlessContract>) => void,
+) => ({
+  nodes: 5,
+  seeds: RANDOM,
+  ...planned(actions, (draw, ids) => [
+    ...drawCalls(draw, mix),
+    ...drawFaults(draw, Object.values(ids)),
+  ]),
+  run(cluster: Cluster<LeaderlessContract>) {
+    cluster.markChart('all faults are over');
+    calm(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
+    cluster.run(TAIL_MS + BOOT_MS);
+    expectAtRest?.(cluster);
+    const workload = workloadOf(cluster);
+    for (const key of workload.histories.keys()) {
+      const [a, b] = preferenceListOf(cluster, key);
+      const over = workload.get(a, key, 'all');
+      workload.put(b, key, mix.levels.at(-1) as Level, {
+        over,
+        deletes: mix.hasDeletes ?? false,
+      });
+      workload.get(a, key, 'all');
+    }
+  },
+});

@@ -1,0 +1,138 @@
+/**
+ * The questions of `lab explain leaderless-kv`: about siblings and the two charts of part F.
+ * Students choose their messages, so the questions use only calls, results and the order of events.
+ */
+import {
+  at,
+  type Explain,
+  type Figure,
+  predict,
+  question,
+  type RunRecord,
+  whichLine,
+} from 'faultlab';
+import type { Level } from '../contract.ts';
+
+/** The calls of one method that were answered. */
+function callsOf(run: RunRecord, method: 'get' | 'put') {
+  const ends = new Map(run.all('return').map((end) => [`${end.node} ${end.facts.call}`, end]));
+  return run.all('call').flatMap((begin) => {
+    const { called, call } = begin.facts;
+    const end = ends.get(`${begin.node} ${call}`);
+    if (called?.method !== method || end === undefined) return [];
+    const { ok, values = [] } = (end.facts.answered?.value ?? {}) as {
+      ok?: boolean;
+      values?: string[];
+    };
+    const [key, value] = called.args as string[];
+    return [
+      { begin, end, key, value: value ?? '', level: called.args.at(-1) as Level, ok, values },
+    ];
+  });
+}
+
+const siblings = question('siblings', (run) => {
+  const [first, second] = callsOf(run, 'get');
+  if (!first || !second) return undefined;
+  const puts = callsOf(run, 'put').filter(
+    ({ begin }) => begin.number > first.end.number && begin.number < second.begin.number,
+  );
+  return {
+    text: `A get returned ${first.values.join(', ')}. With its context, clients then put ${puts.map(({ value, begin }) => `${value} on ${begin.node}`).join(', then ')}. Each put had succeeded before the next began. How many values does the next quorum get return?`,
+    fact: `It returns ${second.values.join(', ')}. A put replaces what its client has seen. Neither the time nor the node matters.`,
+    about: [first.end, second.end],
+    answer: { number: second.values.length, tolerance: 0, unit: 'values' },
+  };
+});
+
+const maybes = question('maybes', (run) => {
+  const failed = callsOf(run, 'put').filter(({ level, ok }) => level === 'all' && !ok);
+  const returned = new Set(callsOf(run, 'get').flatMap(({ values }) => values));
+  const read = failed.filter(({ value }) => returned.has(value));
+  const [first] = failed;
+  if (first === undefined) return undefined;
+  return {
+    text: `With R=1 W=3, the chart shows no successful put in the partition: ${failed.length} puts were answered with "maybe". How many of their values did some get return?`,
+    fact: `${read.length} of ${failed.length}. A put that fails is not undone on the owners that have it. R + W > N promises something only about puts that succeed.`,
+    about: [first.begin, first.end],
+    answer: { number: read.length, tolerance: 2, unit: 'values' },
+  };
+});
+
+const afterTheCut = question('after-the-cut', (run) => {
+  const gets = callsOf(run, 'get').filter(({ level }) => level === 'quorum');
+  const [most] = gets.toSorted((a, b) => b.values.length - a.values.length);
+  const failed = gets.find(({ ok }) => !ok);
+  if (!most || !failed) return undefined;
+  const { node } = failed.begin;
+  return {
+    text: `With R=2 W=2, the gets on ${node} fail for the 12 rounds of the partition. Its client goes on to put a value in each round, with the last context that it got. What is the largest number of siblings that a get of this key returns afterwards?`,
+    fact: `${most.values.length}, at ${at(most.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
+    about: [most.begin, most.end],
+    answer: { number: most.values.length, tolerance: 2, unit: 'siblings' },
+  };
+});
+
+const staleWithoutFault = question('stale-without-fault', (run) => {
+  const stale = callsOf(run, 'get').find(({ values }) => values.length === 0);
+  const put = callsOf(run, 'put').find(({ key }) => key === stale?.key);
+  if (!stale || !put) return undefined;
+  const arrival = run
+    .all('deliver', stale.begin.node)
+    .find(({ facts }) => JSON.stringify([facts.wire?.body]).includes(put.value));
+  if (arrival === undefined) return undefined;
+  const windowMs = Math.round(arrival.atMs - put.end.atMs);
+  return {
+    text: `With R=1 W=1, gets are stale though nothing has failed. The put of ${put.value} on ${put.end.node} succeeded at ${at(put.end.atMs)}. For how many more ms could ${arrival.node} not know of it?`,
+    fact: `The value arrived there ${windowMs} ms later. The time that the writer did not wait is the time in which readers can miss its put.`,
+    about: [put.end, arrival],
+    answer: { number: windowMs, tolerance: 3, unit: 'ms' },
+  };
+});
+
+const putTimes =
+  (wanted: Level) =>
+  (run: RunRecord): Figure[] =>
+    callsOf(run, 'put')
+      .filter(({ level }) => level === wanted)
+      .map(({ begin, end }) => ({ value: end.atMs - begin.atMs, about: [begin, end] }));
+
+const farOwnerDown = question('far-owner-down', async (run) => {
+  const [usual] = putTimes('quorum')(run);
+  const [without] = putTimes('quorum')(
+    await run.again({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
+  );
+  if (!usual || !without) return undefined;
+  const tookMs = Math.round(without.value);
+  return {
+    text: `With W=2, a put takes ${Math.round(usual.value)} ms. How many would it take if the far owner were down?`,
+    fact: `Run again: ${tookMs} ms. A quorum waits for the fastest owners. It need not know whether the last one is slow or dead.`,
+    about: usual.about,
+    answer: { number: tookMs, tolerance: 5, unit: 'ms' },
+  };
+});
+
+export const explain: readonly Explain[] = [
+  {
+    scenario: 'B4',
+    questions: [siblings, whichLine()],
+  },
+  { scenario: 'F1', questions: [maybes, afterTheCut] },
+  {
+    scenario: 'F2',
+    questions: [
+      staleWithoutFault,
+      farOwnerDown,
+      predict({
+        id: 'half-the-distance',
+        of: putTimes('all'),
+        is: (ms) => `With W=3, a put takes ${ms} ms.`,
+        change: { latencyFactor: 0.5 },
+        asks: 'How many would it take if every message took half as long?',
+        unit: 'ms',
+        because:
+          'Nearly all of it is the way to the farthest owner and back. Writers pay that, so that a get of one copy is fresh.',
+      }),
+    ],
+  },
+];

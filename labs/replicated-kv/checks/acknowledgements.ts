@@ -1,0 +1,148 @@
+/**
+ * Checks that a follower still has the entries that it acknowledged. A refused append proves
+ * nothing, as the disk may be failing or an earlier append may be in progress. So this reads the
+ * replica's state through `contents`.
+ */
+
+import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex } from '../contract.ts';
+import type { LogMethod, Message, ReplicatedKvContract, ReplyOf, RequestOf } from './types.ts';
+
+/** `end` is the last index that the replica has acknowledged to the primary of `epoch`. */
+interface Acknowledgement {
+  readonly epoch: Epoch;
+  readonly end: LogIndex;
+  readonly atMs: number;
+}
+
+/** A duplicate append may be in flight when the original is acknowledged. */
+const DUPLICATE_WITHIN_MS = 50;
+
+class AcknowledgementTracker {
+  /** The log of each primary, as far as it has sent it: the entries of each key, in order. */
+  readonly #logs = new Map<Epoch, Map<string, Entry[]>>();
+  readonly #acks = new Map<NodeId, Acknowledgement>();
+  /** The latest epoch in which each replica received an append or snapshot. */
+  readonly #highestEpochs = new Map<NodeId, Epoch>();
+  /** The highest index that was delivered to each replica. */
+  readonly #reached = new Map<NodeId, LogIndex>();
+  /** The last event on each replica that could explain a loss. */
+  readonly #lastHazard = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
+
+  noteSent({ method, body }: RequestOf<LogMethod>): void {
+    if (method !== 'append') return;
+    const { epoch, entries } = body;
+    const log = this.#logs.get(epoch) ?? new Map<string, Entry[]>();
+    this.#logs.set(epoch, log);
+    for (const entry of entries) {
+      if (entry.key === null) continue;
+      const keyEntries = log.get(entry.key) ?? [];
+      const before = keyEntries.findLastIndex(({ index }) => index <= entry.index);
+      if (keyEntries[before]?.index !== entry.index) keyEntries.splice(before + 1, 0, entry);
+      log.set(entry.key, keyEntries);
+    }
+  }
+
+  noteDelivered({ method, to, body }: RequestOf<LogMethod>, atMs: number): void {
+    const { epoch } = body;
+    this.#highestEpochs.set(to, Math.max(epoch, this.#highestEpochs.get(to) ?? 0));
+    const { entries = [], snapshot } = body as Partial<AppendArgs & InstallArgs>;
+    const [first, last] = [entries[0], snapshot ?? entries.at(-1)];
+    if (last === undefined) return;
+    const reached = this.#reached.get(to) ?? 0;
+    this.#reached.set(to, Math.max(reached, last.index));
+    if (last.index > reached) return;
+    const which = !first || first === last ? `${last.index}` : `${first.index} to ${last.index}`;
+    const what = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${which} had come late, or again`;
+    this.#lastHazard.set(to, { what, atMs });
+  }
+
+  noteReply({ method, from, args, body }: ReplyOf<LogMethod>, atMs: number): void {
+    if (!body.ok) return;
+    const { epoch } = args;
+    const { prev, entries = [], snapshot } = args as Partial<AppendArgs & InstallArgs>;
+    const end = (method === 'install' ? snapshot : (entries.at(-1) ?? prev))?.index ?? 0;
+    const before = this.#acks.get(from);
+    if (before && (before.epoch > epoch || (before.epoch === epoch && before.end >= end))) return;
+    this.#acks.set(from, { epoch, end, atMs });
+  }
+
+  noteCrash(node: NodeId, atMs: number): void {
+    this.#lastHazard.set(node, { what: 'it had crashed', atMs });
+  }
+
+  /** Reads a replica's values and checks that they include all that it has acknowledged. */
+  expectRetained(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
+    const ack = this.#acks.get(node);
+    if (ack === undefined || !cluster.isUp(node) || cluster.isPaused(node)) return;
+    cluster.request(node, 'contents', [], (outcome) => {
+      // Another primary may have replaced the end of this log.
+      if (!outcome.ok || !outcome.value || (this.#highestEpochs.get(node) ?? 0) > ack.epoch) return;
+      const values = outcome.value;
+      const lost = this.#lostFrom(values, ack);
+      if (lost === undefined) return;
+      const { key, index } = lost;
+      const found = key !== null && values[key];
+      const last = this.#lastHazard.get(node);
+      const since = last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
+      cluster.fail({
+        kind: 'safety',
+        ruleId: 'copy-forgotten',
+        rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
+        evidence: `at ${s(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${s(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${since === undefined ? '' : `; ${since}`}`,
+        lookAt: since?.endsWith('again')
+          ? 'what does a follower do with what it has already, and with what follows that?'
+          : 'where was this entry when the follower said ok, and what has become of it since?',
+      });
+    });
+  }
+
+  /** Finds a key's last entry for which the replica has no value, or an older one. */
+  #lostFrom(
+    values: Readonly<Record<string, string>>,
+    { epoch, end }: Acknowledgement,
+  ): Entry | undefined {
+    for (const [key, entries] of this.#logs.get(epoch) ?? []) {
+      const last = entries.findLast(({ index }) => index <= end);
+      const found = entries.findLast(({ value }) => value === values[key]);
+      const isOlder = found !== undefined && last !== undefined && found.index < last.index;
+      if (last !== undefined && (values[key] === undefined || isOlder)) return last;
+    }
+    return undefined;
+  }
+}
+
+const trackerOf = (run: Pick<Cluster, 'state'>) =>
+  run.state('acknowledgements', () => new AcknowledgementTracker());
+const isLogMessage = (message: Message): message is RequestOf<LogMethod> | ReplyOf<LogMethod> =>
+  message.method === 'append' || message.method === 'install';
+
+export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
+  return {
+    name: 'acknowledgements',
+    onSend(message, context: InvariantContext) {
+      if (!isLogMessage(message)) return;
+      if (message.kind === 'request') trackerOf(context).noteSent(message);
+      else trackerOf(context).noteReply(message, context.nowMs);
+    },
+    onDeliver(message, context: InvariantContext) {
+      if (message.kind !== 'request' || !isLogMessage(message)) return;
+      trackerOf(context).noteDelivered(message, context.nowMs);
+    },
+    onCrash: (node, context: InvariantContext) => trackerOf(context).noteCrash(node, context.nowMs),
+  };
+}
+
+/** For a scenario's message filter: checks a replica as soon as it answers an append or install. */
+export function checkReplier(cluster: Cluster<ReplicatedKvContract>, message: Message): void {
+  if (message.kind !== 'reply' || !isLogMessage(message)) return;
+  cluster.after(0, () => expectAcknowledgedEntries(cluster, message.from));
+}
+
+export function expectAcknowledgedEntries(
+  cluster: Cluster<ReplicatedKvContract>,
+  node: NodeId,
+): void {
+  trackerOf(cluster).expectRetained(cluster, node);
+}

@@ -1,0 +1,197 @@
+/**
+ * Checks that every ok is backed by an fsync. A replica that acknowledges an entry or promises an
+ * epoch must have begun and finished an fsync since it received that. For a put the fsync must be
+ * the primary's, whichever node replies. This catches a missing fsync without needing a power
+ * failure.
+ */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type {
+  AppendArgs,
+  Entry,
+  Epoch,
+  FenceArgs,
+  LogIndex,
+  PutArgs,
+  PutReply,
+} from '../contract.ts';
+import type { EmitArguments, Message, ReplicatedKvContract } from './types.ts';
+
+/** The time at which a node first received everything up to `upTo`, an index or an epoch. */
+interface Arrival {
+  readonly upTo: number;
+  readonly atMs: number;
+}
+
+interface FsyncInterval {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+class FsyncInvariant implements Invariant<ReplicatedKvContract> {
+  readonly name = 'disks';
+  /** The start times of the pending fsyncs, which complete in this order. */
+  readonly #begun = new Map<NodeId, number[]>();
+  /** The last fsync of each node that succeeded. */
+  readonly #synced = new Map<NodeId, FsyncInterval>();
+  /** The last fsync of each node that failed. */
+  readonly #failed = new Map<NodeId, FsyncInterval>();
+  /** When an entry first reached a node, by node, index and epoch. */
+  readonly #entries = new Map<NodeId, Map<string, number>>();
+  /** The snapshots that each node received. A snapshot delivers all entries up to its index. */
+  readonly #snapshots = new Map<NodeId, Arrival[]>();
+  /** When a node first heard of an epoch. */
+  readonly #epochs = new Map<NodeId, Arrival[]>();
+  /** When each put first reached any replica. It may be retried or forwarded later. */
+  readonly #putArrivals = new Map<string, number>();
+  readonly #primaries = new Map<Epoch, NodeId>();
+  readonly #applied = new Map<LogIndex, Entry>();
+
+  onEmit(...[, name, value]: EmitArguments): void {
+    if (name === 'view') this.#primaries.set(value.epoch, value.primary);
+    if (name === 'apply') this.#applied.set(value.index, value);
+  }
+
+  onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: InvariantContext): void {
+    const begun = this.#begun.get(node) ?? [];
+    this.#begun.set(node, begun);
+    if (phase === 'begin') begun.push(nowMs);
+    else this.#synced.set(node, { fromMs: begun.shift() ?? nowMs, toMs: nowMs });
+  }
+
+  onFsyncFailed(node: NodeId, { nowMs }: InvariantContext): void {
+    this.#failed.set(node, { fromMs: this.#begun.get(node)?.shift() ?? nowMs, toMs: nowMs });
+  }
+
+  onCrash(node: NodeId): void {
+    this.#begun.delete(node);
+    // Whatever the next incarnation finds on its disk is durable, whenever it was written.
+    const entries = this.#entries.get(node) ?? new Map<string, number>();
+    for (const id of entries.keys()) entries.set(id, 0);
+    for (const arrivals of [this.#snapshots, this.#epochs]) {
+      const last = arrivals.get(node)?.at(-1);
+      arrivals.set(node, last === undefined ? [] : [{ ...last, atMs: 0 }]);
+    }
+  }
+
+  onDeliver({ kind, method, to, body }: Message, { nowMs }: InvariantContext): void {
+    if (kind === 'reply') {
+      if (method === 'view') recordArrival(this.#epochs, to, body.epoch, nowMs);
+      return;
+    }
+    if (method === 'put') {
+      const put = formatPut(body);
+      if (!this.#putArrivals.has(put)) this.#putArrivals.set(put, nowMs);
+    }
+    if (method !== 'append' && method !== 'install' && method !== 'fence') return;
+    recordArrival(this.#epochs, to, body.epoch, nowMs);
+    if (method === 'install') {
+      recordArrival(this.#snapshots, to, body.snapshot.index, nowMs);
+    }
+    if (method !== 'append') return;
+    const entries = this.#entries.get(to) ?? new Map<string, number>();
+    this.#entries.set(to, entries);
+    for (const entry of body.entries) {
+      if (!entries.has(entryId(entry))) entries.set(entryId(entry), nowMs);
+    }
+  }
+
+  onSend({ kind, method, from, args, body }: Message, context: InvariantContext): void {
+    if (kind !== 'reply' || method === 'view' || body.ok !== true) return;
+    if (method === 'put') this.#checkPut(from, args, body, context);
+    if (method === 'append') this.#checkAppend(from, args, context);
+    if (method === 'fence') this.#checkPromise(from, args, context);
+  }
+
+  #checkPromise(from: NodeId, { epoch }: FenceArgs, context: InvariantContext): void {
+    const arrivedMs = firstArrivalMs(this.#epochs.get(from), epoch);
+    if (this.#isSynced(from, arrivedMs)) return;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'promise-not-on-disk',
+      rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
+      evidence: `${from} first heard of epoch ${epoch} at ${s(arrivedMs ?? 0)}, and promised itself to it at ${s(context.nowMs)}; ${this.#describeLastFsync(from, arrivedMs)}`,
+      lookAt: 'which fsync makes this promise durable, and what if it fails?',
+    });
+  }
+
+  /** The entry must be on the disk of the primary that created it, or of a later primary. */
+  #checkPut(from: NodeId, args: PutArgs, reply: PutReply, context: InvariantContext): void {
+    const entry = reply.ok ? this.#applied.get(reply.version) : undefined;
+    const primaries = [...this.#primaries]
+      .filter(([epoch]) => epoch >= (entry?.epoch ?? 0))
+      .map(([, node]) => node);
+    const put = formatPut(args);
+    this.#expectSynced(
+      primaries,
+      { what: put, arrivedMs: this.#putArrivals.get(put), by: from },
+      context,
+    );
+  }
+
+  #checkAppend(from: NodeId, { entries }: AppendArgs, context: InvariantContext): void {
+    const last = entries.at(-1);
+    // A former primary wrote its own entries without receiving them in a message.
+    if (last === undefined || this.#primaries.get(last.epoch) === from) return;
+    const asEntryMs = this.#entries.get(from)?.get(entryId(last));
+    const inSnapshotMs = firstArrivalMs(this.#snapshots.get(from), last.index);
+    const arrivedMs =
+      asEntryMs === undefined ? undefined : Math.min(asEntryMs, inSnapshotMs ?? asEntryMs);
+    const what = `index ${last.index} (epoch ${last.epoch})`;
+    this.#expectSynced([from], { what, arrivedMs, by: from }, context);
+  }
+
+  #isSynced(node: NodeId, arrivedMs: number | undefined): boolean {
+    return !arrivedMs || (this.#synced.get(node)?.fromMs ?? -1) >= arrivedMs;
+  }
+
+  /** Checks that one of these nodes has begun and finished an fsync since `arrivedMs`. */
+  #expectSynced(
+    nodes: readonly NodeId[],
+    { what, arrivedMs, by }: { what: string; arrivedMs: number | undefined; by: NodeId },
+    context: InvariantContext,
+  ): void {
+    if (nodes.some((node) => this.#isSynced(node, arrivedMs))) return;
+    const disk = nodes.includes(by) ? by : (nodes.at(-1) ?? by);
+    context.fail({
+      kind: 'safety',
+      ruleId: 'not-on-disk',
+      rule: 'What a replica says ok to is on a disk (contract, AppendReply and Mode)',
+      evidence: `${what} came at ${s(arrivedMs ?? 0)}, and ${by} said ok to it at ${s(context.nowMs)}; ${this.#describeLastFsync(disk, arrivedMs)}`,
+      lookAt: 'which fsync says that this is on the disk, and has it succeeded?',
+    });
+  }
+
+  /** Describes a node's failed fsync since `arrivedMs`, or else its last successful one. */
+  #describeLastFsync(node: NodeId, arrivedMs = 0): string {
+    const last = this.#synced.get(node);
+    const failed = this.#failed.get(node);
+    if (failed && failed.fromMs >= arrivedMs) {
+      return `the fsync of ${node} from ${s(failed.fromMs)} to ${s(failed.toMs)} failed`;
+    }
+    return last === undefined
+      ? `${node} has never synced anything`
+      : `the last fsync of ${node} that succeeded ran from ${s(last.fromMs)} to ${s(last.toMs)}`;
+  }
+}
+
+/** Records an arrival, unless an earlier one already covers it. */
+function recordArrival(
+  all: Map<NodeId, Arrival[]>,
+  node: NodeId,
+  upTo: number,
+  atMs: number,
+): void {
+  const before = all.get(node) ?? [];
+  if ((before.at(-1)?.upTo ?? 0) < upTo) all.set(node, [...before, { upTo, atMs }]);
+}
+
+/** The time of the first arrival that covers `target`. */
+const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, what: number) =>
+  arrivals?.find(({ upTo }) => upTo >= what)?.atMs;
+
+const formatPut = ({ key, value }: PutArgs) => `${key}=${value}`;
+const entryId = ({ index, epoch }: Entry) => `${index} ${epoch}`;
+
+export const fsyncBeforeAck = (): Invariant<ReplicatedKvContract> => new FsyncInvariant();

@@ -1,0 +1,126 @@
+/** The lab's invariants. Defined here: entries are applied in order, and agree on all replicas. */
+
+import type { Invariant, InvariantContext, NodeId } from 'faultlab';
+import { keepCalls } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import type { AppendArgs, Entry } from '../contract.ts';
+import { trackAcknowledgements } from './acknowledgements.ts';
+import { fsyncBeforeAck } from './fsync.ts';
+import { wellFormed } from './message-shapes.ts';
+import { atMostOnce, replicationSafety } from './replication.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+const formatEntry = ({ key, value, epoch }: Entry) =>
+  `${key === null ? 'nothing' : `${key}=${value}`} (epoch ${epoch})`;
+
+/** Each incarnation applies each index once, in order and without gaps. */
+function inOrder(): Invariant<ReplicatedKvContract> {
+  const applied = new Map<NodeId, number>();
+  /** The nodes that have neither applied nor restored anything since they booted. */
+  const isFresh = new Set<NodeId>();
+  return {
+    name: 'in order',
+    onBoot(node) {
+      applied.set(node, 0);
+      isFresh.add(node);
+    },
+    onEmit(node, name, value, context) {
+      const isFirst = isFresh.delete(node);
+      if (name === 'restore') applied.set(node, value.index);
+      if (name !== 'apply') return;
+      const { index } = value;
+      const before = applied.get(node) ?? 0;
+      if (index !== before + 1) {
+        context.fail({
+          kind: 'safety',
+          ruleId: 'in-order',
+          rule: 'A replica applies each index once, in order, without gaps (contract, apply)',
+          evidence: `${node} applied index ${index} at ${s(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${before}`}`,
+          lookAt: isFirst
+            ? 'which values does this life begin with, and who was told of them? (contract, restore)'
+            : 'what does a follower compare before it appends?',
+        });
+      }
+      applied.set(node, index);
+    },
+  };
+}
+
+/** A committed entry is never replaced. In mode `async` this holds only within an epoch. */
+function agreement(): Invariant<ReplicatedKvContract> {
+  const committed = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
+  let isAsync = false;
+  const check = (node: NodeId, entry: Entry, context: InvariantContext) => {
+    const slot = isAsync ? `${entry.index} ${entry.epoch}` : `${entry.index}`;
+    const first = committed.get(slot);
+    if (first === undefined) {
+      committed.set(slot, { entry, node, atMs: context.nowMs });
+      return;
+    }
+    if (formatEntry(first.entry) === formatEntry(entry)) return;
+    context.fail({
+      kind: 'safety',
+      ruleId: 'agreement',
+      rule: 'What was committed at an index is the same on all replicas (contract, apply)',
+      evidence: `index ${entry.index}: ${first.node} applied ${formatEntry(first.entry)} at ${s(first.atMs)}, ${node} applied ${formatEntry(entry)} at ${s(context.nowMs)}`,
+    });
+  };
+  const created = new Map<string, string>();
+  /**
+   * Index and epoch identify an entry, whoever sends it and whether or not it is ever committed.
+   */
+  const checkSent = (from: NodeId, { epoch, entries }: AppendArgs, context: InvariantContext) => {
+    for (const entry of entries) {
+      const slot = `${entry.index} ${entry.epoch}`;
+      const put = `${entry.key}=${entry.value}`;
+      const first = created.get(slot);
+      if (first === undefined) created.set(slot, put);
+      if (entry.epoch <= epoch && (first === undefined || first === put)) continue;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'entry-epoch',
+        rule: 'Two entries with the same index and epoch are the same (contract, Entry)',
+        evidence:
+          entry.epoch > epoch
+            ? `${from}, as primary of epoch ${epoch}, sent index ${entry.index} with ${put} and epoch ${entry.epoch} at ${s(context.nowMs)}`
+            : `index ${entry.index} of epoch ${entry.epoch} was ${first}; at ${s(context.nowMs)} ${from} sent it as ${put}`,
+        lookAt: 'in which epoch is this replica primary, since when, and until when?',
+      });
+    }
+  };
+  return {
+    name: 'agreement',
+    onEmit(node, name, value, context) {
+      if (name === 'view') isAsync = value.mode === 'async';
+      if (name === 'apply') check(node, value, context);
+    },
+    onSend({ kind, method, from, body, args }, context) {
+      if (kind === 'request' && method === 'append') checkSent(from, body, context);
+      if (kind !== 'reply' || method !== 'put' || isAsync) return;
+      const reply = body;
+      const entry = reply.ok && committed.get(`${reply.version}`)?.entry;
+      if (!entry) return;
+      const { key, value } = args;
+      if (entry.key === key && entry.value === value) return;
+      context.fail({
+        kind: 'safety',
+        ruleId: 'acknowledged',
+        rule: 'A put is acknowledged with the index of its own entry (contract, PutReply)',
+        evidence: `${from} acknowledged ${key}=${value} as version ${reply.version} at ${s(context.nowMs)}; there ${formatEntry(entry)} was committed`,
+        lookAt: 'may this primary still acknowledge anything?',
+      });
+    },
+  };
+}
+
+/** Creates the invariants of one run. */
+export const invariants = (): Invariant<ReplicatedKvContract>[] => [
+  keepCalls('read'),
+  wellFormed(),
+  trackAcknowledgements(),
+  inOrder(),
+  agreement(),
+  replicationSafety(),
+  fsyncBeforeAck(),
+  atMostOnce(),
+];

@@ -1,0 +1,104 @@
+/**
+ * Validates the shape of messages and outputs against the contract. The other invariants rely on
+ * it.
+ */
+import type { Invariant } from 'faultlab';
+
+/**
+ * Returns undefined, or a problem that continues a name: `.entries[3] is undefined, not an object`.
+ */
+type Check = (value: unknown) => string | undefined;
+
+const mustBe =
+  (what: string, isRight: (value: unknown) => boolean): Check =>
+  (value) =>
+    isRight(value) ? undefined : ` is ${JSON.stringify(value)}, not ${what}`;
+
+const isObject = (value: unknown) => typeof value === 'object' && value !== null;
+const object = mustBe('an object', isObject);
+const list = mustBe('an array', Array.isArray);
+const string = mustBe('a text', (value) => typeof value === 'string');
+const boolean = mustBe('true or false', (value) => typeof value === 'boolean');
+const wholeNumber = mustBe(
+  'a whole number',
+  (value) => Number.isInteger(value) && (value as number) >= 0,
+);
+
+const objectWith =
+  (fields: Readonly<Record<string, Check>>): Check =>
+  (value) => {
+    const problem = object(value);
+    if (problem !== undefined) return problem;
+    for (const [name, check] of Object.entries(fields)) {
+      const within = check((value as Record<string, unknown>)[name]);
+      if (within !== undefined) return `.${name}${within}`;
+    }
+    return undefined;
+  };
+
+const listOf =
+  (check: Check): Check =>
+  (value) => {
+    const problem = list(value);
+    if (problem !== undefined) return problem;
+    for (const [i, item] of (value as unknown[]).entries()) {
+      const within = check(item);
+      if (within !== undefined) return `[${i}]${within}`;
+    }
+    return undefined;
+  };
+
+/** Checks a reply with an `ok` field, and the fields that it must have if `ok` is true. */
+const replyWith = (ifOk: Readonly<Record<string, Check>> = {}): Check => {
+  const [flag, success] = [objectWith({ ok: boolean }), objectWith(ifOk)];
+  return (value) => flag(value) ?? ((value as { ok: boolean }).ok ? success(value) : undefined);
+};
+
+const position = objectWith({ index: wholeNumber, epoch: wholeNumber });
+const entry: Check = (value) => {
+  const isEmpty = isObject(value) && (value as { key?: unknown }).key === null;
+  return (
+    position(value) ?? (isEmpty ? undefined : objectWith({ key: string, value: string })(value))
+  );
+};
+const snapshot: Check = (value) => position(value) ?? objectWith({ values: object })(value);
+
+const SHAPES: Readonly<Record<string, Check>> = {
+  'request of append': objectWith({
+    epoch: wholeNumber,
+    prev: position,
+    entries: listOf(entry),
+    commit: wholeNumber,
+  }),
+  'request of install': objectWith({ epoch: wholeNumber, snapshot }),
+  'reply of append': objectWith({ ok: boolean, epoch: wholeNumber }),
+  'reply of install': objectWith({ ok: boolean, epoch: wholeNumber }),
+  'reply of fence': replyWith({ last: position }),
+  'reply of put': replyWith({ version: wholeNumber }),
+  'reply of get': replyWith({ version: wholeNumber }),
+  'reply of read': replyWith({ version: wholeNumber }),
+  'output of apply': entry,
+  'output of restore': objectWith({ index: wholeNumber }),
+};
+
+export function wellFormed(): Invariant {
+  const check = (what: string, value: unknown) => SHAPES[what]?.(value);
+  const finding = (evidence: string) => ({
+    kind: 'contract' as const,
+    ruleId: 'well-formed',
+    rule: 'What replicas send and report has the fields of the contract (contract, ReplicaRpcs and ReplicaOutputs)',
+    evidence,
+    lookAt: 'which way through the code that makes this leaves it out?',
+  });
+  return {
+    name: 'well-formed',
+    onSend({ kind, method, from, body }, context) {
+      const problem = check(`${kind} of ${method}`, body);
+      if (problem) context.fail(finding(`${from} sent a ${kind} of ${method}: its body${problem}`));
+    },
+    onEmit(node, name, value, context) {
+      const problem = check(`output of ${name}`, value);
+      if (problem) context.fail(finding(`${node} reported ${name}: its value${problem}`));
+    },
+  };
+}

@@ -1,0 +1,287 @@
+/**
+ * The workload of parts B to D: it puts and gets through the student's client, records the history,
+ * and inspects the replicas. Scenarios use placeholders such as `k1`, which `randomName` maps to
+ * the keys of a run.
+ */
+
+import { type Cluster, kv, type NodeId, type RequestOutcome, randomName } from 'faultlab';
+import { HistoryRecorder } from '../../kit/history.ts';
+import { s } from '../../kit/words.ts';
+import {
+  type Mode,
+  type PutResult,
+  type ReadResult,
+  VIEW_SERVICE,
+  type View,
+} from '../contract.ts';
+import { expectAcknowledgedEntries } from './acknowledgements.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+/** A call of a client ends within this time, whatever happens. */
+export const ANSWER_WITHIN_MS = 5000;
+/** On a calm network, with a primary, a put is acknowledged within this time. */
+export const PUT_WITHIN_MS = 500;
+/** After the loss of the primary, puts are acknowledged again within this time. */
+export const FAILOVER_WITHIN_MS = 3000;
+/** The same limit after replicas have rejoined or their disks work again. */
+export const RECOVERY_WITHIN_MS = 4000;
+
+type Input =
+  | { readonly kind: 'get'; readonly key: string }
+  | { readonly kind: 'put'; readonly key: string; readonly value: string };
+
+type Result = PutResult | ReadResult;
+
+interface PendingCall {
+  readonly client: string;
+  readonly input: Input;
+  readonly callAt: number;
+}
+
+export interface Put {
+  /** The scenario's placeholder for the key. */
+  readonly name: string;
+  readonly key: string;
+  readonly value: string;
+  readonly client: NodeId;
+  result: PutResult | undefined;
+  /** When it was answered. */
+  atMs: number;
+}
+
+export class ReplicaWorkload {
+  readonly #cluster: Cluster<ReplicatedKvContract>;
+  readonly #history: HistoryRecorder<PendingCall, { readonly value?: string }>;
+  /** All puts, in the order in which they were made. */
+  readonly puts: Put[] = [];
+  view: View | undefined;
+  #calls = 0;
+  #values = 0;
+
+  constructor(cluster: Cluster<ReplicatedKvContract>) {
+    this.#cluster = cluster;
+    this.#history = new HistoryRecorder(cluster);
+    cluster.onEmit((_node, name, value) => {
+      if (name === 'view') this.view = value;
+    });
+    // After a boot, a replica must still have all that it acknowledged.
+    cluster.onBoot((node) => cluster.after(0, () => expectAcknowledgedEntries(cluster, node)));
+  }
+
+  /** The replicas, without the view service. */
+  get names(): readonly NodeId[] {
+    return this.#cluster.nodes.filter((node) => node.startsWith('n'));
+  }
+
+  get primary(): NodeId {
+    return this.view?.primary ?? '';
+  }
+
+  others(...excluded: readonly NodeId[]): NodeId[] {
+    return this.names.filter((node) => !excluded.includes(node));
+  }
+
+  begin(mode: Mode): void {
+    this.#cluster.invoke(VIEW_SERVICE, 'configure', mode);
+    this.#cluster.run(150);
+  }
+
+  put(client: NodeId, name: string, then?: (put: Put) => void, value = this.newValue()): Put {
+    const key = randomName(this.#cluster, name);
+    const put: Put = { name, key, value, client, result: undefined, atMs: 0 };
+    this.puts.push(put);
+    this.#invoke(client, { kind: 'put', key, value }, [key, value], (result) => {
+      put.result = result as PutResult;
+      put.atMs = this.#cluster.nowMs;
+      if (then) this.#cluster.after(0, () => then(put));
+    });
+    return put;
+  }
+
+  /** A unique value of at least `length` characters. */
+  newValue(length = 0): string {
+    return randomName(this.#cluster, `v${++this.#values}`).padEnd(length, '.');
+  }
+
+  get(client: NodeId, name: string, then?: (result: ReadResult) => void): void {
+    const key = randomName(this.#cluster, name);
+    this.#invoke(client, { kind: 'get', key }, [key], (result) => {
+      if (then) this.#cluster.after(0, () => then(result as ReadResult));
+    });
+  }
+
+  #invoke(
+    client: NodeId,
+    input: Input,
+    args: readonly unknown[],
+    then: (result: Result) => void,
+  ): void {
+    // The method is chosen at run time, and its result is validated below.
+    const cluster: Cluster = this.#cluster;
+    const call: PendingCall = {
+      client: `${client}.${++this.#calls}`,
+      input,
+      callAt: cluster.nowMs,
+    };
+    this.#history.invoke(call);
+    cluster.request(client, input.kind, args, (outcome) => {
+      const result = (outcome.ok ? outcome.value : undefined) as Result;
+      this.expectValidResult(client, input.kind, result ?? outcome);
+      const output = 'value' in result ? { value: result.value ?? '' } : {};
+      if (result.ok) this.#history.complete(call, output);
+      else if (input.kind === 'get') this.#history.discard(call);
+      else if (result.error === 'unavailable') this.#history.complete(call, output, 'fail');
+      else this.#history.completeIndeterminate(call, output);
+      then(result);
+    });
+  }
+
+  expectValidResult(client: NodeId, what: 'put' | 'get' | 'read', result: unknown): void {
+    const completed = result as Result | undefined;
+    const errors = what === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
+    const isKnown = completed?.ok
+      ? Number.isInteger(completed.version) && (what === 'put' || 'value' in completed)
+      : errors.includes(completed?.error ?? '');
+    this.#cluster.expect(isKnown, {
+      kind: 'contract',
+      ruleId: 'unknown-result',
+      rule: 'A call of a client resolves to what the contract allows (contract, ClientLike)',
+      evidence: `a ${what} of ${client} ended with ${JSON.stringify(result)}`,
+    });
+  }
+
+  /** Retries a put until it is acknowledged, and fails the run after `withinMs`. */
+  expectPut(client: NodeId, name: string, situation: string, withinMs = PUT_WITHIN_MS): Put {
+    const startMs = this.#cluster.nowMs;
+    const endMs = startMs + withinMs;
+    let put = this.put(client, name);
+    const isOver = () => put.result !== undefined;
+    while (this.#cluster.runUntil(isOver, Math.max(0, endMs - this.#cluster.nowMs))) {
+      if (put.result?.ok) return put;
+      // A refusal can be immediate, so check the deadline here too.
+      if (this.#cluster.nowMs >= endMs) break;
+      this.#cluster.run(20);
+      put = this.put(client, name);
+    }
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-put',
+      rule: 'With enough replicas in reach a put is acknowledged (contract, Mode)',
+      evidence: `${situation}: no put of ${client} was acknowledged from ${s(startMs)} to ${s(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describe()}`,
+      lookAt: 'who is primary, what has it sent, and whose durable copies has it counted?',
+    });
+  }
+
+  /** The values that a replica would have as primary. */
+  contents(node: NodeId): Readonly<Record<string, string>> {
+    let outcome: RequestOutcome | undefined;
+    this.#cluster.request(node, 'contents', [], (result) => {
+      outcome = result;
+    });
+    this.#cluster.runUntil(() => outcome !== undefined, 1000);
+    if (outcome?.ok && typeof outcome.value === 'object' && outcome.value !== null) {
+      return outcome.value as Readonly<Record<string, string>>;
+    }
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-contents',
+      rule: 'contents resolves to the values once the log has been read (contract, ReplicaLike.contents)',
+      evidence:
+        outcome === undefined
+          ? `${node} did not answer within 1 s`
+          : `${node} answered with ${JSON.stringify(outcome.ok ? outcome.value : outcome.error)}${outcome.ok ? '' : outcome.where}`,
+    });
+  }
+
+  /** The acknowledged puts that this replica lacks. The puts must be to distinct keys. */
+  missing(node: NodeId, puts: readonly Put[] = this.puts): Put[] {
+    const contents = this.contents(node);
+    return puts.filter(({ key, value, result }) => result?.ok && contents[key] !== value);
+  }
+
+  /** `n3 has k1=v1, n1 has k1=v3`: the first key in which two replicas differ. */
+  #difference(id: NodeId, other: NodeId): string {
+    const [a, b] = [this.contents(id), this.contents(other)];
+    const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
+    const key = keys.find((name) => a[name] !== b[name]) ?? '';
+    const has = (value: string | undefined) =>
+      value === undefined ? `no ${key}` : `${key}=${value}`;
+    return `${id} has ${has(a[key])}, ${other} has ${has(b[key])}`;
+  }
+
+  /** Checks that these replicas converge within `withinMs`. */
+  expectConverged(nodes: readonly NodeId[] = this.names, withinMs = 2000): void {
+    const startMs = this.#cluster.nowMs;
+    const text = (node: NodeId) => {
+      const contents = this.contents(node);
+      return JSON.stringify(Object.entries(contents).sort());
+    };
+    const differs = () => nodes.find((node) => text(node) !== text(nodes[0] as NodeId));
+    while (differs() !== undefined && this.#cluster.nowMs < startMs + withinMs) {
+      this.#cluster.run(50);
+    }
+    const other = differs();
+    if (other === undefined) return;
+    this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-caught-up',
+      rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
+      evidence: `${s(withinMs)} after everything was mended, ${this.#difference(other, nodes[0] as NodeId)}; ${this.describe()}`,
+      lookAt: 'what does the primary send to a follower whose log is not what it expected?',
+    });
+  }
+
+  describe(): string {
+    const { epoch, primary } = this.view ?? {};
+    const states = this.names.map((node) => {
+      const state = this.#cluster.inspect(node);
+      if (state === undefined) return `${node} is down`;
+      const { role, lastIndex, commit } = state;
+      return `${node} ${role} of epoch ${state.epoch}, log to ${lastIndex}, committed ${commit}`;
+    });
+    return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.describeSilence(...this.names)}`;
+  }
+
+  /** Waits until all calls have ended. */
+  settle(): void {
+    const { nowMs } = this.#cluster;
+    if (this.#cluster.runUntil(() => this.#history.pending.size === 0, ANSWER_WITHIN_MS)) {
+      this.#cluster.run(1);
+      return;
+    }
+    const [first] = this.#history.pending;
+    this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-answer',
+      rule: 'Every call of a client ends within 5 s (handout, The contract)',
+      evidence: `${this.#history.pending.size} calls are open at ${s(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${s(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
+      lookAt: 'which promise does nobody settle when the primary changes?',
+    });
+  }
+
+  /** Runs all clients in a closed loop of random puts and gets for `ms`. */
+  runRandomClients(ms: number, keys: number, restMs = 20): void {
+    const { draw } = this.#cluster;
+    const endMs = this.#cluster.nowMs + ms;
+    for (const client of this.#cluster.clients) {
+      const next = () => {
+        if (this.#cluster.nowMs >= endMs) return;
+        const key = `k${draw.int(1, keys)}`;
+        const again = () => this.#cluster.after(draw.int(0, restMs), next);
+        if (draw.chance(0.5)) this.get(client, key, again);
+        else this.put(client, key, again);
+      };
+      this.#cluster.after(draw.int(0, 20), next);
+    }
+    this.#cluster.run(ms);
+  }
+
+  expectLinearizable(): void {
+    this.#cluster.expectLinearizable(kv, this.#history.operations);
+  }
+}
+
+/** The workload of a run, created on first use. */
+export function replicaWorkload(cluster: Cluster<ReplicatedKvContract>): ReplicaWorkload {
+  return cluster.state('replicas', () => new ReplicaWorkload(cluster));
+}

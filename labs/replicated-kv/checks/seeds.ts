@@ -1,0 +1,18 @@
+/** How many seeds a scenario runs with, in `lab test` and in grading. */
+
+/** Scenarios that script their faults. */
+export const DIRECTED = { test: 3, grade: 20 };
+/** Torn writes, bit rot and a full disk. */
+export const DISK_DAMAGE = { test: 4, grade: 30 };
+/** Crashes and failed fsyncs at random times. */
+export const DISK_RACES = { test: 6, grade: 60 };
+/** Scenarios with a random plan, by part. */
+export const RANDOM_A = { test: 10, grade: 100 };
+export const RANDOM_B = { test: 8, grade: 60 };
+export const RANDOM_C = { test: 12, grade: 100 };
+export const RANDOM_D = { test: 10, grade: 80 };
+/** Sweeps, which run each seed once for every crash point. */
+export const STORE_SWEEP = { test: 2, grade: 12 };
+export const REPLICA_SWEEP = { test: 2, grade: 6 };
+/** The comparison of the three modes. */
+export const MEASUREMENT = { test: 2, grade: 10 };

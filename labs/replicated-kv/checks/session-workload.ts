@@ -1,0 +1,158 @@
+/**
+ * Checks session guarantees for clients that read from any replica. The entries that replicas apply
+ * give the committed log, so each result can be compared with the state at the version that it
+ * claims.
+ */
+
+import { type Cluster, type DescribedOperation, type NodeId, randomName } from 'faultlab';
+import { lastCallsOf } from '../../kit/calls.ts';
+import { s } from '../../kit/words.ts';
+import type { Entry, ReadResult } from '../contract.ts';
+import { type Put, replicaWorkload } from './replica-workload.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+/** The highest version that a client has put or seen, and by which call. */
+interface Observation {
+  readonly version: number;
+  readonly how: string;
+  readonly operation: DescribedOperation;
+}
+
+export class SessionWorkload {
+  readonly #cluster: Cluster<ReplicatedKvContract>;
+  readonly #log = new Map<number, Entry>();
+  readonly #observed = new Map<NodeId, Observation>();
+  answered = 0;
+
+  constructor(cluster: Cluster<ReplicatedKvContract>) {
+    this.#cluster = cluster;
+    cluster.onEmit((_node, name, value) => {
+      if (name === 'apply') this.#log.set(value.index, value);
+    });
+  }
+
+  #valueAt(key: string, version: number): string | null {
+    for (let index = version; index > 0; index--) {
+      const entry = this.#log.get(index);
+      if (entry?.key === key) return entry.value;
+    }
+    return null;
+  }
+
+  #observe(version: number, how: string, operation: DescribedOperation): void {
+    const client = operation.client;
+    if (version > (this.#observed.get(client)?.version ?? 0))
+      this.#observed.set(client, { version, how, operation });
+  }
+
+  #describeOperation(client: NodeId, callAtMs: number, text: string): DescribedOperation {
+    return { client, callAtMs, returnAtMs: this.#cluster.nowMs, text };
+  }
+
+  put(client: NodeId, name: string, then?: (put: Put) => void): Put {
+    const { nowMs } = this.#cluster;
+    return replicaWorkload(this.#cluster).put(client, name, (put) => {
+      if (put.result?.ok) {
+        const { version } = put.result;
+        const text = `put ${put.key} "${put.value}" → version ${version}`;
+        this.#observe(
+          version,
+          `its put of ${put.key}`,
+          this.#describeOperation(client, nowMs, text),
+        );
+      }
+      then?.(put);
+    });
+  }
+
+  get(client: NodeId, name: string, then?: () => void): void {
+    const { nowMs } = this.#cluster;
+    const key = randomName(this.#cluster, name);
+    replicaWorkload(this.#cluster).get(client, name, (result) => {
+      if (result.ok) {
+        const text = `get ${key} → ${JSON.stringify(result.value)}, version ${result.version}`;
+        this.#observe(
+          result.version,
+          `its get of ${key}`,
+          this.#describeOperation(client, nowMs, text),
+        );
+      }
+      then?.();
+    });
+  }
+
+  read(client: NodeId, name: string, replica: NodeId, then?: (result: ReadResult) => void): void {
+    const cluster = this.#cluster;
+    const key = randomName(cluster, name);
+    const observed = this.#observed.get(client);
+    const { nowMs } = cluster;
+    cluster.request(client, 'read', [key, replica], (outcome) => {
+      const result = (outcome.ok ? outcome.value : outcome) as ReadResult;
+      replicaWorkload(cluster).expectValidResult(client, 'read', result);
+      if (result.ok) {
+        const { value, version } = result;
+        const text = `read ${key} from ${replica} → ${JSON.stringify(value)}, version ${version}`;
+        this.#check(key, replica, observed, result, this.#describeOperation(client, nowMs, text));
+      }
+      if (then) cluster.after(0, () => then(result));
+    });
+  }
+
+  #check(
+    key: string,
+    replica: NodeId,
+    observed: Observation | undefined,
+    { version, value }: ReadResult & { readonly ok: true },
+    operation: DescribedOperation,
+  ): void {
+    const { client } = operation;
+    const at = s(this.#cluster.nowMs);
+    if (observed !== undefined && !(version >= observed.version))
+      this.#cluster.fail({
+        kind: 'safety',
+        ruleId: 'session',
+        rule: 'A session reads its own writes, and never goes back (contract, ClientLike.read)',
+        evidence: `${client} knew of version ${observed.version} from ${observed.how}; ${replica} answered its read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}`,
+        core: [observed.operation, { ...operation, isCulprit: true }],
+        lookAt: 'what does the client remember, and what does the replica do with it?',
+        picture: lastCallsOf(this.#cluster, client),
+      });
+    const expected = this.#valueAt(key, version);
+    this.#cluster.expect(expected === value, {
+      kind: 'safety',
+      ruleId: 'wrong-version',
+      rule: 'A replica answers a read with what is committed up to its version (contract, ReadReply)',
+      evidence: `${replica} answered ${client}'s read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}; at that version it is ${JSON.stringify(expected)}`,
+      lookAt: 'which entries may a replica show, and which not yet?',
+    });
+    this.answered++;
+    this.#observe(version, `a read of ${key} from ${replica}`, operation);
+  }
+
+  /** Retries a read until it returns the value of `put`, and fails the run after a second. */
+  expectRead(client: NodeId, put: Put, replica: NodeId, situation: string): void {
+    const startMs = this.#cluster.nowMs;
+    let last: ReadResult | undefined;
+    const isRead = () => last?.ok === true && last.value === put.value;
+    const again = () => {
+      this.read(client, put.name, replica, (result) => {
+        last = result;
+        if (!isRead() && this.#cluster.nowMs < startMs + 1000) this.#cluster.after(10, again);
+      });
+    };
+    again();
+    this.#cluster.runUntil(isRead, 1000);
+    this.#cluster.expect(isRead(), {
+      kind: 'liveness',
+      ruleId: 'no-read',
+      rule: 'A replica that is up to date answers reads (contract, ClientLike.read)',
+      evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${s(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(last)}`,
+      lookAt: 'what does a follower wait for, and who tells it?',
+    });
+  }
+}
+
+/** The session workload of a run, created on first use. */
+export function sessionsOf(cluster: Cluster<ReplicatedKvContract>): SessionWorkload {
+  return cluster.state('sessions', () => new SessionWorkload(cluster));
+}

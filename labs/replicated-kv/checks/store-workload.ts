@@ -1,0 +1,327 @@
+/**
+ * The workload of part A: it calls `put` and `get` on the stores directly, restarts a store that
+ * has crashed, and records the history. Scenarios use placeholders such as `k1`, which `randomName`
+ * maps to the keys of a run.
+ */
+import { type Cluster, kv, type NodeId, type Operation, randomName } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { StoreGet, StorePut } from '../contract.ts';
+
+/** A put or get on a store that is up, with a disk that works, ends within this time. */
+export const ANSWER_WITHIN_MS = 1000;
+/** How long a store that crashed stays down. */
+const DOWN_MS = 5;
+
+type Input =
+  | { readonly kind: 'get'; readonly key: string }
+  | { readonly kind: 'put'; readonly key: string; readonly value: string };
+
+interface PendingCall {
+  readonly client: string;
+  readonly input: Input;
+  readonly callAt: number;
+  readonly then: (reply: StorePut | StoreGet | undefined) => void;
+}
+
+interface AcknowledgedPut {
+  readonly value: string;
+  readonly callAt: number;
+  readonly returnAt: number;
+}
+
+type CompletedOperation = Operation<Input, { readonly value?: string }>;
+
+export class StoreWorkload {
+  readonly #cluster: Cluster;
+  /** The pending calls of each store. A crash ends them without a result. */
+  readonly #pending = new Map<NodeId, Set<PendingCall>>();
+  readonly #done: CompletedOperation[] = [];
+  /** The acknowledged puts by store, key and value, and for each key the one that began last. */
+  readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
+  readonly #latest = new Map<string, AcknowledgedPut>();
+  /** When an fsync was last made to fail, by store. */
+  readonly #failedAt = new Map<NodeId, number>();
+  /** The question to ask about lost data, if it differs from the scenario's own. */
+  #lookAt: string | undefined;
+  #values = 0;
+  /** Identifies the current schedule of fsync failures. Incrementing it cancels that schedule. */
+  #failurePlan = 0;
+  #callers = 0;
+  /** Puts that were answered with ok. */
+  acknowledged = 0;
+  /** Puts that were answered with `disk`. */
+  refused = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    for (const node of cluster.nodes) this.#pending.set(node, new Set());
+    cluster.onBoot((node) => this.#abandon(node));
+  }
+
+  /** A unique value of at least `length` characters, which includes a non-ASCII one. */
+  newValue(length = 0): string {
+    return `${randomName(this.#cluster, `v${++this.#values}`)}·`.padEnd(length, '~');
+  }
+
+  put(store: NodeId, name: string, then?: PendingCall['then'], value = this.newValue()): void {
+    const key = randomName(this.#cluster, name);
+    this.#invoke(store, { kind: 'put', key, value }, [key, value], then);
+  }
+
+  get(store: NodeId, name: string, then?: PendingCall['then']): void {
+    const key = randomName(this.#cluster, name);
+    this.#invoke(store, { kind: 'get', key }, [key], then);
+  }
+
+  /** `then` gets undefined when the store crashed before it answered. */
+  #invoke(
+    store: NodeId,
+    input: Input,
+    args: readonly unknown[],
+    then: PendingCall['then'] = () => {},
+  ): void {
+    const cluster = this.#cluster;
+    const open: PendingCall = { client: `${++this.#callers}`, input, callAt: cluster.nowMs, then };
+    this.#pending.get(store)?.add(open);
+    cluster.request(store, input.kind, args, (outcome) => {
+      this.#pending.get(store)?.delete(open);
+      const reply = (outcome.ok ? outcome.value : outcome.error) as StorePut | StoreGet;
+      const what = input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
+      cluster.expect(isValidReply(input, outcome.ok, reply), {
+        kind: 'contract',
+        ruleId: 'unknown-result',
+        rule: 'A put and a get resolve to what the contract allows (contract, StorePut, StoreGet)',
+        evidence: `${what} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
+        lookAt: 'who catches the DiskError?',
+      });
+      this.#recordReply(store, open, reply);
+      cluster.after(0, () => then(reply));
+    });
+  }
+
+  #recordReply(store: NodeId, open: PendingCall, reply: StorePut | StoreGet): void {
+    if (!reply.ok && reply.error === 'corrupt') {
+      const hasFailed = this.#failedAt.has(store);
+      this.#cluster.expect(this.#cluster.faultCount('rot') > 0, {
+        kind: 'safety',
+        ruleId: 'not-corrupt',
+        rule: 'A crash is not corruption: what it leaves unfinished is cut away (contract, StoreError)',
+        evidence: `${store} says at ${s(this.#cluster.nowMs)} that its disk is corrupt; it only crashed${this.#describeFsyncFailure(store)}`,
+        lookAt: hasFailed
+          ? 'what is in a file where an fsync has failed, and what does a reader find behind that?'
+          : 'what does a crash leave at the end of a file, and how does a reader recognise it?',
+      });
+      return;
+    }
+    if (open.input.kind === 'put') {
+      if (reply.ok) this.acknowledged++;
+      else this.refused++;
+    }
+    const value = reply.ok && 'value' in reply ? { value: reply.value ?? '' } : {};
+    const { client, callAt, input } = open;
+    if (input.kind === 'put' && reply.ok)
+      this.#recordAcknowledged(store, input.key, input.value, callAt);
+    if (reply.ok && 'value' in reply) this.#expectDurable(store, input.key, callAt, reply.value);
+    this.#done.push({
+      client,
+      callAt,
+      input: { ...input, key: `${store} ${input.key}` },
+      output: value,
+      outcome: reply.ok ? 'ok' : 'unknown',
+      returnAt: reply.ok ? this.#cluster.nowMs : Number.POSITIVE_INFINITY,
+    });
+  }
+
+  #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
+    const put = { value, callAt, returnAt: this.#cluster.nowMs };
+    this.#acknowledgedPuts.set(`${store} ${key} ${value}`, put);
+    const latest = this.#latest.get(`${store} ${key}`);
+    if (latest === undefined || latest.callAt < callAt) this.#latest.set(`${store} ${key}`, put);
+  }
+
+  /** Reports simple cases of lost data clearly. The linearizability checker finds the rest. */
+  #expectDurable(store: NodeId, key: string, callAt: number, value: string | null): void {
+    const latest = this.#latest.get(`${store} ${key}`);
+    if (latest === undefined || latest.returnAt >= callAt) return;
+    const found = this.#acknowledgedPuts.get(`${store} ${key} ${value}`);
+    const isLost = value === null || (found !== undefined && found.returnAt < latest.callAt);
+    this.#cluster.expect(!isLost, {
+      kind: 'safety',
+      ruleId: 'durability',
+      rule: 'Durability: what was acknowledged is found by every later get (contract, StoreLike.put)',
+      evidence: `${store} acknowledged ${key}=${latest.value} at ${s(latest.returnAt)}; a get at ${s(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
+      ...(this.#lookAt ? { lookAt: this.#lookAt } : {}),
+    });
+  }
+
+  #describeFsyncFailure(store: NodeId): string {
+    const atMs = this.#failedAt.get(store);
+    return atMs === undefined ? '' : `; the first fsync after ${s(atMs)} was made to fail`;
+  }
+
+  /** The next fsync of this store fails. */
+  failFsync(store: NodeId): void {
+    this.#failedAt.set(store, this.#cluster.nowMs);
+    this.#cluster.failNextFsync(store);
+  }
+
+  /** Fails some of the store's next fsyncs: `[1, 3]` fails the first and the third. */
+  failFsyncs(store: NodeId, which: readonly number[]): void {
+    const before = this.#cluster.boundaryCount(store, 'fsync');
+    const last = Math.max(...which);
+    const plan = ++this.#failurePlan;
+    let armed = 0;
+    const poll = () => {
+      const next = this.#cluster.boundaryCount(store, 'fsync') - before + 1;
+      if (next > last || plan !== this.#failurePlan) return;
+      if (next > armed && which.includes(next)) {
+        armed = next;
+        this.failFsync(store);
+      }
+      this.#cluster.after(0.1, poll);
+    };
+    poll();
+  }
+
+  /** The disk works again. */
+  repairDisk(store: NodeId): void {
+    this.#failurePlan++;
+    this.#cluster.disarm(store);
+  }
+
+  #abandon(store: NodeId): void {
+    const open = [...(this.#pending.get(store) ?? [])];
+    this.#pending.set(store, new Set());
+    for (const { client, callAt, input, then } of open) {
+      const on = { ...input, key: `${store} ${input.key}` };
+      const returnAt = Number.POSITIVE_INFINITY;
+      this.#done.push({ client, callAt, input: on, outcome: 'unknown', returnAt });
+      this.#cluster.after(0, () => then(undefined));
+    }
+  }
+
+  /**
+   * Runs `callers` closed loops until they have made `puts` puts, with a share `reads` of gets. If
+   * the store crashes, it is restarted and all keys are read.
+   */
+  work(
+    store: NodeId,
+    options: {
+      callers: number;
+      puts: number;
+      keys: number;
+      reads?: number;
+      /** The probability that a put repeats the last value of its key. */
+      repeats?: number;
+      valueBytes?: number;
+    },
+  ): void {
+    const { callers, puts, keys, reads = 0, repeats = 0, valueBytes = 0 } = options;
+    const last = new Map<string, string>();
+    const cluster = this.#cluster;
+    let left = puts;
+    let busy = callers;
+    const next = (): void => {
+      if (left <= 0) {
+        busy--;
+        return;
+      }
+      const key = `k${cluster.draw.int(1, keys)}`;
+      if (reads > 0 && cluster.draw.chance(reads)) {
+        this.get(store, key, () => cluster.after(1, next));
+        return;
+      }
+      left--;
+      const isRepeated = repeats > 0 && cluster.draw.chance(repeats);
+      const value = (isRepeated && last.get(key)) || this.newValue(valueBytes);
+      last.set(key, value);
+      this.put(store, key, next, value);
+    };
+    cluster.run(0.001);
+    for (let i = 0; i < callers; i++) cluster.after(0.1 * i, next);
+    while (busy > 0) {
+      const { acknowledged, refused } = this;
+      const since = cluster.nowMs;
+      const moved = () => busy === 0 || !cluster.isUp(store);
+      cluster.runUntil(moved, ANSWER_WITHIN_MS);
+      if (!cluster.isUp(store)) {
+        cluster.disarm(store);
+        cluster.run(DOWN_MS);
+        cluster.restart(store);
+        // Later puts would hide what is lost.
+        for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
+      } else if (busy > 0 && this.acknowledged + this.refused === acknowledged + refused) {
+        this.failStuck(store, since);
+      }
+    }
+  }
+
+  failStuck(store: NodeId, sinceMs: number): never {
+    const [first] = this.#pending.get(store) ?? [];
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-answer',
+      rule: 'Every put and get of a store that is up is answered (contract, StoreLike)',
+      evidence: `${store} answered no put from ${s(sinceMs)} to ${s(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${s(first?.callAt ?? 0)}`,
+      lookAt: 'who waits, and for what: an fsync, a batch, or a promise that nobody resolves?',
+    });
+  }
+
+  /** Waits until the store has answered all pending calls. */
+  settle(store: NodeId): void {
+    const since = this.#cluster.nowMs;
+    const open = () => this.#pending.get(store)?.size ?? 0;
+    if (!this.#cluster.runUntil(() => open() === 0, ANSWER_WITHIN_MS)) this.failStuck(store, since);
+    this.#cluster.run(0.01);
+  }
+
+  /** Switches the power off and on again. */
+  powerCycle(store: NodeId, unsynced: 'seeded' | 'lose' | 'keep' | 'torn' = 'lose'): void {
+    this.#cluster.onCrash(store, unsynced);
+    this.#cluster.crash(store);
+    this.#cluster.run(DOWN_MS);
+    this.#cluster.restart(store);
+  }
+
+  /** Reads the first `keys` keys of the store, and checks the whole history. */
+  expectAll(store: NodeId, keys: number, lookAt?: string): void {
+    this.#lookAt = lookAt;
+    for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
+    this.settle(store);
+    this.#lookAt = undefined;
+    this.expectLinearizable();
+  }
+
+  /** Nothing acknowledged is lost, nothing read is taken back, nothing is invented. */
+  expectLinearizable(): void {
+    this.#cluster.expectLinearizable(kv, this.#done);
+  }
+
+  /** Checks that a put succeeds, since a store that acknowledges nothing is trivially durable. */
+  expectPut(store: NodeId, situation: string): void {
+    let reply: StorePut | StoreGet | undefined;
+    this.put(store, 'k1', (result) => {
+      reply = result;
+    });
+    this.settle(store);
+    this.#cluster.expect(reply?.ok === true, {
+      kind: 'liveness',
+      ruleId: 'no-puts',
+      rule: 'A store whose disk works takes puts (contract, StoreLike.put)',
+      evidence: `${situation}, a put on ${store} was answered with ${JSON.stringify(reply)}`,
+    });
+  }
+}
+
+function isValidReply(input: Input, isResolved: boolean, reply: StorePut | StoreGet): boolean {
+  if (!isResolved || typeof reply !== 'object' || reply === null) return false;
+  if (!reply.ok)
+    return reply.error === 'corrupt' || (input.kind === 'put' && reply.error === 'disk');
+  if (input.kind === 'put') return true;
+  return 'value' in reply && (reply.value === null || typeof reply.value === 'string');
+}
+
+/** The workload of a run, created on first use. */
+export function storeWorkload(cluster: Cluster): StoreWorkload {
+  return cluster.state('stores', () => new StoreWorkload(cluster));
+}

@@ -1,0 +1,107 @@
+/**
+ * Measures the PACELC trade-off (Abadi 2012) of one mode: the latency of puts and gets on a healthy
+ * network, the availability in a partition that leaves the primary and one client in the minority,
+ * and how many acknowledged puts are lost afterwards.
+ */
+
+import type { Cluster, NodeId } from 'faultlab';
+import { type Mode, VIEW_SERVICE } from '../contract.ts';
+import {
+  FAILOVER_WITHIN_MS,
+  type Put,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from './replica-workload.ts';
+import type { ReplicatedKvContract } from './types.ts';
+
+const CALLS = 40;
+/** Long enough for the majority to replace the primary and then serve some puts. */
+const PARTITION_MS = FAILOVER_WITHIN_MS + 1000;
+const PUT_EVERY_MS = 50;
+
+export interface ModeMetrics {
+  readonly mode: Mode;
+  /** Medians on a calm network, in virtual milliseconds. */
+  readonly putMs: number;
+  readonly getMs: number;
+  /** Puts acknowledged during the partition, by the side of the old primary and by the other. */
+  readonly minority: number;
+  readonly majority: number;
+  /** Puts that were acknowledged, but are missing after the partition has healed. */
+  readonly lost: number;
+}
+
+const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
+
+export function measure(cluster: Cluster<ReplicatedKvContract>, mode: Mode): ModeMetrics {
+  const workload = replicaWorkload(cluster);
+  const { c1, c2 } = cluster.ids;
+  changeMode(cluster, mode);
+  const [puts, gets]: [number[], number[]] = [[], []];
+  for (let i = 0; i < CALLS; i++) {
+    let startMs = cluster.nowMs;
+    const put = workload.expectPut(c1, `${mode}-calm-${i}`, `mode ${mode}, calm`);
+    puts.push(put.atMs - startMs);
+    startMs = cluster.nowMs;
+    let isDone = false;
+    workload.get(c1, put.name, () => {
+      isDone = true;
+    });
+    cluster.runUntil(() => isDone, 1000);
+    gets.push(cluster.nowMs - startMs);
+  }
+  const { primary } = workload;
+  cluster.partition([primary, c1], [...workload.others(primary), VIEW_SERVICE, c2]);
+  const endMs = cluster.nowMs + PARTITION_MS;
+  const asked: Put[] = [];
+  for (let i = 0; cluster.nowMs < endMs; i++) {
+    for (const client of cluster.clients) {
+      asked.push(workload.put(client, `${mode}-${client}-${i}`));
+    }
+    cluster.run(PUT_EVERY_MS);
+  }
+  const during = asked.filter(({ result, atMs }) => result?.ok && atMs <= endMs);
+  cluster.heal();
+  workload.settle();
+  workload.expectPut(c2, `${mode}-end`, `mode ${mode}, mended`, RECOVERY_WITHIN_MS);
+  workload.expectConverged();
+  const by = (client: NodeId) => during.filter((put) => put.client === client).length;
+  return {
+    mode,
+    putMs: median(puts),
+    getMs: median(gets),
+    minority: by(c1),
+    majority: by(c2),
+    lost: workload.missing(workload.primary, during).length,
+  };
+}
+
+/** Switches the mode. It takes a new view, so the primary is crashed until it is replaced. */
+function changeMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
+  const workload = replicaWorkload(cluster);
+  const { c1, c2 } = cluster.ids;
+  const epoch = workload.view?.epoch;
+  workload.begin(mode);
+  if (epoch === undefined) return;
+  const { primary } = workload;
+  cluster.crash(primary);
+  cluster.runUntil(() => (workload.view?.epoch ?? 0) > epoch, 3000);
+  cluster.restart(primary);
+  workload.expectPut(c1, `${mode}-begin`, 'after a change of the primary', RECOVERY_WITHIN_MS);
+  workload.expectPut(c2, `${mode}-begin`, 'after a change of the primary', RECOVERY_WITHIN_MS);
+}
+
+/** A table for a terminal. */
+export function formatTable(metrics: readonly ModeMetrics[]): string[] {
+  const line = (cells: readonly string[]) =>
+    cells.map((cell, i) => (i === 0 ? cell.padEnd(8) : cell.padStart(13))).join('');
+  return [
+    line(['mode', 'put', 'get', 'acked by', 'by the', 'of these']),
+    line(['', 'calm', 'calm', 'the cut-off', 'others', 'lost']),
+    ...metrics.map(({ mode, putMs, getMs, minority, majority, lost }) =>
+      line([mode, ms(putMs), ms(getMs), `${minority}`, `${majority}`, `${lost}`]),
+    ),
+  ];
+}
+
+const ms = (value: number) => `${value.toFixed(1)} ms`;

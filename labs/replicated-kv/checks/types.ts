@@ -1,0 +1,28 @@
+/** The lab's contract as the grader sees it. `wellFormed` validates messages and outputs against it. */
+import type { Invariant, MessageOf } from 'faultlab';
+import type {
+  ClientLike,
+  Mode,
+  ReplicaLike,
+  ReplicaOutputs,
+  ReplicaRpcs,
+  ReplicaState,
+} from '../contract.ts';
+
+export interface ReplicatedKvContract {
+  /** The methods of clients, replicas and the view service. Stores are called untyped. */
+  methods: ClientLike & ReplicaLike & { configure(mode: Mode): void };
+  rpcs: ReplicaRpcs;
+  outputs: ReplicaOutputs;
+  state: ReplicaState;
+}
+
+export type Message = MessageOf<ReplicatedKvContract>;
+export type RequestOf<Method> = Extract<Message, { kind: 'request'; method: Method }>;
+export type ReplyOf<Method> = Extract<Message, { kind: 'reply'; method: Method }>;
+
+/** The RPCs that carry a part of the log. */
+export type LogMethod = 'append' | 'install';
+
+/** The parameters of `onEmit`, for invariants that are classes. */
+export type EmitArguments = Parameters<Required<Invariant<ReplicatedKvContract>>['onEmit']>;

@@ -1,0 +1,114 @@
+/**
+ * Shows what the code did at the moment that decided a failure: a store's disk operations, or the
+ * messages of replicas around a failover.
+ */
+import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
+import { between, exchangesOf, type Trace, withoutRepeats } from '../../kit/exchanges.ts';
+import type { AppendArgs, AppendReply, InstallArgs } from '../contract.ts';
+import { diagnoseDisagreement } from './disagreement.ts';
+import { diagnoseFiles } from './files.ts';
+import { messageEntry } from './format.ts';
+
+/** State that is missing this soon after a restart was probably missing from the node's files. */
+const AFTER_RESTART_MS = 200;
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  const [node] = about.nodes;
+  if (node?.startsWith('s')) return diagnoseFiles(trace, node);
+  switch (finding.ruleId) {
+    case 'promise-forgotten':
+    case 'copy-forgotten':
+      return trace.some(
+        (event) =>
+          event.node === node &&
+          event.kind === 'restart' &&
+          finding.atMs - event.atMs < AFTER_RESTART_MS,
+      )
+        ? diagnoseFiles(trace, node)
+        : diagnoseReplication(trace, node);
+    case 'agreement':
+      return diagnoseDisagreement(trace);
+    case 'commit-too-early':
+    case 'too-few-copies':
+    case 'not-on-disk':
+      return diagnoseReplication(trace, node);
+    case 'no-contents':
+      return diagnoseGap(trace, node) ?? diagnoseFiles(trace, node);
+    case 'lost-in-failover':
+    case 'no-failover':
+    case 'no-put':
+    case 'not-caught-up':
+      return diagnoseReplication(trace, undefined);
+    case 'done-twice': {
+      const puts = exchangesOf(trace, (method) => method === 'put');
+      return { title: 'The last puts', moments: withoutRepeats(puts.slice(-8).map(messageEntry)) };
+    }
+    case 'linearizability': {
+      const get = finding.core?.find(({ isCulprit }) => isCulprit);
+      return get && diagnoseGet(trace, between(get.callAtMs, get.returnAtMs));
+    }
+    default:
+      return undefined;
+  }
+}
+
+function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis {
+  // Include requests sent in the last instant, because one of them may have failed the run.
+  const endMs = trace.at(-1)?.atMs;
+  const arrived = (...methods: string[]) =>
+    exchangesOf(trace, (method) => methods.includes(method))
+      .filter(({ arrivedMs, atMs }) => arrivedMs !== undefined || (atMs === endMs && node))
+      .sort((a, b) => (a.arrivedMs ?? a.atMs) - (b.arrivedMs ?? b.atMs));
+  const fences = arrived('fence').slice(-3);
+  const copies = arrived('append', 'install').filter(
+    ({ from, to }) => node === undefined || from === node || to === node,
+  );
+  return {
+    title: 'The last fences, appends and installs',
+    moments: withoutRepeats([...fences, ...copies.slice(-4)].map(messageEntry)),
+  };
+}
+
+/** Finds an append that a follower accepted although its log ended before `prev`. */
+function diagnoseGap(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
+  const accepted = exchangesOf(
+    trace,
+    (method) => method === 'append' || method === 'install',
+  ).filter(({ to, reply }) => to === node && (reply?.body as AppendReply | undefined)?.ok);
+  let end = 0;
+  for (const [i, { method, args }] of accepted.entries()) {
+    const { prev, entries } = args as AppendArgs;
+    if (method === 'append' && prev.index > end)
+      return {
+        title: `What ${node} had taken`,
+        moments: accepted.slice(Math.max(0, i - 1), i + 1).map(messageEntry),
+        lookAt: `${node} said ok to what follows index ${prev.index}, having taken only up to ${end}: what does the handler of append check about prev?`,
+      };
+    end = Math.max(
+      end,
+      method === 'append' ? prev.index + entries.length : (args as InstallArgs).snapshot.index,
+    );
+  }
+  return undefined;
+}
+
+/** Shows the replies that a replica received while it was answering a get. */
+function diagnoseGet(trace: Trace, isDuring: ReturnType<typeof between>): Diagnosis | undefined {
+  const get = exchangesOf(trace, (method) => method === 'get').findLast(
+    (exchange) => isDuring(exchange) && exchange.reply && isDuring(exchange.reply),
+  );
+  if (get?.reply === undefined) return undefined;
+  const heard = trace
+    .filter(between(get.atMs, get.reply.atMs))
+    .filter(
+      ({ node, kind, facts }) =>
+        node === get.to && kind === 'deliver' && facts.wire?.kind === 'reply',
+    );
+  const requests = exchangesOf(trace, () => true).filter(({ args }) =>
+    heard.some(({ facts }) => facts.wire?.args === args),
+  );
+  return {
+    title: `The get, and the requests whose replies reached ${get.to} before it answered${requests.length === 0 ? ' (none)' : ''}`,
+    moments: [get, ...requests.slice(-3)].map(messageEntry),
+  };
+}

@@ -1,0 +1,111 @@
+/** Diagnoses a node whose files lack data: shows its disk operations and asks about them. */
+import type { Diagnosis, NodeId } from 'faultlab';
+import { timeOf } from '../../kit/calls.ts';
+import { type Trace, toldEvent } from '../../kit/exchanges.ts';
+import { unsafeReplacement } from '../../kit/files.ts';
+
+type Event = Trace[number];
+
+const isDiskRequest =
+  (...kinds: string[]) =>
+  ({ facts }: Event) =>
+    kinds.includes(facts.request?.kind ?? '');
+const isCrash = ({ kind }: Event) => kind === 'crash';
+const isRot = ({ facts }: Event) => facts.fault?.do === 'flipBit';
+
+/** Shows a node's disk operations around the last error or torn write, rename and crash. */
+export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
+  const own = trace.filter((event) =>
+    isRot(event)
+      ? event.facts.fault?.node === node
+      : event.node === node && ['disk', 'crash', 'restart'].includes(event.kind),
+  );
+  const around = (i: number, before: number, after: number) =>
+    i < 0 ? [] : own.slice(Math.max(0, i - before), i + after + 1);
+  const error = own.findLastIndex(({ facts }) => facts.error);
+  const torn = own.findLastIndex(({ facts }) => facts.lostOperations);
+  const included = new Set([
+    ...(error < 0 ? around(torn, 1, 3) : around(error, 2, 3)),
+    ...around(own.findLastIndex(isCrash), error < 0 ? 4 : 1, 4),
+    ...around(own.findLastIndex(isDiskRequest('rename')), 2, 1),
+  ]);
+  if (included.size === 0) return undefined;
+  const failed = own[error];
+  const answer =
+    failed &&
+    trace
+      .slice(trace.indexOf(failed))
+      .find((event) => event.node === node && event.facts.answered?.method === 'put');
+  return {
+    title: `What ${node} did to its files (only around errors, renames and crashes)`,
+    moments: trace.filter((event) => included.has(event) || event === answer).map(toldEvent),
+    lookAt: afterRot(own) ?? afterError(own, answer) ?? afterCrash(own),
+  };
+}
+
+function afterRot(own: Trace): string | undefined {
+  const rot = own.find(isRot);
+  if (rot === undefined) return undefined;
+  const written = own.slice(0, own.indexOf(rot)).filter(isDiskRequest('append', 'write'));
+  let offset = Number(rot.facts.fault?.atByte);
+  const hit = written.find(({ facts }) => {
+    const size = facts.request?.data.length ?? 0;
+    if (offset < size) return true;
+    offset -= size;
+    return false;
+  });
+  if (hit === undefined || written.some(isDiskRequest('write'))) return undefined;
+  const data = hit.facts.request?.data ?? '';
+  const where = `what has rotted is byte ${offset} of ${JSON.stringify(`${data.slice(0, 28)}…`)}`;
+  return own.slice(own.indexOf(rot)).some(isDiskRequest('truncate'))
+    ? `${where}, and the boot cut the file there: does a checksum cover that byte, and how does the reader tell rot from a torn end?`
+    : `${where}: does the reader compare it with a checksum, and what does the store do when that fails?`;
+}
+
+function afterError(own: Trace, answer: Event | undefined): string | undefined {
+  const i = own.findLastIndex(({ facts }) => facts.error);
+  const { kind, file } = own[i]?.facts.request ?? {};
+  if (kind === undefined) return undefined;
+  const [next] = own.slice(i + 1);
+  if (kind === 'fsync' && next?.facts.request?.kind === kind && next.facts.request.file === file)
+    return 'the fsync that failed was repeated: what has become of the data that the first one did not save?';
+  if ((answer?.facts.answered?.value as { ok?: boolean } | undefined)?.ok)
+    return `a put got ok after this ${kind} had failed: where does its error go?`;
+  return kind === 'fsync' &&
+    next &&
+    isDiskRequest('append')(next) &&
+    next.facts.request?.file === file
+    ? `${file} was appended to after its fsync had failed: what lies before these records, and what does a reader make of that?`
+    : undefined;
+}
+
+function afterCrash(own: Trace): string | undefined {
+  const last = own.findLastIndex(isCrash);
+  const crash = own[last];
+  if (crash === undefined || own.some(({ facts }) => facts.error)) return undefined;
+  const before = own.slice(0, last);
+  const requests = before.flatMap(({ facts }) => facts.request ?? []);
+  const unsafe = unsafeReplacement(requests, crash.facts.undoneNames ?? []);
+  if (unsafe !== undefined) return unsafe;
+  if (!before.some(isDiskRequest('fsync')))
+    return 'nothing was ever synced: what must a put wait for?';
+  const torn = before.findLastIndex(({ facts }) => facts.lostOperations);
+  const next = before.slice(torn + 1).find(isDiskRequest('append', 'write', 'truncate'));
+  if (torn >= 0 && next && isDiskRequest('append')(next))
+    return `the next life appended after the crash at ${timeOf(before[torn]?.atMs ?? 0)}: what did its boot do with a torn end?`;
+  const read = own.slice(last).findLast(isDiskRequest('read'))?.facts.request?.file;
+  const appended = before.findLast(isDiskRequest('append'))?.facts.request?.file;
+  if (
+    read !== undefined &&
+    appended !== undefined &&
+    read !== appended &&
+    own
+      .slice(last)
+      .every((event) => !isDiskRequest('read')(event) || event.facts.request?.file === read)
+  )
+    return `the boot read ${read}, and the last records went to ${appended}: which file does it believe?`;
+  if (crash.facts.lostOperations || crash.facts.undoneNames?.length) return undefined;
+  return before.some(isDiskRequest('rename'))
+    ? 'this crash lost nothing, and the log had been rewritten: is all in the new one that was durable, or promised, when it was made?'
+    : 'this crash lost nothing: was it written at all, and does the boot read it as it was written?';
+}

@@ -1,0 +1,69 @@
+/** Formats messages briefly, with the fields that determine what their receiver does. */
+import type { SimulatedLab, TimelineEntry, WireMessage } from 'faultlab';
+import { type Exchange, outcomeWords, toldExchange } from '../../kit/exchanges.ts';
+import type {
+  AppendArgs,
+  AppendReply,
+  FenceArgs,
+  FenceReply,
+  GetReply,
+  InstallArgs,
+  Place,
+  PutArgs,
+  PutReply,
+  ReadArgs,
+  View,
+} from '../contract.ts';
+
+export const formatPosition = ({ index, epoch }: Place) => `${index}/e${epoch}`;
+
+/** Combines a formatter for the request with one for the reply. */
+const rpcFormatter =
+  <Args, Reply>(request: (args: Args) => string, reply: (reply: Reply) => string) =>
+  ({ kind, body }: WireMessage): string =>
+    kind === 'request' ? request(body as Args) : reply(body as Reply);
+
+const formatAppendReply = ({ ok, epoch, agreed }: AppendReply) =>
+  ok ? `e${epoch} ok` : `e${epoch} refused, agreed ${formatPosition(agreed)}`;
+
+const formatReadReply = (reply: GetReply | { readonly ok: false; readonly error: string }) =>
+  reply.ok ? `${JSON.stringify(reply.value)}, version ${reply.version}` : reply.error;
+
+export const messageFormatters: NonNullable<SimulatedLab['messageFormatters']> = {
+  /** `e2 prev 5/e2 +1 commit 4` */
+  append: rpcFormatter(
+    ({ epoch, prev, entries, commit }: AppendArgs) =>
+      `e${epoch} prev ${formatPosition(prev)} +${entries.length} commit ${commit}`,
+    formatAppendReply,
+  ),
+  install: rpcFormatter(
+    ({ epoch, snapshot }: InstallArgs) => `e${epoch} all up to ${formatPosition(snapshot)}`,
+    formatAppendReply,
+  ),
+  fence: rpcFormatter(
+    ({ epoch }: FenceArgs) => `e${epoch}`,
+    ({ ok, last }: FenceReply) => `${ok ? 'promised' : 'refused'}, last ${formatPosition(last)}`,
+  ),
+  put: rpcFormatter(
+    (args: PutArgs) => `${args.key} ${JSON.stringify(args.value)}`,
+    (reply: PutReply) => (reply.ok ? `ok, version ${reply.version}` : reply.error),
+  ),
+  get: rpcFormatter(({ key }: { key: string }) => key, formatReadReply),
+  read: rpcFormatter(
+    ({ key, version }: ReadArgs) => `${key} from version ${version} on`,
+    formatReadReply,
+  ),
+  view: rpcFormatter(
+    ({ epoch }: { epoch: number }) => `serves in e${epoch}`,
+    ({ epoch, primary }: View) => `e${epoch}, primary ${primary}`,
+  ),
+};
+
+/** `n4 → n3 append (e2 prev 5/e2 +1 commit 4) ⇒ e2 ok` */
+export function messageEntry(exchange: Exchange): TimelineEntry {
+  const { method, args } = exchange;
+  const format = (kind: WireMessage['kind'], body: unknown) =>
+    messageFormatters[method]?.({ kind, body } as WireMessage) ?? '…';
+  const outcome = outcomeWords(exchange, (body) => format('reply', body));
+  return toldExchange(exchange, `${method} (${format('request', args)})`, outcome);
+}

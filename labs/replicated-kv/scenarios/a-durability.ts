@@ -1,0 +1,169 @@
+/** Part A: durability on one disk, and its cost. */
+
+import type { Scenario } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import { DIRECTED, DISK_RACES, STORE_SWEEP } from '../checks/seeds.ts';
+import { storeWorkload } from '../checks/store-workload.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+
+/** The most that a disk may hold for 10 keys with short values. */
+const DISK_BYTES_MAX = 64 * 1024;
+
+/** The crash mode of each seed of a sweep. The two extremes find most bugs, so they come first. */
+const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
+
+export const disk: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'A1',
+    title: 'a get returns what was put, even after a power cut',
+    points: 3,
+    nodes: { s: 1 },
+    seeds: DIRECTED,
+    lookAt: 'where is a value when put resolves, and who reads it from there after a boot?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      cluster.run(1);
+      workload.expectPut(s1, 'on a disk without any fault');
+      for (const value of ['one', '', 'two\nlines', 'ünïcode 🙂 "quoted"', '{"a":1}', 'last']) {
+        workload.put(s1, 'k1', undefined, value);
+        workload.settle(s1);
+        workload.expectAll(s1, 2);
+        workload.powerCycle(s1);
+        workload.expectAll(s1, 2);
+      }
+    },
+  },
+  {
+    id: 'A2',
+    title: 'no acknowledged put is lost, and no read shows one that is',
+    points: 5,
+    nodes: { s: 1 },
+    seeds: DISK_RACES,
+    lookAt: 'what may a crash still take back when put resolves, or when get does?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      cluster.disk(s1, { fsyncMs: 5, writeMs: 1 });
+      cluster.run(1);
+      // On even seeds, some puts write the value that the key already has or is about to have.
+      const repeats = cluster.seed % 2 === 0 ? 0.3 : 0;
+      for (let round = 0; round < 6; round++) {
+        cluster.onCrash(s1, 'lose');
+        cluster.after(cluster.draw.real(1, 60), () => cluster.crash(s1));
+        workload.work(s1, { callers: 6, puts: 40, keys: 2, reads: 0.6, repeats });
+        cluster.run(80);
+        cluster.restart(s1);
+        workload.expectAll(s1, 2);
+      }
+      workload.expectPut(s1, 'after six crashes');
+      cluster.sometimes('the store crashed', cluster.faultCount('crash') > 0);
+    },
+  },
+  {
+    id: 'A5',
+    title: 'twenty callers share an fsync, and nobody waits for long',
+    points: 4,
+    nodes: { s: 1 },
+    seeds: DIRECTED,
+    lookAt: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      cluster.disk(s1, { fsyncMs: 10, writeMs: 0.05 });
+      cluster.run(100);
+      workload.expectPut(s1, 'with an fsync of 10 ms');
+      const [before, startMs] = [cluster.boundaryCount(s1, 'fsync'), cluster.nowMs];
+      workload.work(s1, { callers: 20, puts: 400, keys: 10 });
+      const [fsyncs, tookMs] = [
+        cluster.boundaryCount(s1, 'fsync') - before,
+        cluster.nowMs - startMs,
+      ];
+      cluster.reportMetric(`400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${s(tookMs)}`);
+      const rule = '400 puts by 20 callers cost at most 100 fsyncs (handout, The contract)';
+      cluster.expect(fsyncs <= 100, {
+        kind: 'contract',
+        ruleId: 'no-group-commit',
+        rule,
+        evidence: `${fsyncs} fsyncs, in ${s(tookMs)}`,
+      });
+      cluster.expect(tookMs <= 1200, {
+        kind: 'liveness',
+        ruleId: 'slow-commit',
+        rule: '400 puts by 20 callers, with an fsync of 10 ms, take at most 1.2 s (handout, The contract)',
+        evidence: `they took ${s(tookMs)}, with ${fsyncs} fsyncs`,
+      });
+      const alone = cluster.boundaryCount(s1, 'fsync');
+      workload.work(s1, { callers: 1, puts: 50, keys: 10 });
+      const cost = cluster.boundaryCount(s1, 'fsync') - alone;
+      cluster.expect(cost <= 75, {
+        kind: 'contract',
+        ruleId: 'needless-fsyncs',
+        rule: '50 puts, one after another, cost at most 75 fsyncs (handout, The contract)',
+        evidence: `50 puts cost ${cost} fsyncs`,
+      });
+      workload.powerCycle(s1);
+      workload.expectAll(s1, 10, 'which file has its record, and is its name durable, too?');
+    },
+  },
+  {
+    id: 'A6',
+    title: 'the log does not grow forever, and nothing is lost when it is shortened',
+    points: 4,
+    nodes: { s: 1 },
+    seeds: DIRECTED,
+    lookAt: 'which records does nobody need any more, and since when?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      cluster.run(1);
+      workload.expectPut(s1, 'with an empty log');
+      for (let round = 1; round <= 12; round++) {
+        workload.work(s1, { callers: 10, puts: 300, keys: 10, valueBytes: 20 });
+        const bytes = cluster.diskBytes(s1);
+        cluster.expect(bytes <= DISK_BYTES_MAX, {
+          kind: 'contract',
+          ruleId: 'log-grows',
+          rule: `The disk holds at most 64 KiB for 10 short values (handout, The contract)`,
+          evidence: `after ${300 * round} puts it holds ${bytes} bytes`,
+        });
+        if (round % 3 !== 0) continue;
+        workload.powerCycle(s1, round === 6 ? 'torn' : 'lose');
+        workload.expectAll(s1, 10);
+      }
+      const { draw } = cluster;
+      // The log must not be rewritten all the time.
+      const before = cluster.boundaryCount(s1, 'fsync');
+      workload.work(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
+      const cost = cluster.boundaryCount(s1, 'fsync') - before;
+      cluster.expect(cost <= 300, {
+        kind: 'contract',
+        ruleId: 'needless-fsyncs',
+        rule: '200 puts, one after another, cost at most 300 fsyncs (handout, The contract)',
+        evidence: `200 puts cost ${cost} fsyncs`,
+      });
+    },
+  },
+  {
+    id: 'A9',
+    title: 'a crash at any single disk operation, through 50 puts, breaks nothing',
+    points: 5,
+    nodes: { s: 1 },
+    seeds: STORE_SWEEP,
+    sweep: ['fsync', 'write'],
+    lookAt: 'which operation was the last before the crash, and what does it leave?',
+    run(cluster) {
+      const { s1 } = cluster.ids;
+      const workload = storeWorkload(cluster);
+      const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
+      cluster.onCrash(s1, mode);
+      workload.work(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, reads: 0.1 });
+      cluster.disarm(s1);
+      workload.powerCycle(s1, mode);
+      workload.expectAll(s1, 8);
+      workload.expectPut(s1, 'after a single crash');
+      workload.powerCycle(s1);
+      workload.expectAll(s1, 8);
+    },
+  },
+];

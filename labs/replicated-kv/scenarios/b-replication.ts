@@ -1,0 +1,447 @@
+/** Part B: replication. The guarantees of each mode, and followers that fall behind. */
+
+import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { timedFault } from '../../kit/faults.ts';
+import { s } from '../../kit/words.ts';
+import { checkReplier } from '../checks/acknowledgements.ts';
+import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
+import { DIRECTED, RANDOM_B } from '../checks/seeds.ts';
+import {
+  awaitPut,
+  cutLink,
+  expectConsistent,
+  healLink,
+  powerCycle,
+  rebootAllIsolated,
+  startInMode,
+} from '../checks/steps.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import type { AppendArgs } from '../contract.ts';
+
+function expectDurable(
+  cluster: Cluster<ReplicatedKvContract>,
+  holds: boolean,
+  promise: string,
+  evidence: string,
+  lookAt: string,
+) {
+  const rule = `Durability: ${promise} (contract, Mode)`;
+  cluster.expect(holds, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
+}
+
+/** Checks that each acknowledged put is present or overwritten, since empty replicas also agree. */
+function expectAcknowledgedPuts(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
+  const { puts } = replicaWorkload(cluster);
+  const found = replicaWorkload(cluster).contents(node);
+  const isThere = ({ key }: Put) => puts.some((put) => put.key === key && put.value === found[key]);
+  const lost = puts.find((put) => put.result?.ok && !isThere(put));
+  expectDurable(
+    cluster,
+    lost === undefined,
+    'in mode quorum what was acknowledged comes to be on every replica in reach',
+    `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
+    'who has confirmed that this put is in a log?',
+  );
+}
+
+const formatPuts = (puts: readonly Put[]) =>
+  puts
+    .slice(0, 4)
+    .map(({ key, value }) => `${key}=${value}`)
+    .join(', ');
+
+interface FaultArgs {
+  readonly node: NodeId;
+  /** What a crash does to unsynced writes. */
+  readonly unsynced: 'lose' | 'torn' | 'seeded';
+}
+
+const faults = {
+  crashFor: timedFault(
+    (cluster, { node, unsynced }: FaultArgs) => {
+      cluster.onCrash(node, unsynced);
+      cluster.crash(node);
+    },
+    (cluster, { node }) => cluster.restart(node),
+  ),
+  cutOff: timedFault(
+    (cluster, { node }: FaultArgs) => {
+      for (const other of replicaWorkload(cluster).others(node)) cutLink(cluster, node, other);
+    },
+    (cluster) => cluster.heal(),
+  ),
+} satisfies Actions;
+
+export const replication: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'B1',
+    title: 'sync: what was acknowledged is on every disk, and any one of them is enough',
+    points: 3,
+    nodes: { n: 3, v: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'whose disks have the entry when the put is acknowledged?',
+    run(cluster) {
+      const { c1, c2, n2, n3 } = cluster.ids;
+      const workload = replicaWorkload(cluster);
+      for (const node of [n2, n3]) cluster.disk(node, { fsyncMs: cluster.draw.int(5, 40) });
+      workload.begin('sync');
+      for (let i = 1; i <= 8; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
+      for (let i = 1; i <= 6; i++) workload.put(i % 2 ? c1 : c2, `b${i}`);
+      const last = workload.puts.at(-1) as Put;
+      awaitPut(cluster, last, 1000);
+      rebootAllIsolated(cluster);
+      for (const node of workload.names) {
+        const lost = workload.missing(node);
+        expectDurable(
+          cluster,
+          lost.length === 0,
+          'in mode sync every replica has all that was acknowledged',
+          `power was lost at ${s(cluster.nowMs)}; ${node} came back without ${formatPuts(lost)}, which were acknowledged`,
+          'what does a follower do before it replies, and how many replies does the primary count?',
+        );
+      }
+    },
+  },
+  {
+    id: 'B2',
+    title:
+      'sync: without one of the replicas nothing is acknowledged; once it is back, everything is',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 1 },
+    seeds: DIRECTED,
+    lookAt: 'how many are "all"?',
+    run(cluster) {
+      const { c1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'sync');
+      workload.expectPut(c1, 'a1', 'all replicas are well');
+      cluster.isolate(n3);
+      const put = workload.put(c1, 'a2');
+      cluster.run(1000);
+      cluster.expect(put.result?.ok !== true, {
+        kind: 'safety',
+        ruleId: 'too-few-copies',
+        rule: 'In mode sync a put waits for every replica (contract, Mode)',
+        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${s(put.atMs)}`,
+      });
+      cluster.heal();
+      workload.expectPut(c1, 'a3', `${n3} is back`, RECOVERY_WITHIN_MS);
+      workload.expectConverged();
+    },
+  },
+  {
+    id: 'B3',
+    title: 'quorum: one replica may be away; what was acknowledged is on two disks, always',
+    points: 3,
+    nodes: { n: 3, v: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'which copies count, and when is one a copy?',
+    run(cluster) {
+      const { c1, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'a1', 'all replicas are well');
+      cluster.isolate(n3);
+      for (let i = 2; i <= 8; i++)
+        workload.expectPut(c1, `a${i}`, `${n3} is away, ${n1} and ${n2} are not`);
+      cluster.isolate(n2);
+      const alone = workload.put(c1, 'alone');
+      cluster.run(1000);
+      cluster.expect(alone.result?.ok !== true, {
+        kind: 'safety',
+        ruleId: 'too-few-copies',
+        rule: 'In mode quorum a put waits for more than half of the replicas (contract, Mode)',
+        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${s(alone.atMs)}`,
+      });
+      rebootAllIsolated(cluster);
+      for (const put of workload.puts.filter(({ result }) => result?.ok)) {
+        const holders = workload.names.filter((node) => workload.missing(node, [put]).length === 0);
+        expectDurable(
+          cluster,
+          holders.length >= 2,
+          'in mode quorum more than half of the replicas have what was acknowledged',
+          `${put.key}=${put.value} was acknowledged at ${s(put.atMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
+          'is the copy on the disk of the follower when it replies?',
+        );
+      }
+    },
+  },
+  {
+    id: 'B4',
+    title: 'async: puts wait for no follower; a follower may lack only the end of the log',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 1 },
+    seeds: DIRECTED,
+    lookAt: 'which puts may be missing on a follower, and which may not?',
+    run(cluster) {
+      const { c1, n1, n2, n3 } = cluster.ids;
+      const workload = replicaWorkload(cluster);
+      cluster.disk(n1, { fsyncMs: 15 });
+      workload.begin('async');
+      workload.expectPut(c1, 'a1', 'all replicas are well');
+      cluster.network({ dropChance: 0.2 }, { from: n1, to: n2 });
+      const work = (i: number) => {
+        if (i <= 40) workload.put(c1, `a${i}`, () => work(i + 1));
+      };
+      work(2);
+      cluster.run(cluster.draw.int(200, 400));
+      for (const node of [n2, n3]) cluster.isolate(node);
+      workload.settle();
+      workload.expectPut(c1, 'alone', 'nobody is waited for', 500);
+      rebootAllIsolated(cluster);
+      const acknowledged = workload.puts.filter(({ result }) => result?.ok);
+      const lost = workload.missing(n1);
+      expectDurable(
+        cluster,
+        lost.length === 0,
+        'in mode async the primary has all that was acknowledged',
+        `after a power loss ${n1} came back without ${formatPuts(lost)}`,
+        'where is the entry when the put is acknowledged?',
+      );
+      for (const node of [n2, n3]) {
+        const gone = workload.missing(node, acknowledged);
+        const end = acknowledged.slice(acknowledged.length - gone.length);
+        const [first] = gone;
+        expectDurable(
+          cluster,
+          gone.every((put) => end.includes(put)),
+          'in mode async a follower lacks nothing but the end of what was acknowledged',
+          `${node} lacks ${gone.length} of ${acknowledged.length} puts, the first of them ${first?.key}, and has later ones`,
+          'in what order does a follower append?',
+        );
+      }
+    },
+  },
+  {
+    id: 'B5',
+    title: 'followers stay close behind, and learn of commits soon',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
+    run(cluster) {
+      const { c1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'async');
+      let applied = 0;
+      cluster.onEmit((node, name, value) => {
+        if (name === 'apply' && node === n3) applied = value.index;
+      });
+      for (let i = 1; i <= 20; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
+      cluster.run(300);
+      workload.expectPut(c1, 'last', 'all replicas are well');
+      const last = workload.puts.at(-1)?.result;
+      cluster.run(300);
+      cluster.expect(applied >= (last?.ok ? last.version : 0), {
+        ruleId: 'lags',
+        rule: 'On a calm network a follower applies an entry within 300 ms (handout, The contract)',
+        evidence: `index ${last?.ok && last.version} was acknowledged 300 ms ago, and ${n3} has applied only up to ${applied}`,
+      });
+      workload.expectConverged(workload.names, 0);
+      const before = cluster.count('requests');
+      cluster.run(2000);
+      const perSecond = (cluster.count('requests') - before) / 2;
+      cluster.expect(perSecond <= 240, {
+        kind: 'contract',
+        ruleId: 'chatter',
+        rule: 'An idle cluster of three sends at most 240 requests a second (handout, The contract)',
+        evidence: `it sent ${perSecond} requests a second`,
+        lookAt: 'what does the primary send when there is nothing to send?',
+      });
+    },
+  },
+  {
+    id: 'B6',
+    title: 'a follower that was away gets what it lacks, and no more',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'how does the primary learn where the log of the follower ends?',
+    run(cluster) {
+      const { c1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      for (let i = 1; i <= 30; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
+      const away = cluster.draw.chance(0.5) ? 'crash' : 'isolate';
+      cluster[away](n3);
+      for (let i = 1; i <= 10; i++) workload.expectPut(c1, `b${i}`, `only ${n3} is away`);
+      // Collect the entries that are sent to n3 while it catches up.
+      const sent: AppendArgs['entries'][number][] = [];
+      cluster.filter((message) => {
+        const isAppend =
+          message.kind === 'request' && message.method === 'append' && message.to === n3;
+        if (isAppend) sent.push(...(message.body.entries ?? []));
+        return undefined;
+      });
+      cluster.heal();
+      cluster.restart(n3);
+      workload.expectConverged();
+      expectAcknowledgedPuts(cluster, n3);
+      cluster.expect(sent.length <= 150, {
+        kind: 'contract',
+        ruleId: 'sent-again',
+        rule: 'A follower that lacks 10 of 40 entries is sent at most 150 entries (handout, The contract)',
+        evidence: `it was sent ${sent.length} entries`,
+      });
+      workload.expectPut(c1, 'c1', 'all replicas are well again');
+    },
+  },
+  {
+    id: 'B7',
+    title: 'a follower that was away for too long gets a snapshot; the logs stay short',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 8 },
+    seeds: DIRECTED,
+    lookAt: 'what does the primary do when it has thrown away what a follower lacks?',
+    run(cluster) {
+      const { c1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      const work = (client: NodeId, left: number) => {
+        if (left === 0) return;
+        const key = `k${cluster.draw.int(1, 6)}`;
+        workload.put(client, key, () => work(client, left - 1), workload.newValue(60));
+      };
+      const round = (puts: number) => {
+        for (const client of cluster.clients) work(client, puts);
+        for (let i = 0; i < puts / 4; i++) workload.settle();
+        while (workload.puts.some(({ result }) => result === undefined)) workload.settle();
+      };
+      round(10);
+      cluster.isolate(n3);
+      round(60);
+      // The first snapshot takes so long that another one arrives before it.
+      let snapshots = 0;
+      cluster.filter((message) => {
+        checkReplier(cluster, message);
+        return message.kind === 'request' && message.method === 'install' && snapshots++ === 0
+          ? 900
+          : undefined;
+      });
+      cluster.heal();
+      if (cluster.draw.chance(0.5)) {
+        powerCycle(cluster, n3);
+      }
+      workload.expectConverged();
+      round(5);
+      cluster.run(900);
+      workload.expectPut(c1, 'k1', 'an old snapshot has come late');
+      workload.expectConverged();
+      cluster.run(300);
+      // What n3 received must be durable.
+      cluster.isolate(n3);
+      powerCycle(cluster, n3);
+      workload.expectConverged(workload.names, 0);
+      cluster.heal();
+      round(10);
+      for (const node of workload.names) {
+        const bytes = cluster.diskBytes(node);
+        cluster.expect(bytes <= 64 * 1024, {
+          kind: 'contract',
+          ruleId: 'log-grows',
+          rule: 'The disk holds at most 64 KiB for a few short values (handout, The contract)',
+          evidence: `after ${workload.puts.length} puts the disk of ${node} holds ${bytes} bytes`,
+        });
+      }
+      cluster.run(300);
+      rebootAllIsolated(cluster);
+      workload.expectConverged(workload.names, 0);
+      expectAcknowledgedPuts(cluster, n3);
+    },
+  },
+  {
+    id: 'B8',
+    title: 'through loss, delays, copies and crashes of followers everything is applied in order',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 3 },
+    seeds: RANDOM_B,
+    lookAt: 'an append comes late, or twice: what does it find, and what does it do?',
+    ...planned(faults, (draw, { n2, n3 }) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: {
+          dropChance: draw.pick([0, 0.02, 0.1]),
+          tailChance: draw.pick([0.02, 0.1]),
+          tailMs: 120,
+        },
+      },
+      ...Array.from({ length: 5 }, (_, i) => ({
+        atMs: 1 + i * 0.001,
+        do: draw.pick(['crashFor', 'crashFor', 'cutOff'] as const),
+        node: draw.pick([n2, n3]),
+        inMs: draw.int(200, 2500),
+        forMs: draw.int(20, 500),
+        unsynced: draw.pick(['lose', 'torn', 'seeded'] as const),
+      })),
+    ]),
+    run(cluster) {
+      const { c1 } = cluster.ids;
+      const workload = replicaWorkload(cluster);
+      const copies = cluster.draw.pick([0, 0.1, 0.3]);
+      cluster.filter((message) => {
+        checkReplier(cluster, message);
+        return message.method === 'append' && cluster.draw.chance(copies) ? 'duplicate' : undefined;
+      });
+      workload.begin(cluster.draw.pick(['quorum', 'quorum', 'async']));
+      workload.runRandomClients(3000, 3);
+      cluster.heal();
+      cluster.filter(undefined);
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      for (const node of workload.names) cluster.restart(node);
+      workload.settle();
+      workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'B9',
+    title: 'a disk that is slow, or refuses its fsyncs, delays an answer but makes none wrong',
+    points: 2,
+    nodes: { n: 3, v: 1, c: 1 },
+    seeds: DIRECTED,
+    lookAt: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
+    run(cluster) {
+      const { c1, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'a1', 'all replicas are well');
+      cluster.isolate(n3);
+      // The fsync is so slow that the primary retries before the reply arrives.
+      cluster.disk(n2, { fsyncMs: 400 });
+      const slow = workload.put(c1, 'slow');
+      awaitPut(cluster, slow, 2000);
+      const expectSurvivesCrash = (node: NodeId, puts: readonly Put[], why: string) => {
+        cluster.onCrash(node, 'lose');
+        cluster.crash(node);
+        cluster.disk(node, { fsyncMs: 1 });
+        cluster.isolate(node);
+        cluster.restart(node);
+        const lost = workload.missing(node, puts);
+        expectDurable(
+          cluster,
+          lost.length === 0,
+          'in mode quorum more than half of the replicas have what was acknowledged',
+          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${s(lost[0]?.atMs ?? 0)}; ${node}, ${why}, came back from a power loss without it`,
+          'which fsync says that this entry is on the disk?',
+        );
+      };
+      expectSurvivesCrash(n2, [slow], 'whose disk was slow');
+      healLink(cluster, n1, n2);
+      workload.expectPut(c1, 'a2', `${n2} is back`, RECOVERY_WITHIN_MS);
+      cluster.failFsyncs(n2, 40);
+      const failed = workload.expectPut(
+        c1,
+        'a3',
+        `the fsyncs of ${n2} failed for 40 ms`,
+        RECOVERY_WITHIN_MS,
+      );
+      expectSurvivesCrash(n2, [failed], 'which had refused its fsyncs');
+      healLink(cluster, n1, n2);
+      workload.expectPut(c1, 'a4', `${n2} is back`, RECOVERY_WITHIN_MS);
+      if (cluster.seed % 2) cluster.failFsyncs(n1, 40);
+      else cluster.disk(n1, { fsyncMs: 300 });
+      const own = workload.put(c1, 'own');
+      awaitPut(cluster, own, 2000);
+      expectSurvivesCrash(
+        n1,
+        [own],
+        cluster.seed % 2 ? 'which had refused its fsyncs' : 'whose disk was slow',
+      );
+    },
+  },
+];

@@ -1,0 +1,285 @@
+/** Part C: deposed primaries, and their leftover entries and messages. */
+
+import type { NodeId, Scenario } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import { FAILOVER_WITHIN_MS } from '../checks/replica-workload.ts';
+import { DIRECTED } from '../checks/seeds.ts';
+import {
+  awaitPut,
+  blackout,
+  cutLink,
+  expectConsistent,
+  healLink,
+  nextView,
+  powerCycle,
+  startInMode,
+} from '../checks/steps.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import { VIEW_SERVICE } from '../contract.ts';
+
+const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
+
+export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'C11',
+    title: 'entries of an older epoch are not committed merely because they are on enough disks',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt:
+      'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // n1 has a long tail, of epoch 1, that nobody else has.
+      cluster.partition([n1, c1], [n2, VIEW_SERVICE, c2], [n3]);
+      for (let i = 1; i <= 250; i++) workload.put(c1, `tail${i}`);
+      cluster.run(100);
+      healLink(cluster, n3, VIEW_SERVICE);
+      // The next primary has an entry of epoch 2 that nobody else has.
+      const second = nextView(cluster, 1);
+      const [third = ''] = workload.others(n1, second);
+      healLink(cluster, second, c2);
+      workload.put(c2, 'k2');
+      cluster.run(200);
+      cluster.onCrash(second, 'keep');
+      cluster.crash(second);
+      // n1 is promoted again. Its old entries reach the third replica, and its new ones do not.
+      let isCounted = false;
+      cluster.filter(({ kind, method, from, args, body }) => {
+        if (method !== 'append') return undefined;
+        if (kind === 'request') return isCounted && from === n1 ? 'drop' : undefined;
+        const { entries, epoch } = args;
+        const last = entries.at(-1);
+        const isOld = last !== undefined && last.epoch < epoch && body.ok;
+        if (isOld && from === third) isCounted = true;
+        return undefined;
+      });
+      cluster.partition([n1, third, VIEW_SERVICE, c1, c2]);
+      nextView(cluster, 2);
+      cluster.runUntil(() => isCounted, 500);
+      cluster.run(100);
+      cluster.onCrash(n1, 'lose');
+      cluster.crash(n1);
+      cluster.filter(undefined);
+      cluster.heal();
+      cluster.restart(second);
+      nextView(cluster, workload.view?.epoch ?? 0);
+      workload.expectPut(c2, 'k3', `${n1} is lost, ${second} is back`, FAILOVER_WITHIN_MS);
+      cluster.restart(n1);
+      workload.settle();
+      for (const key of ['k1', 'k2', 'tail1']) workload.get(c2, key);
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C12',
+    title: 'a primary that has promised itself to a later epoch takes nothing more',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'what does a primary do, at once, when it answers a fence?',
+    run(cluster) {
+      const { c1, c2, n1, n2 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // n3 becomes primary: it has more than n2.
+      cutLink(cluster, n1, n2);
+      workload.expectPut(c1, 'k2', `only ${n2} is away`);
+      cluster.crash(n1);
+      const oldPrimary = nextView(cluster, 1);
+      cluster.heal();
+      cluster.restart(n1);
+      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectConverged();
+      // That primary and n1 are fenced. The third replica hears neither the view service nor n1.
+      const [third = ''] = workload.others(n1, oldPrimary);
+      for (const node of [oldPrimary, third] as NodeId[]) cutLink(cluster, n1, node);
+      cutLink(cluster, third, VIEW_SERVICE);
+      cluster.filter(({ from, method }) =>
+        from === oldPrimary && method === 'view' ? 'drop' : undefined,
+      );
+      nextView(cluster, workload.view?.epoch ?? 0);
+      const put = workload.put(c2, 'k3');
+      cluster.run(400);
+      cluster.expect(workload.primary === oldPrimary || put.result?.ok !== true, {
+        kind: 'safety',
+        ruleId: 'taken-after-promise',
+        rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
+        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${s(put.atMs)}, and ${workload.primary}, the new primary, has not heard of it`,
+      });
+      cluster.filter(undefined);
+      cluster.heal();
+      cluster.isolate(oldPrimary);
+      workload.expectPut(c1, 'k2', `${oldPrimary} is away`, FAILOVER_WITHIN_MS);
+      cluster.heal();
+      workload.settle();
+      for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C13',
+    title: 'a put whose primary was replaced meanwhile may be done, but not twice',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'the entry is in some logs: what can a replaced primary say of it?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // n1 still reaches the others but hears nobody. A slow clock keeps c1 from timing out.
+      for (const other of [n2, n3]) cluster.cut(other, n1);
+      cutLink(cluster, n1, VIEW_SERVICE);
+      cluster.clockRate(c1, 0.2);
+      workload.put(c1, 'k1');
+      cluster.run(50);
+      const second = nextView(cluster, 1);
+      workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
+      cluster.heal();
+      workload.settle();
+      workload.expectPut(c2, 'k3', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.get(c2, 'k1');
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C14',
+    title: 'a replica that has followed a new primary does not go back to an old one after a crash',
+    points: 1,
+    nodes: { n: 5, v: 1, c: 2 },
+    seeds: DIRECTED,
+    lookAt: 'a replica learns of a new epoch from an append: where does it keep that?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // n1 is cut off with a put of its own. n5 hears the next primary, but not the view service.
+      cluster.partition([n1, c1], [n2, n3, n4, n5, VIEW_SERVICE, c2]);
+      cutLink(cluster, n5, VIEW_SERVICE);
+      workload.put(c1, 'alone');
+      const second = nextView(cluster, 1);
+      const [third = '', away = ''] = workload.others(n1, n5, second);
+      workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
+      for (const node of [second, third, n5]) cutLink(cluster, away, node);
+      for (const key of ['k3', 'k4']) {
+        workload.expectPut(c2, key, `${second}, ${third} and ${n5} hear each other`);
+      }
+      // After a crash n5 hears nobody but n1, which does not know that it was replaced.
+      for (const node of [second, third]) cutLink(cluster, n5, node);
+      powerCycle(cluster, n5);
+      healLink(cluster, n1, n5);
+      cluster.run(600);
+      const { epoch = 0 } = workload.view ?? {};
+      for (const node of [second, third]) cluster.crash(node);
+      cluster.heal();
+      nextView(cluster, epoch);
+      workload.expectPut(c2, 'k5', `${second} and ${third} are lost`, FAILOVER_WITHIN_MS);
+      const [lost] = workload.missing(workload.primary);
+      cluster.expect(lost === undefined, {
+        kind: 'safety',
+        ruleId: 'lost-in-failover',
+        rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
+        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
+      });
+      for (const node of [second, third]) cluster.restart(node);
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C15',
+    title: 'a message of an old primary is refused after a promise to a later epoch',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt:
+      'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
+    run(cluster) {
+      const { c1, c2, n1, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // n3 misses so much that it may need a snapshot, or so little that entries will do.
+      cluster.isolate(n3);
+      let left = cluster.seed % 2 ? 450 : 5;
+      const work = (): void => {
+        if (left-- > 0) workload.put(c1, `k${1 + (left % 4)}`, work, workload.newValue(90));
+      };
+      for (let i = 0; i < 10; i++) work();
+      cluster.runUntil(() => left < 0, 8000);
+      workload.settle();
+      // What n1 now sends to n3 is delayed by 1.5 s.
+      let isSent = false;
+      cluster.filter(({ kind, method, from, to, body }) => {
+        if (kind !== 'request' || from !== n1 || to !== n3) return undefined;
+        const hasEntries = method === 'append' && body.entries.length > 0;
+        if (!hasEntries && method !== 'install') return undefined;
+        isSent = true;
+        return 1500;
+      });
+      cluster.heal();
+      cluster.runUntil(() => isSent, 1000);
+      cluster.crash(n1);
+      cluster.note(`the last that ${n1} has sent to ${n3} is still under way`);
+      nextView(cluster, 1);
+      // Until it arrives, n3 hears nobody else.
+      for (const other of workload.others(n1, n3)) cutLink(cluster, n3, other);
+      cluster.run(1500);
+      cluster.filter(undefined);
+      cluster.heal();
+      cluster.restart(n1);
+      workload.expectPut(c2, 'k5', 'all is well again', FAILOVER_WITHIN_MS);
+      for (let i = 1; i <= 4; i++) workload.get(c2, `k${i}`);
+      workload.settle();
+      expectConsistent(cluster);
+      cluster.sometimes('something came late', isSent);
+    },
+  },
+  {
+    id: 'C16',
+    title: 'a new primary answers no get before it knows what was acknowledged',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'the last primary knew which entries are committed: since when does this one?',
+    run(cluster) {
+      const { c1, c2, n1 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      // The others get this entry, and never hear from n1 that it is committed.
+      const last = workload.newValue();
+      let index = Number.POSITIVE_INFINITY;
+      let isLost = false;
+      cluster.filter(({ kind, method, body }) => {
+        if (method !== 'append') return undefined;
+        // The next primary waits for its first answers.
+        if (kind === 'reply') return isLost ? 120 : undefined;
+        const { entries, commit } = body;
+        index = entries.find(({ value }) => value === last)?.index ?? index;
+        return !isLost && commit >= index ? 'drop' : undefined;
+      });
+      const put = workload.put(c1, 'k1', undefined, last);
+      awaitPut(cluster, put, 1000);
+      cluster.crash(n1);
+      isLost = true;
+      nextView(cluster, 1);
+      for (let ms = 1; ms < 300; ms += 15) cluster.after(ms, () => workload.get(c2, 'k1'));
+      cluster.run(300);
+      cluster.filter(undefined);
+      cluster.restart(n1);
+      workload.expectPut(c2, 'k2', `${n1} was lost, and is back`, FAILOVER_WITHIN_MS);
+      workload.settle();
+      blackout(cluster);
+      workload.expectPut(c2, 'k3', 'all have lost power', FAILOVER_WITHIN_MS);
+      workload.get(c2, 'k1');
+      workload.settle();
+      expectConsistent(cluster);
+      cluster.sometimes('the put was acknowledged', put.result?.ok === true);
+    },
+  },
+];

@@ -1,0 +1,545 @@
+/** Part C: failover. What the old and the new primary may answer. */
+
+import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { crashAll, restartAll } from '../../kit/faults.ts';
+import { s } from '../../kit/words.ts';
+import {
+  FAILOVER_WITHIN_MS,
+  RECOVERY_WITHIN_MS,
+  replicaWorkload,
+} from '../checks/replica-workload.ts';
+import { DIRECTED, RANDOM_C, REPLICA_SWEEP } from '../checks/seeds.ts';
+import {
+  blackout,
+  cutLink,
+  expectConsistent,
+  healLink,
+  nextView,
+  powerCycle,
+  startInMode,
+} from '../checks/steps.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import { VIEW_SERVICE } from '../contract.ts';
+import { deposed } from './c-deposed-primary.ts';
+
+/** A follower that is connected to its primary lags by less than this (handout, The contract). */
+const LAG_MS = 300;
+const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
+
+/** Checks that the primary has every acknowledged put. */
+function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const [lost] = workload.missing(workload.primary);
+  cluster.expect(lost === undefined, {
+    kind: 'safety',
+    ruleId: 'lost-in-failover',
+    rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
+    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
+    lookAt: 'which of the reported logs has everything?',
+  });
+}
+
+/** Checks the same after a power failure of all replicas, which loses any copies in memory. */
+function expectOnDisks(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  blackout(cluster);
+  workload.expectPut(cluster.ids.c2, 'end', 'all have lost power', FAILOVER_WITHIN_MS);
+  expectNothingLost(cluster);
+}
+
+/**
+ * Checks that a get does not return an uncommitted value: while gets wait for the followers, the
+ * primary accepts a put of the same key that never reaches them.
+ */
+function expectNoDirtyRead(cluster: Cluster<ReplicatedKvContract>): void {
+  const workload = replicaWorkload(cluster);
+  const { c1, n1 } = cluster.ids;
+  const alone = workload.newValue();
+  cluster.filter(({ kind, method, body }) => {
+    if (method !== 'append') return undefined;
+    if (kind === 'reply') return 60;
+    const carriesValue = body.entries.some(({ value }) => value === alone);
+    return carriesValue ? 'drop' : undefined;
+  });
+  let isShown = false;
+  for (let i = 0; i < 12; i++) {
+    workload.get(c1, 'k0', (result) => {
+      isShown ||= result.ok && result.value === alone;
+    });
+    cluster.run(10);
+  }
+  const { key } = workload.put(c1, 'k0', undefined, alone);
+  cluster.run(80);
+  cluster.expect(!isShown, {
+    kind: 'safety',
+    ruleId: 'shown-too-early',
+    rule: 'A get shows only what no crash can take back (handout, The contract)',
+    evidence: `${n1} answered a get of ${key} with ${alone}, which no other replica had`,
+    lookAt: 'which of the entries in its log may a primary show?',
+  });
+  cluster.filter(undefined);
+}
+
+interface FaultArgs {
+  readonly inMs: number;
+  readonly forMs: number;
+  /** A node id, or `primary` for whichever replica is primary when the fault begins. */
+  readonly who: string;
+  readonly unsynced: 'lose' | 'torn' | 'seeded' | 'keep';
+}
+
+/**
+ * An action whose fault begins after `inMs`. If `begin` returns a function, that ends the fault
+ * `forMs` later.
+ */
+const delayedFault =
+  (begin: (cluster: Cluster<ReplicatedKvContract>, node: NodeId) => (() => void) | undefined) =>
+  (cluster: Cluster<ReplicatedKvContract>, { inMs, forMs, who, unsynced }: FaultArgs): void =>
+    cluster.after(inMs, () => {
+      const node = who === 'primary' ? replicaWorkload(cluster).primary || cluster.ids.n1 : who;
+      cluster.onCrash(node, unsynced);
+      const end = begin(cluster, node);
+      if (end !== undefined) cluster.after(forMs, end);
+    });
+
+const faults = {
+  crashFor: delayedFault((cluster, node) => {
+    cluster.crash(node);
+    return () => cluster.restart(node);
+  }),
+  isolateFor: delayedFault((cluster, node) => {
+    for (const other of [...replicaWorkload(cluster).others(node), VIEW_SERVICE])
+      cutLink(cluster, node, other);
+    return () => cluster.heal();
+  }),
+  unseenFor: delayedFault((cluster, node) => {
+    cutLink(cluster, node, VIEW_SERVICE);
+    return () => cluster.heal();
+  }),
+  pauseFor: delayedFault((cluster, node) => {
+    cluster.pause(node);
+    return () => cluster.resume(node);
+  }),
+  blackout: delayedFault((cluster) => {
+    const { names } = replicaWorkload(cluster);
+    crashAll(cluster, names);
+    return () => restartAll(cluster, names);
+  }),
+  failFsync: delayedFault((cluster, node) => {
+    cluster.failNextFsync(node);
+    return undefined;
+  }),
+} satisfies Actions;
+
+const FAULTS = [
+  'crashFor',
+  'crashFor',
+  'isolateFor',
+  'unseenFor',
+  'pauseFor',
+  'blackout',
+  'failFsync',
+] as const;
+
+export const failover: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'C1',
+    title: 'the primary is lost; another one takes its place, and nothing acknowledged is gone',
+    points: 3,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'what does a replica do when the view names it as primary?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      for (let round = 1; round <= 3; round++) {
+        for (let i = 1; i <= 5; i++) {
+          workload.expectPut(c1, `r${round}-${i}`, 'all is well', FAILOVER_WITHIN_MS);
+        }
+        const { primary, view } = workload;
+        cluster.onCrash(primary, cluster.draw.pick(['lose', 'torn']));
+        cluster.crash(primary);
+        nextView(cluster, view?.epoch ?? 0);
+        workload.expectPut(c2, `r${round}-6`, `${primary} is lost`, FAILOVER_WITHIN_MS);
+        expectNothingLost(cluster);
+        workload.get(c1, `r${round}-5`);
+        workload.settle();
+        cluster.restart(primary);
+        cluster.run(300);
+      }
+      workload.expectConverged();
+      expectOnDisks(cluster);
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'C2',
+    title: 'the replica with the most data is promoted',
+    points: 3,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
+    run(cluster) {
+      const { c1, c2, n1, n2 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'a1', 'all is well');
+      cutLink(cluster, n1, n2);
+      for (let i = 2; i <= 6; i++) workload.expectPut(c1, `a${i}`, `only ${n2} is away`);
+      cluster.crash(n1);
+      nextView(cluster, 1);
+      workload.expectPut(c2, 'a7', `${n1} is lost`, FAILOVER_WITHIN_MS);
+      expectNothingLost(cluster);
+      cluster.heal();
+      cluster.restart(n1);
+      workload.expectConverged();
+      // Now the primary gets a long tail that nobody has acknowledged …
+      const first = workload.primary;
+      const { epoch = 0 } = workload.view ?? {};
+      workload.get(c1, 'a1');
+      workload.settle();
+      cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
+      for (let i = 1; i <= 9; i++) workload.put(c1, `tail${i}`);
+      // … and the next primary gets a short tail that is acknowledged.
+      const second = nextView(cluster, epoch);
+      workload.expectPut(c2, 'b1', `${first} is cut off`, FAILOVER_WITHIN_MS);
+      cluster.crash(second);
+      cluster.heal();
+      nextView(cluster, workload.view?.epoch ?? 0);
+      workload.expectPut(c2, 'b2', `${second} is lost`, FAILOVER_WITHIN_MS);
+      expectNothingLost(cluster);
+      cluster.restart(second);
+      workload.settle();
+      workload.expectConverged();
+      expectOnDisks(cluster);
+    },
+  },
+  {
+    id: 'C3',
+    title: 'a primary that only the view service cannot reach is fenced, and acknowledges nothing',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'what does a follower do with an append of an epoch that is over?',
+    run(cluster) {
+      const { c1, c2, n1 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      cutLink(cluster, n1, VIEW_SERVICE);
+      nextView(cluster, 1);
+      cluster.expect(workload.primary !== n1, {
+        kind: 'safety',
+        ruleId: 'wrong-primary',
+        rule: 'The promoted replica is one of those that have promised (contract, Report)',
+        evidence: `${n1} did not hear of epoch 2, and is its primary`,
+      });
+      // On odd seeds, n1 can learn of the new epoch only from a follower that refuses its appends.
+      if (cluster.seed % 2) cutLink(cluster, n1, workload.primary);
+      // c1 still believes in n1; c2 asks the view service.
+      for (let i = 0; i < 4; i++) {
+        workload.put(c1, 'k1');
+        workload.put(c2, 'k1');
+        workload.get(c1, 'k1');
+        cluster.run(60);
+        workload.get(c2, 'k1');
+        cluster.run(40);
+      }
+      workload.settle();
+      workload.expectPut(c2, 'k2', `${n1} is fenced`, FAILOVER_WITHIN_MS);
+      cluster.heal();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C4',
+    title: 'a paused primary that continues alone answers no get with old data',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'how does a primary know, when it answers a get, that it still is one?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      workload.expectPut(c1, 'k2', 'all is well');
+      cluster.pause(n1);
+      for (const other of [n2, n3, VIEW_SERVICE]) cutLink(cluster, n1, other);
+      nextView(cluster, 1);
+      workload.expectPut(c2, 'k1', `${n1} has stopped`, FAILOVER_WITHIN_MS);
+      cluster.run(5);
+      // These requests queue at n1 until it resumes.
+      workload.get(c1, 'k1');
+      workload.put(c1, 'k2');
+      cluster.run(40);
+      cluster.resume(n1);
+      cluster.run(100);
+      cluster.heal();
+      workload.get(c2, 'k2');
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C5',
+    title: 'a promise to a new epoch survives a crash',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'where is the promise when the reply to fence leaves?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      cluster.run(200);
+      // n3 has one entry more than n2, and will be promoted.
+      cutLink(cluster, n1, n2);
+      workload.expectPut(c1, 'k2', `only ${n2} is away`);
+      cutLink(cluster, n2, n3);
+      cutLink(cluster, n1, n3);
+      cutLink(cluster, n1, VIEW_SERVICE);
+      cluster.onCrash(n2, 'lose');
+      // While its disk refuses the promise, it may refuse the fence, or answer late.
+      if (cluster.seed % 2 === 0) cluster.failFsyncs(n2, 900);
+      else cluster.crashAt(n2, 'send', 1, 'fence.reply');
+      nextView(cluster, 1);
+      cluster.disarm(n2);
+      cutLink(cluster, n2, VIEW_SERVICE);
+      cluster.crash(n2);
+      cluster.restart(n2);
+      healLink(cluster, n1, n2);
+      const put = workload.put(c1, 'k2');
+      cluster.run(1200);
+      cluster.expect(put.result?.ok !== true, {
+        kind: 'safety',
+        ruleId: 'promise-forgotten',
+        rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
+        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${s(put.atMs)}`,
+      });
+      cluster.heal();
+      workload.settle();
+      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      for (const key of ['k1', 'k2']) workload.get(c2, key);
+      workload.settle();
+      expectConsistent(cluster);
+      cluster.sometimes(`${n3} was promoted`, workload.view?.epoch !== 1);
+      // Repeat with a promise so old that the log has been compacted since.
+      const { primary: first, view } = workload;
+      cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
+      const second = nextView(cluster, view?.epoch ?? 0);
+      const [third = ''] = workload.others(first, second);
+      let left = 700;
+      const work = (): void => {
+        if (left-- > 0) workload.put(c2, `k${1 + (left % 4)}`, work, workload.newValue(90));
+      };
+      for (let i = 0; i < 10; i++) work();
+      cluster.runUntil(() => left <= 0, 8000);
+      workload.settle();
+      cluster.crash(second);
+      cluster.onCrash(third, 'lose');
+      cluster.crash(third);
+      cluster.partition([first, third, c1], [VIEW_SERVICE, c2]);
+      cluster.restart(third);
+      workload.put(c1, 'k1');
+      cluster.run(1200);
+      cluster.heal();
+      cluster.restart(second);
+      workload.settle();
+      workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
+      workload.expectConverged();
+    },
+  },
+  {
+    id: 'C6',
+    title: 'unacknowledged entries of a lost primary are replaced when it comes back',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'an entry with the same index and another epoch: whose is right?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      const isLong = cluster.seed % 2 === 0;
+      if (isLong) expectNoDirtyRead(cluster);
+      cluster.partition([n1, c1], [n2, n3, VIEW_SERVICE, c2]);
+      // On even seeds, n1's log is the longer one, and the others have compacted what it lacks.
+      for (let i = 1; i <= (isLong ? 80 : 5); i++) workload.put(c1, `k${1 + ((i - 1) % 5)}`);
+      nextView(cluster, 1);
+      for (let i = 1; i <= 3; i++) {
+        workload.expectPut(c2, `k${i}`, `${n1} is cut off`, FAILOVER_WITHIN_MS);
+      }
+      for (let i = 0; isLong && i < 50; i++) {
+        workload.put(c2, `k${1 + (i % 5)}`, undefined, workload.newValue(600));
+      }
+      cluster.onCrash(n1, 'keep');
+      if (cluster.draw.chance(0.6)) cluster.crash(n1);
+      cluster.restart(n1);
+      cluster.heal();
+      // The quorum now needs n1, whose log has diverged.
+      const [third = ''] = workload.others(n1, workload.primary);
+      cluster.isolate(third);
+      workload.settle();
+      workload.expectPut(c2, 'k6', `${n1} is back, and ${third} is away`, FAILOVER_WITHIN_MS);
+      cluster.heal();
+      workload.expectConverged();
+      // After a reboot, the log on its disk must be the corrected one.
+      cluster.run(300);
+      powerCycle(cluster, n1);
+      workload.expectConverged();
+      for (let i = isLong ? 0 : 1; i <= 5; i++) workload.get(c2, `k${i}`);
+      workload.settle();
+      workload.expectLinearizable();
+    },
+  },
+  {
+    id: 'C7',
+    title: 'async: a failover loses the end of what was acknowledged, and nothing else',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'which replica has most of what was acknowledged?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const workload = startInMode(cluster, 'async');
+      const work = (i: number) => {
+        workload.put(c1, `a${i}`, (put) => {
+          if (put.result?.ok && i < 200) work(i + 1);
+        });
+      };
+      work(1);
+      cluster.run(200);
+      cutLink(cluster, n1, n2);
+      cluster.run(500);
+      const cutMs = cluster.nowMs;
+      cutLink(cluster, n1, n3);
+      cluster.run(60);
+      cluster.onCrash(n1, 'lose');
+      cluster.crash(n1);
+      nextView(cluster, 1);
+      workload.expectPut(c2, 'b1', `${n1} is lost`, FAILOVER_WITHIN_MS);
+      const acknowledged = workload.puts.filter(({ name, result }) => result?.ok && name !== 'b1');
+      const missing = workload.missing(workload.primary, acknowledged);
+      const end = acknowledged.slice(acknowledged.length - missing.length);
+      const early = missing.find((put) => !end.includes(put) || put.atMs < cutMs - LAG_MS);
+      cluster.expect(early === undefined, {
+        kind: 'safety',
+        ruleId: 'lost-too-much',
+        rule: 'In mode async a failover loses only the end that no replica had (contract, Mode)',
+        evidence: `${n3} was in touch until ${s(cutMs)}; ${early?.key}, acknowledged at ${s(early?.atMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
+      });
+      cluster.heal();
+      cluster.restart(n1);
+      workload.settle();
+      workload.expectPut(c2, 'b2', `${n1} is back`, FAILOVER_WITHIN_MS);
+      workload.expectConverged();
+      cluster.reportMetric(
+        `lost in the failover: ${missing.length} of ${acknowledged.length} puts`,
+      );
+      cluster.sometimes('something was lost', missing.length > 0);
+    },
+  },
+  {
+    id: 'C8',
+    title: 'through crashes, cuts, pauses and failing disks there is one history',
+    points: 1,
+    nodes: { n: 3, v: 1, c: 3 },
+    seeds: RANDOM_C,
+    lookAt: 'what had this replica promised, what was on its disk, and what did it say?',
+    ...planned(faults, (draw, { n1, n2, n3 }) => [
+      {
+        atMs: 0,
+        do: 'network',
+        profile: { dropChance: draw.pick([0, 0.02, 0.1]), tailChance: draw.pick([0.02, 0.1]) },
+      },
+      ...Array.from({ length: draw.int(2, 6) }, (_, i) => {
+        return {
+          atMs: 1 + i * 0.001,
+          do: draw.pick(FAULTS),
+          inMs: draw.int(200, 4500),
+          forMs: draw.int(50, 1200),
+          who: draw.pick(['primary', 'primary', n1, n2, n3]),
+          unsynced: draw.pick(['lose', 'torn', 'seeded', 'keep'] as const),
+        };
+      }),
+    ]),
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.runRandomClients(5000, 2, 40);
+      cluster.heal();
+      cluster.network({ dropChance: 0, tailChance: 0 });
+      for (const node of workload.names) {
+        cluster.disarm(node);
+        cluster.resume(node);
+        cluster.restart(node);
+      }
+      workload.settle();
+      workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
+      for (const key of ['k1', 'k2']) workload.get(c2, key);
+      workload.settle();
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C9',
+    title: 'a crash of any replica at any single disk operation breaks nothing',
+    points: 1,
+    nodes: { n: 3, v: 1, c: 1 },
+    seeds: REPLICA_SWEEP,
+    sweep: ['fsync', 'write'],
+    lookAt: 'which operation was the last before the crash, and what does it leave?',
+    run(cluster) {
+      const { c1 } = cluster.ids;
+      const workload = replicaWorkload(cluster);
+      for (const node of workload.names) cluster.onCrash(node, cluster.seed % 2 ? 'torn' : 'lose');
+      workload.begin('quorum');
+      for (let i = 1; i <= 5; i++) {
+        workload.put(c1, `k${i}`);
+        cluster.run(100);
+      }
+      cluster.run(600);
+      for (const node of workload.names) {
+        cluster.disarm(node);
+        cluster.restart(node);
+      }
+      workload.expectPut(c1, 'k6', 'all are up again', RECOVERY_WITHIN_MS);
+      for (let i = 1; i <= 6; i++) workload.get(c1, `k${i}`);
+      workload.settle();
+      expectNothingLost(cluster);
+      expectConsistent(cluster);
+    },
+  },
+  {
+    id: 'C10',
+    title: 'a primary that crashes and is back at once does not continue as primary',
+    points: 1,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'what may a primary have sent that is not on its own disk?',
+    run(cluster) {
+      const { c1, c2 } = cluster.ids;
+      const workload = startInMode(cluster, 'quorum');
+      workload.expectPut(c1, 'k1', 'all is well');
+      for (let round = 0; round < 3; round++) {
+        const { primary } = workload;
+        // The entry is on its way to the others, and not yet on the disk of the primary.
+        cluster.disk(primary, { fsyncMs: 60 });
+        cluster.run(100);
+        workload.put(c1, 'k1');
+        workload.put(c2, 'k2');
+        cluster.run(30);
+        cluster.onCrash(primary, 'lose');
+        cluster.crash(primary);
+        cluster.disk(primary, { fsyncMs: 1 });
+        cluster.restart(primary);
+        cluster.run(100);
+        workload.put(c2, 'k1');
+        workload.settle();
+        workload.expectPut(c2, 'k3', `${primary} was away for a moment`, FAILOVER_WITHIN_MS);
+        for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
+        workload.settle();
+      }
+      expectConsistent(cluster);
+    },
+  },
+  ...deposed,
+];

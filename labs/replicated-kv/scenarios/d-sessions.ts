@@ -1,0 +1,235 @@
+/** Part D: session guarantees for reads from followers, and the cost of each mode. */
+
+import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
+import { timedFault } from '../../kit/faults.ts';
+import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
+import { DIRECTED, MEASUREMENT, RANDOM_D } from '../checks/seeds.ts';
+import { sessionsOf } from '../checks/session-workload.ts';
+import { awaitPut, startInMode } from '../checks/steps.ts';
+import { formatTable, measure } from '../checks/tradeoff.ts';
+import type { ReplicatedKvContract } from '../checks/types.ts';
+import { type Mode, VIEW_SERVICE } from '../contract.ts';
+
+const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
+
+/** The primary can no longer send to `node`, but still hears it. */
+const cutInbound = (cluster: Cluster<ReplicatedKvContract>, node: NodeId) =>
+  cluster.cut(cluster.ids.n1, node);
+
+function begin(cluster: Cluster<ReplicatedKvContract>, mode: Mode = 'quorum') {
+  const sessions = sessionsOf(cluster);
+  const workload = startInMode(cluster, mode);
+  return { sessions, programs: workload };
+}
+
+interface OnNode {
+  readonly node: NodeId;
+}
+
+const faults = {
+  crashFor: timedFault(
+    (cluster, { node }: OnNode) => cluster.crash(node),
+    (cluster, { node }) => cluster.restart(node),
+  ),
+  starveFor: timedFault(
+    (cluster, { node }: OnNode) => {
+      for (const other of replicaWorkload(cluster).others(node)) cluster.cut(other, node);
+    },
+    (cluster) => cluster.heal(),
+  ),
+} satisfies Actions;
+
+export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
+  {
+    id: 'D1',
+    title: 'a client reads its own writes, even from a follower that is behind',
+    points: 4,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'what does the client know that the follower does not?',
+    run(cluster) {
+      const { c1, n2, n3 } = cluster.ids;
+      const { sessions, programs: workload } = begin(cluster);
+      const first = workload.expectPut(c1, 'k1', 'all is well');
+      sessions.expectRead(c1, first, n3, 'all is well');
+      cutInbound(cluster, n3);
+      const put = sessions.put(c1, 'k1');
+      awaitPut(cluster, put, 1000);
+      cluster.run(1);
+      for (const replica of [n3, n2, n3]) sessions.read(c1, 'k1', replica);
+      cluster.run(600);
+      cluster.heal();
+      sessions.expectRead(c1, put, n3, `${n3} has caught up`);
+    },
+  },
+  {
+    id: 'D2',
+    title: 'a client never reads older data than before, whichever replica it asks',
+    points: 3,
+    nodes: { n: 3, v: 1, c: 3 },
+    seeds: DIRECTED,
+    lookAt: 'which answers tell a client how far the others are?',
+    run(cluster) {
+      const { c1, c2, c3, n2, n3 } = cluster.ids;
+      const { sessions, programs: workload } = begin(cluster);
+      sessions.expectRead(c2, workload.expectPut(c1, 'k1', 'all is well'), n3, 'all is well');
+      cutInbound(cluster, n3);
+      const put = workload.expectPut(c1, 'k1', `only ${n3} is behind`);
+      cluster.run(100);
+      // This reply is stale, and arrives after c2 has seen a newer value.
+      cluster.filter((message) =>
+        message.kind === 'reply' && message.from === n3 && message.to === c2 ? 300 : undefined,
+      );
+      sessions.read(c2, 'k1', n3);
+      cluster.run(20);
+      cluster.filter(undefined);
+      // c2 learns by a read from n2, c3 by a get.
+      sessions.expectRead(c2, put, n2, `${n2} is up to date`);
+      cluster.run(350);
+      sessions.read(c2, 'k1', n3);
+      cluster.run(600);
+      sessions.get(c3, 'k1');
+      cluster.run(100);
+      sessions.read(c3, 'k1', n3);
+      cluster.run(600);
+      cluster.heal();
+      const last = workload.expectPut(c1, 'k2', 'all is well again');
+      sessions.expectRead(c2, last, n3, `${n3} has caught up`);
+    },
+  },
+  {
+    id: 'D3',
+    title: 'a follower that is up to date answers alone, with one request',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'whom must a follower ask before it answers?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const { sessions, programs: workload } = begin(cluster);
+      const put = workload.expectPut(c1, 'k1', 'all is well');
+      sessions.expectRead(c1, put, n3, 'all is well');
+      cluster.run(100);
+      cluster.partition([n1, n2, VIEW_SERVICE], [n3, c1, c2]);
+      const before = cluster.count('requests', 'read');
+      sessions.expectRead(c1, put, n3, `${n3} has everything, and is cut off`);
+      const own = cluster.count('requests', 'read') - before;
+      cluster.expect(own === 1, {
+        kind: 'contract',
+        ruleId: 'needless-requests',
+        rule: 'A read from a replica that is up to date costs one request (handout, The contract)',
+        evidence: `it cost ${own} requests`,
+      });
+    },
+  },
+  {
+    id: 'D4',
+    title: 'a follower does not show what is not committed',
+    points: 3,
+    nodes: THREE_REPLICAS,
+    seeds: DIRECTED,
+    lookAt: 'the follower has the entry on its disk: what is it not sure of?',
+    run(cluster) {
+      const { c1, c2, n1, n2, n3 } = cluster.ids;
+      const { sessions, programs: workload } = begin(cluster, 'sync');
+      const first = workload.expectPut(c1, 'k1', 'all is well');
+      sessions.expectRead(c2, first, n2, 'all is well');
+      cluster.isolate(n3);
+      const put = workload.put(c1, 'k1');
+      cluster.run(200);
+      for (const replica of [n1, n2]) {
+        sessions.read(c2, 'k1', replica, (result) => {
+          cluster.expect(!result.ok || result.value !== put.value, {
+            kind: 'safety',
+            ruleId: 'shown-too-early',
+            rule: 'A replica answers a read with what is committed (contract, ReadReply)',
+            evidence: `${n3} was cut off, so ${put.value} was not acknowledged in mode sync; ${replica} answered a read with it`,
+          });
+        });
+      }
+      cluster.run(400);
+      cluster.heal();
+      const last = workload.expectPut(c1, 'k2', 'all is well again', RECOVERY_WITHIN_MS);
+      sessions.expectRead(c2, last, n2, 'all is well again');
+    },
+  },
+  {
+    id: 'D5',
+    title: 'through crashes and failovers every session keeps its order',
+    points: 1,
+    nodes: { n: 3, v: 1, c: 3 },
+    seeds: RANDOM_D,
+    lookAt: 'how far along is a replica when it has just restarted?',
+    ...planned(faults, (draw, { n1, n2, n3 }) =>
+      Array.from({ length: 5 }, (_, i) => {
+        return {
+          atMs: 1 + i * 0.001,
+          do: draw.pick(['crashFor', 'starveFor'] as const),
+          node: draw.pick([n1, n2, n3]),
+          inMs: draw.int(200, 3000),
+          forMs: draw.int(50, 900),
+        };
+      }),
+    ),
+    run(cluster) {
+      const { c1 } = cluster.ids;
+      const { sessions, programs: workload } = begin(cluster);
+      const { draw } = cluster;
+      const endMs = cluster.nowMs + 3500;
+      for (const client of cluster.clients) {
+        const next = (): void => {
+          if (cluster.nowMs >= endMs) return;
+          const key = `k${draw.int(1, 2)}`;
+          const again = () => cluster.after(draw.int(0, 20), next);
+          const what = draw.real(0, 1);
+          if (what < 0.3) sessions.put(client, key, again);
+          else if (what < 0.4) sessions.get(client, key, again);
+          else sessions.read(client, key, draw.pick(workload.names), again);
+        };
+        next();
+      }
+      cluster.run(3500);
+      cluster.heal();
+      for (const node of workload.names) cluster.restart(node);
+      workload.settle();
+      const put = workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
+      for (const node of workload.names) sessions.expectRead(c1, put, node, 'all is well again');
+      cluster.sometimes('reads were answered', sessions.answered > 20);
+    },
+  },
+  {
+    id: 'D6',
+    title: 'what each mode costs, and what it loses: your own figures',
+    points: 2,
+    nodes: THREE_REPLICAS,
+    seeds: MEASUREMENT,
+    lookAt: 'which wait does a mode save, and with which loss does it pay for that?',
+    run(cluster) {
+      const metrics = (['sync', 'quorum', 'async'] as const).map((mode) => measure(cluster, mode));
+      for (const row of formatTable(metrics)) cluster.reportMetric(row);
+      const [sync, quorum, asynchronous] = metrics;
+      if (!sync || !quorum || !asynchronous) return;
+      for (const { mode, lost } of [sync, quorum]) {
+        cluster.expect(lost === 0, {
+          kind: 'safety',
+          ruleId: 'durability',
+          rule: 'Only mode async may lose what was acknowledged (contract, Mode)',
+          evidence: `in mode ${mode} ${lost} acknowledged puts were gone after a partition`,
+        });
+      }
+      const slower = Math.min(sync.putMs, quorum.putMs);
+      cluster.expect(asynchronous.putMs < slower, {
+        kind: 'liveness',
+        ruleId: 'async-waits',
+        rule: 'In mode async a put does not wait for the network between replicas (contract, Mode)',
+        evidence: `the median put took ${asynchronous.putMs.toFixed(1)} ms, in the other modes ${slower.toFixed(1)} ms`,
+      });
+      cluster.expect(quorum.majority > 0 && asynchronous.minority > 0, {
+        kind: 'liveness',
+        ruleId: 'not-available',
+        rule: 'In a partition the larger side continues in mode quorum, and both sides in mode async (contract, Mode)',
+        evidence: `acknowledged: ${quorum.majority} puts by the larger side in mode quorum, ${asynchronous.minority} by the side of the old primary in mode async`,
+      });
+    },
+  },
+];
