@@ -1,17 +1,19 @@
 /** A sharded key-value store: the definition of the lab. */
+
 import { defineLab } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { hunts } from './hunts.ts';
-import { invariants } from './invariants.ts';
-import { explain } from './questions.ts';
-import { control } from './scenarios/control.ts';
-import { moving } from './scenarios/moving.ts';
-import { progress } from './scenarios/progress.ts';
-import { splitting } from './scenarios/splitting.ts';
-import { fixed } from './scenarios/static.ts';
-import { times } from './scenarios/times.ts';
-import { transactions } from './scenarios/transactions.ts';
-import { outputFormatters, view } from './view.ts';
+import { invariants } from './checks/invariants.ts';
+import { view } from './checks/view.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { explain } from './feedback/questions.ts';
+import { controller } from './scenarios/a-controller.ts';
+import { staticShards } from './scenarios/b-static-shards.ts';
+import { migration } from './scenarios/c-migration.ts';
+import { progress } from './scenarios/d-progress.ts';
+import { timestamps } from './scenarios/e-timestamps.ts';
+import { transactions } from './scenarios/f-transactions.ts';
+import { splitting } from './scenarios/g-splits.ts';
+import { hunts } from './scenarios/h-hunts.ts';
 
 export default defineLab({
   slug: 'sharded-kv',
@@ -39,22 +41,22 @@ export default defineLab({
       'transact',
     ],
   },
-  diagnose: closeUp,
+  diagnose,
   hours: '32–48',
   outputFormatters,
-  // The contract names the rest: `k1` … are the controllers, and `p1`, `p2`, `p3` are group `p`. It also
-  // promises clocks that are near one another.
+  // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
+  // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.
   randomize: { names: ['c'], clocksApartMs: 0 },
   prepare: (cluster) => void view(cluster),
   invariants,
   hunts,
   explain,
   parts: [
-    { id: 'A', title: 'The shard controller', scenarios: control },
-    { id: 'B', title: 'Groups and shards', needs: ['A'], scenarios: fixed },
-    { id: 'C', title: 'Moving shards', needs: ['B'], scenarios: moving },
+    { id: 'A', title: 'The shard controller', scenarios: controller },
+    { id: 'B', title: 'Groups and shards', needs: ['A'], scenarios: staticShards },
+    { id: 'C', title: 'Moving shards', needs: ['B'], scenarios: migration },
     { id: 'D', title: 'Progress and garbage', needs: ['C'], scenarios: progress },
-    { id: 'E', title: 'Times and snapshots', needs: ['C'], scenarios: times },
+    { id: 'E', title: 'Times and snapshots', needs: ['C'], scenarios: timestamps },
     { id: 'F', title: 'Transactions', needs: ['E'], scenarios: transactions },
     { id: 'G', title: 'Hot shards and splits', needs: ['F'], scenarios: splitting },
   ],

@@ -1,8 +1,9 @@
 /**
- * The programs that use the sharded store and the operator who moves its shards: they call the
- * student's client and write down what they asked and were told. All in callbacks of virtual time;
- * nothing happens unless a scenario lets time pass.
+ * The workload of key operations and configuration changes: it calls the student's client and
+ * records the history. It runs in callbacks of virtual time, so nothing happens until a scenario
+ * advances the clock.
  */
+
 import {
   type Cluster,
   type Operation as Done,
@@ -12,10 +13,14 @@ import {
 } from 'faultlab';
 import { awaitResult, resolved, runClosedLoop } from '../kit/clients.ts';
 import { powerFailure } from '../kit/faults.ts';
+import { HistoryRecorder } from '../kit/history.ts';
 import { without } from '../kit/nodes.ts';
 import { failWithoutLeader } from '../kit/state-machines.ts';
 import { hasWritten, resultOf } from '../kit/store-results.ts';
 import { s } from '../kit/words.ts';
+import { expectLogged, type LoggedCall, newCall } from './checks/logged.ts';
+import type { ShardedKvContract } from './checks/types.ts';
+import { CONTROLLERS, groupOf, type View, view } from './checks/view.ts';
 import {
   type Change,
   type Config,
@@ -27,28 +32,27 @@ import {
   type Shard,
   shardIn,
 } from './contract.ts';
-import { type Asked as AskedBy, askedBy, expectLogged } from './logged.ts';
-import { CONTROLLERS, groupOf, inWords, type View, view } from './view.ts';
+import { formatConfig } from './feedback/format.ts';
 
-/** With majorities connected: elections with split votes, a move, and a few attempts. */
+/** Allows connected majorities elections with split votes, a move, and a few attempts. */
 export const ANSWER_WITHIN_MS = 6000;
 const ELECTION_WITHIN_MS = 4000;
-/** Long enough for an answer, if one node were enough. */
-const ALONE_MS = 100;
-/** From a change of the configuration to the last shard served, once faults are over. */
+/** How long isolated leaders are given to answer, which they must not do. */
+const ISOLATION_MS = 100;
+/** The limit from a configuration change until all shards are served, once faults are over. */
 export const SETTLE_WITHIN_MS = 6000;
 
-/** What clients of parts A to D do; reads at a time are in `timed.ts`. */
+/** The operations of parts A to D. Snapshot reads are in `timestamp-workload.ts`. */
 export type KeyOperation = Extract<Operation, { readonly key: string }>;
 
-export type Asked = KeyOperation | Change | Query;
+export type ClientOperation = KeyOperation | Change | Query;
 
-interface Open extends AskedBy {
-  readonly input: Asked;
+interface PendingCall extends LoggedCall {
+  readonly input: ClientOperation;
 }
 
 /** A change or a query that has ended. */
-export interface Controlled {
+export interface ControlResult {
   readonly client: NodeId;
   readonly input: Change | Query;
   readonly config: Config;
@@ -57,22 +61,23 @@ export interface Controlled {
 }
 
 /**
- * A key of that shard, which its first letter says; what follows differs from seed to seed: `domi`. Those
- * with a `tail` come after it, in the order of their tails: `domi3`, `domi6`.
+ * A key of this shard, such as `domi`. The first letter selects the shard and the rest depends on
+ * the seed. Keys with a `tail` sort after it, by their tails: `domi3`, `domi6`.
  */
-export const keyIn = (cluster: Cluster, shard: Shard, tail = ''): string =>
+export const keyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard, tail = ''): string =>
   `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${tail}`;
 
-/** In four shards: with the usual ways of sharing out, `p` has two of them and `q` two. */
-export const fourKeys = (cluster: Cluster) =>
+/** Keys in four shards. With the usual assignments, `p` owns two of them and `q` two. */
+export const fourKeys = (cluster: Cluster<ShardedKvContract>) =>
   [keyIn(cluster, 0), keyIn(cluster, 1), keyIn(cluster, 8), keyIn(cluster, 9)] as const;
 
-/** The number of a run's first value; with three digits, none is a part of another. */
-export const firstValue = (cluster: Cluster): number => cluster.draw.int(100, 400);
+/** The number of a run's first value. With three digits, no value is a substring of another. */
+export const firstValue = (cluster: Cluster<ShardedKvContract>): number =>
+  cluster.draw.int(100, 400);
 
 export const ALL_SHARDS: readonly Shard[] = Array.from({ length: SHARDS }, (_, i) => i);
 
-export function describe(input: Asked): string {
+export function describeOperation(input: ClientOperation): string {
   switch (input.kind) {
     case 'get':
       return `get ${input.key}`;
@@ -94,7 +99,7 @@ export function describe(input: Asked): string {
   }
 }
 
-export interface MingleOptions {
+export interface RandomClientOptions {
   readonly clients?: readonly NodeId[];
   readonly shards?: readonly Shard[];
   /** @default one of each of `shards` */
@@ -105,50 +110,57 @@ export interface MingleOptions {
   readonly pauseMs?: number;
 }
 
-const argsOf = (input: Asked): unknown[] => Object.values(input).slice(1);
+const argsOf = (input: ClientOperation): unknown[] => Object.values(input).slice(1);
 
-const isControl = (input: Asked): input is Change | Query =>
+const isControl = (input: ClientOperation): input is Change | Query =>
   input.kind === 'join' ||
   input.kind === 'leave' ||
   input.kind === 'move' ||
   input.kind === 'split' ||
   input.kind === 'query';
 
+const isKeyCall = (call: PendingCall): call is PendingCall & { readonly input: KeyOperation } =>
+  !isControl(call.input);
+
 export class ShardWorkload {
+  /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
   readonly view: View;
-  readonly #done: Done<KeyOperation, Result>[] = [];
+  readonly #history: HistoryRecorder<PendingCall & { readonly input: KeyOperation }, Result>;
   /** Every change and query that has ended. */
-  readonly controlled: Controlled[] = [];
-  readonly #open = new Map<NodeId, Open>();
+  readonly controlResults: ControlResult[] = [];
+  readonly #pending = new Map<NodeId, PendingCall>();
   #values: number;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
+    this.#history = new HistoryRecorder(cluster);
     this.#values = firstValue(cluster);
     this.view = view(cluster);
   }
 
   /** How many operations on keys have ended. */
   get answered(): number {
-    return this.#done.length;
+    return this.#history.completed.length;
   }
 
-  /** The operations on keys that began after a time and have ended, in the order of their ends. */
+  /** The completed key operations that began at or after `ms`, in order of completion. */
   doneSince(ms: number): readonly Done<KeyOperation, Result>[] {
-    return this.#done.filter(({ callAt }) => callAt >= ms);
+    return this.#history.completed.filter(({ callAt }) => callAt >= ms);
   }
 
-  /** Who reads at the end: the last client that is running, as a shrunk run leaves some out. */
+  /**
+   * The client for the final reads: the last one that is running, since a shrunk run omits some.
+   */
   get reader(): NodeId {
     return this.#cluster.clients.findLast((client) => this.#cluster.isUp(client)) as NodeId;
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#open.has(client);
+    return this.#pending.has(client);
   }
 
-  /** A piece of text never used before; none is a part of another. */
+  /** A unique token. No token is a substring of another. */
   newValue(): string {
     return `${++this.#values}.`;
   }
@@ -158,132 +170,142 @@ export class ShardWorkload {
     return Object.fromEntries(ids.map((id) => [id, this.view.nodesOf(id)]));
   }
 
-  ask(client: NodeId, input: Asked, then?: (result: Result) => void): void {
-    const open: Open = { ...askedBy(this.#cluster, client), input };
+  ask(client: NodeId, input: ClientOperation, then?: (result: Result) => void): void {
+    const call: PendingCall = { ...newCall(this.#cluster, client), input };
     const known = this.view.latest.num;
-    this.#open.set(client, open);
+    this.#pending.set(client, call);
+    if (isKeyCall(call)) this.#history.invoke(call);
     this.#cluster.request(client, input.kind, argsOf(input), (outcome) => {
-      const what = `${client}: ${describe(input)}`;
+      const what = `${client}: ${describeOperation(input)}`;
       const value = resolved(this.#cluster, outcome, what);
-      this.#open.delete(client);
+      this.#pending.delete(client);
       const returnAt = this.#cluster.nowMs;
       if (isControl(input)) {
-        const config = this.#configOf(open, value);
-        this.controlled.push({ client, input, config, callAt: open.callAt, returnAt });
-        // A story of keys is told with the moves of their shards.
+        const config = this.#configOf(call, value);
+        this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
+        // Annotate configuration changes, so that the story of a key shows the moves of its shard.
         const isNew = input.kind !== 'query' && config.num > known;
         if (isNew && this.view.groupIds.length > 0)
-          this.#cluster.note(`config ${config.num} is made: ${describe(input)}`);
+          this.#cluster.note(`config ${config.num} is made: ${describeOperation(input)}`);
         if (then) this.#cluster.after(0, () => then({}));
         return;
       }
       const output = resultOf(this.#cluster, input.kind, value, what);
-      if (hasWritten(input.kind, output)) expectLogged(this.#cluster, open, describe(input));
-      this.#done.push({ client, input, callAt: open.callAt, output, outcome: 'ok', returnAt });
+      if (hasWritten(input.kind, output))
+        expectLogged(this.#cluster, call, describeOperation(input));
+      if (isKeyCall(call)) this.#history.complete(call, output);
       if (then) this.#cluster.after(0, () => then(output));
     });
   }
 
-  #configOf({ client, input }: Open, value: unknown): Config {
+  #configOf({ client, input }: PendingCall, value: unknown): Config {
     const { num, shards, groups } = (value ?? {}) as Partial<Config>;
     const isConfig = Number.isInteger(num) && Array.isArray(shards) && typeof groups === 'object';
     this.#cluster.expect(isConfig && shards.length >= SHARDS, {
       kind: 'contract',
       ruleId: 'no-config',
       rule: 'A change or a query resolves to a configuration (contract, Operator)',
-      evidence: `${client}: ${describe(input)} resolved to ${JSON.stringify(value)}`,
+      evidence: `${client}: ${describeOperation(input)} resolved to ${JSON.stringify(value)}`,
     });
     return value as Config;
   }
 
-  /** Of a new value. */
+  /** Invokes an append of a new value. */
   append(client: NodeId, key: string): void {
     this.ask(client, { kind: 'append', key, value: this.newValue() });
   }
 
-  append1(client: NodeId, key: string): void {
-    this.ask1(client, { kind: 'append', key, value: this.newValue() });
+  appendAndWait(client: NodeId, key: string): void {
+    this.callAndWait(client, { kind: 'append', key, value: this.newValue() });
   }
 
-  /** One operation of one client, and what it gave; other clients go on meanwhile. */
-  ask1(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
+  /** Invokes one operation and waits for its result, while other clients keep running. */
+  callAndWait(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
     const ask = (then: (result: Result) => void) => this.ask(client, input, then);
     return awaitResult(this.#cluster, withinMs, ask) ?? this.failUnanswered(withinMs);
   }
 
-  /** One change or query of one client, and the configuration that it gave. */
-  control1(client: NodeId, input: Change | Query, withinMs = ANSWER_WITHIN_MS): Config {
+  /** Invokes one change or query, and waits for its configuration. */
+  controlAndWait(client: NodeId, input: Change | Query, withinMs = ANSWER_WITHIN_MS): Config {
     this.#cluster.run(1);
     this.ask(client, input);
     if (this.#cluster.runUntil(() => !this.isBusy(client), withinMs)) {
-      return this.controlled.at(-1)?.config as Config;
+      return this.controlResults.at(-1)?.config as Config;
     }
     return this.failUnanswered(withinMs);
   }
 
-  /** A change that nobody else disturbs: it makes one configuration, or none if it is impossible. */
-  change1(client: NodeId, change: Change, { makes = 1 } = {}): Config {
+  /**
+   * Makes a change with no concurrent ones, and checks that it creates `makes` configurations: one,
+   * or none if it is impossible.
+   */
+  changeAndWait(client: NodeId, change: Change, { makes = 1 } = {}): Config {
     const num = this.view.latest.num + makes;
-    const config = this.control1(client, change);
+    const config = this.controlAndWait(client, change);
     this.#cluster.expect(config.num === num, {
       kind: 'safety',
       ruleId: 'wrong-config',
       rule: 'A change makes the next configuration, and an impossible one makes none (contract, Change)',
-      evidence: `${describe(change)} gave ${inWords(config)}, not config ${num}`,
+      evidence: `${describeOperation(change)} gave ${formatConfig(config)}, not config ${num}`,
       lookAt: 'which changes make a configuration, and what is in it?',
     });
     return config;
   }
 
   join(...ids: readonly GroupId[]): Config {
-    return this.change1(this.#cluster.ids.c1, { kind: 'join', groups: this.groupsOf(...ids) });
+    return this.changeAndWait(this.#cluster.ids.c1, {
+      kind: 'join',
+      groups: this.groupsOf(...ids),
+    });
   }
 
   leave(...groups: readonly GroupId[]): Config {
-    return this.change1(this.#cluster.ids.c1, { kind: 'leave', groups });
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'leave', groups });
   }
 
   move(shard: Shard, group: GroupId): Config {
-    return this.change1(this.#cluster.ids.c1, { kind: 'move', shard, group });
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'move', shard, group });
   }
 
   split(shard: Shard, at: string): Config {
-    return this.change1(this.#cluster.ids.c1, { kind: 'split', shard, at });
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'split', shard, at });
   }
 
   /** A key of each shard gets a value, one after the other. */
   fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.ids.c1): void {
-    for (const shard of shards) this.append1(client, keyIn(this.#cluster, shard));
+    for (const shard of shards) this.appendAndWait(client, keyIn(this.#cluster, shard));
   }
 
   /** Waits until all operations have ended. */
   settle(withinMs = ANSWER_WITHIN_MS): void {
-    if (this.#cluster.runUntil(() => this.#open.size === 0, withinMs)) {
-      this.#cluster.run(1); // what the callers do with the answers
+    if (this.#cluster.runUntil(() => this.#pending.size === 0, withinMs)) {
+      this.#cluster.run(1); // lets the completion callbacks run
       return;
     }
     this.failUnanswered(withinMs);
   }
 
-  /** Says which operation has had no answer for so long, and what is missing. */
+  /** Fails the run, naming the oldest pending operation and what it is waiting for. */
   failUnanswered(withinMs: number): never {
-    const [first] = this.#open.values();
+    const [first] = this.#pending.values();
     const since = first
-      ? `${first.client}: ${describe(first.input)}, since ${s(first.callAt)}`
+      ? `${first.client}: ${describeOperation(first.input)}, since ${s(first.callAt)}`
       : '';
-    const [stage, lookAt, unserved] = first ? this.#stage(first.input) : [];
+    const [stage, lookAt, unserved] = first ? this.#whyPending(first.input) : [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       about: { keys: unserved === undefined ? [] : [unserved] },
       rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
-      evidence: `${this.#open.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.view.describe()}`,
+      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.view.describe()}`,
       lookAt: lookAt ?? 'who waits for whom: the client for a reply, or the group for a shard?',
     });
   }
 
-  /** What is missing for an answer, and the question that follows from it. */
-  #stage(input: Asked): readonly [stage: string, lookAt?: string, unservedKey?: string] {
+  /** What an operation is waiting for, and the question to ask about that. */
+  #whyPending(
+    input: ClientOperation,
+  ): readonly [stage: string, lookAt?: string, unservedKey?: string] {
     if (this.view.leaderOf(CONTROLLERS) === undefined) return ['no controller leads'];
     if (isControl(input))
       return [
@@ -308,14 +330,14 @@ export class ShardWorkload {
         ];
   }
 
-  /** Each of `clients` does one operation after the other on `keys`, for `ms`. */
-  mingle(ms: number, options: MingleOptions = {}): void {
-    this.begin(ms, options);
+  /** Runs each of `clients` in a closed loop on `keys` for `ms`. */
+  runRandomClients(ms: number, options: RandomClientOptions = {}): void {
+    this.startRandomClients(ms, options);
     this.#cluster.run(ms);
   }
 
-  /** The same, but lets no time pass. */
-  begin(
+  /** Starts the same clients without advancing virtual time. */
+  startRandomClients(
     ms: number,
     {
       clients = this.#cluster.clients,
@@ -323,11 +345,11 @@ export class ShardWorkload {
       keys = shards.map((shard) => keyIn(this.#cluster, shard)),
       reads = 0.4,
       pauseMs = 40,
-    }: MingleOptions,
+    }: RandomClientOptions,
   ): void {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
-      // With something from before: this one begins when that has ended.
+      // The client may still have an earlier operation pending.
       if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
       const key = draw.pick(keys);
       const again = () => this.#cluster.after(draw.int(1, pauseMs), next);
@@ -336,7 +358,7 @@ export class ShardWorkload {
     });
   }
 
-  elect(...groups: readonly GroupId[]): void {
+  awaitLeaders(...groups: readonly GroupId[]): void {
     const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.view.groupIds];
     const missing = () => wanted.filter((group) => this.view.leaderOf(group) === undefined);
     this.#cluster.runUntil(() => missing().length === 0, ELECTION_WITHIN_MS);
@@ -345,9 +367,9 @@ export class ShardWorkload {
     failWithoutLeader(this.#cluster, evidence);
   }
 
-  /** The leader of a group; elects one if there is none. */
+  /** The leader of a group. Waits for an election if there is none. */
   leader(group: GroupId): NodeId {
-    if (this.view.leaderOf(group) === undefined) this.elect(group);
+    if (this.view.leaderOf(group) === undefined) this.awaitLeaders(group);
     return this.view.leaderOf(group) as NodeId;
   }
 
@@ -372,16 +394,16 @@ export class ShardWorkload {
   }
 
   /**
-   * The end of every scenario with keys: all answered, all shards where they belong, and one history,
-   * whose last gets show what has become of each key. A client that has done little else reads, so that
-   * nothing is answered from its own memory; and it reads the same after a power failure.
+   * Ends every scenario with keys: checks that all operations complete, all shards reach their
+   * owners, and the history is linearizable, including a final get of each key. The reader has done
+   * little else, so it cannot answer from a cache, and it must read the same after a power failure.
    */
   finish(): void {
     this.settle();
     this.expectSettled();
     const { reader } = this;
-    const keys = [...new Set(this.#done.map(({ input }) => input.key))];
-    const read = () => keys.map((key) => this.ask1(reader, { kind: 'get', key }).value);
+    const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
+    const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
     const before = read();
     this.expectLinearizable();
     this.loseLeaders(reader);
@@ -396,17 +418,17 @@ export class ShardWorkload {
   }
 
   /**
-   * A majority has written down what was answered. So leaders that are alone in their groups answer nobody;
-   * and then the power fails, and they stay down: their disks are not needed.
+   * Checks that acknowledged writes are on a majority: isolated leaders must answer nobody. Then
+   * the power fails and those leaders stay down, so that later reads cannot rely on their disks.
    */
   loseLeaders(writer: NodeId): void {
     const { nodes, clients } = this.#cluster;
     const { groupIds } = this.view;
-    // Of one node, or two, none may be missing.
+    // A group of one or two nodes cannot lose any.
     const groups = [CONTROLLERS, ...groupIds].filter((id) => this.view.nodesOf(id).length > 2);
     const key = keyIn(this.#cluster, 0, `end${++this.#values}`);
-    const heard = groupIds.length > 0 ? this.#whoAnswers(writer, key) : '';
-    const leaders = groups.map((id) => (groupOf(heard) === id ? heard : this.leader(id)));
+    const responder = groupIds.length > 0 ? this.#findLeader(writer, key) : '';
+    const leaders = groups.map((id) => (groupOf(responder) === id ? responder : this.leader(id)));
     if (leaders.length > 0) {
       this.#cluster.partition(
         [...leaders, writer],
@@ -414,7 +436,7 @@ export class ShardWorkload {
       );
       if (groupIds.length > 0) this.append(writer, key);
       else this.ask(writer, { kind: 'join', groups: { o: ['o1', 'o2', 'o3'] } });
-      this.#cluster.run(ALONE_MS);
+      this.#cluster.run(ISOLATION_MS);
       this.#cluster.expect(this.isBusy(writer), {
         kind: 'safety',
         ruleId: 'minority-answered',
@@ -431,30 +453,25 @@ export class ShardWorkload {
     this.settle();
   }
 
-  /** Who leads its group for this client, whatever the nodes say of themselves. */
-  #whoAnswers(client: NodeId, key: string): NodeId {
+  /** The node that answers this client for a key, whatever `inspect()` reports. */
+  #findLeader(client: NodeId, key: string): NodeId {
     let answered: NodeId = '';
-    this.#cluster.filter((m) => {
-      if (m.kind === 'reply' && m.to === client) answered = m.from;
+    this.#cluster.filter((message) => {
+      if (message.kind === 'reply' && message.to === client) answered = message.from;
       return undefined;
     });
-    this.ask1(client, { kind: 'get', key });
+    this.callAndWait(client, { kind: 'get', key });
     this.#cluster.filter(undefined);
     return answered;
   }
 
-  /** The main claim, decided exactly. */
+  /** Checks the history of key operations, with pending ones as indeterminate. */
   expectLinearizable(): void {
-    const pending = [...this.#open.values()].flatMap(({ input, ...open }) =>
-      isControl(input)
-        ? []
-        : [{ ...open, input, outcome: 'unknown' as const, returnAt: Number.POSITIVE_INFINITY }],
-    );
-    this.#cluster.expectLinearizable(model, [...this.#done, ...pending]);
+    this.#cluster.expectLinearizable(model, this.#history.operations);
   }
 }
 
-/** The workload of a run; made on first use. */
-export function sharded(cluster: Cluster): ShardWorkload {
+/** The workload of a run, created on first use. */
+export function sharded(cluster: Cluster<ShardedKvContract>): ShardWorkload {
   return cluster.state('workload', () => new ShardWorkload(cluster));
 }

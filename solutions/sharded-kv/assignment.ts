@@ -4,22 +4,22 @@ import { type Change, type Config, type GroupId, shardIn } from './contract.ts';
 type Owners = readonly (GroupId | null)[];
 
 /**
- * Shares out the shards evenly – no group has two more than another – and takes from a group only
- * what it has too many of. Names decide all ties: never chance, a clock, or the order of an object.
+ * Balances the shards, so that groups differ by at most one, and takes only its surplus from each
+ * group. Ties are broken by name, never by randomness, a clock or the order of an object's keys.
  */
 export function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
   const has = (group: GroupId) => owners.filter((owner) => owner === group).length;
-  // Those with most keep one more when it does not divide evenly: else that one would move.
+  // The fullest groups get the remainder, which saves a move each.
   const byLoad = [...groups].sort((a, b) => has(b) - has(a) || (a < b ? -1 : 1));
   const [least, more] = [Math.floor(owners.length / groups.length), owners.length % groups.length];
-  const room = new Map(byLoad.map((group, i) => [group, least + (i < more ? 1 : 0)]));
+  const quota = new Map(byLoad.map((group, i) => [group, least + (i < more ? 1 : 0)]));
   const kept = owners.map((owner) => {
-    const left = owner === null ? 0 : (room.get(owner) ?? 0);
+    const left = owner === null ? 0 : (quota.get(owner) ?? 0);
     if (owner === null || left === 0) return null;
-    room.set(owner, left - 1);
+    quota.set(owner, left - 1);
     return owner;
   });
-  const free = byLoad.flatMap((group) => Array<GroupId>(room.get(group) ?? 0).fill(group));
+  const free = byLoad.flatMap((group) => Array<GroupId>(quota.get(group) ?? 0).fill(group));
   return kept.map((owner) => owner ?? free.shift() ?? null);
 }
 
@@ -50,7 +50,7 @@ export function next(config: Config, change: Change): Config | undefined {
     case 'split': {
       const { shard: of, at } = change;
       const { shards, splits = [] } = config;
-      // A shard begins at the key at which it was split off.
+      // A shard cannot be split at its own first key.
       const isFirst = splits.some((split) => split.shard === of && split.at === at);
       if (isFirst || shardIn(config, at) !== of) return undefined;
       const split = { of, at, shard: shards.length };

@@ -1,16 +1,18 @@
-/** Calls a group of which one node leads: remembers which, and goes on to the next if it was not. */
+/**
+ * Calls the leader of a group. It caches the last leader, and tries the next node after a failure.
+ */
 import type { NodeId } from 'faultlab/node';
 import type { ShardContext, ShardRpcs } from './contract.ts';
 
 /** Longer than a commit takes, shorter than an election. */
 const REPLY_MS = 300;
 
-/** Who led last, by the first node of the group. */
+/** The last known leader of each group, keyed by the group's first node. */
 export type Leaders = Map<NodeId, NodeId>;
 
 type Args<Method extends keyof ShardRpcs> = Parameters<ShardRpcs[Method]>[0];
 
-/** One attempt at the node that led last. Null: no reply, and so an unknown outcome. */
+/** Makes one attempt at the last known leader. Null means no reply, so the outcome is unknown. */
 export async function attempt<Method extends keyof ShardRpcs>(
   node: ShardContext,
   leaders: Leaders,
@@ -19,10 +21,10 @@ export async function attempt<Method extends keyof ShardRpcs>(
   args: Args<Method>,
 ): Promise<Awaited<ReturnType<ShardRpcs[Method]>> | null> {
   const [first = ''] = group;
-  const asked = leaders.get(first) ?? first;
-  const another = group[(group.indexOf(asked) + 1) % group.length] as NodeId;
+  const target = leaders.get(first) ?? first;
+  const another = group[(group.indexOf(target) + 1) % group.length] as NodeId;
   try {
-    const reply = await node.call(asked, method, args, { timeoutMs: REPLY_MS });
+    const reply = await node.call(target, method, args, { timeoutMs: REPLY_MS });
     if (!reply.ok && reply.error === 'not-leader') leaders.set(first, another);
     return reply;
   } catch {

@@ -1,4 +1,7 @@
-/** The client: finds the group that owns a key and its leader, and asks until the operation is done. */
+/**
+ * The client: it finds the group that owns a key and that group's leader, and retries until the
+ * operation is done.
+ */
 import { type NodeId, sleep } from 'faultlab/node';
 import { attempt, type Leaders } from './caller.ts';
 import {
@@ -25,11 +28,11 @@ import {
   type TransactionalKv,
   type TransactionPart,
 } from './contract.ts';
-import { keysOf, only } from './transactions.ts';
+import { keysOf, restrict } from './transactions.ts';
 
-/** Between two rounds in which nobody led, or before asking again where a shard is. */
+/** The pause after a round without a leader, or before querying the configuration again. */
 const PAUSE_MS = 50;
-/** A message that was late is refused as well, but hardly five in a row. */
+/** A late message is also refused as clock skew, but five late ones in a row are unlikely. */
 const SKEWS_MAX = 5;
 
 /** The shard that an operation is for; undefined when its keys are not all in one. */
@@ -57,7 +60,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   readonly #node: ShardContext;
   readonly #controllers: readonly NodeId[];
   readonly #leaders: Leaders = new Map();
-  /** The greatest time that this client was told. Its own clock has no part in it: that may be wrong. */
+  /**
+   * The highest timestamp that this client has seen. Its own clock may be wrong, so is not
+   * included.
+   */
   #seen: Timestamp = 0;
   #config = NO_CONFIG;
   #seq = 0;
@@ -93,15 +99,16 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   /**
-   * The clock of this client may be behind that of a writer: a version whose time is not long after this
-   * moment could have been acknowledged before it. Then all is read once more, at that time; the end of
-   * what is uncertain stays fixed, so that this terminates (CockroachDB's uncertainty interval).
+   * Reads at the current time. This client's clock may be behind a writer's, so a version with a
+   * slightly later timestamp may have been acknowledged already. In that case the read restarts at
+   * that timestamp. The upper limit stays fixed, so the restarts end (CockroachDB's uncertainty
+   * interval).
    */
   async #readNow(keys: readonly string[]) {
     const until = (Date.now() + MAX_OFFSET_MS) * TICKS;
     for (let at = Math.max(this.#seen, Date.now() * TICKS); ; ) {
       const { uncertain, ...read } = await this.#readAt(keys, at, until);
-      this.#see(at);
+      this.#observe(at);
       if (uncertain === 0) return { at, ...read };
       at = uncertain;
     }
@@ -109,13 +116,13 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   async snapshotAt(at: Timestamp, keys: readonly string[]): Promise<readonly string[]> {
     const { values } = await this.#readAt(keys, at);
-    this.#see(at);
+    this.#observe(at);
     return values;
   }
 
   /**
-   * Reads everything at one time, works out what to write, and asks the shard of the first key that is
-   * written to see that all shards agree: that what was read still holds, and all is written as one.
+   * An optimistic transaction: reads all keys at one timestamp, computes the writes, and asks the
+   * shard of the first written key to validate the reads and commit the writes atomically.
    */
   async transact(steps: readonly Step[]): Promise<Committed> {
     const keys = [...new Set(steps.map(({ key }) => key))];
@@ -135,42 +142,42 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       if (first === undefined) return { at, values: results };
       const whole = { reads: [...seen], writes: [...now].filter(([key]) => written.has(key)) };
       const parts = [...this.#byShard(keys).values()].map((own) =>
-        only(whole, (key) => own.includes(key)),
+        restrict(whole, (key) => own.includes(key)),
       );
       const anchor = shardIn(this.#config, first);
       const attempt = { id: `${this.#node.id}/${this.#seq + 1}`, anchor };
       const result = await this.#request({ kind: 'begin', attempt, parts }, SKEWS_MAX);
       if (result?.done) return { at: result.at ?? 0, values: results };
-      await sleep(10 + 70 * Math.random()); // Two that want the same should not meet again.
+      await sleep(10 + 70 * Math.random()); // Jitter separates conflicting retries.
     }
   }
 
   // ── For replicas ──────────────────────────────────────────────────────────────────────────────
 
-  /** Resolves to the earliest times that the shards of its keys have promised; undefined: one has not. */
+  /** Resolves to each participant's earliest commit timestamp, or undefined where it voted no. */
   async prepare(attempt: Attempt, part: TransactionPart): Promise<(Timestamp | undefined)[]> {
-    const promises = await this.#inEach(keysOf(part), (own) => {
-      return { kind: 'prepare', attempt, part: only(part, (key) => own.includes(key)) };
+    const promises = await this.#perShard(keysOf(part), (own) => {
+      return { kind: 'prepare', attempt, part: restrict(part, (key) => own.includes(key)) };
     });
     return promises.map(([, { at }]) => at);
   }
 
   async decide(attempt: Attempt, part: TransactionPart, at: Timestamp | null): Promise<void> {
-    await this.#inEach(keysOf(part), (keys) => ({ kind: 'decide', attempt, keys, at }));
+    await this.#perShard(keysOf(part), (keys) => ({ kind: 'decide', attempt, keys, at }));
   }
 
   async inquire(attempt: Attempt): Promise<Result> {
     return (await this.#request({ kind: 'inquire', attempt })) ?? {};
   }
 
-  #see(at: Timestamp): void {
+  #observe(at: Timestamp): void {
     this.#seen = Math.max(this.#seen, at);
   }
 
-  /** One read in each shard; `uncertain` is 0 when all have values. */
+  /** Sends one read to each shard. `uncertain` is 0 if all of them returned values. */
   async #readAt(keys: readonly string[], at: Timestamp, until = at) {
     const read = (own: readonly string[]) => ({ kind: 'read', keys: own, at, until }) as const;
-    const results = await this.#inEach(keys, read, SKEWS_MAX);
+    const results = await this.#perShard(keys, read, SKEWS_MAX);
     const found = new Map(
       results.flatMap(([own, { values, versions }]) =>
         own.map((key, i) => [key, { value: values?.[i] ?? '', version: versions?.[i] ?? 0 }]),
@@ -184,29 +191,29 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   #byShard(keys: readonly string[]): Map<Shard, string[]> {
-    const dealt = new Map<Shard, string[]>();
+    const grouped = new Map<Shard, string[]>();
     for (const key of keys) {
       const shard = shardIn(this.#config, key);
-      dealt.set(shard, [...(dealt.get(shard) ?? []), key]);
+      grouped.set(shard, [...(grouped.get(shard) ?? []), key]);
     }
-    return dealt;
+    return grouped;
   }
 
   /**
-   * Asks each shard about those of the keys that are its own. A shard may have been split since: what
-   * was to be asked there is then dealt out anew.
+   * Sends each shard an operation on its own keys. If a shard has been split meanwhile, its keys
+   * are regrouped and sent again.
    */
-  async #inEach(
+  async #perShard(
     keys: readonly string[],
     about: (own: readonly string[]) => Operation,
     skewsMax?: number,
   ): Promise<(readonly [own: readonly string[], result: Result])[]> {
-    const asked = [...this.#byShard(keys).values()].map(async (own) => {
+    const pending = [...this.#byShard(keys).values()].map(async (own) => {
       const result = await this.#request(about(own), skewsMax);
-      if (result === undefined) return this.#inEach(own, about, skewsMax);
+      if (result === undefined) return this.#perShard(own, about, skewsMax);
       return [[own, result] as const];
     });
-    return (await Promise.all(asked)).flat();
+    return (await Promise.all(pending)).flat();
   }
 
   join(groups: Config['groups']): Promise<Config> {
@@ -229,8 +236,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     return this.#control({ kind: 'query', num });
   }
 
-  /** All attempts carry one number, by which controllers and shards know that they are one request. */
-  #numbered<Asked>(operation: Asked) {
+  /**
+   * All attempts carry the same sequence number, so that controllers and shards detect duplicates.
+   */
+  #numbered<Request>(operation: Request) {
     return { client: this.#node.id, seq: ++this.#seq, operation };
   }
 
@@ -245,8 +254,8 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   /**
-   * Resolves to undefined when the keys are no longer in one shard.
-   * @throws {Error} after `skewsMax` refusals because of clocks; without a limit it keeps asking
+   * Resolves to undefined if the keys are no longer in one shard.
+   * @throws {Error} after `skewsMax` refusals for clock skew; without a limit it keeps retrying
    */
   async #request(
     operation: Operation,
@@ -263,7 +272,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
       if (nodes.length > 0) {
         const reply = await attempt(this.#node, this.#leaders, nodes, 'request', args);
         if (reply?.ok) {
-          this.#see(reply.result.at ?? 0);
+          this.#observe(reply.result.at ?? 0);
           return reply.result;
         }
         if (reply?.error === 'too-old') throw new Error(`the versions of that time are gone`);
@@ -277,7 +286,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     }
   }
 
-  /** Asks the controllers, if they can be reached: if not, what is known is better than nothing. */
+  /** Fetches the latest configuration. If no controller answers, the cached one stays in use. */
   async #refresh(): Promise<void> {
     for (let count = 1; count <= this.#controllers.length; count++) {
       const operation = { kind: 'query', num: -1 } as const;

@@ -1,4 +1,4 @@
-/** The shard controller: a replicated list of all configurations, to which changes add. */
+/** The shard controller: a replicated, append-only list of configurations. */
 import { next } from './assignment.ts';
 import {
   type Change,
@@ -16,7 +16,7 @@ interface ChangeArgs extends ControlArgs {
   readonly operation: Change;
 }
 
-/** Which configuration a client was given last. */
+/** The configuration that a client's last change returned. */
 interface Session {
   readonly seq: number;
   readonly num: number;
@@ -46,7 +46,10 @@ export default class Controller implements ShardController {
     return config === null ? NOT_LEADER : { ok: true, config };
   }
 
-  /** One that exists never changes, so any controller may give it. Which is the latest, it must ask. */
+  /**
+   * An existing configuration is immutable, so any controller may return it. Finding the latest one
+   * needs a ReadIndex.
+   */
   async #query({ num }: Query): Promise<Reply> {
     const known = this.#configs[num];
     if (known !== undefined) return { ok: true, config: known };

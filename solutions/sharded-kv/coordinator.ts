@@ -1,30 +1,32 @@
 /**
- * What the leader of a group does about transactions. All of it follows from the records and promises
- * in its shards, so that whoever leads, and owns the shard, sees through what another has begun;
- * every step may be done twice.
+ * The two-phase commit coordinator, which the leader of a group runs. All its work is derived from
+ * the records and prepared parts in its shards, so any later leader or owner finishes what another
+ * began. Every step is idempotent.
  */
 import type Client from './client.ts';
 import { type Attempt, type Shard, TICKS, type Timestamp } from './contract.ts';
 import type { Jobs } from './jobs.ts';
 import type { ShardState } from './shard.ts';
-import type { Promised, Record } from './transactions.ts';
+import type { PreparedPart, TransactionRecord } from './transactions.ts';
 
-/** When a promise is this old, its leader asks what has become of the transaction. */
-const PATIENCE_MS = 500;
+/** A participant that has been prepared for this long asks the anchor for the outcome. */
+const INQUIRE_AFTER_MS = 500;
 
 export type TransactionCommand =
-  /** A transaction that is anchored here is committed at this time; null: aborted. */
+  /**
+   * Commits a transaction that is anchored here at this timestamp, or aborts it if that is null.
+   */
   | { readonly kind: 'conclude'; readonly attempt: Attempt; readonly at: Timestamp | null }
-  /** All its parts know. */
+  /** Removes the record, once all participants know the decision. */
   | { readonly kind: 'end'; readonly attempt: Attempt };
 
 type Shards = ReadonlyMap<Shard, ShardState>;
 
 export class Coordinator {
   readonly #jobs: Jobs;
-  /** How a replica asks the owners of other shards, and of its own. */
+  /** The client through which this replica reaches the owners of shards, including its own. */
   readonly #client: Client;
-  /** Into the log of the group. */
+  /** Submits a command to the group's log. */
   readonly #submit: (command: TransactionCommand) => Promise<unknown>;
 
   constructor(
@@ -37,44 +39,46 @@ export class Coordinator {
     this.#submit = submit;
   }
 
-  /** Begins all that there is to do for these shards and is not under way. */
+  /** Starts all outstanding work for these shards that is not already running. */
   tick(shards: Shards): void {
     for (const { transactions } of shards.values()) {
       for (const record of transactions.records.values())
-        if (record.decision === undefined) this.see(shards, record.attempt);
-        else this.#jobs.begin(`tell ${record.attempt.id}`, () => this.#tell(record));
+        if (record.decision === undefined) this.coordinate(shards, record.attempt);
+        else this.#jobs.begin(`tell ${record.attempt.id}`, () => this.#sendDecision(record));
       for (const promised of transactions.promised.values())
-        if (Date.now() * TICKS - promised.at > PATIENCE_MS * TICKS)
+        if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)
           this.#jobs.begin(`inquire ${promised.attempt.id}`, () => this.#inquire(promised));
     }
   }
 
-  /** Resolves when an attempt that is anchored in one of these shards is decided, or is not to be found there. */
-  see(shards: Shards, attempt: Attempt): Promise<void> {
+  /**
+   * Resolves when an attempt that is anchored in these shards is decided, or has no record there.
+   */
+  coordinate(shards: Shards, attempt: Attempt): Promise<void> {
     const record = shards.get(attempt.anchor)?.transactions.records.get(attempt.id);
-    return this.#jobs.begin(`decide ${attempt.id}`, () => this.#seeThrough(record));
+    return this.#jobs.begin(`decide ${attempt.id}`, () => this.#collectVotes(record));
   }
 
-  /** All parts promise, or none is held to it. */
-  async #seeThrough(record: Record | undefined): Promise<void> {
+  /** Phase one: commits if all participants vote yes, and aborts otherwise. */
+  async #collectVotes(record: TransactionRecord | undefined): Promise<void> {
     if (record === undefined || record.decision !== undefined) return;
     const { attempt, parts } = record;
-    const asked = parts.map((part) => this.#client.prepare(attempt, part));
-    const times = (await Promise.all(asked)).flat();
-    const isPromised = times.every((at) => at !== undefined);
-    const at = isPromised ? Math.max(...(times as Timestamp[])) : null;
+    const pending = parts.map((part) => this.#client.prepare(attempt, part));
+    const times = (await Promise.all(pending)).flat();
+    const isPrepared = times.every((at) => at !== undefined);
+    const at = isPrepared ? Math.max(...(times as Timestamp[])) : null;
     await this.#submit({ kind: 'conclude', attempt, at });
   }
 
-  /** The record goes when all parts know: from then on nobody has to ask. */
-  async #tell({ attempt, parts, decision }: Record): Promise<void> {
+  /** Phase two: sends the decision to all participants, and then removes the record. */
+  async #sendDecision({ attempt, parts, decision }: TransactionRecord): Promise<void> {
     if (decision === undefined) return;
     await Promise.all(parts.map((part) => this.#client.decide(attempt, part, decision)));
     await this.#submit({ kind: 'end', attempt });
   }
 
-  /** An old promise: its anchor knows what has become of it, or will. */
-  async #inquire({ attempt, part }: Promised): Promise<void> {
+  /** Asks the anchor for the outcome of a long-prepared part, and applies it if it is known. */
+  async #inquire({ attempt, part }: PreparedPart): Promise<void> {
     const { done, at = 0 } = await this.#client.inquire(attempt);
     if (done !== undefined) await this.#client.decide(attempt, part, done ? at : null);
   }

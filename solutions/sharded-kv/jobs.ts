@@ -1,13 +1,13 @@
-/** What a leader has begun to do, by name, so that nothing is begun again while it is under way. */
+/** A leader's background jobs, by name, so that a job is not started again while it is running. */
 export class Jobs {
-  readonly #busy = new Map<string, Promise<void>>();
+  readonly #running = new Map<string, Promise<void>>();
 
-  /** Resolves when that job has ended, whoever began it. */
+  /** Starts a job unless it is running, and resolves when it ends. */
   begin(name: string, job: () => Promise<void>): Promise<void> {
-    const busy = this.#busy.get(name);
-    if (busy !== undefined) return busy;
-    const promise = job().finally(() => this.#busy.delete(name));
-    this.#busy.set(name, promise);
+    const running = this.#running.get(name);
+    if (running !== undefined) return running;
+    const promise = job().finally(() => this.#running.delete(name));
+    this.#running.set(name, promise);
     return promise;
   }
 }

@@ -211,9 +211,9 @@ export default defineMutants([
       { file: 'caller.ts', find: "const [first = ''] = group;", replace: "const first = 'any1';" },
       {
         file: 'caller.ts',
-        find: 'const asked = leaders.get(first) ?? first;',
+        find: 'const target = leaders.get(first) ?? first;',
         replace: `const place = Number((leaders.get(first) ?? first).slice(-1)) - 1;
-  const asked = group[place % group.length] as NodeId;`,
+  const target = group[place % group.length] as NodeId;`,
       },
     ],
   },
@@ -503,8 +503,8 @@ export default defineMutants([
   jobs('fetched-again-and-again', {
     bug: 'A shard that is on its way is asked for on each tick.',
     by: 'D7',
-    find: 'if (busy !== undefined) return busy;',
-    put: "if (busy !== undefined && name === 'config') return busy;",
+    find: 'if (running !== undefined) return running;',
+    put: "if (running !== undefined && name === 'config') return running;",
   }),
   server('polls-without-a-pause', {
     bug: 'Every replica asks for the next configuration every five milliseconds.',
@@ -555,8 +555,8 @@ export default defineMutants([
     bug: 'The time of a read is not remembered: a later write may get an earlier time.',
     by: 'E4',
     common: true,
-    find: 'time any more.\n    this.#clock = Math.max(this.#clock, at);',
-    put: 'time any more.',
+    find: 'an earlier one.\n    this.#clock = Math.max(this.#clock, at);',
+    put: 'an earlier one.',
   }),
   server('reads-remembered-by-the-leader', {
     bug: 'A read at a time does not go through the log: the leader alone knows that it took place.',
@@ -657,8 +657,8 @@ export default defineMutants([
     bug: 'A transaction locks what it writes, and nobody checks that what it has read still holds.',
     by: 'F2',
     common: true,
-    find: 'if (!isAsRead || !this',
-    put: 'if ((!isAsRead && part.writes.length < 0) || !this',
+    find: 'if (!readsAreCurrent || !this',
+    put: 'if ((!readsAreCurrent && part.writes.length < 0) || !this',
   }),
   locks('reads-not-locked', {
     bug: 'What was only read is not locked: another transaction may change it before this one commits.',
@@ -708,15 +708,15 @@ export default defineMutants([
       {
         file: 'client.ts',
         find: "const result = await this.#request({ kind: 'begin', attempt, parts }, SKEWS_MAX);",
-        replace: `const asked = await Promise.all(parts.map((part) => this.prepare(attempt, part)));
-      const times = asked.flat().map((one) => one ?? Number.NaN);
+        replace: `const pending = await Promise.all(parts.map((part) => this.prepare(attempt, part)));
+      const times = pending.flat().map((prepared) => prepared ?? Number.NaN);
       const decision = times.some(Number.isNaN) ? null : Math.max(...times);
       await Promise.all(parts.map((part) => this.decide(attempt, part, decision)));
       const result = decision === null ? undefined : { done: true, at: decision };`,
       },
       {
         file: 'coordinator.ts',
-        find: 'if (Date.now() * TICKS - promised.at > PATIENCE_MS * TICKS)',
+        find: 'if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)',
         replace: 'if (promised.at < 0)',
       },
     ],
@@ -725,7 +725,7 @@ export default defineMutants([
     bug: 'A part waits forever for its decision.',
     by: 'F6',
     common: true,
-    find: 'if (Date.now() * TICKS - promised.at > PATIENCE_MS * TICKS)',
+    find: 'if (Date.now() * TICKS - promised.at > INQUIRE_AFTER_MS * TICKS)',
     put: 'if (promised.at < 0)',
   }),
   coordinator('forgotten-before-told', {
@@ -746,7 +746,7 @@ export default defineMutants([
     bug: 'The coordinator tells the parts what it has decided, whether its log has taken it or not.',
     by: 'F7',
     find: "await this.#submit({ kind: 'conclude', attempt, at });",
-    put: "await this.#submit({ kind: 'conclude', attempt, at });\n    await this.#tell({ ...record, decision: at });",
+    put: "await this.#submit({ kind: 'conclude', attempt, at });\n    await this.#sendDecision({ ...record, decision: at });",
   }),
   shard('records-stay-behind', {
     bug: 'A shard moves without the records of the transactions that are anchored in it.',

@@ -1,19 +1,18 @@
 /**
  * A replica of a group that owns some of the shards.
  *
- * **The log decides who owns a shard.** A configuration comes into force at an entry of it: before
- * that entry this group serves a shard, after it no longer, on every replica. So the copy that the
- * next owner fetches holds every write that was ever acknowledged here.
+ * **The log decides who owns a shard.** A configuration takes effect at a log entry: on every
+ * replica, the group serves a shard before that entry and not after it. So the copy that the next
+ * owner fetches has every write that was acknowledged here.
  *
- * A shard goes from one log to another in four steps, each an entry, so that no crash can lose one:
- * the old owner's `config` freezes it; the new owner fetches the frozen copy and its `install` makes
- * it serve; then the old owner's `delete` drops the copy, and the new one's `forget` ends the matter.
- * Whoever leads a group looks at what its state says is still to do, and does it, again and again
- * (`#tick`). Every message names the configuration and the shard, so one that comes late or twice
- * finds that its time is over.
+ * A shard migrates in four steps, each of them a log entry, so that no crash can lose one. The old
+ * owner's `config` freezes the shard. The new owner fetches the frozen copy and serves it from its
+ * `install`. The old owner's `delete` drops the copy, and the new owner's `forget` ends the move.
+ * The leader derives the outstanding work from the state and retries it (`#tick`). Every message
+ * names the configuration and the shard, so late and duplicate messages are ignored.
  *
- * A **split** needs no message: it is done at the entry at which its configuration comes into force,
- * where all replicas have the same shard before them.
+ * A **split** needs no message. It happens at the entry of its configuration, where all replicas
+ * have the same shard.
  */
 import type { CallOptions, NodeId } from 'faultlab/node';
 import { attempt, type Leaders } from './caller.ts';
@@ -46,21 +45,21 @@ import { ShardState } from './shard.ts';
 const TICK_MS = 50;
 
 type Command =
-  /** `now`: by the clock of the leader that proposed it. */
+  /** `now` is the time of the leader that proposed the request. */
   | { readonly kind: 'request'; readonly args: RequestArgs; readonly now: Timestamp }
-  /** The next configuration comes into force. */
+  /** The next configuration takes effect. */
   | { readonly kind: 'config'; readonly config: Config }
-  /** A shard that was awaited is here. */
+  /** An awaited shard has been fetched. */
   | ({ readonly kind: 'install'; readonly state: string } & MoveArgs)
-  /** The next owner holds it. */
+  /** The next owner has installed the shard, so the frozen copy can go. */
   | ({ readonly kind: 'delete' } & MoveArgs)
-  /** The previous owner has deleted it. */
+  /** The previous owner has deleted its copy. */
   | ({ readonly kind: 'forget' } & MoveArgs)
   | TransactionCommand;
 
 type Reply = { readonly ok: true; readonly result: Result } | Refusal;
 
-/** A shard that comes, or has come, from the replicas of another group. */
+/** A shard that is arriving, or has arrived, from the replicas of another group. */
 interface Arrival extends MoveArgs {
   readonly from: readonly NodeId[];
 }
@@ -96,7 +95,7 @@ export default class Server implements ShardServer {
     this.#log = log;
     this.#group = group;
     this.#controllers = controllers;
-    // A node is not its own peer, but may well lead the group that its client looks for.
+    // A node cannot call itself, but it may lead the group that its client needs.
     const call = (peer: NodeId, method: string, args: unknown, options: CallOptions) =>
       peer === node.id
         ? this.#onRequest(args as RequestArgs)
@@ -130,8 +129,9 @@ export default class Server implements ShardServer {
   }
 
   /**
-   * Times mean something only while clocks are near each other: whoever is too far from this one is
-   * refused before leaving a trace. It may also be this clock that is wrong, or the message late.
+   * Timestamps are meaningful only while clocks are close, so a request whose times are too far
+   * from this clock is refused before it has any effect. The cause may also be this clock, or a
+   * late message.
    */
   #clockRefusal({ nowMs, after = 0, operation }: RequestArgs): Refusal | undefined {
     const mine = Date.now();
@@ -143,7 +143,7 @@ export default class Server implements ShardServer {
     return undefined;
   }
 
-  /** By what this group knows of splits; undefined when the keys are not in one shard. */
+  /** The shard under this group's configuration, or undefined if the keys span several. */
   #shardOf(operation: Operation): Shard | undefined {
     return shardOfRequest(this.#config, operation);
   }
@@ -186,7 +186,7 @@ export default class Server implements ShardServer {
     }
   }
 
-  /** Between proposal and here the shard may have gone: what counts is who owns it at this entry. */
+  /** The shard may have moved since the proposal: only ownership at this entry counts. */
   #execute(args: RequestArgs, now: Timestamp): Reply {
     const at = this.#shardOf(args.operation);
     const shard = at === undefined ? undefined : this.#shards.get(at);
@@ -194,14 +194,16 @@ export default class Server implements ShardServer {
     return replyOf(shard.execute(args, now));
   }
 
-  /** One after the other, and the next only when all shards of this one are here: none may be skipped. */
+  /**
+   * Applies configurations strictly in order, each only after all shards of the last have arrived.
+   */
   #configure(config: Config): void {
     const before = this.#config;
     if (config.num !== before.num + 1 || this.#awaited.size > 0) return;
     this.#config = config;
     const split = config.splits?.[before.splits?.length ?? 0];
     if (split !== undefined) {
-      // Nothing moves in this one. The group that has the shard has both halves from this entry on.
+      // A split moves nothing. The shard's owner has both halves from this entry on.
       const half = this.#shards.get(split.of)?.split(split.at);
       if (half !== undefined) this.#shards.set(split.shard, half);
       return;
@@ -228,19 +230,22 @@ export default class Server implements ShardServer {
     this.#arrived.set(nameOf(arrival), arrival);
   }
 
-  /** Answered as soon as it is decided; the parts are told behind the client's back. */
+  /** Replies as soon as the transaction is decided. The participants are told in the background. */
   async #onBegin(args: RequestArgs): Promise<Reply> {
     const begun = await this.#request(args);
     if (!begun.ok || begun.result.done !== undefined) return begun;
     const { attempt } = args.operation as Extract<Operation, { readonly kind: 'begin' }>;
-    await this.#coordinator.see(this.#shards, attempt);
+    await this.#coordinator.coordinate(this.#shards, attempt);
     const ended = await this.#request(args);
     return ended.ok && ended.result.done === undefined ? refuse('not-ready') : ended;
   }
 
   // ── Moving shards: what the leader does ───────────────────────────────────────────────────────
 
-  /** All that is to do stands in the state: a new leader takes up where the old one left off. */
+  /**
+   * Starts the outstanding work. It is all in the state, so a new leader continues where the old
+   * one stopped.
+   */
   #tick(): void {
     if (!this.#log.isLeader) return;
     for (const arrival of this.#awaited.values())
@@ -270,7 +275,7 @@ export default class Server implements ShardServer {
     if (reply?.ok) await this.#submit({ kind: 'forget', num, shard });
   }
 
-  /** A frozen copy is the same on all replicas that have it: any of them may give it. */
+  /** A frozen copy is the same on all replicas that have it, so any of them may return it. */
   #onFetch(move: MoveArgs): { readonly ok: true; readonly state: string } | Refusal {
     const state = this.#leaving.get(nameOf(move));
     return state === undefined ? refuse('not-leader') : { ok: true, state };

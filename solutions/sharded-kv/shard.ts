@@ -1,10 +1,10 @@
 /**
- * One shard: the versions of its keys, and what clients were answered about them. It moves as a whole,
- * so that its next owner decides as this one would have.
+ * One shard: the versions of its keys, and the last result of each client. It moves as a whole, so
+ * that its next owner decides as this one would have.
  *
- * **Its clock is part of its state.** Every write gets a time after all those at which this shard was
- * written or read. So what a read at a time has seen is all that there will ever be up to that time,
- * whoever leads and owns the shard later, and whatever their clocks say.
+ * **Its clock is part of its state.** Every write gets a timestamp above all those at which the
+ * shard was written or read. So a read at a timestamp is repeatable, whichever node later leads or
+ * owns the shard, and whatever its clock says.
  */
 import type { NodeId } from 'faultlab/node';
 import {
@@ -17,37 +17,37 @@ import {
   TICKS,
   type Timestamp,
 } from './contract.ts';
-import { keysOf, type Promised, type Record, Transactions } from './transactions.ts';
+import { keysOf, type PreparedPart, type TransactionRecord, Transactions } from './transactions.ts';
 
-/** What a client was answered last. It has one request at a time, so it never needs an older answer. */
+/** A client's last result. It has one request at a time, so older results are never needed. */
 interface Session {
   readonly seq: number;
   readonly result: Result;
 }
 
 type Version = readonly [at: Timestamp, value: string];
-type Of<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
-type Single = Of<'get' | 'put' | 'append' | 'cas'>;
+type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
+type KeyOperation = OperationOf<'get' | 'put' | 'append' | 'cas'>;
 
 interface Saved {
   readonly clock: Timestamp;
   readonly keys: [string, Version[]][];
   readonly sessions: [NodeId, Session][];
-  readonly records: Record[];
-  readonly promised: Promised[];
+  readonly records: TransactionRecord[];
+  readonly promised: PreparedPart[];
 }
 
 const LOCKED: Refusal = { ok: false, error: 'locked' };
 
 export class ShardState {
-  /** No later write gets a time up to here. */
+  /** Every later write gets a timestamp above this one. */
   #clock: Timestamp;
-  /** By key, oldest version first. */
+  /** The versions of each key, oldest first. */
   readonly #keys: Map<string, Version[]>;
   readonly #sessions: Map<NodeId, Session>;
   readonly transactions: Transactions;
 
-  /** Empty, or as `save` gave it. */
+  /** Creates an empty shard, or restores one from the result of `save`. */
   constructor(state?: string) {
     const saved = state === undefined ? undefined : (JSON.parse(state) as Saved);
     this.#clock = saved?.clock ?? 0;
@@ -71,8 +71,8 @@ export class ShardState {
   }
 
   /**
-   * Takes out, as a shard of its own, the keys from `at` on and what is promised about them. What is
-   * about no single key, the time and the answers, both have from here on.
+   * Moves the keys from `at` on, with their prepared parts, into a new shard. Both halves keep the
+   * clock and the sessions, which belong to no single key.
    */
   split(at: string): ShardState {
     const keys = [...this.#keys].filter(([key]) => key >= at);
@@ -81,12 +81,15 @@ export class ShardState {
     return new ShardState(JSON.stringify({ ...this.#saved(), keys, records: [], promised }));
   }
 
-  /** The latest value; not while a transaction may have replaced it already. */
+  /** The latest value, unless a prepared transaction may already have replaced it. */
   read(key: string): Result | Refusal {
     return this.transactions.willWrite(key) ? LOCKED : this.#latest(key);
   }
 
-  /** With its time: what this client reads or writes next comes after it. */
+  /**
+   * The result includes the version's timestamp, so that the client's next operation comes after
+   * it.
+   */
   #latest(key: string): Result {
     return { value: this.get(key), at: this.#versionOf(key) };
   }
@@ -102,8 +105,8 @@ export class ShardState {
   }
 
   /**
-   * A request may come to be applied twice: in this log, or in those of two owners. `now` is what the
-   * clock of the leader said when it proposed.
+   * Executes a request at most once, although it may be in this log twice, or in the logs of two
+   * owners. `now` is the time of the leader that proposed it.
    */
   execute({ client, seq, operation }: RequestArgs, now: Timestamp): Result | Refusal {
     const { transactions } = this;
@@ -133,7 +136,10 @@ export class ShardState {
     return result;
   }
 
-  /** The decision about a transaction that is anchored here, and what its client is answered for good. */
+  /**
+   * Records the decision on a transaction that is anchored here, and the final result for its
+   * client.
+   */
   conclude(attempt: Attempt, decision: Timestamp | null): void {
     const record = this.transactions.conclude(attempt, decision);
     if (record === undefined) return;
@@ -141,7 +147,7 @@ export class ShardState {
     this.#sessions.set(client, { seq, result: this.transactions.outcome(attempt) });
   }
 
-  #perform(operation: Single, now: Timestamp): Result {
+  #perform(operation: KeyOperation, now: Timestamp): Result {
     const { key } = operation;
     switch (operation.kind) {
       case 'get':
@@ -166,28 +172,31 @@ export class ShardState {
     this.#clock = Math.max(this.#clock, at);
     const versions = this.#keys.get(key) ?? [];
     versions.push([at, value]);
-    // The last version from before the horizon is what was true at the horizon: that one stays.
+    // Keep the last version before the retention horizon, since reads at the horizon need it.
     const kept = versions.findLastIndex(([before]) => before <= at - HISTORY_MS * TICKS);
     if (kept > 0) versions.splice(0, kept);
     this.#keys.set(key, versions);
   }
 
-  /** A promise holds whatever happens: the keys are as they were read, and stay so until the decision. */
-  #prepare({ attempt, part }: Of<'prepare'>, now: Timestamp): Result {
+  /**
+   * A yes vote is binding: the keys are unchanged since they were read, and locked until the
+   * decision.
+   */
+  #prepare({ attempt, part }: OperationOf<'prepare'>, now: Timestamp): Result {
     const known = this.transactions.promised.get(attempt.id);
     if (known !== undefined) {
-      // Of two leaders that ask, one may not know of a split: what more it asks for is not promised.
+      // After a split, a second coordinator may ask for more keys than were prepared.
       const has = new Set(keysOf(known.part));
       return keysOf(part).every((key) => has.has(key)) ? { at: known.at } : { done: false };
     }
-    const isAsRead = part.reads.every(([key, version]) => version === this.#versionOf(key));
-    if (!isAsRead || !this.transactions.isFree(part)) return { done: false };
+    const readsAreCurrent = part.reads.every(([key, version]) => version === this.#versionOf(key));
+    if (!readsAreCurrent || !this.transactions.isFree(part)) return { done: false };
     this.#clock = Math.max(now, this.#clock + 1);
     this.transactions.promised.set(attempt.id, { attempt, part, at: this.#clock });
     return { at: this.#clock };
   }
 
-  #decide({ attempt, at }: Of<'decide'>): Result {
+  #decide({ attempt, at }: OperationOf<'decide'>): Result {
     const promised = this.transactions.promised.get(attempt.id);
     this.transactions.promised.delete(attempt.id);
     if (promised !== undefined && at !== null)
@@ -200,15 +209,17 @@ export class ShardState {
     return this.#keys.get(key)?.at(-1)?.[0] ?? 0;
   }
 
-  #readAt({ keys, at, until = at }: Of<'read'>): Result | Refusal {
+  #readAt({ keys, at, until = at }: OperationOf<'read'>): Result | Refusal {
     if (at < this.#clock - HISTORY_MS * TICKS) return { ok: false, error: 'too-old' };
-    // An undecided transaction may yet write at this time, or before it.
+    // An undecided transaction may still write at or before this timestamp.
     if (keys.some((key) => this.transactions.willWrite(key, until))) return LOCKED;
-    // From here on nothing is written at this time any more.
+    // From now on, no write gets this timestamp or an earlier one.
     this.#clock = Math.max(this.#clock, at);
     const versions = keys.flatMap((key) => this.#keys.get(key) ?? []);
-    const unsure = versions.map(([time]) => time).filter((time) => time > at && time <= until);
-    if (unsure.length > 0) return { uncertain: Math.max(...unsure) };
+    const uncertainTimes = versions
+      .map(([time]) => time)
+      .filter((time) => time > at && time <= until);
+    if (uncertainTimes.length > 0) return { uncertain: Math.max(...uncertainTimes) };
     const found = keys.map(
       (key): Version => this.#keys.get(key)?.findLast(([time]) => time <= at) ?? [0, ''],
     );

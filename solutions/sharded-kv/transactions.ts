@@ -1,33 +1,35 @@
 /**
- * What a shard knows of transactions: the records of those that are anchored here, and what is promised
- * to those that have a part here. Two-phase commit, in which nobody's memory matters: the decision is
- * an entry in the log of the anchor, the promise is one in that of each part, and both move with their
- * shards. A leader that finds an open record sees it through, whoever began it.
+ * A shard's state for two-phase commit: the records of the transactions that are anchored here, and
+ * the parts that it has prepared. Nothing depends on a node's memory. The decision is an entry in
+ * the anchor's log, each vote is an entry in a participant's log, and both move with their shards.
+ * A leader that finds an open record finishes it, whoever began it.
  */
 import type { NodeId } from 'faultlab/node';
 import type { Attempt, Result, Timestamp, TransactionPart } from './contract.ts';
 
-/** At the anchor, from `begin` until all parts know the decision. */
-export interface Record {
+/**
+ * The anchor's record of a transaction, kept from `begin` until all participants know the decision.
+ */
+export interface TransactionRecord {
   readonly attempt: Attempt;
   readonly parts: readonly TransactionPart[];
-  /** Who is to be told the outcome. */
+  /** The client that waits for the outcome. */
   readonly client: NodeId;
   readonly seq: number;
-  /** Undefined while it is open; null when it was aborted. */
+  /** The commit timestamp. Undefined while the transaction is open, and null if it was aborted. */
   readonly decision?: Timestamp | null;
 }
 
-/** At a part: these keys are locked, and it will be as the anchor decides. */
-export interface Promised {
+/** A participant's yes vote. The part's keys stay locked until the anchor decides. */
+export interface PreparedPart {
   readonly attempt: Attempt;
   readonly part: TransactionPart;
-  /** If it is committed, then not before this. */
+  /** The earliest timestamp at which the transaction may commit. */
   readonly at: Timestamp;
 }
 
-/** The reads and writes of a part that are about some of its keys. */
-export function only(
+/** Restricts the reads and writes of a part to some of its keys. */
+export function restrict(
   { reads, writes }: TransactionPart,
   isIn: (key: string) => boolean,
 ): TransactionPart {
@@ -40,22 +42,25 @@ export const keysOf = ({ reads, writes }: TransactionPart): string[] => [
 ];
 
 export class Transactions {
-  readonly records: Map<string, Record>;
-  readonly promised: Map<string, Promised>;
+  readonly records: Map<string, TransactionRecord>;
+  readonly promised: Map<string, PreparedPart>;
 
-  constructor(records: readonly Record[] = [], promised: readonly Promised[] = []) {
+  constructor(records: readonly TransactionRecord[] = [], promised: readonly PreparedPart[] = []) {
     this.records = new Map(records.map((record) => [record.attempt.id, record]));
-    this.promised = new Map(promised.map((one) => [one.attempt.id, one]));
+    this.promised = new Map(promised.map((prepared) => [prepared.attempt.id, prepared]));
   }
 
   /**
-   * Takes out, and returns, what is promised about keys from `at` on. The records stay: whoever asks for
-   * one names its shard. So the decision has to find both halves of a promise, and does, by their keys.
+   * Removes and returns the prepared parts for the keys from `at` on. Records stay, because they
+   * are addressed by shard. A decision is addressed by keys, so it finds both halves of a part.
    */
-  split(at: string): Promised[] {
+  split(at: string): PreparedPart[] {
     return [...this.promised.values()].flatMap((promised) => {
       const { attempt, part } = promised;
-      const [lower, upper] = [only(part, (key) => key < at), only(part, (key) => key >= at)];
+      const [lower, upper] = [
+        restrict(part, (key) => key < at),
+        restrict(part, (key) => key >= at),
+      ];
       if (keysOf(upper).length === 0) return [];
       if (keysOf(lower).length === 0) this.promised.delete(attempt.id);
       else this.promised.set(attempt.id, { ...promised, part: lower });
@@ -70,7 +75,7 @@ export class Transactions {
     );
   }
 
-  /** Whether an undecided transaction has the key in it: then nobody else may write it. */
+  /** Whether an undecided transaction reads or writes the key, so that no other may write it. */
   isLocked(key: string): boolean {
     const has = ([own]: readonly [string, unknown]) => own === key;
     return [...this.promised.values()].some(
@@ -78,22 +83,25 @@ export class Transactions {
     );
   }
 
-  /** Two that read the same do not disturb each other. */
+  /** Whether a part conflicts with no prepared one. Two reads of a key do not conflict. */
   isFree({ reads, writes }: TransactionPart): boolean {
     return (
       !reads.some(([key]) => this.willWrite(key)) && !writes.some(([key]) => this.isLocked(key))
     );
   }
 
-  /** The first decision in the log stands: a leader that was deposed, or is late, changes nothing. */
-  conclude({ id }: Attempt, decision: Timestamp | null): Record | undefined {
+  /** The first decision in the log is final, so a deposed or slow leader changes nothing. */
+  conclude({ id }: Attempt, decision: Timestamp | null): TransactionRecord | undefined {
     const record = this.records.get(id);
     if (record === undefined || record.decision !== undefined) return undefined;
     this.records.set(id, { ...record, decision });
     return record;
   }
 
-  /** What the anchor says. It forgets only what all parts know, so one unknown was aborted, or is over. */
+  /**
+   * The outcome for an inquiry. A record is removed only after all participants know the decision,
+   * so an unknown transaction was aborted or is finished everywhere.
+   */
   outcome({ id }: Attempt): Result {
     const record = this.records.get(id);
     if (record === undefined) return { done: false };

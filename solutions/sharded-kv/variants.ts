@@ -1,6 +1,6 @@
 /**
- * Correct implementations that decide otherwise where the contract leaves it open, as edits of the
- * reference; and the reference on other correct Rafts. None may be accused.
+ * Correct implementations that choose differently where the contract allows it, as edits of the
+ * reference solution, and the reference on other correct Rafts. No scenario may fail them.
  */
 import type { Variant } from 'faultlab';
 import rafts from '../raft/variants.ts';
@@ -20,19 +20,19 @@ const server = (find: string, replace: string) => ({ file: 'server.ts', find, re
 const coordinator = (find: string, replace: string) => ({ file: 'coordinator.ts', find, replace });
 const assignment = (find: string, replace: string) => ({ file: 'assignment.ts', find, replace });
 
-/** A transaction sees what its client has seen, and may miss what others were told a moment ago. */
+/** A transaction sees what its client has seen, but may miss other clients' latest writes. */
 export const READS_AT_ITS_OWN_TIME = client(
   'const { at, values, versions } = await this.#readNow(keys);',
   `const at = Math.max(this.#seen, Date.now() * TICKS);
       const { values, versions } = await this.#readAt(keys, at);
-      this.#see(at);`,
+      this.#observe(at);`,
 );
 
-/** All but the one whose leader begins without an entry: there ReadIndex waits until somebody writes. */
+/** All Raft variants except the one without no-op entries, whose ReadIndex waits for a write. */
 const onOtherRafts = rafts
   .filter(({ name }) => name !== 'no-no-op')
   .map(({ name, what, edit }): Variant => {
-    const files = edit.map((one) => ({ ...one, file: `../raft/${one.file}` }));
+    const files = edit.map((change) => ({ ...change, file: `../raft/${change.file}` }));
     return vary(`on-${name}`, what, files);
   });
 
@@ -88,12 +88,12 @@ const variants: readonly Variant[] = [
     client('if (count > 1) await sleep(PAUSE_MS);', 'await sleep(PAUSE_MS);'),
   ]),
   vary('impatient-parts', 'A part that has promised inquires after 100 ms.', [
-    coordinator('const PATIENCE_MS = 500;', 'const PATIENCE_MS = 100;'),
+    coordinator('const INQUIRE_AFTER_MS = 500;', 'const INQUIRE_AFTER_MS = 100;'),
   ]),
   vary('one-part-after-the-other', 'The coordinator asks for one promise after the other.', [
     coordinator(
-      `const asked = parts.map((part) => this.#client.prepare(attempt, part));
-    const times = (await Promise.all(asked)).flat();`,
+      `const pending = parts.map((part) => this.#client.prepare(attempt, part));
+    const times = (await Promise.all(pending)).flat();`,
       `const times: (Timestamp | undefined)[] = [];
     for (const part of parts) times.push(...(await this.#client.prepare(attempt, part)));`,
     ),
@@ -110,8 +110,8 @@ const variants: readonly Variant[] = [
   ]),
   vary('reads-key-by-key', 'A snapshot asks for each key separately, even for two in one shard.', [
     client(
-      'const results = await this.#inEach(keys, read, SKEWS_MAX);',
-      'const each = keys.map((key) => this.#inEach([key], read, SKEWS_MAX));\n    const results = (await Promise.all(each)).flat();',
+      'const results = await this.#perShard(keys, read, SKEWS_MAX);',
+      'const each = keys.map((key) => this.#perShard([key], read, SKEWS_MAX));\n    const results = (await Promise.all(each)).flat();',
     ),
   ]),
   vary('raft-with-an-rpc-of-its-own', 'The Raft below calls its messages what it likes.', [

@@ -1,2 +1,2 @@
-/** For the types of `skeleton/main.ts` only: in `work/`, your Raft stands here. */
+/** Supplies types for `skeleton/main.ts`. In `work/`, your own Raft is at this path. */
 export { default } from '../../raft/skeleton/raft.ts';

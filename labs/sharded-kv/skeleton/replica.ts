@@ -11,7 +11,7 @@ export interface Entry {
   readonly command: string | null;
 }
 
-/** Of the Raft lab. */
+/** The methods of the Raft lab that a replica uses. */
 interface Raft {
   propose(command: string): {
     readonly isLeader: boolean;

@@ -1,6 +1,9 @@
-/** Which question leads on when a move is stuck, or a transaction has gone wrong: the step that is missing decides. */
-import { timeOf } from '../kit/calls.ts';
-import { between, type Exchange, mentions } from '../kit/exchanges.ts';
+/**
+ * Chooses the question to ask about a stuck migration or a broken transaction, by finding the step
+ * that is missing.
+ */
+import { timeOf } from '../../kit/calls.ts';
+import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
 import {
   type AppliedStep,
   type ClientCall,
@@ -9,91 +12,96 @@ import {
   isOk,
   requestIn,
   type StoreTrace,
-} from '../kit/store-trace.ts';
-import type { MoveArgs, Result, Snapshot, Step, TransactionPart } from './contract.ts';
-import { groupOf } from './view.ts';
+} from '../../kit/store-trace.ts';
+import { groupOf } from '../checks/view.ts';
+import type { MoveArgs, Result, Snapshot, Step, TransactionPart } from '../contract.ts';
 
-/** Who has not asked for so long has stopped. */
-const LATELY_MS = 1000;
+/** A group that has sent no request for this long counts as having stopped. */
+const RECENT_MS = 1000;
 
-const resultOf = (one: Exchange | undefined) =>
-  (one?.reply?.body as { result?: Result } | undefined)?.result;
+const resultOf = (exchange: Exchange | undefined) =>
+  (exchange?.reply?.body as { result?: Result } | undefined)?.result;
 
 /** The last requests and entries about one shard. */
 export interface Move {
-  readonly asked: readonly Exchange[];
+  readonly requests: readonly Exchange[];
   readonly entries: readonly AppliedStep[];
   readonly nowMs: number;
 }
 
 const numIn = (move: unknown) => (move as MoveArgs).num;
 
-/** For a shard that its new owner does not serve. */
-export function whyNotArrived({ asked, entries, nowMs }: Move): string {
-  const fetches = asked.filter(({ method }) => method === 'fetchShard');
+/** Explains why a shard's new owner does not serve it. */
+export function whyNotArrived({ requests, entries, nowMs }: Move): string {
+  const fetches = requests.filter(({ method }) => method === 'fetchShard');
   const last = fetches.at(-1);
   if (last === undefined)
     return 'nobody has asked for it: when does a leader fetch a shard, and in which configuration does it look up whom to ask?';
   // Later moves wait for the earliest.
   const [open] = fetches
-    .filter(between(nowMs - LATELY_MS))
+    .filter(between(nowMs - RECENT_MS))
     .sort((a, b) => numIn(a.args) - numIn(b.args));
   if (open === undefined)
     return `${groupOf(last.from)} has not asked since ${timeOf(last.atMs)}: what makes its leader ask again, also a new one?`;
-  const [owner, giver] = [groupOf(open.from), groupOf(open.to)];
-  const step = entries.findLast((one) => groupOf(one.node) === giver && hasEffect(one));
+  const [owner, oldOwner] = [groupOf(open.from), groupOf(open.to)];
+  const step = entries.findLast((entry) => groupOf(entry.node) === oldOwner && hasEffect(entry));
   const num = step && numIn(step.command);
-  const isTold = asked.some(
+  const isDeleteSent = requests.some(
     ({ method, to, args }) =>
-      method === 'deleteShard' && groupOf(to) === giver && numIn(args) === num,
+      method === 'deleteShard' && groupOf(to) === oldOwner && numIn(args) === num,
   );
   if (num === numIn(open.args))
-    return isTold
+    return isDeleteSent
       ? `${owner} sent deleteShard, and asks for the shard again: was it in its log before that?`
-      : `${giver} gave the shard up at entry ${step?.index}, without a deleteShard: when may an old owner delete?`;
-  return isTold
-    ? `${giver} applied the deleteShard of config ${num} at entry ${step?.index}, and is asked for the shard of config ${numIn(open.args)}: which move does a delete name?`
+      : `${oldOwner} gave the shard up at entry ${step?.index}, without a deleteShard: when may an old owner delete?`;
+  return isDeleteSent
+    ? `${oldOwner} applied the deleteShard of config ${num} at entry ${step?.index}, and is asked for the shard of config ${numIn(open.args)}: which move does a delete name?`
     : `${owner} asks again and again: what does the handler of fetchShard demand before it gives a shard?`;
 }
 
-/** For keys that their old owner still has. */
-export function whyNotDeleted({ asked, entries }: Move, store: StoreTrace): string {
-  const last = asked.findLast(({ method }) => method === 'deleteShard');
+/** Explains why a shard's old owner still has its keys. */
+export function whyNotDeleted({ requests, entries }: Move, store: StoreTrace): string {
+  const last = requests.findLast(({ method }) => method === 'deleteShard');
   if (last === undefined) return 'nobody has sent deleteShard: who is to send it, and when?';
   if (!isOk(last)) {
     const isRestored = store.applied.some(
-      (one) => one.isRestored && one.node[0] === last.from[0] && one.atMs >= last.atMs,
+      (step) => step.isRestored && step.node[0] === last.from[0] && step.atMs >= last.atMs,
     );
     return isRestored
       ? `${groupOf(last.from)} has not asked since it restored a snapshot: is it in there who has yet to delete?`
       : `no deleteShard got ok, and ${groupOf(last.from)} has stopped asking: when may it forget that the old owner has yet to delete?`;
   }
-  return entries.some((one) => one.node[0] === last.to[0] && one.atMs >= last.atMs)
+  return entries.some((entry) => entry.node[0] === last.to[0] && entry.atMs >= last.atMs)
     ? 'the delete was applied: which shard holds these keys, and should they have left it earlier?'
     : `${last.to} said ok to deleteShard, and its group has applied no entry for it: what does that handler wait for?`;
 }
 
-/** A request, or its entry, as the contract proposes it for transactions. */
+/** The transaction fields of a request or its entry, in the format that the contract proposes. */
 function operationIn(value: unknown) {
   const { kind, attempt, part, at } = requestIn(value)?.operation ?? { kind: '' };
   const id = (attempt as { id?: string } | undefined)?.id;
   return { kind, id, part: part as TransactionPart | undefined, at };
 }
 
-/** A snapshot that names one time, and has read a key at another. */
+/** Explains a snapshot that reports one timestamp but read a key at another. */
 export function whyAtOtherTime(
   store: StoreTrace,
   call: ClientCall,
   key: string,
 ): string | undefined {
-  const read = store.requestsOf(call).findLast((one) => isOk(one) && mentions(one.args, key));
+  const read = store
+    .requestsOf(call)
+    .findLast((request) => isOk(request) && mentions(request.args, key));
   const { at } = (call.value ?? {}) as Partial<Snapshot>;
   return call.method === 'snapshot' && read && at !== operationIn(read.args).at
     ? `${call.client} gives another time for its snapshot than it has read ${key} at: which shards does it read again when one is uncertain?`
     : undefined;
 }
 
-/** Why what a call has appended to a key may be lost. `moves` are the entries that moved or split its shard. */
+/**
+ * Explains why a call's append to a key was lost. `moves` are the entries that moved or split its
+ * shard.
+ */
 export function whyLost(
   store: StoreTrace,
   { call, key, moves }: { call: ClientCall; key: string; moves: readonly AppliedStep[] },
@@ -102,7 +110,9 @@ export function whyLost(
   const isWrite = (kind: string, of: unknown) => kind === 'append' && of === key;
   if (!isWrite(call.method, call.args[0]) && !steps.some((step) => isWrite(step.kind, step.key)))
     return undefined;
-  const begin = store.requestsOf(call).findLast((one) => operationIn(one.args).id && isOk(one));
+  const begin = store
+    .requestsOf(call)
+    .findLast((request) => operationIn(request.args).id && isOk(request));
   const { id } = operationIn(begin?.args);
   const isOf = (kind: string, value: unknown) =>
     operationIn(value).kind === kind && mentions(value, key);
@@ -116,8 +126,10 @@ export function whyLost(
   }
   if (resultOf(begin)?.done === false)
     return `${call.client} was told that attempt ${id} is not done: what does the client make of that answer?`;
-  const answers = store.exchanges.filter((one) => operationIn(one.args).id === id && isOk(one));
-  if (answers.some((one) => isOf('prepare', one.args) && resultOf(one)?.done === false))
+  const answers = store.exchanges.filter(
+    (exchange) => operationIn(exchange.args).id === id && isOk(exchange),
+  );
+  if (answers.some((answer) => isOf('prepare', answer.args) && resultOf(answer)?.done === false))
     return `a part refused to promise for ${id}, and it was committed: which answers does the anchor need for a commit?`;
   const own = (kind: string) =>
     store.entries.filter(({ command }) => isOf(kind, command) && operationIn(command).id === id);
@@ -134,16 +146,16 @@ export function whyLost(
   }
   const committed = new Set(
     store.entries
-      .filter((one) => isOf('decide', one.command) && hasEffect(one))
+      .filter((entry) => isOf('decide', entry.command) && hasEffect(entry))
       .map(({ command }) => operationIn(command).id),
   );
   const rival = store.entries.find(
     ({ command, atMs }) =>
       isOf('prepare', command) &&
       operationIn(command).id !== id &&
-      atMs >= prepared.atMs - LATELY_MS &&
+      atMs >= prepared.atMs - RECENT_MS &&
       committed.has(operationIn(command).id) &&
-      operationIn(command).part?.writes.some(([one]) => one === key) &&
+      operationIn(command).part?.writes.some(([name]) => name === key) &&
       versionRead(command, key) === versionRead(prepared.command, key),
   );
   if (rival === undefined) return undefined;
@@ -153,20 +165,20 @@ export function whyLost(
 }
 
 const versionRead = (command: unknown, key: string) =>
-  operationIn(command).part?.reads.find(([one]) => one === key)?.[1];
+  operationIn(command).part?.reads.find(([name]) => name === key)?.[1];
 
-/** A part has aborted what its client was told is committed. */
+/** Explains why a participant aborted a transaction that its client saw committed. */
 function whyAborted(store: StoreTrace, id: string, abort: AppliedStep): string {
   const isInquiry = (value: unknown) =>
     operationIn(value).kind === 'inquire' && operationIn(value).id === id;
   const what = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
   const inquiry = store.entries
     .filter(between(0, abort.atMs))
-    .findLast((one) => isInquiry(one.command));
+    .findLast((entry) => isInquiry(entry.command));
   if (inquiry === undefined)
     return `${what}, without asking its anchor: who may decide a transaction?`;
   const answer = store.exchanges.findLast(
-    (one) => isInquiry(one.args) && isAccepted(one) && one.atMs <= abort.atMs,
+    (exchange) => isInquiry(exchange.args) && isAccepted(exchange) && exchange.atMs <= abort.atMs,
   );
   if (resultOf(answer)?.done !== false)
     return `${what}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;

@@ -1,54 +1,67 @@
-/** Part B: a store in shards, each with one group; the configuration does not change. */
+/** Part B: a sharded store with a static configuration. */
+
 import { type Cluster, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { s } from '../../kit/words.ts';
+import {
+  actions,
+  delayNext,
+  healAllFaults,
+  isClient,
+  isConfigUpdate,
+  isSuccessReply,
+  randomPlan,
+} from '../checks/nemesis.ts';
+import { expectPace, measurePace } from '../checks/pace.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { CONTROLLERS, groupOf, view } from '../checks/view.ts';
 import { MAX_OFFSET_MS, type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
-import { expectPace, paceOf } from '../pace.ts';
-import { CONTROLLERS, groupOf, view } from '../view.ts';
-import { ALL_SHARDS, describe, type KeyOperation, keyIn, sharded } from '../workload.ts';
-import { actions, calm, delayNext, isClient, isDone, isNews, plan } from './faults.ts';
+import { ALL_SHARDS, describeOperation, type KeyOperation, keyIn, sharded } from '../workload.ts';
 
-/** Long enough for an answer, if one node were enough. */
-const ALONE_MS = 500;
-const DIRECTED = { test: 4, grade: 20 };
-const RANDOM = { test: 8, grade: 60 };
+/** How long a leader without a majority is given to answer, which it must not do. */
+const ISOLATION_MS = 500;
 
 const LETTERS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'];
 
-/** A key of that shard that begins with anything. */
-const anyKeyIn = (cluster: Cluster, shard: Shard): string => {
+/** A key of this shard with a random first character. */
+const anyKeyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard): string => {
   const first = cluster.draw.pick(LETTERS.filter((letter) => shardOf(letter) === shard));
   return `${first}${keyIn(cluster, shard, '2').slice(1)}`;
 };
 
-function expectResult(cluster: Cluster, input: KeyOperation, expected: Result): void {
-  const given = sharded(cluster).ask1(cluster.ids.c1, input);
+function expectResult(
+  cluster: Cluster<ShardedKvContract>,
+  input: KeyOperation,
+  expected: Result,
+): void {
+  const actual = sharded(cluster).callAndWait(cluster.ids.c1, input);
   const lookAt =
     'does an operation go to the group that owns the shard of its key, and to its key only?';
-  expectSequentialResult(cluster, describe(input), { actual: given, expected }, lookAt);
+  expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
 }
 
-/** A request that is later than this may be refused for its time alone. */
+/** A request that is delayed longer than this may be refused as clock skew. */
 const LATE_MS = MAX_OFFSET_MS - 10;
 
-/** Copies arrive when their client has gone on, and when they would have another result. */
-function sendLateCopies(cluster: Cluster, key: string): void {
+/** Delays duplicates until their client has moved on and they would have a different result. */
+function sendLateCopies(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
   const workload = sharded(cluster);
   delayNext(cluster, c1, LATE_MS);
-  workload.append1(c1, key);
-  workload.append1(c1, key);
+  workload.appendAndWait(c1, key);
+  workload.appendAndWait(c1, key);
   cluster.run(LATE_MS);
-  workload.ask1(c2, { kind: 'get', key });
+  workload.callAndWait(c2, { kind: 'get', key });
   const from = workload.newValue();
   delayNext(cluster, c1, LATE_MS);
-  workload.ask1(c1, { kind: 'cas', key, from, to: workload.newValue() });
-  workload.ask1(c2, { kind: 'put', key, value: from });
+  workload.callAndWait(c1, { kind: 'cas', key, from, to: workload.newValue() });
+  workload.callAndWait(c2, { kind: 'put', key, value: from });
   cluster.run(LATE_MS);
 }
 
-export const fixed: readonly Scenario[] = [
+export const staticShards: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'B1',
     title: 'a single client sees the results of its own operations in all shards',
@@ -62,7 +75,7 @@ export const fixed: readonly Scenario[] = [
       workload.join('p', 'q');
       const expect = (input: KeyOperation, result: Result) => expectResult(cluster, input, result);
       const value = () => workload.newValue();
-      const held = new Map<string, string>();
+      const written = new Map<string, string>();
       for (const shard of ALL_SHARDS) {
         const [key, other] = [keyIn(cluster, shard), anyKeyIn(cluster, shard)];
         const [a, b, c] = [value(), value(), value()];
@@ -71,9 +84,9 @@ export const fixed: readonly Scenario[] = [
         expect({ kind: 'append', key, value: b }, {});
         expect({ kind: 'cas', key: other, from: a, to: b }, { done: false });
         expect({ kind: 'cas', key: other, from: '', to: c }, { done: true });
-        held.set(key, `${a}${b}`).set(other, c);
+        written.set(key, `${a}${b}`).set(other, c);
       }
-      for (const [key, value] of held) expect({ kind: 'get', key }, { value });
+      for (const [key, value] of written) expect({ kind: 'get', key }, { value });
       workload.finish();
     },
   },
@@ -87,12 +100,12 @@ export const fixed: readonly Scenario[] = [
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
-      workload.elect();
+      workload.awaitLeaders();
       workload.append(c2, keyIn(cluster, 0));
       workload.ask(c3, { kind: 'get', key: keyIn(cluster, 7) });
       let asked = 0;
-      cluster.filter((m) => {
-        if (m.kind === 'request' && isClient(m.from)) asked++;
+      cluster.filter((message) => {
+        if (message.kind === 'request' && isClient(message.from)) asked++;
         return undefined;
       });
       cluster.run(1000);
@@ -110,7 +123,7 @@ export const fixed: readonly Scenario[] = [
         evidence: `there is no configuration yet, and ${workload.isBusy(c2) ? `the get of ${c3}` : `the append of ${c2}`} was answered`,
       });
       // Clients hear of the configuration at once, the groups a while later.
-      cluster.filter((m) => (isNews(m) ? 'drop' : undefined));
+      cluster.filter((message) => (isConfigUpdate(message) ? 'drop' : undefined));
       workload.join('p', 'q');
       cluster.run(600);
       cluster.filter(undefined);
@@ -127,7 +140,7 @@ export const fixed: readonly Scenario[] = [
     run(cluster) {
       const workload = sharded(cluster);
       workload.join('p', 'q');
-      workload.mingle(1800, { shards: [0, 1, 8, 9] });
+      workload.runRandomClients(1800, { shards: [0, 1, 8, 9] });
       workload.finish();
     },
   },
@@ -144,9 +157,9 @@ export const fixed: readonly Scenario[] = [
       workload.join('p', 'q');
       workload.fill([0, 1, 2, 3]);
       for (const shard of [0, 3, 1, 2, 0]) {
-        dropFirst(cluster, 2, isDone);
-        workload.append1(c1, keyIn(cluster, shard));
-        workload.append1(c2, keyIn(cluster, shard));
+        dropFirst(cluster, 2, isSuccessReply);
+        workload.appendAndWait(c1, keyIn(cluster, shard));
+        workload.appendAndWait(c2, keyIn(cluster, shard));
       }
       sendLateCopies(cluster, keyIn(cluster, 4));
       workload.finish();
@@ -165,16 +178,16 @@ export const fixed: readonly Scenario[] = [
       for (const client of cluster.clients) workload.fill(ALL_SHARDS, client);
       const since = cluster.nowMs;
       const before = workload.answered;
-      // The groups go on asking for the next configuration: clients have no reason to.
+      // The groups keep polling for the next configuration, but clients have no reason to.
       const asked = new Set<string>();
       let requests = 0;
-      cluster.filter((m) => {
-        if (m.kind !== 'request' || !isClient(m.from)) return undefined;
-        if (groupOf(m.to) === CONTROLLERS) asked.add(m.from);
+      cluster.filter((message) => {
+        if (message.kind !== 'request' || !isClient(message.from)) return undefined;
+        if (groupOf(message.to) === CONTROLLERS) asked.add(message.from);
         else requests++;
         return undefined;
       });
-      workload.mingle(1200);
+      workload.runRandomClients(1200);
       workload.settle();
       cluster.filter(undefined);
       const each = requests / (workload.answered - before);
@@ -211,12 +224,12 @@ export const fixed: readonly Scenario[] = [
       const owned = (group: string) =>
         view(cluster).latest.shards.flatMap((owner, shard) => (owner === group ? [shard] : []));
       const work = { clients: [c1, c2], shards: owned('q') };
-      const paceMs = paceOf(cluster, work);
+      const paceMs = measurePace(cluster, work);
       const leader = workload.leader('p');
-      const dead = view(cluster)
+      const crashed = view(cluster)
         .nodesOf('p')
         .filter((node) => node !== leader);
-      crashAll(cluster, dead);
+      crashAll(cluster, crashed);
       workload.ask(c3, {
         kind: 'append',
         key: keyIn(cluster, owned('p')[0] as number),
@@ -225,10 +238,10 @@ export const fixed: readonly Scenario[] = [
       expectPace(cluster, work, {
         ruleId: 'others-stuck',
         rule: 'A group that is intact answers, whatever becomes of another (handout, The contract)',
-        why: `${dead.join(' and ')} are down`,
+        why: `${crashed.join(' and ')} are down`,
         paceMs,
       });
-      cluster.run(ALONE_MS);
+      cluster.run(ISOLATION_MS);
       cluster.expect(workload.isBusy(c3), {
         kind: 'safety',
         ruleId: 'minority-answered',
@@ -236,7 +249,7 @@ export const fixed: readonly Scenario[] = [
         evidence: `${leader} alone answered the append of ${c3}`,
         lookAt: 'may a replica answer when it has proposed, or only when the entry is applied?',
       });
-      restartAll(cluster, dead);
+      restartAll(cluster, crashed);
       workload.finish();
     },
   },
@@ -252,10 +265,12 @@ export const fixed: readonly Scenario[] = [
       const workload = sharded(cluster);
       workload.join('p', 'q');
       workload.fill();
-      cluster.filter((m) => (m.to === c2 && isDone(m) ? 'drop' : undefined));
+      cluster.filter((message) =>
+        message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
+      );
       workload.append(c2, keyIn(cluster, 1));
       for (let i = 0; i < 110; i++)
-        workload.ask1(c1, {
+        workload.callAndWait(c1, {
           kind: i % 4 === 0 ? 'append' : 'put',
           key: keyIn(cluster, i % SHARDS),
           value: workload.newValue(),
@@ -277,14 +292,14 @@ export const fixed: readonly Scenario[] = [
       'which replica believed that it led, and what had the majority of its group done by then?',
     ...planned(
       actions,
-      plan({
+      randomPlan({
         durationMs: 4000,
         groups: ['k', 'p', 'q'],
         faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'],
       }),
     ),
     run(cluster) {
-      calm(cluster);
+      healAllFaults(cluster);
       sharded(cluster).finish();
     },
   },

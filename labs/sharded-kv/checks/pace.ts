@@ -1,16 +1,22 @@
 /**
- * How long a fixed piece of work takes, before a fault and during it: whoever has nothing to do with the
- * fault must hardly notice. A program is compared with itself, as a right one may take its time for a write.
+ * Compares how long a fixed workload takes before and during a fault: unaffected shards must hardly
+ * slow down. The baseline is the submission itself, since a correct one may have slow writes.
  */
-import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../kit/words.ts';
-import type { Shard } from './contract.ts';
-import { shards as inWords, view } from './view.ts';
-import { ANSWER_WITHIN_MS, type KeyOperation, keyIn, sharded } from './workload.ts';
 
-/** The limits of the handout: so many times as long as before, and this much for a client to find its way. */
-const TIMES_MAX = 3;
-const DETOUR_MS = 1000;
+import type { Cluster, NodeId } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import type { Shard } from '../contract.ts';
+import { formatShards } from '../feedback/format.ts';
+import { ANSWER_WITHIN_MS, type KeyOperation, keyIn, sharded } from '../workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { view } from './view.ts';
+
+/**
+ * The handout's limit: this multiple of the baseline, plus some time to find the new leader or
+ * owner.
+ */
+const SLOWDOWN_MAX = 3;
+const REDISCOVERY_MS = 1000;
 
 export interface Work {
   readonly clients: readonly NodeId[];
@@ -23,7 +29,7 @@ interface Progress {
 }
 
 /** Each client reads a key of each shard and appends to it, one after the other. */
-function begin(cluster: Cluster, { clients, shards }: Work): Progress {
+function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): Progress {
   const workload = sharded(cluster);
   const progress = { total: 2 * clients.length * shards.length, ended: 0 };
   for (const client of clients) {
@@ -35,7 +41,7 @@ function begin(cluster: Cluster, { clients, shards }: Work): Progress {
       ];
     });
     const next = () => {
-      // With something from before the fault.
+      // The client may still have an operation pending from before the fault.
       if (workload.isBusy(client)) return cluster.after(10, next);
       const operation = todo.shift();
       if (operation === undefined) return;
@@ -49,8 +55,8 @@ function begin(cluster: Cluster, { clients, shards }: Work): Progress {
   return progress;
 }
 
-/** How long a client takes for one shard, on average, while nothing is wrong. */
-export function paceOf(cluster: Cluster, work: Work): number {
+/** The baseline: the mean time that a client takes per shard without faults. */
+export function measurePace(cluster: Cluster<ShardedKvContract>, work: Work): number {
   const sinceMs = cluster.nowMs;
   const progress = begin(cluster, work);
   while (progress.ended < progress.total) {
@@ -62,26 +68,30 @@ export function paceOf(cluster: Cluster, work: Work): number {
   return (cluster.nowMs - sinceMs) / work.shards.length;
 }
 
-interface Hindered {
+interface PaceCheck {
   readonly ruleId: string;
   readonly rule: string;
-  /** What is wrong, and need not concern these shards. */
+  /** Describes the fault, which should not affect these shards. */
   readonly why: string;
-  /** From {@link paceOf}. */
+  /** The baseline from {@link measurePace}. */
   readonly paceMs: number;
 }
 
-export function expectPace(cluster: Cluster, work: Work, hindered: Hindered): void {
-  const { ruleId, rule, why, paceMs } = hindered;
+export function expectPace(
+  cluster: Cluster<ShardedKvContract>,
+  work: Work,
+  check: PaceCheck,
+): void {
+  const { ruleId, rule, why, paceMs } = check;
   const usualMs = paceMs * work.shards.length;
-  const limitMs = TIMES_MAX * usualMs + DETOUR_MS;
+  const limitMs = SLOWDOWN_MAX * usualMs + REDISCOVERY_MS;
   const progress = begin(cluster, work);
   const isDone = cluster.runUntil(() => progress.ended === progress.total, limitMs);
   cluster.expect(isDone, {
     kind: 'liveness',
     ruleId,
     rule,
-    evidence: `${why}: of ${progress.total} operations on ${inWords(work.shards)}, which need not wait for that, ${progress.ended} ended in ${s(limitMs)}; before, all took ${s(usualMs)}; ${view(cluster).describe()}`,
+    evidence: `${why}: of ${progress.total} operations on ${formatShards(work.shards)}, which need not wait for that, ${progress.ended} ended in ${s(limitMs)}; before, all took ${s(usualMs)}; ${view(cluster).describe()}`,
   });
   cluster.run(1);
 }

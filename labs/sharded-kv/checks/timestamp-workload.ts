@@ -1,21 +1,27 @@
 /**
- * The programs of part E, which write and read by time: what they were told is kept, and judged. A
- * write that was answered has a time, so it is known what each read at a time must have seen.
+ * The workload of part E: timestamped writes and snapshot reads, and their checks. Every completed
+ * write has a timestamp, which determines what each read must return.
  */
+
 import type { Cluster, NodeId } from 'faultlab';
-import { runClosedLoop } from '../kit/clients.ts';
-import { s } from '../kit/words.ts';
-import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from './contract.ts';
-import { askedBy, expectLogged } from './logged.ts';
-import { aboutOperations } from './suspects.ts';
-import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
+import { runClosedLoop } from '../../kit/clients.ts';
+import { s } from '../../kit/words.ts';
+import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from '../contract.ts';
+import { formatHlc } from '../feedback/format.ts';
+import { aboutOperations } from '../feedback/suspects.ts';
+import { ANSWER_WITHIN_MS, firstValue } from '../workload.ts';
+import { expectLogged, newCall } from './logged.ts';
+import type { ShardedKvContract } from './types.ts';
 
 interface Write {
   readonly client: NodeId;
   readonly key: string;
   readonly value: string;
   readonly callAt: number;
-  /** Infinity, and no time, while it is open or when it was refused: it may have taken effect. */
+  /**
+   * Infinity, with no `at`, while the write is pending or if it was refused: it may have taken
+   * effect.
+   */
   returnAt: number;
   at?: Timestamp;
 }
@@ -24,63 +30,58 @@ interface Read {
   readonly client: NodeId;
   readonly keys: readonly string[];
   readonly callAt: number;
-  /** `fresh`: the client had asked for everything so far; else for this time. */
+  /** True for `snapshot`, which must see all completed writes, and false for `snapshotAt`. */
   readonly fresh: boolean;
   returnAt: number;
   at: Timestamp;
   values: readonly string[];
 }
 
-/** `12345 ms + 3`: since the run began, by clocks that are right. */
-export const t = ({ epochMs }: Pick<Cluster, 'epochMs'>, at: Timestamp): string => {
-  const ticks = at % TICKS;
-  return `${((at - ticks) / TICKS - epochMs).toFixed(0)} ms${ticks === 0 ? '' : ` + ${ticks}`}`;
-};
+const formatReadValue = (value: string) => (value === '' ? 'nothing' : `"${value}"`);
 
-const nameOf = (value: string) => (value === '' ? 'nothing' : `"${value}"`);
-
-/** Why nobody may be refused now, and what to ask if somebody is. */
-const WHO_WRITES = {
+/** The rule and the question for a write that was wrongly refused. */
+const WRITE_REFUSED = {
   rule: 'While clocks are within MAX_OFFSET_MS of each other, no write is refused because of them (contract, TimedKv)',
   lookAt: 'which two clocks are compared here, and how late may the message be?',
 };
 
-const WHO_READS = {
+const READ_REFUSED = {
   rule: 'While clocks are within MAX_OFFSET_MS of each other, no read at a time less than HISTORY_MS old is refused (contract, TimedKv)',
   lookAt:
     'is it refused because of a clock, or because of the age of the time that it asks for, and what is that compared with?',
 };
 
-export class TimedWorkload {
+export class TimestampWorkload {
+  /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
   readonly writes: Write[] = [];
   readonly reads: Read[] = [];
-  readonly #open = new Set<NodeId>();
+  readonly #pending = new Set<NodeId>();
   #values: number;
-  /** How often a client was refused; only where clocks are out of bounds. */
+  /** How many operations were refused, which is allowed only when clocks are out of bounds. */
   refused = 0;
   /** Whether a clock is out of bounds at this moment, or was. */
   mayRefuse = false;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     this.#values = firstValue(cluster);
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#open.has(client);
+    return this.#pending.has(client);
   }
 
   write(client: NodeId, key: string, then?: () => void): Write {
     const value = `${++this.#values}.`;
-    const asked = askedBy(this.#cluster, client);
-    const { callAt } = asked;
+    const call = newCall(this.#cluster, client);
+    const { callAt } = call;
     const write: Write = { client, key, value, callAt, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
-    this.#ask(client, 'putAt', [key, value], then, (at) => {
+    this.#invoke(client, 'putAt', [key, value], then, (at) => {
       this.#expectTime(client, `putAt ${key}`, at);
-      expectLogged(this.#cluster, asked, `putAt ${key} "${value}"`);
-      this.#expectBelievable(client, key, at);
+      expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
+      this.#expectNotFarFuture(client, key, at);
       write.at = at;
       write.returnAt = this.#cluster.nowMs;
     });
@@ -89,7 +90,7 @@ export class TimedWorkload {
 
   snapshot(client: NodeId, keys: readonly string[], then?: () => void): void {
     const callAt = this.#cluster.nowMs;
-    this.#ask(client, 'snapshot', [keys], then, (value) => {
+    this.#invoke(client, 'snapshot', [keys], then, (value) => {
       const { at, values } = (value ?? {}) as Partial<Snapshot>;
       this.#expectTime(client, 'snapshot', at);
       this.#expectValues(client, keys, values);
@@ -100,23 +101,23 @@ export class TimedWorkload {
 
   snapshotAt(client: NodeId, at: Timestamp, keys: readonly string[], then?: () => void): void {
     const callAt = this.#cluster.nowMs;
-    this.#ask(client, 'snapshotAt', [at, keys], then, (values) => {
+    this.#invoke(client, 'snapshotAt', [at, keys], then, (values) => {
       this.#expectValues(client, keys, values);
       const returnAt = this.#cluster.nowMs;
       this.reads.push({ client, keys, callAt, fresh: false, returnAt, at, values });
     });
   }
 
-  #ask(
+  #invoke(
     client: NodeId,
     method: string,
     args: readonly unknown[],
     then: (() => void) | undefined,
     done: (value: unknown) => void,
   ): void {
-    this.#open.add(client);
+    this.#pending.add(client);
     this.#cluster.request(client, method, args, (outcome) => {
-      this.#open.delete(client);
+      this.#pending.delete(client);
       if (outcome.ok) done(outcome.value);
       else this.#refuse(client, method, args, `${outcome.error}${outcome.where}`);
       if (then) this.#cluster.after(0, then);
@@ -125,14 +126,14 @@ export class TimedWorkload {
 
   #refuse(client: NodeId, method: string, args: readonly unknown[], error: string): void {
     this.refused++;
-    const [asked] = args;
+    const [at] = args;
     const what =
-      method === 'snapshotAt' ? `${method} ${t(this.#cluster, asked as Timestamp)}` : method;
+      method === 'snapshotAt' ? `${method} ${formatHlc(this.#cluster, at as Timestamp)}` : method;
     this.#cluster.expect(this.mayRefuse, {
       kind: 'contract',
       ruleId: 'refused',
       evidence: `${client}: ${what} was rejected at ${s(this.#cluster.nowMs)} with ${error}`,
-      ...(method === 'putAt' ? WHO_WRITES : WHO_READS),
+      ...(method === 'putAt' ? WRITE_REFUSED : READ_REFUSED),
     });
   }
 
@@ -146,14 +147,14 @@ export class TimedWorkload {
     });
   }
 
-  #expectBelievable(client: NodeId, key: string, at: Timestamp): void {
+  #expectNotFarFuture(client: NodeId, key: string, at: Timestamp): void {
     const { epochMs, nowMs } = this.#cluster;
     const aheadMs = at / TICKS - epochMs - nowMs;
     this.#cluster.expect(aheadMs <= 2 * MAX_OFFSET_MS, {
       kind: 'safety',
       ruleId: 'far-future',
       rule: 'No write gets a time that is more than 2 × MAX_OFFSET_MS in the future (contract, MAX_OFFSET_MS)',
-      evidence: `${client} was told at ${s(nowMs)} that it wrote ${key} at ${t(this.#cluster, at)}, which is ${s(aheadMs)} ahead`,
+      evidence: `${client} was told at ${s(nowMs)} that it wrote ${key} at ${formatHlc(this.#cluster, at)}, which is ${s(aheadMs)} ahead`,
       lookAt:
         'who has brought this time into the shard, and which clock could have told that it is wrong?',
     });
@@ -173,7 +174,7 @@ export class TimedWorkload {
     });
   }
 
-  /** One after the other: lets a call end before anything else happens. */
+  /** Waits until the client's pending call has ended. */
   wait(client: NodeId, withinMs = ANSWER_WITHIN_MS): void {
     const isDone = this.#cluster.runUntil(() => !this.isBusy(client), withinMs);
     this.#cluster.expect(isDone, {
@@ -187,23 +188,23 @@ export class TimedWorkload {
   }
 
   settle(): void {
-    for (const client of [...this.#open]) this.wait(client);
+    for (const client of [...this.#pending]) this.wait(client);
   }
 
-  write1(client: NodeId, key: string): Timestamp {
+  writeAndWait(client: NodeId, key: string): Timestamp {
     const write = this.write(client, key);
     this.wait(client);
     return write.at ?? 0;
   }
 
-  /** Clients write and read keys at random; some of the reads are at a time that somebody was told. */
-  mingle(ms: number, keys: readonly string[], clients = this.#cluster.clients): void {
-    this.begin(ms, keys, clients);
+  /** Runs random writes and reads for `ms`. Some reads use the timestamp of an earlier write. */
+  runRandomClients(ms: number, keys: readonly string[], clients = this.#cluster.clients): void {
+    this.startRandomClients(ms, keys, clients);
     this.#cluster.run(ms);
   }
 
-  /** The same, but lets no time pass. */
-  begin(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
+  /** Starts the same clients without advancing virtual time. */
+  startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
@@ -216,7 +217,7 @@ export class TimedWorkload {
     });
   }
 
-  /** Repeats the last reads, at the times that they were told: the answers must be the same. */
+  /** Repeats the last reads at their timestamps. The results must be the same. */
   readAgain(client: NodeId, count: number): void {
     for (const { at, keys } of this.reads.slice(-count)) {
       if (at < this.#newest() - (HISTORY_MS / 2) * TICKS) continue;
@@ -229,53 +230,54 @@ export class TimedWorkload {
     return Math.max(0, ...this.writes.map(({ at }) => at ?? 0));
   }
 
-  /** All claims about times. */
+  /** Runs all checks of timestamps. */
   expectConsistent(): void {
-    for (const read of this.reads) for (const key of read.keys) this.#expectRight(read, key);
-    this.#expectSameAgain();
+    for (const read of this.reads)
+      for (const key of read.keys) this.#expectLatestVersion(read, key);
+    this.#expectRepeatable();
     this.#expectSessions();
     this.#expectVersions();
   }
 
   /** A read at a time shows the last version of each key up to it. */
-  #expectRight(read: Read, key: string): void {
+  #expectLatestVersion(read: Read, key: string): void {
     const value = read.values[read.keys.indexOf(key)] as string;
-    const ofKey = this.writes.filter((write) => write.key === key);
-    const shown = ofKey.find((write) => write.value === value);
-    const where = `${read.client} read ${read.keys.join(', ')} at ${t(this.#cluster, read.at)} (asked ${s(read.callAt)}, told ${s(read.returnAt)}), ${key} was ${nameOf(value)}`;
+    const keyWrites = this.writes.filter((write) => write.key === key);
+    const returned = keyWrites.find((write) => write.value === value);
+    const where = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${s(read.callAt)}, told ${s(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
     const fail = (ruleId: string, rule: string, evidence: string, lookAt: string, other?: Write) =>
       this.#cluster.fail({
         kind: 'safety',
         ruleId,
         rule,
         evidence: `${where}; ${evidence}`,
-        about: aboutOperations([key], read, ...[shown ?? [], other ?? []].flat()),
+        about: aboutOperations([key], read, ...[returned ?? [], other ?? []].flat()),
         lookAt,
       });
-    if (value !== '' && shown === undefined)
+    if (value !== '' && returned === undefined)
       fail(
         'unknown-value',
         'A read shows what somebody has written (contract, TimedKv)',
         'nobody has written that',
         'where does this value come from?',
       );
-    const shownAt = shown === undefined ? 0 : shown.at;
-    if (shownAt !== undefined && shownAt > read.at)
+    const returnedAt = returned === undefined ? 0 : returned.at;
+    if (returnedAt !== undefined && returnedAt > read.at)
       fail(
         'from-the-future',
         'A snapshot at a time shows nothing that came later (handout, Part E)',
-        `but that was written at ${t(this.#cluster, shownAt)}`,
+        `but that was written at ${formatHlc(this.#cluster, returnedAt)}`,
         'which version does a read at a time take, and can one still be added before it?',
       );
-    const missed = ofKey.find(
-      ({ at }) => at !== undefined && shownAt !== undefined && at > shownAt && at <= read.at,
+    const missed = keyWrites.find(
+      ({ at }) => at !== undefined && returnedAt !== undefined && at > returnedAt && at <= read.at,
     );
     if (missed?.at !== undefined)
       fail(
         'snapshot-inconsistent',
         'A snapshot at a time shows everything up to then, in all shards (handout, Part E)',
-        `but ${missed.client} had written "${missed.value}" at ${t(this.#cluster, missed.at)} (asked ${s(missed.callAt)}, told ${s(missed.returnAt)})`,
-        shown !== undefined && missed.returnAt < shown.callAt
+        `but ${missed.client} had written "${missed.value}" at ${formatHlc(this.#cluster, missed.at)} (asked ${s(missed.callAt)}, told ${s(missed.returnAt)})`,
+        returned !== undefined && missed.returnAt < returned.callAt
           ? 'the later write got the earlier time: what does a shard go by when it gives a time, and does that survive a move or a split?'
           : missed.returnAt < read.callAt
             ? 'this write was over before the read began: what has become of its version, and which one does a read take?'
@@ -283,20 +285,20 @@ export class TimedWorkload {
         missed,
       );
     if (!read.fresh) return;
-    const unseen = ofKey.find(
+    const unseen = keyWrites.find(
       ({ at, returnAt }) => at !== undefined && returnAt < read.callAt && at > read.at,
     );
     if (unseen?.at !== undefined)
       fail(
         'snapshot-stale',
         'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
-        `"${unseen.value}" had been acknowledged to ${unseen.client} at ${s(unseen.returnAt)}, with the time ${t(this.#cluster, unseen.at)}`,
+        `"${unseen.value}" had been acknowledged to ${unseen.client} at ${s(unseen.returnAt)}, with the time ${formatHlc(this.#cluster, unseen.at)}`,
         'how far may the clock of the writer be ahead of that of the reader?',
         unseen,
       );
   }
 
-  #expectSameAgain(): void {
+  #expectRepeatable(): void {
     const seen = new Map<string, Read>();
     for (const read of this.reads)
       for (const [i, key] of read.keys.entries()) {
@@ -310,14 +312,14 @@ export class TimedWorkload {
           ruleId: 'not-repeatable',
           about: aboutOperations([key], before, read),
           rule: 'What was read at a time stays as it was: nothing is added to a time that somebody has read (handout, Part E)',
-          evidence: `${key} at ${t(this.#cluster, read.at)} was ${nameOf(value as string)} when ${before.client} was told at ${s(before.returnAt)}, and ${nameOf(read.values[i] as string)} when ${read.client} was told at ${s(read.returnAt)}`,
+          evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${before.client} was told at ${s(before.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${s(read.returnAt)}`,
           lookAt:
             'who knows that somebody has read at this time, once another node leads or another group owns the shard?',
         });
       }
   }
 
-  /** What a client writes comes after all that it has seen. */
+  /** Checks that a client's write is later than every timestamp that it has seen. */
   #expectSessions(): void {
     const events = [...this.writes, ...this.reads].sort((a, b) => a.callAt - b.callAt);
     const last = new Map<NodeId, { at: Timestamp; returnAt: number }>();
@@ -331,7 +333,7 @@ export class TimedWorkload {
           ruleId: 'time-backwards',
           about: aboutOperations([event.key], event),
           rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
-          evidence: `${client} wrote ${event.key} "${event.value}" at ${t(this.#cluster, at)} (asked ${s(callAt)}); it had been told of ${t(this.#cluster, before.at)} at ${s(before.returnAt)}`,
+          evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${s(callAt)}); it had been told of ${formatHlc(this.#cluster, before.at)} at ${s(before.returnAt)}`,
           lookAt: 'how does a server learn which times its client has seen?',
         });
       }
@@ -352,14 +354,14 @@ export class TimedWorkload {
           ruleId: 'versions-backwards',
           about: aboutOperations([later.key], earlier, later),
           rule: 'The versions of a key have increasing times (handout, Part E)',
-          evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${s(earlier.returnAt)} with the time ${t(this.#cluster, earlier.at)}; "${later.value}", asked at ${s(later.callAt)}, got ${t(this.#cluster, later.at)}`,
+          evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${s(earlier.returnAt)} with the time ${formatHlc(this.#cluster, earlier.at)}; "${later.value}", asked at ${s(later.callAt)}, got ${formatHlc(this.#cluster, later.at)}`,
           lookAt: 'what must be known about a shard to give the next version a time?',
         });
       }
   }
 }
 
-/** The timed programs of a run; made on first use. */
-export function timed(cluster: Cluster): TimedWorkload {
-  return cluster.state('timed', () => new TimedWorkload(cluster));
+/** The timestamp workload of a run, created on first use. */
+export function timestampWorkload(cluster: Cluster<ShardedKvContract>): TimestampWorkload {
+  return cluster.state('timed', () => new TimestampWorkload(cluster));
 }

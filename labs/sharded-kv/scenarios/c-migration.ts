@@ -1,38 +1,42 @@
 /** Part C: shards move between groups while clients use them. */
+
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
+import {
+  actions,
+  healAllFaults,
+  isMigration,
+  isSuccessReply,
+  randomPlan,
+} from '../checks/nemesis.ts';
+import { DIRECTED, RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY } from '../checks/seeds.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { groupOf, nodesOf, ownedBy, view } from '../checks/view.ts';
 import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
-import { groupOf, view } from '../view.ts';
 import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, sharded } from '../workload.ts';
-import { actions, calm, isDone, isMigration, plan } from './faults.ts';
 
-const DIRECTED = { test: 4, grade: 20 };
-const RANDOM = { test: 10, grade: 60 };
-
-/** The shards that the latest configuration gives to a group. */
-export const ownedBy = (cluster: Cluster, group: GroupId): Shard[] =>
-  view(cluster).latest.shards.flatMap((owner, shard) => (owner === group ? [shard] : []));
-
-const nodesOf = (cluster: Cluster, group: GroupId): NodeId[] => view(cluster).nodesOf(group);
-
-/** Every shard has a key with something in it; `p` has one half of them, and `q` the other. */
-function begin(cluster: Cluster): void {
+/** Joins `p` and `q`, and writes a key in every shard. */
+function joinAndFill(cluster: Cluster<ShardedKvContract>): void {
   const workload = sharded(cluster);
   workload.join('p', 'q');
   workload.fill();
 }
 
 /** Waits until the log of a group has reached a configuration. */
-function runUntilConfig(cluster: Cluster, group: GroupId, num = view(cluster).latest.num): void {
+function runUntilConfig(
+  cluster: Cluster<ShardedKvContract>,
+  group: GroupId,
+  num = view(cluster).latest.num,
+): void {
   cluster.runUntil(() => (view(cluster).groups.get(group)?.num ?? 0) >= num, 2000);
 }
 
 /**
- * The shard is in the log of `q`, but the leader is gone before it could say so. The next one does not
- * know that yet, and asks for the shard again; the answer comes when clients have already written.
+ * Crashes the leader of `q` just after it has installed a shard. The next leader does not know that
+ * yet and fetches the shard again, and the reply arrives after clients have written.
  */
-function installTwice(cluster: Cluster, shard: Shard): void {
+function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const { c2 } = cluster.ids;
   const workload = sharded(cluster);
   const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
@@ -45,15 +49,15 @@ function installTwice(cluster: Cluster, shard: Shard): void {
   const leader = workload.leader('q');
   cluster.crash(leader);
   cluster.note(`${leader} has the shard in its log, and crashes before the others know`);
-  cluster.filter((m) => (isMigration(m) && m.kind === 'reply' ? 200 : undefined));
-  for (let i = 0; i < 4; i++) workload.append1(c2, keyIn(cluster, shard));
+  cluster.filter((message) => (isMigration(message) && message.kind === 'reply' ? 200 : undefined));
+  for (let i = 0; i < 4; i++) workload.appendAndWait(c2, keyIn(cluster, shard));
   cluster.run(300);
   cluster.filter(undefined);
   for (const node of nodesOf(cluster, 'q')) cluster.disk(node, { fsyncMs: 1 });
   cluster.restart(leader);
 }
 
-export const moving: readonly Scenario[] = [
+export const migration: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'C1',
     title: 'a group that joins gets its shards with all that is in them',
@@ -69,8 +73,8 @@ export const moving: readonly Scenario[] = [
       workload.join('q');
       for (const shard of ALL_SHARDS) {
         const key = keyIn(cluster, shard);
-        workload.ask1(c1, { kind: 'get', key });
-        workload.append1(c1, key);
+        workload.callAndWait(c1, { kind: 'get', key });
+        workload.appendAndWait(c1, key);
       }
       workload.finish();
     },
@@ -86,10 +90,10 @@ export const moving: readonly Scenario[] = [
       const workload = sharded(cluster);
       workload.join('p', 'q', 'r');
       workload.fill();
-      for (const gone of ['q', 'p']) {
-        workload.leave(gone);
+      for (const leaving of ['q', 'p']) {
+        workload.leave(leaving);
         workload.expectSettled();
-        crashAll(cluster, nodesOf(cluster, gone));
+        crashAll(cluster, nodesOf(cluster, leaving));
         workload.fill();
       }
       cluster.run(500);
@@ -103,12 +107,12 @@ export const moving: readonly Scenario[] = [
     title: 'a write is never lost in a shard that is about to move',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 6 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'which is the last write that the old owner may execute?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       const { draw } = cluster;
       const others = without(cluster.clients, c1);
       const endMs = cluster.nowMs + 2500;
@@ -122,7 +126,7 @@ export const moving: readonly Scenario[] = [
         );
       };
       move();
-      workload.mingle(2500, { clients: others, shards: [0, 1], reads: 0.3 });
+      workload.runRandomClients(2500, { clients: others, shards: [0, 1], reads: 0.3 });
       workload.finish();
     },
   },
@@ -136,25 +140,28 @@ export const moving: readonly Scenario[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       for (let round = 0; round < 4; round++) {
         const shard = cluster.draw.int(0, 9);
         const [from, to] = ownedBy(cluster, 'p').includes(shard) ? ['p', 'q'] : ['q', 'p'];
-        // c2 hears nothing from the old owner, which has done the append, and asks the new one again.
-        cluster.filter((m) => (m.to === c2 && isDone(m) ? 'drop' : undefined));
+        // The old owner executes the append but its replies are lost, so c2 retries at the new
+        // owner.
+        cluster.filter((message) =>
+          message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
+        );
         const key = keyIn(cluster, shard);
         workload.append(c2, key);
         cluster.run(150);
-        // Every other time it asks the old owner once more, and only then hears of the new one.
+        // In every other round, c2 retries at the old owner before it learns of the new one.
         if (round % 2 === 0) cutBetween(cluster, [c2], nodesOf(cluster, 'k'));
-        workload.move(shard, to as GroupId);
+        workload.move(shard, to);
         workload.expectSettled();
         if (round % 2 === 0) cluster.run(800);
         cluster.heal();
         cluster.note(`shard ${shard} is with ${to}; ${from} has done the append of ${c2}, unheard`);
         cluster.filter(undefined);
         workload.settle();
-        workload.append1(c1, key);
+        workload.appendAndWait(c1, key);
       }
       workload.finish();
     },
@@ -171,16 +178,16 @@ export const moving: readonly Scenario[] = [
       const workload = sharded(cluster);
       workload.join('p', 'q', 'r');
       workload.fill();
-      const away = cluster.draw.pick(['p', 'q']);
-      const other = away === 'p' ? 'q' : 'p';
-      const [shard = 0] = ownedBy(cluster, away);
-      crashAll(cluster, nodesOf(cluster, away));
-      // Round in a ring, and back, while one of the three hears nothing of it.
-      const path = cluster.draw.shuffle([other, 'r', away, other, 'r', away]);
-      for (const group of path) workload.control1(c1, { kind: 'move', shard, group });
+      const downGroup = cluster.draw.pick(['p', 'q']);
+      const other = downGroup === 'p' ? 'q' : 'p';
+      const [shard = 0] = ownedBy(cluster, downGroup);
+      crashAll(cluster, nodesOf(cluster, downGroup));
+      // The shard visits each group twice while one of them is down.
+      const path = cluster.draw.shuffle([other, 'r', downGroup, other, 'r', downGroup]);
+      for (const group of path) workload.controlAndWait(c1, { kind: 'move', shard, group });
       workload.append(c2, keyIn(cluster, shard));
       cluster.run(400);
-      restartAll(cluster, nodesOf(cluster, away));
+      restartAll(cluster, nodesOf(cluster, downGroup));
       workload.finish();
     },
   },
@@ -189,12 +196,12 @@ export const moving: readonly Scenario[] = [
     title: 'a move is completed even when leaders crash in the middle of it',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: { test: 8, grade: 40 },
+    seeds: RACE_LARGEST,
     lookAt: 'how does a new leader know what the one before had begun?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       for (let round = 0; round < 4; round++) {
         const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
         workload.move(shard, 'q');
@@ -203,7 +210,7 @@ export const moving: readonly Scenario[] = [
         cluster.run(cluster.draw.int(0, 40));
         const leader = workload.leader(victim);
         cluster.crash(leader);
-        workload.append1(c2, keyIn(cluster, shard));
+        workload.appendAndWait(c2, keyIn(cluster, shard));
         cluster.restart(leader);
         workload.expectSettled();
         workload.move(shard, 'p');
@@ -217,21 +224,21 @@ export const moving: readonly Scenario[] = [
     title: 'no power failure in the middle of a move loses the shard',
     points: 3,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: { test: 10, grade: 60 },
+    seeds: RANDOM_MANY,
     lookAt: 'when may the old owner throw away what it has given, and who tells it so?',
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       const value = 'v'.repeat(300);
-      workload.ask1(c2, { kind: 'put', key: keyIn(cluster, shard), value });
-      // Soon after the shard has arrived somewhere in q, the power of q fails: before the shard is
-      // written, when it is on one disk, or on all. It may come in one piece or in many.
+      workload.callAndWait(c2, { kind: 'put', key: keyIn(cluster, shard), value });
+      // Power fails in q soon after the shard arrives: before it is written, when it is on one
+      // disk, or on all. Bytes are counted because the shard may arrive in several pieces.
       const delayMs = 3 + cluster.draw.int(0, 25);
       let bytesToCome = value.length;
-      cluster.filter((m) => {
-        if (groupOf(m.from) === 'p' && isMigration(m)) bytesToCome -= m.sizeBytes;
+      cluster.filter((message) => {
+        if (groupOf(message.from) === 'p' && isMigration(message)) bytesToCome -= message.sizeBytes;
         return undefined;
       });
       const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
@@ -251,7 +258,7 @@ export const moving: readonly Scenario[] = [
       }
       restartAll(cluster, nodesOf(cluster, 'q'));
       cluster.filter(undefined);
-      workload.ask1(c2, { kind: 'get', key: keyIn(cluster, shard) });
+      workload.callAndWait(c2, { kind: 'get', key: keyIn(cluster, shard) });
       workload.finish();
     },
   },
@@ -265,24 +272,24 @@ export const moving: readonly Scenario[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       workload.expectSettled();
       const [p, q] = [nodesOf(cluster, 'p'), nodesOf(cluster, 'q')];
       const kept = ownedBy(cluster, 'p').find((own) => own !== shard) as Shard;
-      // This one hears of the move by a snapshot, and has the shard in its memory until then.
+      // This replica learns of the move from a snapshot, and keeps the shard in memory until then.
       const behind = cluster.draw.pick(without(p, workload.leader('p')));
       cluster.isolate(behind);
       cutBetween(cluster, p, q);
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'p');
-      for (let i = 0; i < SNAPSHOT_EVERY + 5; i++) workload.append1(c1, keyIn(cluster, kept));
+      for (let i = 0; i < SNAPSHOT_EVERY + 5; i++) workload.appendAndWait(c1, keyIn(cluster, kept));
       cluster.run(200);
       const others = [...without(p, behind), ...q];
       crashAll(cluster, others);
       restartAll(cluster, others);
       cluster.heal();
-      workload.append1(c2, keyIn(cluster, shard));
+      workload.appendAndWait(c2, keyIn(cluster, shard));
       workload.finish();
     },
   },
@@ -291,25 +298,25 @@ export const moving: readonly Scenario[] = [
     title: 'messages of moves that come late, or twice, change nothing',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       const { draw } = cluster;
       const shard = draw.pick(ownedBy(cluster, 'p'));
       for (let round = 0; round < 8; round++) {
         // One of the messages of this move arrives when the next ones are under way.
         let skip = draw.int(0, 5);
         const lateMs = draw.int(60, 700);
-        cluster.filter((m) => {
-          if (!isMigration(m)) return undefined;
-          if (m.kind === 'request' && skip-- === 0) return lateMs;
+        cluster.filter((message) => {
+          if (!isMigration(message)) return undefined;
+          if (message.kind === 'request' && skip-- === 0) return lateMs;
           return draw.chance(0.5) ? 'duplicate' : undefined;
         });
         workload.move(shard, round % 2 === 0 ? 'q' : 'p');
-        for (const client of [c2, c3]) workload.append1(client, keyIn(cluster, shard));
+        for (const client of [c2, c3]) workload.appendAndWait(client, keyIn(cluster, shard));
       }
       cluster.filter(undefined);
       cluster.run(800);
@@ -327,7 +334,7 @@ export const moving: readonly Scenario[] = [
     run(cluster) {
       const { c2 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       workload.move(shard, 'q');
@@ -349,12 +356,12 @@ export const moving: readonly Scenario[] = [
     title: 'a leader that was cut off and comes back undoes no later move',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: { test: 6, grade: 30 },
+    seeds: RACE_MEDIUM,
     lookAt: 'what does a leader that has missed two configurations still believe?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
       const workload = sharded(cluster);
-      begin(cluster);
+      joinAndFill(cluster);
       for (let round = 0; round < 3; round++) {
         const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
         const key = keyIn(cluster, shard);
@@ -362,29 +369,29 @@ export const moving: readonly Scenario[] = [
           ['p', 'q'],
           ['q', 'p'],
         ]);
-        // The leaders of one of the two groups and of the controllers, with c2 on their side.
-        workload.ask1(c2, { kind: 'get', key });
-        const old = [workload.leader(from as GroupId), workload.leader('k')];
-        const rest = without([...cluster.nodes, ...cluster.clients], ...old, c2);
-        cluster.partition([...old, c2], rest);
+        // Isolate the leaders of one group and of the controllers, with c2 on their side.
+        workload.callAndWait(c2, { kind: 'get', key });
+        const oldLeaders = [workload.leader(from), workload.leader('k')];
+        const rest = without([...cluster.nodes, ...cluster.clients], ...oldLeaders, c2);
+        cluster.partition([...oldLeaders, c2], rest);
         let read = () => {
           if (!workload.isBusy(c2))
             workload.ask(c2, { kind: 'get', key }, () => cluster.after(10, () => read()));
         };
         read();
         workload.append(c3, key);
-        workload.elect(to as GroupId);
-        cluster.runUntil(() => ['k', from as GroupId].every((g) => isLed(cluster, g, old)), 3000);
+        workload.awaitLeaders(to);
+        cluster.runUntil(() => ['k', from].every((g) => isLed(cluster, g, oldLeaders)), 3000);
         cluster.runUntil(() => !workload.isBusy(c3), 3000);
         workload.move(shard, 'q');
-        workload.append1(c3, key);
+        workload.appendAndWait(c3, key);
         workload.move(shard, 'p');
-        workload.append1(c3, key);
+        workload.appendAndWait(c3, key);
         cluster.heal();
         cluster.run(300);
         read = () => {};
         workload.settle();
-        workload.append1(c2, key);
+        workload.appendAndWait(c2, key);
       }
       workload.finish();
     },
@@ -394,11 +401,11 @@ export const moving: readonly Scenario[] = [
     title: 'through crashes, partitions, loss and many moves each key has one history',
     points: 3,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
     ...planned(
       actions,
-      plan({
+      randomPlan({
         durationMs: 4500,
         groups: ['k', 'p', 'q', 'r'],
         faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'parts', 'powerCycle'],
@@ -406,11 +413,14 @@ export const moving: readonly Scenario[] = [
       }),
     ),
     run(cluster) {
-      calm(cluster);
+      healAllFaults(cluster);
       sharded(cluster).finish();
     },
   },
 ];
 
-const isLed = (cluster: Cluster, group: GroupId, old: readonly NodeId[]) =>
-  view(cluster).leaderOf(group, without(nodesOf(cluster, group), ...old)) !== undefined;
+const isLed = (
+  cluster: Cluster<ShardedKvContract>,
+  group: GroupId,
+  oldLeaders: readonly NodeId[],
+) => view(cluster).leaderOf(group, without(nodesOf(cluster, group), ...oldLeaders)) !== undefined;

@@ -1,7 +1,12 @@
-/** What `lab hunt sharded-kv` runs: shards that move all the time, and a few kinds of faults in each run. */
+/**
+ * The hunt of `lab hunt sharded-kv`: shards move constantly, with a few kinds of faults in each
+ * run.
+ */
+
 import { type Hunt, planned } from 'faultlab';
-import { actions, calm, plan, type ShardFault } from './scenarios/faults.ts';
-import { sharded } from './workload.ts';
+import { actions, healAllFaults, randomPlan, type ShardFault } from '../checks/nemesis.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { sharded } from '../workload.ts';
 
 const FAULTS: readonly ShardFault[] = [
   'crashLeader',
@@ -11,25 +16,25 @@ const FAULTS: readonly ShardFault[] = [
   'powerCycle',
 ];
 
-export const hunts: readonly Hunt[] = [
+export const hunts: readonly Hunt<ShardedKvContract>[] = [
   {
     id: 'H1',
     title: 'shards move between three groups through a few kinds of faults',
     needs: ['A', 'B', 'C'],
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 5 },
     lookAt: 'who owned the shard in each configuration, and what did the log of each group decide?',
-    ...planned(actions, (draw, cast) =>
-      plan({
+    ...planned(actions, (draw, ids) =>
+      randomPlan({
         durationMs: draw.int(1500, 4500),
         groups: draw.pick([['k'], ['p', 'q', 'r'], ['k', 'p', 'q', 'r']]),
         faults: draw.shuffle(FAULTS).slice(0, draw.int(1, 3)),
         movers: draw.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
         shards: draw.int(1, 6),
         reads: draw.pick([0.1, 0.3, 0.7]),
-      })(draw, cast),
+      })(draw, ids),
     ),
     run(cluster) {
-      calm(cluster);
+      healAllFaults(cluster);
       sharded(cluster).finish();
     },
   },

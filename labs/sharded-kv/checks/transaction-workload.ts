@@ -1,31 +1,35 @@
 /**
- * The programs of part F: transactions of reads and appends. Each append is of a number used only once,
- * so what was read tells which transactions came before, and a cycle of them proves that they were not
- * executed one after the other (Adya 1999; Kingsbury and Alvaro, Elle, 2020). A get or an append on
- * its own is a transaction of one step.
+ * The workload of part F: list-append transactions. Each append writes a unique number, so a read
+ * reveals which transactions preceded it, and a dependency cycle proves that the history is not
+ * serializable (Adya 1999; Kingsbury and Alvaro, Elle, 2020). A plain get or append counts as a
+ * transaction of one step.
  */
-import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from 'faultlab';
-import { runClosedLoop } from '../kit/clients.ts';
-import { s } from '../kit/words.ts';
-import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from './contract.ts';
-import { type Asked as AskedBy, askedBy, expectLogged } from './logged.ts';
-import { aboutOperations, suspects } from './suspects.ts';
-import { view } from './view.ts';
-import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
-/** What others were told is seen by then, whatever the clocks say. */
+import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from 'faultlab';
+import { runClosedLoop } from '../../kit/clients.ts';
+import { s } from '../../kit/words.ts';
+import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
+import { aboutOperations, describeSuspects } from '../feedback/suspects.ts';
+import { ANSWER_WITHIN_MS, firstValue } from '../workload.ts';
+import { expectLogged, type LoggedCall, newCall } from './logged.ts';
+import type { ShardedKvContract } from './types.ts';
+import { view } from './view.ts';
+
+/** Other clients' writes are visible after this time, whatever the clock offsets. */
 const VISIBLE_WITHIN_MS = 2 * MAX_OFFSET_MS;
 
-type Micro = readonly ['r', string, readonly number[] | null] | readonly ['append', string, number];
+type MicroOp =
+  | readonly ['r', string, readonly number[] | null]
+  | readonly ['append', string, number];
 
-interface Asked extends AskedBy {
+interface PendingTransaction extends LoggedCall {
   readonly steps: readonly Step[];
 }
 
-export interface Done extends Asked {
+export interface CompletedTransaction extends PendingTransaction {
   readonly values: readonly (string | null)[];
   readonly returnAt: number;
-  /** Only a transaction tells its time. */
+  /** Undefined for a plain get or append, which returns no timestamp. */
   readonly at: Timestamp | undefined;
 }
 
@@ -39,31 +43,32 @@ interface Call {
 
 /** `3.12.` → [3, 12]. */
 const listOf = (value: string): readonly number[] =>
-  value.split('.').flatMap((piece) => (piece === '' ? [] : [Number(piece)]));
+  value.split('.').flatMap((token) => (token === '' ? [] : [Number(token)]));
 
-const inputOf = (step: Step): Micro =>
+const inputOf = (step: Step): MicroOp =>
   step.kind === 'get'
     ? ['r', step.key, null]
     : ['append', step.key, Number.parseInt(step.value, 10)];
 
-const describe = (steps: readonly Step[]) =>
+const formatSteps = (steps: readonly Step[]) =>
   steps
     .map((step) => (step.kind === 'get' ? `get ${step.key}` : `append ${step.key} "${step.value}"`))
     .join(', ');
 
-export class TransactedWorkload {
+export class TransactionWorkload {
+  /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
-  readonly done: Done[] = [];
-  readonly #open = new Map<NodeId, Asked>();
+  readonly done: CompletedTransaction[] = [];
+  readonly #pending = new Map<NodeId, PendingTransaction>();
   #values: number;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     this.#values = firstValue(cluster);
   }
 
   isBusy(client: NodeId): boolean {
-    return this.#open.has(client);
+    return this.#pending.has(client);
   }
 
   append(key: string): Extract<Step, { readonly kind: 'append' }> {
@@ -71,69 +76,80 @@ export class TransactedWorkload {
   }
 
   transact(client: NodeId, steps: readonly Step[], then?: () => void): void {
-    this.#ask({ client, method: 'transact', args: [steps], steps, then }, (value) => {
+    this.#invoke({ client, method: 'transact', args: [steps], steps, then }, (value) => {
       const { at, values } = (value ?? {}) as Partial<Committed>;
       return Number.isSafeInteger(at) ? values : undefined;
     });
   }
 
-  /** A get or an append that is not a transaction, but has its place in their order all the same. */
+  /** A get or append outside a transaction. It must still fit into the serial order. */
   plain(client: NodeId, step: Step, then?: () => void): void {
     const args = step.kind === 'get' ? [step.key] : [step.key, step.value];
     const valuesOf = (value: unknown) => [step.kind === 'get' ? (value as string) : null];
-    this.#ask({ client, method: step.kind, args, steps: [step], then }, valuesOf);
+    this.#invoke({ client, method: step.kind, args, steps: [step], then }, valuesOf);
   }
 
-  #ask(
+  #invoke(
     { client, method, args, steps, then }: Call,
-    valuesOf: (value: unknown) => Done['values'] | undefined,
+    valuesOf: (value: unknown) => CompletedTransaction['values'] | undefined,
   ): void {
-    const asked: Asked = { ...askedBy(this.#cluster, client), steps };
+    const pending: PendingTransaction = { ...newCall(this.#cluster, client), steps };
     if (this.isBusy(client)) throw new Error(`${client} has an operation under way already`);
-    this.#open.set(client, asked);
+    this.#pending.set(client, pending);
     this.#cluster.request(client, method, args, (outcome) => {
-      this.#open.delete(client);
+      this.#pending.delete(client);
       const values = outcome.ok ? valuesOf(outcome.value) : undefined;
       const isRight =
         values?.length === steps.length &&
         steps.every(({ kind }, i) => (kind === 'get') === (typeof values[i] === 'string'));
-      const isWhole = method === 'transact';
+      const isTransaction = method === 'transact';
       this.#cluster.expect(isRight, {
         kind: 'contract',
         ruleId: 'no-result',
-        rule: isWhole
+        rule: isTransaction
           ? 'A transaction resolves to its time, and a string for each get (contract, TransactionalKv)'
           : 'A get resolves to a string, and nothing rejects (contract, Kv)',
-        evidence: `${client}: ${describe(steps)} ${outcome.ok ? `resolved to ${JSON.stringify(outcome.value)}` : `was rejected with ${outcome.error}${outcome.where}`}`,
-        lookAt: isWhole
+        evidence: `${client}: ${formatSteps(steps)} ${outcome.ok ? `resolved to ${JSON.stringify(outcome.value)}` : `was rejected with ${outcome.error}${outcome.where}`}`,
+        lookAt: isTransaction
           ? 'what does a client know when a transaction has been committed, and what when it was not?'
           : 'what does a client do when it is told that a key is locked?',
       });
       if (steps.some(({ kind }) => kind === 'append'))
-        expectLogged(this.#cluster, asked, describe(steps));
+        expectLogged(this.#cluster, pending, formatSteps(steps));
       const returnAt = this.#cluster.nowMs;
-      const at = outcome.ok && isWhole ? (outcome.value as Committed).at : undefined;
-      this.done.push({ ...asked, values: values as Done['values'], returnAt, at });
+      const at = outcome.ok && isTransaction ? (outcome.value as Committed).at : undefined;
+      this.done.push({
+        ...pending,
+        values: values as CompletedTransaction['values'],
+        returnAt,
+        at,
+      });
       if (then) this.#cluster.after(0, then);
     });
   }
 
-  /** One transaction; others go on meanwhile. */
-  transact1(client: NodeId, steps: readonly Step[], withinMs = ANSWER_WITHIN_MS): Done {
+  /** Runs one transaction and waits for it, while other clients keep running. */
+  transactAndWait(
+    client: NodeId,
+    steps: readonly Step[],
+    withinMs = ANSWER_WITHIN_MS,
+  ): CompletedTransaction {
     this.#cluster.run(1);
     this.transact(client, steps);
     this.#wait(withinMs, [client]);
-    return this.done.findLast((one) => one.client === client) as Done;
+    return this.done.findLast(
+      (transaction) => transaction.client === client,
+    ) as CompletedTransaction;
   }
 
-  /** Also what clients ask once they have an answer: each has one operation at a time. */
+  /** Waits for all operations, including those that completion callbacks start. */
   settle(withinMs = ANSWER_WITHIN_MS): void {
-    do this.#wait(withinMs, [...this.#open.keys()]);
-    while (this.#open.size > 0);
+    do this.#wait(withinMs, [...this.#pending.keys()]);
+    while (this.#pending.size > 0);
   }
 
   #wait(withinMs: number, clients: readonly NodeId[]): void {
-    const open = () => clients.flatMap((client) => this.#open.get(client) ?? []);
+    const open = () => clients.flatMap((client) => this.#pending.get(client) ?? []);
     this.#cluster.runUntil(() => open().length === 0, withinMs);
     const [first] = open();
     if (first !== undefined) {
@@ -142,7 +158,7 @@ export class TransactedWorkload {
         ruleId: 'transaction-hangs',
         about: { keys: first.steps.map(({ key }) => key) },
         rule: 'Every transaction ends while majorities can be reached; no lock is held forever (handout, Part F)',
-        evidence: `${open().length} open after ${withinMs} ms, the first is ${first.client}: ${describe(first.steps)}, since ${s(first.callAt)}; ${view(this.#cluster).describe()}`,
+        evidence: `${open().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${s(first.callAt)}; ${view(this.#cluster).describe()}`,
         lookAt:
           'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
       });
@@ -150,8 +166,8 @@ export class TransactedWorkload {
     this.#cluster.run(1);
   }
 
-  /** Clients do transactions of two or three steps on some keys, one after the other. */
-  begin(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
+  /** Starts clients that run transactions of two or three steps in a closed loop. */
+  startRandomClients(ms: number, keys: readonly string[], clients: readonly NodeId[]): void {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
       if (this.isBusy(client)) return;
@@ -164,19 +180,19 @@ export class TransactedWorkload {
     });
   }
 
-  mingle(ms: number, keys: readonly string[], clients = this.#cluster.clients): void {
-    this.begin(ms, keys, clients);
+  runRandomClients(ms: number, keys: readonly string[], clients = this.#cluster.clients): void {
+    this.startRandomClients(ms, keys, clients);
     this.#cluster.run(ms);
   }
 
   /**
-   * All ended, one order for all, and everything read once more: late enough for a transaction that reads
-   * at the time of its client's clock, so that nothing may be missing.
+   * Waits for all transactions, reads all keys, and checks serializability. The read comes late
+   * enough that nothing may be missing, even if it uses the time of its client's clock.
    */
   finish(reader: NodeId, keys: readonly string[]): void {
     this.settle();
     this.#cluster.run(VISIBLE_WITHIN_MS);
-    const last = this.transact1(
+    const last = this.transactAndWait(
       reader,
       keys.map((key): Step => ({ kind: 'get', key })),
     );
@@ -184,19 +200,21 @@ export class TransactedWorkload {
     for (const [i, key] of keys.entries()) this.#expectAll(key, last.values[i] as string, last);
   }
 
-  #expectAll(key: string, value: string, { client, callAt }: Done): void {
-    const there = new Set(listOf(value));
+  #expectAll(key: string, value: string, { client, callAt }: CompletedTransaction): void {
+    const present = new Set(listOf(value));
     for (const { steps, ...done } of this.done)
       for (const step of steps) {
         const isMissing =
-          step.kind === 'append' && step.key === key && !there.has(Number.parseInt(step.value, 10));
+          step.kind === 'append' &&
+          step.key === key &&
+          !present.has(Number.parseInt(step.value, 10));
         if (!isMissing) continue;
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'transaction-lost',
           about: aboutOperations([key], done),
           rule: 'What a transaction has written stays, and others see it within a second (contract, TransactionalKv)',
-          evidence: `${done.client} was told at ${s(done.returnAt)} that this has taken effect: ${describe(steps)}; ${client} read ${key} at ${s(callAt)}, and that append was not in it`,
+          evidence: `${done.client} was told at ${s(done.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${s(callAt)}, and that append was not in it`,
           lookAt:
             'in which log is the decision, and who has told it to this shard, whoever owns it now?',
         });
@@ -204,14 +222,14 @@ export class TransactedWorkload {
   }
 
   expectSerializable(lookAt?: string): void {
-    const open = [...this.#open.values()].map(({ client, steps, callAt }) => {
+    const open = [...this.#pending.values()].map(({ client, steps, callAt }) => {
       const input = steps.map(inputOf);
       const returnAt = Number.POSITIVE_INFINITY;
       return { client, input, callAt, returnAt, outcome: 'unknown' as const };
     });
     const done = this.done.map(({ client, steps, values, callAt, returnAt }) => {
       const input = steps.map(inputOf);
-      const output = input.map((micro, i): Micro => {
+      const output = input.map((micro, i): MicroOp => {
         return micro[0] === 'r' ? ['r', micro[1], listOf(values[i] as string)] : micro;
       });
       return { client, input, output, callAt, returnAt, outcome: 'ok' as const };
@@ -233,12 +251,12 @@ export class TransactedWorkload {
       evidence: summary,
       picture: lines,
       ...(lookAt === undefined ? {} : { lookAt }),
-      ...suspects(this.done, cycle?.flatMap((i) => this.done[i] ?? []) ?? []),
+      ...describeSuspects(this.done, cycle?.flatMap((i) => this.done[i] ?? []) ?? []),
     });
   }
 }
 
-/** The transactions of a run; made on first use. */
-export function transacted(cluster: Cluster): TransactedWorkload {
-  return cluster.state('transacted', () => new TransactedWorkload(cluster));
+/** The transaction workload of a run, created on first use. */
+export function transactionWorkload(cluster: Cluster<ShardedKvContract>): TransactionWorkload {
+  return cluster.state('transacted', () => new TransactionWorkload(cluster));
 }

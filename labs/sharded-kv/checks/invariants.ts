@@ -1,13 +1,19 @@
-/** What must hold at every event: one state per log, one owner per shard, one step at a time. */
+/**
+ * The invariants: replicas of a log have the same state, a shard has one owner, and groups pass
+ * through configurations in order.
+ */
+
 import type { Invariant, NodeId } from 'faultlab';
-import { monotonicApply } from '../kit/state-machines.ts';
-import { s } from '../kit/words.ts';
-import type { GroupId, Shard, Split } from './contract.ts';
-import { type Applied, type Configured, type GroupState, groupOf, shards } from './view.ts';
+import { monotonicApply } from '../../kit/state-machines.ts';
+import { s } from '../../kit/words.ts';
+import type { GroupId, Shard, Split } from '../contract.ts';
+import { formatShards } from '../feedback/format.ts';
+import type { ShardedKvContract } from './types.ts';
+import { type Applied, type GroupState, groupOf } from './view.ts';
 
 /** `num is 0, not 1`: the first field in which two reports differ. */
-function difference(one: unknown, other: unknown): string {
-  for (const [field, value] of Object.entries(one as object)) {
+function difference(replica: object, other: unknown): string {
+  for (const [field, value] of Object.entries(replica)) {
     const [mine, theirs] = [value, (other as Record<string, unknown>)[field]].map((part) =>
       JSON.stringify(part),
     );
@@ -17,10 +23,10 @@ function difference(one: unknown, other: unknown): string {
 }
 
 /** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
-function oneState(): Invariant {
-  const first = new Map<string, { node: NodeId; digest: string; atMs: number; value: unknown }>();
+function sameStatePerIndex(): Invariant<ShardedKvContract> {
+  const first = new Map<string, { node: NodeId; digest: string; atMs: number; value: object }>();
   const reached = new Map<NodeId, number>();
-  /** The index of the last snapshot that a node has taken over in this life: it has skipped entries. */
+  /** The index of the last snapshot that each node restored in this incarnation. */
   const restored = new Map<NodeId, number>();
   return {
     name: 'one-state',
@@ -28,27 +34,27 @@ function oneState(): Invariant {
       reached.delete(node);
       restored.delete(node);
     },
-    onEmit(node, name, value, watch) {
-      const { index } = value as Applied | Configured;
+    onEmit(node, name, value, context) {
+      const { index } = value;
       if (index > (reached.get(node) ?? 0) + 1) restored.set(node, index);
       reached.set(node, index);
-      const digest = name === 'applied' ? String((value as Applied).digest) : JSON.stringify(value);
-      const place = `${groupOf(node)}/${index}`;
-      const known = first.get(place);
-      if (known === undefined) first.set(place, { node, digest, atMs: watch.nowMs, value });
-      if (known === undefined || known.digest === digest) return;
-      const restorer = [node, known.node].find(
-        (one) => (restored.get(one) ?? Number.POSITIVE_INFINITY) <= index,
+      const digest = name === 'applied' ? String(value.digest) : JSON.stringify(value);
+      const slot = `${groupOf(node)}/${index}`;
+      const earlier = first.get(slot);
+      if (earlier === undefined) first.set(slot, { node, digest, atMs: context.nowMs, value });
+      if (earlier === undefined || earlier.digest === digest) return;
+      const restorer = [node, earlier.node].find(
+        (replica) => (restored.get(replica) ?? Number.POSITIVE_INFINITY) <= index,
       );
       const since =
         restorer === undefined
           ? ''
           : `; ${restorer} had restored the snapshot of index ${restored.get(restorer)}`;
-      watch.fail({
+      context.fail({
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log are in the same state (Raft §2)',
-        evidence: `after index ${index}, ${node} has another state at ${s(watch.nowMs)} than ${known.node} had at ${s(known.atMs)}: ${difference(value, known.value)}${since}`,
+        evidence: `after index ${index}, ${node} has another state at ${s(context.nowMs)} than ${earlier.node} had at ${s(earlier.atMs)}: ${difference(value, earlier.value)}${since}`,
         lookAt:
           restorer === undefined
             ? 'what does apply use that is not in the log, and what changes the state outside of apply?'
@@ -59,39 +65,39 @@ function oneState(): Invariant {
 }
 
 /**
- * At every event each key is served by at most one group, and only by its owner. What a group has
- * decided is what its most advanced replica has applied: one that lags cannot commit.
+ * At every event, each key is served by at most one group, and only by its owner. A group's state
+ * is that of its most advanced replica, since a lagging one cannot commit.
  */
-function oneOwner(): Invariant {
-  /** By configuration number: the owner of each shard. */
+function singleOwner(): Invariant<ShardedKvContract> {
+  /** The owner of each shard, by configuration number. */
   const configs = new Map<number, string>();
-  /** All splits that were ever made; a configuration has the first few of them. */
+  /** All splits so far. Each configuration has a prefix of them. */
   let splits: readonly Split[] = [];
   const states = new Map<GroupId, GroupState>();
   return {
     name: 'one-owner',
-    onEmit(node, name, value, watch) {
+    onEmit(node, name, value, context) {
       if (name === 'configured') {
-        const { num, owners, splits: made = [] } = value as Configured;
+        const { num, owners, splits: made = [] } = value;
         configs.set(num, owners);
         if (made.length > splits.length) splits = made;
         return;
       }
-      const applied = value as Applied;
+      const applied = value;
       const group = groupOf(node);
       const before = states.get(group);
       if (applied.index <= (before?.index ?? 0)) return;
       const isSame =
         applied.num === before?.num && String(applied.serving) === String(before.serving);
-      states.set(group, { ...applied, node, atMs: isSame ? before.atMs : watch.nowMs });
+      states.set(group, { ...applied, node, atMs: isSame ? before.atMs : context.nowMs });
       if (isSame) return;
       const num = before?.num ?? 0;
       if (applied.num !== num && applied.num !== num + 1) {
-        watch.fail({
+        context.fail({
           kind: 'safety',
           ruleId: 'config-skipped',
           rule: 'A group goes through all configurations, one after the other (handout, Part C)',
-          evidence: `group ${group} went from config ${num} to ${applied.num} at ${s(watch.nowMs)} (index ${applied.index}, first on ${node})`,
+          evidence: `group ${group} went from config ${num} to ${applied.num} at ${s(context.nowMs)} (index ${applied.index}, first on ${node})`,
           lookAt:
             applied.num < num
               ? 'what does apply do with a configuration that is in the log twice?'
@@ -99,13 +105,13 @@ function oneOwner(): Invariant {
         });
       }
       const owners = configs.get(applied.num);
-      const alien = applied.serving.filter((shard) => owners?.[shard] !== group);
-      if (applied.num > 0 && owners !== undefined && alien.length > 0) {
-        watch.fail({
+      const unowned = applied.serving.filter((shard) => owners?.[shard] !== group);
+      if (applied.num > 0 && owners !== undefined && unowned.length > 0) {
+        context.fail({
           kind: 'safety',
           ruleId: 'not-owner',
           rule: 'A group serves only what its configuration gives to it (handout, The contract)',
-          evidence: `at ${s(watch.nowMs)} group ${group} is at config ${applied.num} and serves ${shards(alien)}, which that config gives to ${alien.map((shard) => owners[shard]).join(', ')}`,
+          evidence: `at ${s(context.nowMs)} group ${group} is at config ${applied.num} and serves ${formatShards(unowned)}, which that config gives to ${unowned.map((shard) => owners[shard]).join(', ')}`,
           lookAt: 'at which entry does a group stop serving a shard?',
         });
       }
@@ -118,11 +124,11 @@ function oneOwner(): Invariant {
       );
       if (halves[0] !== undefined) {
         const { of, shard } = halves[0];
-        watch.fail({
+        context.fail({
           kind: 'safety',
           ruleId: 'half-a-shard',
           rule: 'A group that serves a shard when it is split serves both halves from the same entry on (handout, Part G)',
-          evidence: `at ${s(watch.nowMs)} group ${group} comes to config ${applied.num}, in which ${shards([shard])} is made of ${shards([of])}, and serves ${shards(applied.serving)}`,
+          evidence: `at ${s(context.nowMs)} group ${group} comes to config ${applied.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(applied.serving)}`,
           lookAt: 'who has to be asked for what was in the same log all along?',
         });
       }
@@ -132,11 +138,11 @@ function oneOwner(): Invariant {
         const others = served(state, splits, configs);
         const both = own.filter((shard) => others.includes(shard));
         if (both.length === 0) continue;
-        watch.fail({
+        context.fail({
           kind: 'safety',
           ruleId: 'two-owners',
           rule: 'At no time do two groups serve one shard (handout, The contract)',
-          evidence: `at ${s(watch.nowMs)} group ${group} (config ${applied.num}) serves ${shards(both)}, and so does ${other} (config ${state.num}, since ${s(state.atMs)})`,
+          evidence: `at ${s(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(both)}, and so does ${other} (config ${state.num}, since ${s(state.atMs)})`,
           lookAt: 'what must the old owner have done before the new one may serve?',
         });
       }
@@ -144,10 +150,13 @@ function oneOwner(): Invariant {
   };
 }
 
-/** Whether a configuration has this shard; one that nobody has reported has the first ten. */
+/** Whether a configuration has this shard. An unreported configuration has the first ten. */
 const isShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
 
-/** What a group serves, in today's shards: one that it has not split yet counts as all its parts. */
+/**
+ * The shards that a group serves, in terms of the latest splits: a shard that it has not split yet
+ * counts as all of its parts.
+ */
 function served(
   { num, serving }: Applied,
   splits: readonly Split[],
@@ -159,5 +168,9 @@ function served(
   return [...all];
 }
 
-/** Fresh ones for each run. */
-export const invariants = (): Invariant[] => [oneState(), oneOwner(), monotonicApply()];
+/** Creates the invariants of one run. */
+export const invariants = (): Invariant<ShardedKvContract>[] => [
+  sameStatePerIndex(),
+  singleOwner(),
+  monotonicApply(),
+];

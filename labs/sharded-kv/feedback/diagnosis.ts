@@ -1,13 +1,17 @@
-/** What the code did at the moment that decided a failure: the way of a key, a shard, a change or a transaction. */
+/**
+ * Shows what the code did at the moment that decided a failure, by following a key, a shard, a
+ * configuration change or a transaction.
+ */
+
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { between, mentions, withoutRepeats } from '../kit/exchanges.ts';
+import { between, mentions, withoutRepeats } from '../../kit/exchanges.ts';
 import {
   diagnoseAnomaly,
   diagnoseStore,
   lastRequests,
   suspectsOf,
   timelineOf,
-} from '../kit/store-diagnosis.ts';
+} from '../../kit/store-diagnosis.ts';
 import {
   type AppliedStep,
   type ClientCall,
@@ -15,37 +19,37 @@ import {
   parseOrKeep,
   requestIn,
   StoreTrace,
-} from '../kit/store-trace.ts';
+} from '../../kit/store-trace.ts';
+import { groupOf } from '../checks/view.ts';
+import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from '../contract.ts';
 import { whyAtOtherTime, whyLost, whyNotArrived, whyNotDeleted } from './causes.ts';
-import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from './contract.ts';
-import { t } from './timed.ts';
-import { groupOf, inWords } from './view.ts';
+import { formatConfig, formatHlc } from './format.ts';
 
-/** A number within a day of the start of the run is taken for a time. */
+/** A number within a day of the start of the run is assumed to be a timestamp. */
 const DAY_MS = 86_400_000;
-const ABOUT_TIMES = /snapshot|future|backwards|repeatable|half-a-transaction|serializable/;
+const TIMESTAMP_RULES = /snapshot|future|backwards|repeatable|half-a-transaction|serializable/;
 
-export function closeUp(run: FailedRun): Diagnosis | undefined {
+export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, about } = run;
   const store = new StoreTrace(run, (value) => gist(run, value));
-  const calls = about.operations.flatMap((one) => store.callAt(one));
-  if (calls.length > 0) return operations(run, store, calls);
+  const calls = about.operations.flatMap((operation) => store.callAt(operation));
+  if (calls.length > 0) return diagnoseOperations(run, store, calls);
   switch (finding.ruleId) {
     case 'linearizability': {
       const suspects = suspectsOf(run, store);
       const steps = movesOf(store, [String(suspects[0]?.args[0])]);
-      const told = diagnoseAnomaly(store, suspects, steps);
-      return { ...told, lookAt: told.lookAt ?? lastStep(suspects, steps) };
+      const diagnosis = diagnoseAnomaly(store, suspects, steps);
+      return { ...diagnosis, lookAt: diagnosis.lookAt ?? whyMissingAfterMove(suspects, steps) };
     }
     case 'not-once':
-      return repeatedChange(store);
+      return diagnoseRepeatedChange(store);
     case 'not-settled':
     case 'not-deleted':
     case 'two-owners':
     case 'sent-again':
-      return moves(run, store);
+      return diagnoseMove(run, store);
     case 'no-answer':
-      return about.keys.length > 0 ? moves(run, store) : diagnoseStore(run, store);
+      return about.keys.length > 0 ? diagnoseMove(run, store) : diagnoseStore(run, store);
     case 'not-quiet':
       return lastRequests(
         store,
@@ -72,53 +76,56 @@ export function closeUp(run: FailedRun): Diagnosis | undefined {
       };
     }
     case 'transaction-hangs':
-      return hanging(run, store);
+      return diagnoseHang(run, store);
     default:
       return diagnoseStore(run, store);
   }
 }
 
-/** Times as in the evidence, or none where they do not matter; long values by their ends. */
+/**
+ * Shortens a value for display: formats timestamps as the evidence does, omits those that do not
+ * matter for the rule, and keeps only the end of long values.
+ */
 function gist(run: FailedRun, value: unknown): unknown {
   const { ruleId } = run.finding;
   if (typeof value === 'number')
-    return Math.abs(value / TICKS - run.epochMs) < DAY_MS ? t(run, value) : value;
+    return Math.abs(value / TICKS - run.epochMs) < DAY_MS ? formatHlc(run, value) : value;
   if (typeof value === 'string' && value.startsWith('{')) return outline(run, parseOrKeep(value));
   if (typeof value === 'string') return value.replace(/(?:\d+\.){2,}?((?:\d+\.){2})(?!\d)/g, '…$1');
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((one) => gist(run, one));
+  if (Array.isArray(value)) return value.map((member) => gist(run, member));
   if ('shards' in value && 'num' in value) {
     const config = value as Config;
-    return inWords({ ...config, splits: config.splits?.slice(-1) }).replace('config ', '');
+    return formatConfig({ ...config, splits: config.splits?.slice(-1) }).replace('config ', '');
   }
   if ('anchor' in value && 'id' in value) return value.id;
-  const isLeftOut = (field: string, one: unknown) =>
+  const isLeftOut = (field: string, member: unknown) =>
     field === 'nowMs' ||
     field === 'versions' ||
     (field === 'parts' && 'attempt' in value) ||
     (field === 'after' && ruleId !== 'time-backwards') ||
     (field === 'until' && ruleId !== 'snapshot-stale') ||
-    (field === 'at' && typeof one === 'number' && !ABOUT_TIMES.test(ruleId));
+    (field === 'at' && typeof member === 'number' && !TIMESTAMP_RULES.test(ruleId));
   return Object.fromEntries(
-    Object.entries(value).flatMap(([field, one]) =>
-      isLeftOut(field, one) ? [] : [[field, gist(run, one)]],
+    Object.entries(value).flatMap(([field, member]) =>
+      isLeftOut(field, member) ? [] : [[field, gist(run, member)]],
     ),
   );
 }
 
-/** Of a shard as it travels: how many it has of each thing. */
+/** Outlines a serialised shard by the size of each of its fields. */
 function outline(run: FailedRun, state: unknown): unknown {
   if (typeof state !== 'object' || state === null) return state;
   return Object.fromEntries(
-    Object.entries(state).map(([field, one]) => [
+    Object.entries(state).map(([field, member]) => [
       field,
-      typeof one === 'object' ? Object.keys(one ?? {}).length : gist(run, one),
+      typeof member === 'object' ? Object.keys(member ?? {}).length : gist(run, member),
     ]),
   );
 }
 
 const configIn = (command: unknown): Config | undefined =>
-  Object.values(command ?? {}).find((one) => Array.isArray(one?.shards));
+  Object.values(command ?? {}).find((member) => Array.isArray(member?.shards));
 
 /** Entries that bring one of the keys into a group, or that change which of their shards it serves. */
 function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
@@ -126,12 +133,12 @@ function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
     ({ node, command }) => !node.startsWith('k') && !requestIn(command),
   );
 
-  const places = new Map<string | undefined, string>();
+  const placements = new Map<string | undefined, string>();
   return own.filter(({ node, command }) => {
     const config = configIn(command);
     if (config === undefined) return keys.some((key) => mentions(command, key));
-    const before = places.get(node[0]);
-    const place = keys
+    const before = placements.get(node[0]);
+    const placement = keys
       .map((key) => shardIn(config, key))
       .map((shard) =>
         config.shards[shard] === node[0]
@@ -140,13 +147,19 @@ function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
       )
       .join();
 
-    places.set(node[0], place);
-    return before !== undefined && place !== before;
+    placements.set(node[0], placement);
+    return before !== undefined && placement !== before;
   });
 }
 
-/** For a write that took effect, and that a later get lacks: the last step of its shard between the two. */
-function lastStep(calls: readonly ClientCall[], steps: readonly AppliedStep[]): string | undefined {
+/**
+ * The question for a write that took effect but is missing from a later get. It names the last
+ * migration step of the key's shard between the two.
+ */
+function whyMissingAfterMove(
+  calls: readonly ClientCall[],
+  steps: readonly AppliedStep[],
+): string | undefined {
   const write = calls.findLast(({ method }) => method !== 'get');
   const get = calls.findLast(({ method }) => method === 'get');
   const step = write && get && steps.findLast(between(write.returnAtMs, get.atMs));
@@ -167,7 +180,7 @@ const attemptsOf = (store: StoreTrace, call: ClientCall) => [
 ];
 
 /** The operations that a finding names, as far as they concern its keys. */
-function operations(
+function diagnoseOperations(
   { about: { keys, atMs }, finding }: FailedRun,
   store: StoreTrace,
   calls: readonly ClientCall[],
@@ -183,16 +196,20 @@ function operations(
     return isOfKeys(value) || (kind !== 'prepare' && kind !== 'decide');
   };
   const own = calls.flatMap((call) => {
-    const taken = store.requestsOf(call).filter((one) => isAccepted(one) && isOfKeys(one.args));
-    return taken.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
+    const accepted = store
+      .requestsOf(call)
+      .filter((request) => isAccepted(request) && isOfKeys(request.args));
+    return accepted.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
   });
   const isInquiry = (value: unknown) => requestIn(value)?.operation.kind === 'inquire';
-  const all = store.exchanges.filter((one) => isAccepted(one) && isOfAttempts(one.args));
+  const all = store.exchanges.filter(
+    (exchange) => isAccepted(exchange) && isOfAttempts(exchange.args),
+  );
   const lastInquiry = all.findLast(({ args }) => isInquiry(args));
-  const others = all.filter((one) => one === lastInquiry || !isInquiry(one.args));
+  const others = all.filter((exchange) => exchange === lastInquiry || !isInquiry(exchange.args));
   const isMeanwhile = between(
     Math.min(...calls.map((call) => call.atMs)),
-    Math.max(atMs, ...others.map((one) => one.atMs)),
+    Math.max(atMs, ...others.map((other) => other.atMs)),
   );
   const restores = store.applied.filter(
     ({ isRestored, node }) => isRestored && own.some(({ to }) => to === node),
@@ -218,30 +235,34 @@ function operations(
   };
 }
 
-/** The last steps in the move of the shard of a key; without one, of the shard that was asked for last. */
-function moves({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
+/** Shows the last migration steps of the finding's shard, or else of the shard requested last. */
+function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
   const [key] = about.keys;
   const all = store.exchanges.filter(
     ({ from, to }) => !from.startsWith('c') && !to.startsWith('k'),
   );
-  const named = (value: unknown) => (value as Partial<MoveArgs> | undefined)?.shard;
+  const shardOfMove = (value: unknown) => (value as Partial<MoveArgs> | undefined)?.shard;
   const own = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && command && !requestIn(command),
   );
   const config = own.map(({ command }) => configIn(command)).findLast(Boolean) ?? NO_CONFIG;
-  const shard = key === undefined ? named(all.at(-1)?.args) : shardIn(config, key);
-  const configs = own.filter((one) => configIn(one.command) && one.state !== one.before);
+  const shard = key === undefined ? shardOfMove(all.at(-1)?.args) : shardIn(config, key);
+  const configs = own.filter(
+    (member) => configIn(member.command) && member.state !== member.before,
+  );
   const lastOfEachGroup = (steps: readonly AppliedStep[]) =>
-    new Map(steps.map((one) => [one.node[0], one])).values();
-  // Refusals of several replicas are one row.
-  const asked = all
-    .filter(({ args }) => named(args) === shard)
-    .map((one) => (isAccepted(one) ? one : { ...one, to: groupOf(one.to) }));
-  const entries = own.filter(({ command }) => shard !== undefined && named(command) === shard);
-  const move = { asked, entries, nowMs: finding.atMs };
+    new Map(steps.map((step) => [step.node[0], step])).values();
+  // Refusals from several replicas of a group share one row.
+  const requests = all
+    .filter(({ args }) => shardOfMove(args) === shard)
+    .map((member) => (isAccepted(member) ? member : { ...member, to: groupOf(member.to) }));
+  const entries = own.filter(
+    ({ command }) => shard !== undefined && shardOfMove(command) === shard,
+  );
+  const move = { requests, entries, nowMs: finding.atMs };
   const isStuck = ['no-answer', 'not-settled'].includes(finding.ruleId);
   const stuck = isStuck ? whyNotArrived(move) : undefined;
-  const told = store.timeline(asked, [
+  const diagnosis = store.timeline(requests, [
     ...entries,
     ...lastOfEachGroup(configs),
     ...lastOfEachGroup(store.applied.filter(({ isRestored }) => isRestored)),
@@ -249,16 +270,18 @@ function moves({ finding, about }: FailedRun, store: StoreTrace): Diagnosis {
   const topic = shard === undefined ? '' : ` about shard ${shard}`;
   return {
     title:
-      asked.length === 0
+      requests.length === 0
         ? `No group has asked another${topic}. Their last steps`
         : `The last steps of the groups${topic}`,
-    moments: withoutRepeats(told).slice(-12),
+    moments: withoutRepeats(diagnosis).slice(-12),
     lookAt: finding.ruleId === 'not-deleted' ? whyNotDeleted(move, store) : stuck,
   };
 }
 
-/** The first change that has made two configurations, or was answered with one that it has not made. */
-function repeatedChange(store: StoreTrace): Diagnosis | undefined {
+/**
+ * Finds the first change that created two configurations, or returned one that it did not create.
+ */
+function diagnoseRepeatedChange(store: StoreTrace): Diagnosis | undefined {
   for (const call of store.calls.filter(({ method }) => method !== 'query')) {
     const numbers = store.requestsOf(call).map(({ args }) => requestIn(args)?.seq);
     const entries = store.entries.filter(({ node, command }) => {
@@ -284,16 +307,16 @@ function repeatedChange(store: StoreTrace): Diagnosis | undefined {
   return undefined;
 }
 
-/** What the client is told, and the last word of the logs about the keys that it waits for. */
-function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace): Diagnosis {
-  const asked = store.exchanges
-    .filter((one) => one.from === nodes[0] && isAccepted(one) && one.reply)
+/** Shows the last replies to a blocked client, and the last log entries about its keys. */
+function diagnoseHang({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace): Diagnosis {
+  const requests = store.exchanges
+    .filter((exchange) => exchange.from === nodes[0] && isAccepted(exchange) && exchange.reply)
     .slice(-2);
   const entries = store.entries.filter(
     ({ command }) =>
       requestIn(command)?.operation.kind !== 'read' && keys.some((key) => mentions(command, key)),
   );
-  const lastWords = new Map(
+  const lastEntries = new Map(
     entries.flatMap((entry) => {
       const { kind, attempt } = requestIn(entry.command)?.operation ?? { kind: '' };
       return kind === 'prepare' || kind === 'decide'
@@ -301,22 +324,22 @@ function hanging({ about: { nodes, keys, atMs } }: FailedRun, store: StoreTrace)
         : [];
     }),
   );
-  const undecided = [...lastWords.values()].filter(
+  const undecided = [...lastEntries.values()].filter(
     ({ command, atMs: appliedMs }) =>
       requestIn(command)?.operation.kind === 'prepare' && appliedMs < atMs - 1000,
   );
   if (undecided.length > 0) {
     const attempt = JSON.stringify(requestIn(undecided[0]?.command)?.operation.attempt);
-    const ofAttempt = store.entries.filter(({ command }) =>
+    const attemptEntries = store.entries.filter(({ command }) =>
       JSON.stringify(command)?.includes(attempt),
     );
     return {
       title: `An attempt with a prepare that no decide has followed, and the last requests of ${nodes[0]}`,
-      moments: store.timeline(asked, ofAttempt.slice(-8)),
+      moments: store.timeline(requests, attemptEntries.slice(-8)),
     };
   }
   return {
     title: `The last entries about these keys, reads aside, and the last requests of ${nodes[0]}`,
-    moments: store.timeline(asked, entries.slice(-7)),
+    moments: store.timeline(requests, entries.slice(-7)),
   };
 }

@@ -1,26 +1,28 @@
 /**
- * What changes a key comes out of the log of a group. Whoever answers for a write on its own – a client
- * from memory, or one node for all – is found here, whatever it is asked.
+ * Checks that every write goes through a group's log. This catches a client that answers from
+ * memory, or one node that answers for all, in any scenario.
  */
+
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../kit/words.ts';
+import { s } from '../../kit/words.ts';
+import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
 
-export interface Asked {
+export interface LoggedCall {
   readonly client: NodeId;
   readonly callAt: number;
-  /** How many entries all groups together had applied by then. */
+  /** The number of entries that all groups together had applied at the invocation. */
   readonly entries: number;
 }
 
-export const askedBy = (cluster: Cluster, client: NodeId): Asked => {
+export const newCall = (cluster: Cluster<ShardedKvContract>, client: NodeId): LoggedCall => {
   return { client, callAt: cluster.nowMs, entries: view(cluster).entries };
 };
 
-/** To be called when a write is answered: its entry was proposed after the call, and has been applied. */
+/** Call this when a write completes: some entry must have been applied since its invocation. */
 export function expectLogged(
-  cluster: Cluster,
-  { client, callAt, entries }: Asked,
+  cluster: Cluster<ShardedKvContract>,
+  { client, callAt, entries }: LoggedCall,
   what: string,
 ): void {
   cluster.expect(view(cluster).entries > entries, {

@@ -1,4 +1,5 @@
-/** Part F: transactions across several shards, by two-phase commit among logs. */
+/** Part F: transactions across shards, by two-phase commit between replicated logs. */
+
 import {
   type Cluster,
   clientsOf,
@@ -8,91 +9,61 @@ import {
   type WireMessage,
 } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { type GroupId, type Step, shardOf } from '../contract.ts';
-import { aboutOperations } from '../suspects.ts';
-import { t, timed } from '../timed.ts';
-import { transacted } from '../transacted.ts';
-import { groupOf, view } from '../view.ts';
-import { fourKeys, sharded } from '../workload.ts';
-import { actions, calm, disturbed, isClient, isMigration } from './faults.ts';
+import {
+  actions,
+  backgroundFaults,
+  healAllFaults,
+  isClient,
+  isMigration,
+} from '../checks/nemesis.ts';
+import { DIRECTED_TIMESTAMPS, RACE_LARGEST, RANDOM_MANY } from '../checks/seeds.ts';
+import { timestampWorkload } from '../checks/timestamp-workload.ts';
+import { finishTransactions } from '../checks/transaction-checks.ts';
 import {
   cutOffMidway,
   get,
   moveMidway,
   readAfterGet,
   readBefore,
+  readUndecidedShard,
   settleOwners,
-  undecidedAtOne,
   writeAfterCommit,
-} from './midway.ts';
+} from '../checks/transaction-steps.ts';
+import { transactionWorkload } from '../checks/transaction-workload.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { groupOf, view } from '../checks/view.ts';
+import { type GroupId, type Step, shardOf } from '../contract.ts';
+import { fourKeys, sharded } from '../workload.ts';
 
-const DIRECTED = { test: 5, grade: 20 };
-const RANDOM = { test: 10, grade: 60 };
 const DURATION_MS = 2200;
 
-/** Between groups, or from a client to a group: whatever a transaction is done with. */
-const isOfTransactions = (m: WireMessage) =>
-  (isMigration(m) || isClient(m.from) || isClient(m.to)) &&
-  groupOf(m.from) !== 'k' &&
-  groupOf(m.to) !== 'k';
+/**
+ * Whether a message can belong to a transaction: between groups, or between a client and a group.
+ */
+const isTransactionMessage = (message: WireMessage) =>
+  (isMigration(message) || isClient(message.from) || isClient(message.to)) &&
+  groupOf(message.from) !== 'k' &&
+  groupOf(message.to) !== 'k';
 
-/** The leader of one of the groups that have the keys; whether it has the record, nobody knows. */
-const aLeader = (cluster: Cluster): NodeId =>
+/** The leader of one of the two participants. The grader cannot know which one has the record. */
+const randomLeader = (cluster: Cluster<ShardedKvContract>): NodeId =>
   sharded(cluster).leader(cluster.draw.pick(['p', 'q']));
 
-/** A snapshot shows a transaction as a whole or not at all, at any time. */
-function expectWhole(cluster: Cluster): void {
-  const { done } = transacted(cluster);
-  for (const read of timed(cluster).reads)
-    for (const one of done) {
-      const shown = one.steps.flatMap((step) => {
-        const i = read.keys.indexOf(step.key);
-        if (step.kind === 'get' || i < 0) return [];
-        return [{ step, isIn: `.${read.values[i]}`.includes(`.${step.value}`) }];
-      });
-      const [is, isNot] = [true, false].map((isIn) => shown.find((each) => each.isIn === isIn));
-      if (is === undefined || isNot === undefined) continue;
-      cluster.fail({
-        kind: 'safety',
-        ruleId: 'half-a-transaction',
-        about: aboutOperations([is.step.key, isNot.step.key], one, read),
-        rule: 'A snapshot shows all writes of a transaction, or none (handout, Part F)',
-        evidence: `${read.client} read ${read.keys.join(', ')} at ${t(cluster, read.at)} and saw that ${one.client} had appended "${is.step.kind === 'append' && is.step.value}" to ${is.step.key}, and not yet "${isNot.step.kind === 'append' && isNot.step.value}" to ${isNot.step.key}`,
-        lookAt:
-          'at which time did each shard promise, at which did it write, and did the read pass a lock?',
-      });
-    }
-}
-
-/** The end of every scenario; after a power failure, all is still there. */
-export function finish(cluster: Cluster, keys: readonly string[] = fourKeys(cluster)): void {
-  const work = transacted(cluster);
-  work.settle();
-  timed(cluster).settle();
-  sharded(cluster).settle();
-  sharded(cluster).expectSettled();
-  const { reader } = sharded(cluster);
-  work.finish(reader, keys);
-  expectWhole(cluster);
-  sharded(cluster).loseLeaders(reader);
-  work.finish(reader, keys);
-}
-
-export const transactions: readonly Scenario[] = [
+export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'F1',
     title: 'a transaction reads and writes in several shards, and sees its own appends',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: DIRECTED_TIMESTAMPS,
     lookAt: 'what does a transaction read, and what does it ask the shards to write?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
       const expect = (steps: readonly Step[], expected: readonly (string | null)[]) => {
-        const { client, values } = work.transact1(c1, steps);
+        const { client, values } = work.transactAndWait(c1, steps);
         cluster.expect(`${values}` === `${expected}`, {
           kind: 'safety',
           ruleId: 'one-client',
@@ -106,7 +77,7 @@ export const transactions: readonly Scenario[] = [
       expect([a, b, get(P1), get(Q1), c, get(P1)], [null, null, a.value, b.value, null, both]);
       expect([get(Q1), get(P1), get(P2)], [b.value, both, '']);
       expect([get(Q1), work.append(Q2)], [b.value, null]);
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -114,19 +85,19 @@ export const transactions: readonly Scenario[] = [
     title: 'when each of two transactions reads what the other writes, one comes first',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: DIRECTED,
+    seeds: DIRECTED_TIMESTAMPS,
     lookAt: 'which of the things that a transaction has read may have changed before it commits?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
-      work.transact1(c1, [work.append(P1), work.append(Q1)]);
-      for (const client of cluster.clients) work.transact1(client, [get(P1), get(Q1)]);
+      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
+      for (const client of cluster.clients) work.transactAndWait(client, [get(P1), get(Q1)]);
       for (let round = 0; round < 5; round++) {
         work.transact(c1, [get(P1), get(Q1), work.append(P1)]);
         work.transact(c2, [get(Q1), get(P1), work.append(Q1)]);
-        // These two hold what they have read while the other one's write is still on its way there.
+        // Each of the next two holds its read while the other's write is on its way to that shard.
         work.settle();
         work.transact(c1, [work.append(Q2), get(Q1), work.append(P1)]);
         work.transact(c2, [work.append(P2), get(P1), work.append(Q1)]);
@@ -134,7 +105,7 @@ export const transactions: readonly Scenario[] = [
         if (round % 2 === 1) work.transact(c4, [get(Q2), get(P1), work.append(Q1)]);
         work.settle();
       }
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -142,15 +113,15 @@ export const transactions: readonly Scenario[] = [
     title: 'many clients do transactions on few keys, and one order explains them all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const keys = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
-      work.mingle(1000, keys, [c1, c2, c3, c4]);
-      finish(cluster);
+      work.runRandomClients(1000, keys, [c1, c2, c3, c4]);
+      finishTransactions(cluster);
     },
   },
   {
@@ -158,19 +129,21 @@ export const transactions: readonly Scenario[] = [
     title: 'a snapshot shows a transaction as a whole, or not at all',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const work = transacted(cluster);
-      const store = timed(cluster);
+      const work = transactionWorkload(cluster);
+      const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
       const [P1, P2, Q1, Q2] = keys;
       sharded(cluster).join('p', 'q');
       const endMs = cluster.nowMs + 600;
-      // To tell one shard what was decided takes longer than to tell the other.
-      cluster.filter((m) =>
-        isMigration(m) && m.kind === 'request' && cluster.draw.chance(0.3) ? 60 : undefined,
+      // The decision reaches one shard later than the other.
+      cluster.filter((message) =>
+        isMigration(message) && message.kind === 'request' && cluster.draw.chance(0.3)
+          ? 60
+          : undefined,
       );
       for (const client of [c4, c5]) {
         const read = () => {
@@ -194,7 +167,7 @@ export const transactions: readonly Scenario[] = [
       }
       cluster.run(600);
       cluster.filter(undefined);
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -202,14 +175,14 @@ export const transactions: readonly Scenario[] = [
     title: 'no transaction holds a lock forever, whichever node crashes or is cut off',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: { test: 8, grade: 40 },
+    seeds: RACE_LARGEST,
     lookAt: 'how does a new leader know which transactions are not over?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
-      work.transact1(c1, [work.append(P1), work.append(Q1)]);
+      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
       for (let round = 0; round < 5; round++) {
         const order = cluster.draw.chance(0.5) ? [P1, Q1] : [Q1, P1];
         work.transact(
@@ -217,19 +190,19 @@ export const transactions: readonly Scenario[] = [
           order.map((key) => work.append(key)),
         );
         cluster.run(cluster.draw.int(5, 45));
-        const leader = aLeader(cluster);
+        const leader = randomLeader(cluster);
         const all = cluster.draw.chance(0.3);
         const nodes = all ? view(cluster).nodesOf(groupOf(leader)) : [leader];
         crashAll(cluster, nodes);
         cluster.run(cluster.draw.int(0, all ? 900 : 300));
-        // Others want the same keys: they must not wait for somebody who never comes back.
+        // Another client needs the same keys, and must not wait forever for the crashed node.
         work.transact(c2, [work.append(Q1), get(P1)]);
         cluster.run(20);
         restartAll(cluster, nodes);
         work.settle();
       }
       for (let round = 0; round < 3; round++) cutOffMidway(cluster, [P1, Q1]);
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -237,19 +210,19 @@ export const transactions: readonly Scenario[] = [
     title: 'messages of transactions that are over change nothing, and lock nothing',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'a request to lock comes after its transaction is over: who notices, and when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
-      work.transact1(c1, [work.append(P1), work.append(Q1)]);
+      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
       for (let round = 0; round < 6; round++) {
         let skip = cluster.draw.int(0, 6);
         const lateMs = cluster.draw.int(60, 600);
-        cluster.filter((m) => {
-          if (!isOfTransactions(m) || m.kind !== 'request') return undefined;
+        cluster.filter((message) => {
+          if (!isTransactionMessage(message) || message.kind !== 'request') return undefined;
           if (skip-- === 0) return lateMs;
           return cluster.draw.chance(0.5) ? 'duplicate' : undefined;
         });
@@ -260,7 +233,7 @@ export const transactions: readonly Scenario[] = [
       }
       cluster.filter(undefined);
       cluster.run(700);
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -268,16 +241,16 @@ export const transactions: readonly Scenario[] = [
     title: 'a shard moves with its locks and its records',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: { test: 8, grade: 40 },
+    seeds: RACE_LARGEST,
     lookAt: 'who sees through a transaction whose record has moved, and who keeps its promises?',
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const store = sharded(cluster);
       const keys = fourKeys(cluster);
       store.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
-      work.begin(1200, keys, [c2, c3, c4]);
+      work.startRandomClients(1200, keys, [c2, c3, c4]);
       const { draw } = cluster;
       for (let round = 0; round < 5; round++) {
         cluster.run(draw.int(30, 180));
@@ -292,7 +265,7 @@ export const transactions: readonly Scenario[] = [
       moveMidway(cluster, 'open');
       moveMidway(cluster, 'decided');
       moveMidway(cluster, 'twice');
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -300,21 +273,21 @@ export const transactions: readonly Scenario[] = [
     title: 'a get or an append on its own respects what a transaction holds',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: DIRECTED_TIMESTAMPS,
     lookAt: 'a get, a put or an append meets the lock of a transaction: what is it told?',
     run(cluster) {
-      const work = transacted(cluster);
+      const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
       sharded(cluster).join('p', 'q');
       settleOwners(cluster);
       for (let round = 0; round < 4; round++) {
-        undecidedAtOne(cluster, [P1, Q1]);
+        readUndecidedShard(cluster, [P1, Q1]);
         readBefore(cluster, round % 2 === 0 ? [P1, Q1] : [Q1, P1]);
       }
-      for (const client of cluster.clients) work.transact1(client, [get(P1), get(Q1)]);
+      for (const client of cluster.clients) work.transactAndWait(client, [get(P1), get(Q1)]);
       readAfterGet(cluster, P1);
       writeAfterCommit(cluster);
-      finish(cluster);
+      finishTransactions(cluster);
     },
   },
   {
@@ -322,23 +295,27 @@ export const transactions: readonly Scenario[] = [
     title: 'with crashes, loss and moves one order still explains all transactions',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: RANDOM,
+    seeds: RANDOM_MANY,
     lookAt: 'which logs hold a promise, a decision, and what became of it, and in which order?',
     ...planned(
       {
         ...actions,
         transact: (cluster, { clients }: { clients: readonly NodeId[] }) =>
-          transacted(cluster).begin(DURATION_MS - cluster.nowMs, fourKeys(cluster), clients),
+          transactionWorkload(cluster).startRandomClients(
+            DURATION_MS - cluster.nowMs,
+            fourKeys(cluster),
+            clients,
+          ),
       },
-      (draw, cast) => {
-        const [, ...clients] = clientsOf(cast);
-        return disturbed([draw, cast], DURATION_MS, { atMs: 250, do: 'transact', clients });
+      (draw, ids) => {
+        const [, ...clients] = clientsOf(ids);
+        return backgroundFaults([draw, ids], DURATION_MS, { atMs: 250, do: 'transact', clients });
       },
     ),
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
-      calm(cluster);
-      finish(cluster);
+      healAllFaults(cluster);
+      finishTransactions(cluster);
     },
   },
 ];

@@ -1,22 +1,27 @@
-/** Part D: whoever has nothing to do with a move does not notice it, and nothing is kept forever. */
+/** Part D: a move does not delay other shards, and moved shards are garbage-collected. */
+
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { type GroupId, type Shard, SNAPSHOT_EVERY, shardIn } from '../contract.ts';
-import { expectPace, paceOf, type Work } from '../pace.ts';
-import { groupOf, view } from '../view.ts';
+import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
+import { isMigration, isWithinGroup } from '../checks/nemesis.ts';
+import { expectPace, measurePace, type Work } from '../checks/pace.ts';
+import { DIRECTED, LONG_RUN, MEASUREMENT, RACE_MEDIUM } from '../checks/seeds.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { groupOf, ownedBy, view } from '../checks/view.ts';
+import { type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 import { ALL_SHARDS, ANSWER_WITHIN_MS, keyIn, SETTLE_WITHIN_MS, sharded } from '../workload.ts';
-import { isMigration, isWithinGroup } from './faults.ts';
-import { ownedBy } from './moving.ts';
 
-const DIRECTED = { test: 4, grade: 20 };
-/** How soon its old owner deletes a moved shard, once all can hear each other. */
-const DELETED_WITHIN_MS = 2000;
-/** What 50 entries, a snapshot of ten small keys and a Raft beside them take, with some room to spare. */
+/** Enough for 50 entries, a snapshot of ten small keys and Raft's own state, with a margin. */
 const DISK_BYTES_MAX = 60_000;
 
-/** Clients that need nothing of what is down, or on its way, are served about as fast as before. */
-function expectServed(cluster: Cluster, shards: readonly Shard[], paceMs: number, why: string) {
+/** Checks that shards unaffected by a fault or a move are served about as fast as before. */
+function expectServed(
+  cluster: Cluster<ShardedKvContract>,
+  shards: readonly Shard[],
+  paceMs: number,
+  why: string,
+) {
   expectPace(cluster, workOn(cluster, shards), {
     ruleId: 'others-wait',
     rule: 'Only requests for a shard on its way wait for it (handout, The contract)',
@@ -25,38 +30,11 @@ function expectServed(cluster: Cluster, shards: readonly Shard[], paceMs: number
   });
 }
 
-const workOn = (cluster: Cluster, shards: readonly Shard[]): Work => {
+const workOn = (cluster: Cluster<ShardedKvContract>, shards: readonly Shard[]): Work => {
   return { clients: cluster.clients.slice(1), shards };
 };
 
-/** Keys that a group still holds, of shards that are not its own. */
-function leftOver(cluster: Cluster, group: GroupId): string[] {
-  const owned = ownedBy(cluster, group);
-  return view(cluster)
-    .nodesOf(group)
-    .flatMap((node) => {
-      const keys = Object.keys((cluster.invoke(node, 'dump') ?? {}) as object);
-      return keys
-        .filter((key) => !owned.includes(shardIn(view(cluster).latest, key)))
-        .map((key) => `${key} on ${node}`);
-    });
-}
-
-export function expectDeleted(cluster: Cluster, groups: readonly GroupId[]): void {
-  const left = () => groups.flatMap((group) => leftOver(cluster, group));
-  cluster.runUntil(() => left().length === 0, DELETED_WITHIN_MS);
-  const keys = left();
-  cluster.expect(keys.length === 0, {
-    kind: 'contract',
-    ruleId: 'not-deleted',
-    about: { keys: keys[0]?.split(' ', 1) ?? [] },
-    rule: 'A group that has given a shard away deletes it within 2 s (handout, Part D)',
-    evidence: `${DELETED_WITHIN_MS} ms after all shards came to their new owners, there are still ${keys.slice(0, 4).join(', ')}${keys.length > 4 ? ` and ${keys.length - 4} more` : ''}`,
-    lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
-  });
-}
-
-export const progress: readonly Scenario[] = [
+export const progress: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'D1',
     title: 'while one shard cannot arrive, all others are served',
@@ -69,7 +47,7 @@ export const progress: readonly Scenario[] = [
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
       const stays = ownedBy(cluster, 'q');
-      const paceMs = paceOf(cluster, workOn(cluster, stays));
+      const paceMs = measurePace(cluster, workOn(cluster, stays));
       crashAll(cluster, view(cluster).nodesOf('p'));
       workload.move(ownedBy(cluster, 'p')[0] as Shard, 'q');
       cluster.run(200);
@@ -90,14 +68,14 @@ export const progress: readonly Scenario[] = [
       workload.join('p', 'q');
       workload.fill();
       const before = view(cluster).latest;
-      const paceMs = paceOf(cluster, workOn(cluster, ALL_SHARDS));
+      const paceMs = measurePace(cluster, workOn(cluster, ALL_SHARDS));
       const down = cluster.draw.pick(['p', 'q']);
       crashAll(cluster, view(cluster).nodesOf(down));
       workload.join('r');
-      const come = ownedBy(cluster, 'r').filter((shard) => before.shards[shard] !== down);
+      const arriving = ownedBy(cluster, 'r').filter((shard) => before.shards[shard] !== down);
       const serves = (shard: Shard) => view(cluster).groups.get('r')?.serving.includes(shard);
-      cluster.runUntil(() => come.every(serves), SETTLE_WITHIN_MS);
-      expectServed(cluster, come, paceMs, `r gets shards of p and q; ${down} is down`);
+      cluster.runUntil(() => arriving.every(serves), SETTLE_WITHIN_MS);
+      expectServed(cluster, arriving, paceMs, `r gets shards of p and q; ${down} is down`);
       restartAll(cluster);
       workload.finish();
     },
@@ -113,12 +91,12 @@ export const progress: readonly Scenario[] = [
       const workload = sharded(cluster);
       workload.join('p', 'q');
       workload.fill();
-      const [one = 0] = ownedBy(cluster, 'p');
+      const [first = 0] = ownedBy(cluster, 'p');
       const [other = 0] = ownedBy(cluster, 'q');
-      // The moves are made while nobody can fetch: then both groups go through them together.
+      // The moves are made while neither group can fetch, so both then go through them together.
       cutBetween(cluster, view(cluster).nodesOf('p'), view(cluster).nodesOf('q'));
       for (let round = 0; round < 4; round++) {
-        workload.move(one, round % 2 === 0 ? 'q' : 'p');
+        workload.move(first, round % 2 === 0 ? 'q' : 'p');
         workload.move(other, round % 2 === 0 ? 'p' : 'q');
       }
       cluster.run(300);
@@ -137,7 +115,7 @@ export const progress: readonly Scenario[] = [
       const workload = sharded(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
-      const paceMs = paceOf(cluster, workOn(cluster, ALL_SHARDS));
+      const paceMs = measurePace(cluster, workOn(cluster, ALL_SHARDS));
       crashAll(cluster, view(cluster).nodesOf('k'));
       const leader = workload.leader('p');
       const why = 'the controllers are down';
@@ -146,13 +124,13 @@ export const progress: readonly Scenario[] = [
       const other = without(view(cluster).nodesOf('p'), leader)[0] as NodeId;
       cluster.crash(leader);
       cluster.pause(other);
-      const ofP = ownedBy(cluster, 'p');
-      workload.begin(800, { clients: cluster.clients.slice(1), shards: ofP });
+      const shardsOfP = ownedBy(cluster, 'p');
+      workload.startRandomClients(800, { clients: cluster.clients.slice(1), shards: shardsOfP });
       cluster.run(800);
       cluster.resume(other);
-      workload.elect('p');
+      workload.awaitLeaders('p');
       cluster.runUntil(() => cluster.clients.every((c) => !workload.isBusy(c)), ANSWER_WITHIN_MS);
-      expectServed(cluster, ofP, paceMs, `${why}, and p has had to elect another leader`);
+      expectServed(cluster, shardsOfP, paceMs, `${why}, and p has had to elect another leader`);
       restartAll(cluster);
       workload.finish();
     },
@@ -162,7 +140,7 @@ export const progress: readonly Scenario[] = [
     title: 'a group that has given a shard away deletes it, even if the receiver has crashed since',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: { test: 6, grade: 30 },
+    seeds: RACE_MEDIUM,
     lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
     run(cluster) {
       const { c2 } = cluster.ids;
@@ -172,30 +150,30 @@ export const progress: readonly Scenario[] = [
       workload.join('q');
       workload.expectSettled();
       expectDeleted(cluster, ['p', 'q']);
-      // The shard has come; nothing more gets from q to p, and then q has another leader.
+      // Once the shard has arrived, the new owner cannot reach the old one, and changes its leader.
       for (const to of ['p', 'q'] as const) {
         const from = to === 'p' ? 'q' : 'p';
         const shard = cluster.draw.pick(ownedBy(cluster, from));
         const serves = () => view(cluster).groups.get(to)?.serving.includes(shard) ?? false;
-        cluster.filter((m) =>
-          isMigration(m) && groupOf(m.from) === to && serves() ? 'drop' : undefined,
+        cluster.filter((message) =>
+          isMigration(message) && groupOf(message.from) === to && serves() ? 'drop' : undefined,
         );
         workload.move(shard, to);
         cluster.runUntil(serves, 2000);
         cluster.run(cluster.draw.int(0, 60));
-        // The second time a snapshot is taken meanwhile, and nobody remembers what was in the log.
+        // In the second round a snapshot is taken meanwhile, so the log no longer has the move.
         const isForgotten = to === 'q';
         const append = { kind: 'append', key: keyIn(cluster, shard) } as const;
         for (let i = 0; isForgotten && i <= SNAPSHOT_EVERY; i++)
-          workload.ask1(c2, { ...append, value: workload.newValue() });
-        const gone = isForgotten ? view(cluster).nodesOf(to) : [workload.leader(to)];
-        crashAll(cluster, gone);
-        if (isForgotten) restartAll(cluster, gone);
+          workload.callAndWait(c2, { ...append, value: workload.newValue() });
+        const crashed = isForgotten ? view(cluster).nodesOf(to) : [workload.leader(to)];
+        crashAll(cluster, crashed);
+        if (isForgotten) restartAll(cluster, crashed);
         cluster.filter(undefined);
-        workload.elect(to);
+        workload.awaitLeaders(to);
         workload.expectSettled();
         expectDeleted(cluster, ['p', 'q']);
-        if (!isForgotten) restartAll(cluster, gone);
+        if (!isForgotten) restartAll(cluster, crashed);
       }
       workload.finish();
     },
@@ -205,25 +183,29 @@ export const progress: readonly Scenario[] = [
     title: 'many moves leave nothing behind on any disk',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: { test: 2, grade: 10 },
+    seeds: LONG_RUN,
     lookAt: 'what does a snapshot of a replica hold that nobody will ask for again?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
       workload.join('p', 'q');
       for (const shard of [0, 1, 2, 3])
-        workload.ask1(c1, { kind: 'put', key: keyIn(cluster, shard), value: 'v'.repeat(1500) });
+        workload.callAndWait(c1, {
+          kind: 'put',
+          key: keyIn(cluster, shard),
+          value: 'v'.repeat(1500),
+        });
       for (let i = 0; i < 30; i++) {
         const shard = i % 4;
         const owner = view(cluster).latest.shards[shard];
         workload.move(shard, owner === 'p' ? 'q' : 'p');
-        workload.append1(c2, keyIn(cluster, shard));
+        workload.appendAndWait(c2, keyIn(cluster, shard));
         if (shard === 3) workload.expectSettled();
       }
       workload.expectSettled();
       cluster.run(DELETED_WITHIN_MS);
       for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++)
-        workload.ask1(c1, { kind: 'append', key: keyIn(cluster, 4 + (i % 6)), value: 'x' });
+        workload.callAndWait(c1, { kind: 'append', key: keyIn(cluster, 4 + (i % 6)), value: 'x' });
       cluster.run(1000);
       for (const node of cluster.nodes.filter((id) => groupOf(id) !== 'k')) {
         const sizeBytes = cluster.diskBytes(node);
@@ -242,7 +224,7 @@ export const progress: readonly Scenario[] = [
     title: 'an idle cluster sends little, and a shard crosses the network once',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: { test: 3, grade: 10 },
+    seeds: MEASUREMENT,
     lookAt: 'which messages are sent although nothing has changed, and which are sent twice?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -250,19 +232,23 @@ export const progress: readonly Scenario[] = [
       workload.join('p', 'q');
       const [shard = 0] = ownedBy(cluster, 'p');
       const valueBytes = 60_000;
-      workload.ask1(c1, { kind: 'put', key: keyIn(cluster, shard), value: 'v'.repeat(valueBytes) });
+      workload.callAndWait(c1, {
+        kind: 'put',
+        key: keyIn(cluster, shard),
+        value: 'v'.repeat(valueBytes),
+      });
       cluster.run(1000);
       const sent = { messages: 0, between: 0, bytes: 0 };
-      cluster.filter((m) => {
-        if (isWithinGroup(m)) return undefined;
+      cluster.filter((message) => {
+        if (isWithinGroup(message)) return undefined;
         sent.messages++;
-        if (!isMigration(m)) return undefined;
+        if (!isMigration(message)) return undefined;
         sent.between++;
-        sent.bytes += m.sizeBytes;
+        sent.bytes += message.sizeBytes;
         return undefined;
       });
-      // A long way between the groups: one without patience asks again before it has its answer.
-      const distance = (profile: { minMs: number; typicalMs: number }) => {
+      // High latency between the groups makes a short timeout fetch the shard twice.
+      const setLatency = (profile: { minMs: number; typicalMs: number }) => {
         for (const p of view(cluster).nodesOf('p'))
           for (const q of view(cluster).nodesOf('q')) {
             cluster.network(profile, { from: p, to: q });
@@ -270,7 +256,7 @@ export const progress: readonly Scenario[] = [
           }
       };
       expectQuiet(cluster, sent);
-      distance({ minMs: 50, typicalMs: 60 });
+      setLatency({ minMs: 50, typicalMs: 60 });
       sent.bytes = 0;
       workload.move(shard, 'q');
       workload.expectSettled();
@@ -282,14 +268,17 @@ export const progress: readonly Scenario[] = [
         evidence: `a shard of ${valueBytes} bytes moved, and ${sent.bytes} bytes went between p and q`,
         lookAt: 'is a shard asked for again while the first answer is under way?',
       });
-      distance({ minMs: 1, typicalMs: 3 });
+      setLatency({ minMs: 1, typicalMs: 3 });
       expectQuiet(cluster, sent);
       workload.finish();
     },
   },
 ];
 
-function expectQuiet(cluster: Cluster, sent: { messages: number; between: number }): void {
+function expectQuiet(
+  cluster: Cluster<ShardedKvContract>,
+  sent: { messages: number; between: number },
+): void {
   sent.messages = 0;
   sent.between = 0;
   cluster.run(3000);

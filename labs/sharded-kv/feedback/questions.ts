@@ -1,7 +1,7 @@
 /**
- * What `lab explain sharded-kv` asks: about a shard that nobody serves for a while, an append that two
- * groups have answered for, the time of a snapshot, what comes before what among transactions, and an
- * append that finds its shard split.
+ * The questions of `lab explain sharded-kv`: about a shard that is unserved during a move, an
+ * append that two groups acknowledge, the timestamp of a snapshot, the serial order of
+ * transactions, and an append whose shard is split.
  */
 import {
   at,
@@ -19,6 +19,8 @@ import {
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
+import { isMigration } from '../checks/nemesis.ts';
+import { type Applied, type Configured, groupOf } from '../checks/view.ts';
 import {
   type Committed,
   type GroupId,
@@ -28,19 +30,17 @@ import {
   type Snapshot,
   type Step,
   shardOf,
-} from './contract.ts';
-import { isMigration } from './scenarios/faults.ts';
-import { type Applied, type Configured, groupOf } from './view.ts';
+} from '../contract.ts';
 
-const isOf = (method: string) => (event: RunEvent, run: RunRecord) =>
+const isReturnOf = (method: string) => (event: RunEvent, run: RunRecord) =>
   event.kind === 'return' && callOf(run, event)?.facts.called?.method === method;
 
-const isAppend = isOf('append');
-const isSnapshot = isOf('snapshot');
-const isPutAt = isOf('putAt');
-const isTransact = isOf('transact');
+const isAppend = isReturnOf('append');
+const isSnapshot = isReturnOf('snapshot');
+const isPutAt = isReturnOf('putAt');
+const isTransact = isReturnOf('transact');
 
-/** Moments at which a log decided something: what the first replica to apply an entry tells. */
+/** The first application of each log entry in each group. */
 function decisions(run: RunRecord): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
   const reached = new Map<GroupId, number>();
   return run.all('emit').flatMap((event) => {
@@ -54,15 +54,17 @@ function decisions(run: RunRecord): { event: RunEvent; group: GroupId; serving: 
   });
 }
 
-/** From the entry in one log that gives a shard up to the entry in another that takes it. */
+/** Asks for the time between the entry that gives up a shard and the entry that installs it. */
 const nobody = question('nobody', (run) => {
   const all = decisions(run);
   const gaps = all.flatMap(({ event: ends, group, serving }, i) => {
-    const before = all.slice(0, i).findLast((one) => one.group === group);
+    const before = all.slice(0, i).findLast((candidate) => candidate.group === group);
     return (before?.serving ?? [])
       .filter((shard) => !serving.includes(shard))
       .flatMap((shard) => {
-        const next = all.slice(i).find((one) => one.group !== group && one.serving.includes(shard));
+        const next = all
+          .slice(i)
+          .find((candidate) => candidate.group !== group && candidate.serving.includes(shard));
         return next === undefined ? [] : [{ shard, ends, from: group, next }];
       });
   });
@@ -77,7 +79,7 @@ const nobody = question('nobody', (run) => {
   };
 });
 
-/** An append whose first answer was lost, and for which the next owner is asked again. */
+/** Asks about an append whose first reply was lost and that was retried at the next owner. */
 const answeredBy = question('answered-by', (run) => {
   const isDone = ({ facts: { wire } }: RunEvent, client: NodeId | undefined, value: string) => {
     const { operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
@@ -93,9 +95,9 @@ const answeredBy = question('answered-by', (run) => {
     const groups = new Set(replies.map(({ node = '' }) => groupOf(node)));
     return groups.size < 2 ? [] : [{ call, answer, key, replies }];
   });
-  const [one] = found;
-  if (one === undefined) return undefined;
-  const { call, answer, key, replies } = one;
+  const [candidate] = found;
+  if (candidate === undefined) return undefined;
+  const { call, answer, key, replies } = candidate;
   const first = replies[0] as RunEvent;
   const last = replies.at(-1) as RunEvent;
   const [before, after] = [groupOf(first.node ?? ''), groupOf(last.node ?? '')];
@@ -107,7 +109,7 @@ const answeredBy = question('answered-by', (run) => {
   };
 });
 
-/** A time that the reader's clock did not show: that of a write which could have come before. */
+/** Asks about a snapshot that moved to the timestamp of a write in its uncertainty interval. */
 const whichTime = question('which-time', (run) => {
   const timeOf = ({ facts: { answered } }: RunEvent): number | undefined => {
     const value = answered?.value as number | Partial<Snapshot> | null | undefined;
@@ -117,7 +119,9 @@ const whichTime = question('which-time', (run) => {
   const found = answers.flatMap((read) => {
     const call = callOf(run, read);
     if (call === undefined || !isSnapshot(read, run)) return [];
-    const same = answers.filter((e) => e.number < read.number && timeOf(e) === timeOf(read));
+    const same = answers.filter(
+      (event) => event.number < read.number && timeOf(event) === timeOf(read),
+    );
     const [write] = same;
     if (write === undefined || !isPutAt(write, run) || write.number > call.number) return [];
     return same.some(({ node }) => node === read.node) ? [] : [{ call, read, write }];
@@ -125,22 +129,26 @@ const whichTime = question('which-time', (run) => {
   if (found.length === 0) return undefined;
   const { call, read, write } = run.draw('which-time').pick(found);
   const writing = callOf(run, write) ?? write;
-  // Also the messages that say so: the reply to the write, or the one that found it uncertain.
-  const isTold = ({ kind, facts: { wire } }: RunEvent) => {
+  // Also accept the messages with that timestamp: the reply to the write, or to the uncertain read.
+  const carriesTimestamp = ({ kind, facts: { wire } }: RunEvent) => {
     const { at: of, uncertain } = ((wire?.body as { result?: Result } | null)?.result ??
       {}) as Result;
     return (kind === 'send' || kind === 'deliver') && [of, uncertain].includes(timeOf(read));
   };
-  const told = run.events.filter((e) => e.number < read.number && isTold(e));
+  const carriers = run.events.filter(
+    (event) => event.number < read.number && carriesTimestamp(event),
+  );
   return {
     text: `${citeEvent(call)}; at ${at(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
     fact: `${citeEvent(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
     about: [writing, read],
-    answer: { event: write, orAlso: [writing, ...told] },
+    answer: { event: write, orAlso: [writing, ...carriers] },
   };
 });
 
-/** A request that was for one shard when it came, and was done in another: what counts is the log. */
+/**
+ * Asks about a request that arrived before a split and was executed after it: log order decides.
+ */
 const whichShard = question('which-shard', (run) => {
   const applied = (event: RunEvent) => event.facts.emitted?.value as Applied;
   const splits = run.all('emit').flatMap(({ facts: { emitted } }) => {
@@ -152,32 +160,38 @@ const whichShard = question('which-shard', (run) => {
     const { client, seq, operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
     if (wire?.kind !== 'reply' || !isOk || operation?.kind !== 'append') return [];
-    const came = arrivals.find(({ node, number, facts }) => {
+    const arrival = arrivals.find(({ node, number, facts }) => {
       const args = facts.wire?.args as Partial<RequestArgs>;
       return (
         node === done.node && number < done.number && args.client === client && args.seq === seq
       );
     });
-    if (came === undefined) return [];
-    const outputs = run.all('emit', done.node).filter((e) => e.facts.emitted?.name === 'applied');
-    const before = outputs.findLast(({ number }) => number < came.number);
-    const between = outputs.filter((e) => e.number > came.number && e.number < done.number);
+    if (arrival === undefined) return [];
+    const outputs = run
+      .all('emit', done.node)
+      .filter((event) => event.facts.emitted?.name === 'applied');
+    const before = outputs.findLast(({ number }) => number < arrival.number);
+    const between = outputs.filter(
+      (event) => event.number > arrival.number && event.number < done.number,
+    );
     const last = between.at(-1);
     if (before === undefined || last === undefined || last.atMs < done.atMs) return [];
     const shards = (event: RunEvent) => applied(event).serving.join();
-    const split = between.find((e) => shards(e) !== shards(before));
+    const split = between.find((event) => shards(event) !== shards(before));
     if (split === undefined || split.atMs === last.atMs) return [];
-    const made = applied(split).serving.find((one) => !applied(before).serving.includes(one));
+    const made = applied(split).serving.find(
+      (candidate) => !applied(before).serving.includes(candidate),
+    );
     const { key } = operation;
     const isAbove = splits.some(({ shard, at: from }) => shard === made && key >= from);
-    return isAbove ? [{ client, key, came, done, split, made }] : [];
+    return isAbove ? [{ client, key, came: arrival, done, split, made }] : [];
   });
   if (found.length === 0) return undefined;
-  const { client, key, came, done, split, made } = run.draw('which-shard').pick(found);
+  const { client, key, came: arrival, done, split, made } = run.draw('which-shard').pick(found);
   return {
-    text: `${citeEvent(came)}: an append to "${key}", which for ${came.node} is in shard ${shardOf(key)} at that moment. At ${at(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${came.node} is the reason?`,
+    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${at(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${arrival.node} is the reason?`,
     fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
-    about: [came, done],
+    about: [arrival, done],
     answer: { event: split },
   };
 });
@@ -198,9 +212,11 @@ const transactionsOf = (run: RunRecord): Transaction[] =>
     return [{ call, answer, steps, values }];
   });
 
-const listOf = (value: string) => value.split('.').filter((piece) => piece !== '');
+const listOf = (value: string) => value.split('.').filter((token) => token !== '');
 
-/** What a transaction read shows which others came before it; what it did not see, which come after. */
+/**
+ * Asks for the serial order: a transaction follows the writes it read and precedes those it missed.
+ */
 const comesBefore = question('comes-before', (run) => {
   const all = transactionsOf(run);
   const final = new Map<string, string[]>();
@@ -209,46 +225,49 @@ const comesBefore = question('comes-before', (run) => {
       const seen = listOf(values[i] ?? '');
       if (seen.length > (final.get(key)?.length ?? 0)) final.set(key, seen);
     }
-  const writer = (key: string, piece: string) =>
+  const writer = (key: string, token: string) =>
     all.find(({ steps }) =>
-      steps.some((s) => s.kind === 'append' && s.key === key && s.value === `${piece}.`),
+      steps.some(
+        (step) => step.kind === 'append' && step.key === key && step.value === `${token}.`,
+      ),
     );
-  const found = all.flatMap((one) => {
-    const reads = one.steps.flatMap(({ kind, key }, i) => {
-      const seen = listOf(one.values[i] ?? '');
+  const found = all.flatMap((candidate) => {
+    const reads = candidate.steps.flatMap(({ kind, key }, i) => {
+      const seen = listOf(candidate.values[i] ?? '');
       return kind === 'get' ? [{ key, seen, later: final.get(key)?.slice(seen.length) ?? [] }] : [];
     });
-    const others = (pieces: 'seen' | 'later') =>
+    const others = (tokens: 'seen' | 'later') =>
       reads
-        .flatMap(({ key, ...read }) => read[pieces].map((piece) => writer(key, piece)))
-        .filter((other) => other !== undefined && other !== one) as Transaction[];
-    // Those that were under way together: the clock says nothing about their order.
+        .flatMap(({ key, ...read }) => read[tokens].map((token) => writer(key, token)))
+        .filter((other) => other !== undefined && other !== candidate) as Transaction[];
+    // Use concurrent transactions, whose order cannot be read off the clock.
     const open = (other: Transaction) =>
-      other.call.number < one.answer.number && one.call.number < other.answer.number;
+      other.call.number < candidate.answer.number && candidate.call.number < other.answer.number;
     const before = others('seen').findLast(open);
-    // Not its client's own, which come after it in any case.
-    const later = others('later').filter((other) => other.call.node !== one.call.node);
+    // Exclude the same client's transactions, which come later anyway.
+    const later = others('later').filter((other) => other.call.node !== candidate.call.node);
     const after = [...new Set([...later.filter(open), ...later])].slice(0, 3);
-    return before === undefined || after.length < 2 ? [] : [{ one, before, after }];
+    return before === undefined || after.length < 2 ? [] : [{ one: candidate, before, after }];
   });
   const last = found.at(-1);
   if (last === undefined) return undefined;
-  const { one, before, after } = last;
-  const show = ({ call, steps }: Transaction) => `that of ${call.node}: ${inWords(steps)}`;
+  const { one: candidate, before, after } = last;
+  const formatChoice = ({ call, steps }: Transaction) =>
+    `that of ${call.node}: ${formatSteps(steps)}`;
   return {
-    text: `${one.call.node} transacts ${inWords(one.steps)} (#${one.call.number}, ${at(one.call.atMs)}) and is told ${JSON.stringify(one.values)} at ${at(one.answer.atMs)}. Which of these transactions comes before it in every serial order?`,
+    text: `${candidate.call.node} transacts ${formatSteps(candidate.steps)} (#${candidate.call.number}, ${at(candidate.call.atMs)}) and is told ${JSON.stringify(candidate.values)} at ${at(candidate.answer.atMs)}. Which of these transactions comes before it in every serial order?`,
     fact: `It has read what #${before.call.number} appended. It has not seen what the others append to the same keys: they come after it.`,
-    about: [one.call, one.answer],
-    answer: { choice: show(before), wrong: after.map(show) },
+    about: [candidate.call, candidate.answer],
+    answer: { choice: formatChoice(before), wrong: after.map(formatChoice) },
   };
 });
 
-const inWords = (steps: readonly Step[]) =>
+const formatSteps = (steps: readonly Step[]) =>
   steps
     .map((step) => (step.kind === 'get' ? `get ${step.key}` : `append ${step.key} "${step.value}"`))
     .join(', ');
 
-/** From each transaction that writes, to its answer. */
+/** The latency of each transaction that writes and uses several keys. */
 function commits(run: RunRecord): Figure[] {
   return transactionsOf(run).flatMap(({ call, answer, steps }) => {
     const shards = new Set(steps.map(({ key }) => key));
@@ -259,7 +278,7 @@ function commits(run: RunRecord): Figure[] {
   });
 }
 
-/** Answers that had to wait for something. */
+/** An operation that takes longer than this had to wait for something. */
 const SLOW_MS = 40;
 const isSlowAppend = (event: RunEvent, run: RunRecord) =>
   isAppend(event, run) && event.atMs - (callOf(run, event)?.atMs ?? 0) > SLOW_MS;

@@ -1,14 +1,25 @@
-/** Part G: a shard with too much to do is cut in two, and one half goes to somebody who has time. */
-import {
-  type Actions,
-  type Cluster,
-  type NodeId,
-  planned,
-  type Scenario,
-  type StepOf,
-} from 'faultlab';
+/** Part G: a hot shard is split, and one half moves to a less busy group. */
+
+import { type Actions, type Cluster, planned, type Scenario, type StepOf } from 'faultlab';
 import { crashAll, cutBetween, dropFirst, restartAll } from '../../kit/faults.ts';
 import { s } from '../../kit/words.ts';
+import { expectBalanced } from '../checks/balance.ts';
+import { expectDeleted } from '../checks/garbage.ts';
+import { describeLoad, formatComparison, LoadMeter } from '../checks/load.ts';
+import {
+  actions,
+  backgroundFaults,
+  healAllFaults,
+  isConfigUpdate,
+  isSuccessReply,
+} from '../checks/nemesis.ts';
+import { DIRECTED, MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM } from '../checks/seeds.ts';
+import { finishTimes, setPAhead } from '../checks/timestamp-steps.ts';
+import { timestampWorkload } from '../checks/timestamp-workload.ts';
+import { finishTransactions } from '../checks/transaction-checks.ts';
+import { transactionWorkload } from '../checks/transaction-workload.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { nodesOf, ownedBy, splitsOf, view } from '../checks/view.ts';
 import {
   type Config,
   type GroupId,
@@ -18,61 +29,53 @@ import {
   shardIn,
   shardOf,
 } from '../contract.ts';
-import { inLines, inNumbers, LoadMeter } from '../load.ts';
-import { timed } from '../timed.ts';
-import { transacted } from '../transacted.ts';
-import { inWords, splitsOf, view } from '../view.ts';
+import { formatConfig } from '../feedback/format.ts';
 import { keyIn, sharded } from '../workload.ts';
-import { expectShared } from './control.ts';
-import { actions, calm, disturbed, isDone, isNews } from './faults.ts';
-import { ownedBy } from './moving.ts';
-import { expectDeleted } from './progress.ts';
-import { finish as finishTimes, setPAhead } from './times.ts';
-import { finish as finishTransactions } from './transactions.ts';
 
-const DIRECTED = { test: 4, grade: 20 };
-const RANDOM = { test: 8, grade: 60 };
 const DURATION_MS = 2600;
 
-/** A key of the busy shard. */
-const hotKey = (cluster: Cluster, tail: string) => keyIn(cluster, 0, tail);
+/** A key of the hot shard. */
+const hotKey = (cluster: Cluster<ShardedKvContract>, tail: string) => keyIn(cluster, 0, tail);
 
-/** Some of them, in their order, as a busy customer has them. */
-const hotKeys = (cluster: Cluster) =>
+/** Four keys of the hot shard, in ascending order. */
+const hotKeys = (cluster: Cluster<ShardedKvContract>) =>
   [hotKey(cluster, ''), hotKey(cluster, '3'), hotKey(cluster, '6'), hotKey(cluster, '9')] as const;
 
-const shardNow = (cluster: Cluster, key: string): Shard => shardIn(view(cluster).latest, key);
-
-const nodesOf = (cluster: Cluster, group: GroupId): NodeId[] => view(cluster).nodesOf(group);
+const shardNow = (cluster: Cluster<ShardedKvContract>, key: string): Shard =>
+  shardIn(view(cluster).latest, key);
 
 /** Every key gets a value: one after the other. */
-function fill(cluster: Cluster, keys: readonly string[]): void {
+function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1 } = cluster.ids;
   const workload = sharded(cluster);
-  for (const key of keys) workload.append1(c1, key);
+  for (const key of keys) workload.appendAndWait(c1, key);
 }
 
-/** Splits the shard that `at` is in; the configuration says so, and gives both halves to one group. */
-function split(cluster: Cluster, at: string): Config {
+/** Splits the shard that contains `at`, and checks that one group owns both halves. */
+function split(cluster: Cluster<ShardedKvContract>, at: string): Config {
   const before = view(cluster).latest;
   const of = shardIn(before, at);
   const after = sharded(cluster).split(of, at);
   const made: Split = { of, at, shard: before.shards.length };
-  const splits = splitsOf({ ...before, splits: [...(before.splits ?? []), made] });
+  const splitActions = splitsOf({ ...before, splits: [...(before.splits ?? []), made] });
   const owners = [...before.shards, before.shards[of] ?? null];
-  const isRight = `${after.shards}` === `${owners}` && splitsOf(after) === splits;
+  const isRight = `${after.shards}` === `${owners}` && splitsOf(after) === splitActions;
   cluster.expect(isRight, {
     kind: 'safety',
     ruleId: 'wrong-split',
     rule: 'A split adds a shard with the next number and the same owner, and changes nothing else (contract, Change)',
-    evidence: `split shard ${of} at ${at} made ${inWords(after)} from ${inWords(before)}`,
+    evidence: `split shard ${of} at ${at} made ${formatConfig(after)} from ${formatConfig(before)}`,
     lookAt: 'what must a configuration hold for a key to be found?',
   });
   return after;
 }
 
-/** A change that shares out evenly: all shards, the new ones included. */
-function shareOut(cluster: Cluster, kind: 'join' | 'leave', group: GroupId): void {
+/** Makes a join or a leave, and checks that it balances all shards, including the split ones. */
+function rebalance(
+  cluster: Cluster<ShardedKvContract>,
+  kind: 'join' | 'leave',
+  group: GroupId,
+): void {
   const { c1 } = cluster.ids;
   const workload = sharded(cluster);
   const before = view(cluster).latest;
@@ -80,26 +83,28 @@ function shareOut(cluster: Cluster, kind: 'join' | 'leave', group: GroupId): voi
     kind === 'join'
       ? ({ kind, groups: workload.groupsOf(group) } as const)
       : ({ kind, groups: [group] } as const);
-  const after = workload.change1(c1, change);
-  expectShared(cluster, before, change, after);
+  const after = workload.changeAndWait(c1, change);
+  expectBalanced(cluster, before, change, after);
   cluster.expect(splitsOf(after) === splitsOf(before), {
     kind: 'safety',
     ruleId: 'split-forgotten',
     rule: 'What was split stays split (contract, Config)',
-    evidence: `${kind} ${group} made ${inWords(after)} from ${inWords(before)}`,
+    evidence: `${kind} ${group} made ${formatConfig(after)} from ${formatConfig(before)}`,
     lookAt: 'which changes make a configuration, and how much of the one before stays in it?',
   });
 }
 
-/** In plans: clients that use a hot shard, and an operator who splits it and moves its parts. */
-const splits = {
+/**
+ * The plan actions of G7: clients use a hot shard while an operator splits it and moves its parts.
+ */
+const splitActions = {
   ...actions,
   use(cluster) {
     const ms = DURATION_MS - cluster.nowMs;
     const { c2, c3, c4, c5 } = cluster.ids;
     const keys = [...['1', '4', '7'].map((tail) => hotKey(cluster, tail)), keyIn(cluster, 1, '7')];
-    transacted(cluster).begin(ms, transactedKeys(cluster), [c2, c3]);
-    sharded(cluster).begin(ms, { clients: [c4, c5], keys });
+    transactionWorkload(cluster).startRandomClients(ms, transactedKeys(cluster), [c2, c3]);
+    sharded(cluster).startRandomClients(ms, { clients: [c4, c5], keys });
   },
   splitAt(cluster, { key }: { key: string }) {
     const { c1 } = cluster.ids;
@@ -115,7 +120,7 @@ const splits = {
   },
 } satisfies Actions;
 
-export const splitting: readonly Scenario[] = [
+export const splitting: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'G1',
     title: 'a shard is split while it is used, and nothing in it is lost',
@@ -131,8 +136,8 @@ export const splitting: readonly Scenario[] = [
       const keys = [...hot, keyIn(cluster, 1), keyIn(cluster, 9)];
       fill(cluster, keys);
       const isImpossible = (shard: Shard, at: string) =>
-        workload.change1(c1, { kind: 'split', shard, at }, { makes: 0 });
-      workload.begin(700, { clients: [c2, c3, c4], keys });
+        workload.changeAndWait(c1, { kind: 'split', shard, at }, { makes: 0 });
+      workload.startRandomClients(700, { clients: [c2, c3, c4], keys });
       cluster.run(150);
       split(cluster, hotKey(cluster, '5'));
       cluster.run(100);
@@ -144,15 +149,15 @@ export const splitting: readonly Scenario[] = [
         [12, hotKey(cluster, '7')],
       ] as const)
         isImpossible(shard, at);
-      // At a key that has a value.
+      // This split is at a key that has a value.
       split(cluster, hotKey(cluster, '9'));
       workload.expectSettled();
       cluster.run(300);
       workload.settle();
-      // All of it travels to p, and one half back.
-      shareOut(cluster, 'leave', 'q');
+      // All shards move to p, and then half of them move back.
+      rebalance(cluster, 'leave', 'q');
       fill(cluster, keys);
-      shareOut(cluster, 'join', 'q');
+      rebalance(cluster, 'join', 'q');
       fill(cluster, keys);
       workload.expectSettled();
       expectDeleted(cluster, ['p', 'q']);
@@ -179,9 +184,11 @@ export const splitting: readonly Scenario[] = [
         [upper, hotKey(cluster, '55')],
         [first, hotKey(cluster, '1')],
       ] as const)) {
-        workload.ask1(c2, { kind: 'get', key });
-        // c2 hears nothing of what the shard has done; and, but for one key, nothing from the controllers.
-        cluster.filter((m) => (m.to === c2 && isDone(m) ? 'drop' : undefined));
+        workload.callAndWait(c2, { kind: 'get', key });
+        // The replies to c2 are lost and, except for one key, it cannot reach the controllers.
+        cluster.filter((message) =>
+          message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
+        );
         if (key !== lower) cutBetween(cluster, [c2], nodesOf(cluster, 'k'));
         workload.append(c2, key);
         cluster.run(150);
@@ -189,7 +196,7 @@ export const splitting: readonly Scenario[] = [
         workload.expectSettled();
         cluster.note(`the shard is split; it has done the append of ${c2}, unheard`);
         if (key !== lower) {
-          // The half with the key is somebody else's before c2 is answered, or hears of it.
+          // The half with the key moves before c2 gets a reply or learns of the split.
           const shard = shardNow(cluster, key);
           workload.move(shard, view(cluster).latest.shards[shard] === 'p' ? 'q' : 'p');
           workload.expectSettled();
@@ -198,15 +205,15 @@ export const splitting: readonly Scenario[] = [
         cluster.filter(undefined);
         cluster.heal();
         workload.settle();
-        workload.append1(c1, key);
+        workload.appendAndWait(c1, key);
       }
-      // The operator hears nothing of its split, and another has made the next by the time it asks again.
-      dropFirst(cluster, 1, (m) => m.to === c1 && isDone(m));
+      // The reply to a split is lost, and a second operator splits again before the retry.
+      dropFirst(cluster, 1, (message) => message.to === c1 && isSuccessReply(message));
       const { num } = view(cluster).latest;
       const shard = shardNow(cluster, hotKey(cluster, '4'));
       workload.ask(c1, { kind: 'split', shard, at: hotKey(cluster, '4') });
       cluster.runUntil(() => view(cluster).latest.num > num, 1000);
-      workload.control1(c3, { kind: 'split', shard: 1, at: keyIn(cluster, 1, '5') });
+      workload.controlAndWait(c3, { kind: 'split', shard: 1, at: keyIn(cluster, 1, '5') });
       workload.settle();
       const made = view(cluster).latest.num - num;
       cluster.expect(made === 2, {
@@ -223,7 +230,7 @@ export const splitting: readonly Scenario[] = [
     title: 'a split is done once, whichever node crashes during it or long after it',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: { test: 6, grade: 40 },
+    seeds: RACE_LARGE,
     lookAt: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -232,7 +239,7 @@ export const splitting: readonly Scenario[] = [
       const [first, lower, upper, last] = hot;
       const { draw } = cluster;
       workload.join('p', 'q');
-      own(cluster, first, 'p');
+      ensureOwner(cluster, first, 'p');
       fill(cluster, hot);
       for (const at of draw.shuffle([
         hotKey(cluster, '2'),
@@ -240,8 +247,10 @@ export const splitting: readonly Scenario[] = [
         hotKey(cluster, '8'),
       ])) {
         const late = draw.chance(0.5);
-        // What the controllers say comes to one leader late, to the next at once: both propose it.
-        cluster.filter((m) => (late && isNews(m) ? draw.int(0, 400) : undefined));
+        // The configuration reaches one leader late and the next one at once, so both propose it.
+        cluster.filter((message) =>
+          late && isConfigUpdate(message) ? draw.int(0, 400) : undefined,
+        );
         split(cluster, at);
         cluster.run(draw.int(0, 90));
         const group = draw.pick(['p', 'p', 'k']);
@@ -258,10 +267,10 @@ export const splitting: readonly Scenario[] = [
         workload.expectSettled();
         fill(cluster, [first, upper]);
       }
-      // Everything that was said is in snapshots now, and in nobody's memory.
+      // Fill the logs, so that after the crash the splits exist only in snapshots.
       for (let i = 0; i < SNAPSHOT_EVERY + 10; i++) {
         fill(cluster, [draw.pick(hot)]);
-        workload.change1(c1, { kind: 'split', shard: 1, at: last }, { makes: 0 });
+        workload.changeAndWait(c1, { kind: 'split', shard: 1, at: last }, { makes: 0 });
       }
       const all = [...nodesOf(cluster, 'k'), ...nodesOf(cluster, 'p')];
       crashAll(cluster, all);
@@ -278,7 +287,7 @@ export const splitting: readonly Scenario[] = [
     title: 'a transaction that is in progress when its shard is split ends in both halves',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: { test: 5, grade: 30 },
+    seeds: RACE_SMALL,
     lookAt: 'a promise was given about keys of both halves: who holds it now, and who tells them?',
     run(cluster) {
       const { c4 } = cluster.ids;
@@ -287,17 +296,17 @@ export const splitting: readonly Scenario[] = [
       const keys: string[] = [];
       const rounds = draw.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
       for (const [round, when] of rounds.entries()) {
-        // Four shards, each of which is split once; the third party of each transaction is q.
+        // Each round splits another shard. The third participant of each transaction is q.
         const [lower, upper, at] = ['3', '6', '5'].map((tail) =>
           keyIn(cluster, round, tail),
         ) as Triple;
         const far = keyIn(cluster, 8 - round, '1');
         keys.push(lower, upper, far);
-        divide(cluster, { lower, upper, at, far, when });
+        splitDuringTransaction(cluster, { lower, upper, at, far, when });
       }
       cluster.run(1000);
-      timed(cluster).snapshot(c4, keys);
-      timed(cluster).wait(c4);
+      timestampWorkload(cluster).snapshot(c4, keys);
+      timestampWorkload(cluster).wait(c4);
       finishTransactions(cluster, keys);
     },
   },
@@ -310,7 +319,7 @@ export const splitting: readonly Scenario[] = [
     lookAt: 'which time has the shard reached, and which half must not go back before it?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const store = timed(cluster);
+      const store = timestampWorkload(cluster);
       const workload = sharded(cluster);
       workload.join('p', 'q');
       setPAhead(cluster);
@@ -321,13 +330,13 @@ export const splitting: readonly Scenario[] = [
           keyIn(cluster, shard, tail),
         );
         used.push(lower, upper);
-        for (const key of [lower, upper, upper]) store.write1(c1, key);
-        const before = store.write1(c1, lower);
+        for (const key of [lower, upper, upper]) store.writeAndWait(c1, key);
+        const before = store.writeAndWait(c1, lower);
         store.snapshot(c2, [lower, upper]);
         store.wait(c2);
         split(cluster, at);
         if (round > 0) workload.move(shardNow(cluster, upper), 'q');
-        store.write1(writer, upper);
+        store.writeAndWait(writer, upper);
         store.snapshotAt(c1, before, [lower, upper]);
         store.wait(c1);
         store.readAgain(c2, 3);
@@ -341,14 +350,14 @@ export const splitting: readonly Scenario[] = [
     title: 'once half of a hot shard has moved, it no longer slows down its neighbours',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 7 },
-    seeds: { test: 3, grade: 10 },
+    seeds: MEASUREMENT,
     lookAt: 'whom does a client ask first about a key of the half that has moved?',
     run(cluster) {
       const workload = sharded(cluster);
       const hot = hotKeys(cluster);
       const [first, , , last] = hot;
       workload.join('p', 'q');
-      own(cluster, first, 'p');
+      ensureOwner(cluster, first, 'p');
       const other = keyIn(cluster, ownedBy(cluster, 'p').find((shard) => shard !== 0) as Shard);
       fill(cluster, [...hot, other]);
       const meter = new LoadMeter(cluster);
@@ -358,10 +367,10 @@ export const splitting: readonly Scenario[] = [
       cluster.markChart('the half from d5 on goes to q');
       workload.expectSettled();
       for (const client of cluster.clients)
-        for (const key of hot) workload.ask1(client, { kind: 'get', key });
+        for (const key of hot) workload.callAndWait(client, { kind: 'get', key });
       const after = meter.measure({ hot, other });
       cluster.filter(undefined);
-      for (const line of inLines(before, after)) cluster.reportMetric(line);
+      for (const line of formatComparison(before, after)) cluster.reportMetric(line);
       const isRelieved =
         after.shareOfP <= 75 &&
         after.hotPerSecond >= 1.3 * before.hotPerSecond &&
@@ -370,7 +379,7 @@ export const splitting: readonly Scenario[] = [
         kind: 'liveness',
         ruleId: 'not-relieved',
         rule: 'Once half of a hot shard has moved to another group, it is no longer a burden to the first (handout, Part G)',
-        evidence: `before the split ${inNumbers(before)}; after half of it went to q, at ${s(cluster.nowMs)}, ${inNumbers(after)}`,
+        evidence: `before the split ${describeLoad(before)}; after half of it went to q, at ${s(cluster.nowMs)}, ${describeLoad(after)}`,
       });
       workload.finish();
     },
@@ -383,8 +392,8 @@ export const splitting: readonly Scenario[] = [
     nodes: { k: 3, p: 3, q: 3, c: 5 },
     seeds: RANDOM,
     lookAt: 'in which shard was the key in each configuration, and which log had it then?',
-    ...planned(splits, (draw, cast) => {
-      const steps: StepOf<typeof splits>[] = disturbed([draw, cast], DURATION_MS, {
+    ...planned(splitActions, (draw, ids) => {
+      const steps: StepOf<typeof splitActions>[] = backgroundFaults([draw, ids], DURATION_MS, {
         atMs: 250,
         do: 'use',
       });
@@ -397,18 +406,19 @@ export const splitting: readonly Scenario[] = [
     }),
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
-      calm(cluster);
+      healAllFaults(cluster);
       finishTransactions(cluster, transactedKeys(cluster));
       sharded(cluster).finish();
     },
   },
 ];
 
-/** What a plan calls `d5`: a letter for the shard, and a tail. */
-const keyAt = (cluster: Cluster, name: string) => keyIn(cluster, shardOf(name), name.slice(1));
+/** The key that a plan calls `d5`: the letter selects the shard, and the rest is a suffix. */
+const keyAt = (cluster: Cluster<ShardedKvContract>, name: string) =>
+  keyIn(cluster, shardOf(name), name.slice(1));
 
-/** In G7; other keys are used by clients that know of no transactions. */
-const transactedKeys = (cluster: Cluster) => [
+/** The keys that G7 uses in transactions. Plain operations use other keys. */
+const transactedKeys = (cluster: Cluster<ShardedKvContract>) => [
   ...['3', '6', '9'].map((tail) => hotKey(cluster, tail)),
   keyIn(cluster, 1, '6'),
   keyIn(cluster, 8, '6'),
@@ -416,83 +426,93 @@ const transactedKeys = (cluster: Cluster) => [
 
 type Triple = [lower: string, upper: string, at: string];
 
-interface Division {
+interface SplitCase {
   readonly lower: string;
   readonly upper: string;
   readonly at: string;
-  /** In a shard of `q`. */
+  /** A key in a shard of `q`. */
   readonly far: string;
-  /** How far the transaction is when the shard is split; `unheard`: it begins before p hears of the split. */
+  /**
+   * The state of the transaction at the split. With `unheard`, it begins before p learns of the
+   * split.
+   */
   readonly when: 'open' | 'decided' | 'unheard';
 }
 
 /**
- * A transaction in both halves of a shard of `p`, and in one of `q`. The shard is split while it is
- * under way; in the end it has been done in all three, or in none.
+ * Splits a shard of `p` during a transaction across both of its halves and a shard of `q`. The
+ * transaction must take effect in all three or in none.
  */
-function divide(cluster: Cluster, division: Division): void {
+function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: SplitCase): void {
   const { c3 } = cluster.ids;
-  const { lower, upper, far, when } = division;
-  const work = transacted(cluster);
-  own(cluster, lower, 'p');
-  own(cluster, far, 'q');
+  const { lower, upper, far, when } = splitCase;
+  const work = transactionWorkload(cluster);
+  ensureOwner(cluster, lower, 'p');
+  ensureOwner(cluster, far, 'q');
   sharded(cluster).expectSettled();
-  cluster.run(800); // all that was before is over everywhere
-  if (when === 'unheard') splitUnheard(cluster, division);
-  else splitBehind(cluster, division);
+  cluster.run(800); // lets all earlier work finish
+  if (when === 'unheard') splitUnheard(cluster, splitCase);
+  else splitWhilePartitioned(cluster, splitCase);
   cluster.run(400);
   cluster.heal();
   work.settle();
-  work.transact1(
+  work.transactAndWait(
     c3,
     [upper, lower, far].map((key): { kind: 'get'; key: string } => ({ kind: 'get', key })),
   );
 }
 
-const appends = (cluster: Cluster, ...keys: string[]) =>
-  keys.map((key) => transacted(cluster).append(key));
+const appends = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
+  keys.map((key) => transactionWorkload(cluster).append(key));
 
 /**
- * p and q cannot hear each other, from before the transaction is decided, or from the moment its client
- * is told that it is. Then the shard is split, and the upper half goes to `r`, which can hear everybody.
+ * Partitions p from q, either before the transaction is decided or as soon as its client is told.
+ * Then the shard is split, and the upper half usually moves to `r`, which reaches everybody.
  */
-function splitBehind(cluster: Cluster, { lower, upper, at, far, when }: Division): void {
+function splitWhilePartitioned(
+  cluster: Cluster<ShardedKvContract>,
+  { lower, upper, at, far, when }: SplitCase,
+): void {
   const { c1, c2 } = cluster.ids;
-  const work = transacted(cluster);
-  const store = sharded(cluster);
+  const work = transactionWorkload(cluster);
+  const workload = sharded(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${when}`);
   };
-  // The record is in the lower half when that has to ask q, and in q when q has to tell both halves.
+  // The record is in the lower half if that must still ask q, and in q if q must still tell both
+  // halves.
   const order = when === 'open' ? [lower, upper, far] : [far, lower, upper];
   if (when === 'open') cut();
   work.transact(c1, appends(cluster, ...order), when === 'decided' ? cut : undefined);
   if (when === 'open') cluster.run(300);
   else work.settle();
-  store.control1(c2, { kind: 'split', shard: shardNow(cluster, at), at });
+  workload.controlAndWait(c2, { kind: 'split', shard: shardNow(cluster, at), at });
   if (cluster.draw.chance(0.7))
-    store.control1(c2, { kind: 'move', shard: shardNow(cluster, at), group: 'r' });
+    workload.controlAndWait(c2, { kind: 'move', shard: shardNow(cluster, at), group: 'r' });
 }
 
-/** The client knows of two shards, and asks p for two promises; p has not heard of the split, and has one. */
-function splitUnheard(cluster: Cluster, { lower, upper, at, far }: Division): void {
+/** The client knows of the split and prepares in two shards of p, while p still has only one. */
+function splitUnheard(
+  cluster: Cluster<ShardedKvContract>,
+  { lower, upper, at, far }: SplitCase,
+): void {
   const { c1, c2 } = cluster.ids;
-  const store = sharded(cluster);
+  const workload = sharded(cluster);
   cutBetween(cluster, nodesOf(cluster, 'k'), nodesOf(cluster, 'p'));
   cluster.note('p cannot hear the controllers');
-  store.control1(c2, { kind: 'split', shard: shardNow(cluster, at), at });
-  // So that c1 has to ask who owns what: q no longer serves this one.
+  workload.controlAndWait(c2, { kind: 'split', shard: shardNow(cluster, at), at });
+  // Move a shard away from q, which forces c1 to fetch the new configuration.
   const others = ownedBy(cluster, 'q').filter((shard) => shard !== shardNow(cluster, far));
   const moved = keyIn(cluster, others[0] as Shard);
-  own(cluster, moved, 'r');
+  ensureOwner(cluster, moved, 'r');
   cluster.run(500);
-  store.ask1(c1, { kind: 'get', key: moved });
-  transacted(cluster).transact(c1, appends(cluster, far, lower, upper));
+  workload.callAndWait(c1, { kind: 'get', key: moved });
+  transactionWorkload(cluster).transact(c1, appends(cluster, far, lower, upper));
 }
 
 /** Gives the shard of a key to a group, unless it has it already. */
-function own(cluster: Cluster, key: string, group: GroupId): void {
+function ensureOwner(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId): void {
   const shard = shardNow(cluster, key);
   if (view(cluster).latest.shards[shard] !== group) sharded(cluster).move(shard, group);
 }

@@ -1,4 +1,8 @@
-/** Faults by role, and messages by what they are for: shared by the scenarios of all parts. */
+/**
+ * The actions and random plans of all parts, and predicates that classify messages by their
+ * purpose.
+ */
+
 import {
   type Actions,
   type Cluster,
@@ -13,48 +17,53 @@ import {
 import {
   crashAll,
   cutBetween,
+  calm as healCluster,
   leaderFaults,
-  calm as mendAll,
   restartAll,
 } from '../../kit/faults.ts';
 import type { GroupId, Shard } from '../contract.ts';
-import { CONTROLLERS, groupOf, view } from '../view.ts';
 import { keyIn, sharded } from '../workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { CONTROLLERS, groupOf, view } from './view.ts';
 
 export const isClient = (node: NodeId) => groupOf(node) === 'c';
 
-/** Between replicas of two groups: whatever a submission moves shards with. */
+/** Whether a message goes between replicas of two groups, as any shard migration must. */
 export const isMigration = ({ from, to }: WireMessage): boolean =>
   ![from, to].some((node) => isClient(node) || groupOf(node) === CONTROLLERS) &&
   groupOf(from) !== groupOf(to);
 
-/** What controllers tell the groups, asked or not. */
-export const isNews = ({ from, to }: WireMessage): boolean =>
+/** Whether a message goes from a controller to a group, as a reply or a push. */
+export const isConfigUpdate = ({ from, to }: WireMessage): boolean =>
   groupOf(from) === CONTROLLERS && groupOf(to) !== CONTROLLERS && !isClient(to);
 
-/** Among the replicas of one group, or among the controllers: a Raft, whatever it calls its messages. */
+/**
+ * Whether a message stays within one group or the controllers: Raft, whatever its RPCs are called.
+ */
 export const isWithinGroup = ({ from, to }: WireMessage): boolean => groupOf(from) === groupOf(to);
 
-/** A reply that tells a client that something was done. */
-export const isDone = (m: WireMessage): boolean =>
-  m.kind === 'reply' && isClient(m.to) && (m.body as { ok?: boolean } | null)?.ok === true;
+/** Whether a message is a successful reply to a client. */
+export const isSuccessReply = (message: WireMessage): boolean =>
+  message.kind === 'reply' &&
+  isClient(message.to) &&
+  (message.body as { ok?: boolean } | null)?.ok === true;
 
-interface OfGroup {
+interface GroupArgs {
   readonly group: GroupId;
 }
-interface Ask {
+interface OperationStep {
   readonly client: NodeId;
   readonly kind: 'get' | 'append';
   readonly shard: Shard;
 }
-interface ForSomeTime extends OfGroup {
+interface TimedGroupArgs extends GroupArgs {
   readonly forMs: number;
 }
 
-/** What plans can do: a fault strikes the leader of that moment. */
+/** The actions of random plans. Leader faults hit the current leader of a group. */
 export const actions = {
   begin: (cluster) => void sharded(cluster).join('p', 'q'),
-  ask(cluster, { client, kind, shard }: Ask) {
+  ask(cluster, { client, kind, shard }: OperationStep) {
     const workload = sharded(cluster);
     // A client has one operation at a time: a step that comes meanwhile is skipped.
     if (workload.isBusy(client)) return;
@@ -62,25 +71,25 @@ export const actions = {
     if (kind === 'get') workload.ask(client, { kind, key });
     else workload.append(client, key);
   },
-  /** The group joins if it is out, else leaves: an operator's day, whatever steps were cut away. */
-  joinOrLeave(cluster, { client, group }: OfGroup & { readonly client: NodeId }) {
+  /** Toggles a group's membership, so that the step stays valid in a shrunk plan. */
+  joinOrLeave(cluster, { client, group }: GroupArgs & { readonly client: NodeId }) {
     const workload = sharded(cluster);
     if (workload.isBusy(client)) return;
     const isIn = Object.hasOwn(view(cluster).latest.groups, group);
     if (isIn) workload.ask(client, { kind: 'leave', groups: [group] });
     else workload.ask(client, { kind: 'join', groups: workload.groupsOf(group) });
   },
-  move(cluster, { client, shard, group }: Omit<Ask, 'kind'> & OfGroup) {
+  move(cluster, { client, shard, group }: Omit<OperationStep, 'kind'> & GroupArgs) {
     const workload = sharded(cluster);
     if (!workload.isBusy(client)) workload.ask(client, { kind: 'move', shard, group });
   },
-  ...leaderFaults((cluster, { group }: OfGroup) => view(cluster).leaderOf(group)),
-  /** All links between two groups, as when the line between two sites is cut. */
-  parts(cluster, { group, other, forMs }: ForSomeTime & { readonly other: GroupId }) {
+  ...leaderFaults((cluster, { group }: GroupArgs) => view(cluster).leaderOf(group)),
+  /** Cuts all links between two groups. */
+  parts(cluster, { group, other, forMs }: TimedGroupArgs & { readonly other: GroupId }) {
     cutBetween(cluster, view(cluster).nodesOf(group), view(cluster).nodesOf(other));
     endAfter(cluster, forMs, () => cluster.heal());
   },
-  powerCycle(cluster, { group, forMs }: ForSomeTime) {
+  powerCycle(cluster, { group, forMs }: TimedGroupArgs) {
     const nodes = view(cluster).nodesOf(group);
     crashAll(cluster, nodes);
     endAfter(cluster, forMs, () => restartAll(cluster, nodes));
@@ -92,10 +101,10 @@ export type ShardFault = Exclude<keyof typeof actions, 'begin' | 'ask' | 'joinOr
 
 export interface PlanOptions {
   readonly durationMs: number;
-  /** Whom faults strike: groups, the controllers (`k`) among them. */
+  /** The groups that faults may hit. The controllers are group `k`. */
   readonly groups: readonly GroupId[];
   readonly faults: readonly ShardFault[];
-  /** Groups that join and leave, and get single shards; without them, nothing moves. */
+  /** The groups that join, leave and receive single shards. If there are none, nothing moves. */
   readonly movers?: readonly GroupId[];
   /** How many shards the clients use. */
   readonly shards?: number;
@@ -103,10 +112,10 @@ export interface PlanOptions {
   readonly reads?: number;
 }
 
-/** Operations all the time, loss and delays, moves, and a fault about every second: all explicit. */
-export function plan(options: PlanOptions): (draw: Draw, cast: NodeIds) => ShardStep[] {
+/** A plan with continuous operations, a lossy network, moves, and a fault about once a second. */
+export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => ShardStep[] {
   const { durationMs, groups, faults, movers = [], shards = 4, reads = 0.3 } = options;
-  return (draw, cast) => {
+  return (draw, ids) => {
     const profile = {
       dropChance: draw.pick([0, 0.05, 0.15]),
       duplicateChance: draw.pick([0, 0.1]),
@@ -117,9 +126,9 @@ export function plan(options: PlanOptions): (draw: Draw, cast: NodeIds) => Shard
       { atMs: 0, do: 'begin' },
       { atMs: 0, do: 'network', profile },
     ];
-    // The first client is the operator, when there is something to operate.
-    const [operator = '', ...others] = clientsOf(cast);
-    const clients = movers.length > 0 ? others : clientsOf(cast);
+    // If shards move, the first client is the operator.
+    const [operator = '', ...others] = clientsOf(ids);
+    const clients = movers.length > 0 ? others : clientsOf(ids);
     for (let atMs = 300; atMs < durationMs; atMs += draw.int(4, 30)) {
       const kind = draw.chance(reads) ? 'get' : 'append';
       const shard = draw.int(0, shards - 1);
@@ -139,20 +148,21 @@ export function plan(options: PlanOptions): (draw: Draw, cast: NodeIds) => Shard
 }
 
 /**
- * For clients that go on of their own accord once `use` is done: loss, moves between `p` and `q`, and
- * faults. Where times matter a late message is refused, so none is later than the bound on clocks.
+ * A plan of message loss, moves between `p` and `q`, and faults, for clients that run by themselves
+ * once the step `use` has started them. Delays stay below the clock bound, because a late message
+ * would be refused as clock skew.
  */
-export function disturbed<const Use extends { readonly atMs: number }>(
-  [draw, cast]: readonly [Draw, NodeIds],
+export function backgroundFaults<const Use extends { readonly atMs: number }>(
+  [draw, ids]: readonly [Draw, NodeIds],
   durationMs: number,
   use: Use,
 ): (ShardStep | Use)[] {
-  const steps = plan({
+  const steps = randomPlan({
     durationMs,
     groups: ['k', 'p', 'q'],
     faults: ['crashLeader', 'isolateLeader', 'parts', 'powerCycle'],
     movers: ['p', 'q'],
-  })(draw, cast);
+  })(draw, ids);
   return steps.flatMap((step): (ShardStep | Use)[] => {
     if (step.do === 'begin') return [step];
     if (step.do === 'network') return [{ ...step, profile: { ...step.profile, tailMs: 50 } }, use];
@@ -160,12 +170,16 @@ export function disturbed<const Use extends { readonly atMs: number }>(
   });
 }
 
-/** All faults are over, and all clocks are as fast as each other. */
-export const calm = (cluster: Cluster): void =>
-  mendAll(cluster, (node) => cluster.clockRate(node, 1));
+/** Ends all faults, and resets all clock rates. */
+export const healAllFaults = (cluster: Cluster<ShardedKvContract>): void =>
+  healCluster(cluster, (node) => cluster.clockRate(node, 1));
 
-/** The next request of this client arrives late: perhaps after it has been sent again, and answered. */
-export function delayNext(cluster: Cluster, client: NodeId, lateMs: number): void {
+/** Delays the next request of this client, possibly until after a retry has been answered. */
+export function delayNext(
+  cluster: Cluster<ShardedKvContract>,
+  client: NodeId,
+  lateMs: number,
+): void {
   cluster.note(`the next request of ${client} is ${lateMs} ms late`);
   cluster.filter(({ from }) => {
     if (from !== client) return undefined;

@@ -1,19 +1,22 @@
 /** Part A: the shard controller, and which group gets which shard. */
+
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { s } from '../../kit/words.ts';
+import { expectBalanced } from '../checks/balance.ts';
+import { actions, delayNext, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
+import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import type { ShardedKvContract } from '../checks/types.ts';
+import { CONTROLLERS, splitsOf, view } from '../checks/view.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
-import { CONTROLLERS, inWords, splitsOf, view } from '../view.ts';
-import { describe, sharded } from '../workload.ts';
-import { actions, calm, delayNext, isDone } from './faults.ts';
+import { formatConfig } from '../feedback/format.ts';
+import { describeOperation, sharded } from '../workload.ts';
 
-const DIRECTED = { test: 4, grade: 20 };
-const RANDOM = { test: 8, grade: 60 };
-/** How long operators go on in A7. */
-const TURNS_MS = 4000;
+/** How long the operators keep making changes in A7. */
+const CHURN_MS = 4000;
 
-/** Groups of which no replica runs: a controller does not talk to them. */
+/** The replicas of a fictitious group. They need not exist, as controllers never contact them. */
 const namesOf = (group: GroupId) => [`${group}1`, `${group}2`, `${group}3`];
 const joined = (...ids: readonly GroupId[]): Config['groups'] =>
   Object.fromEntries(ids.map((id) => [id, namesOf(id)]));
@@ -26,75 +29,25 @@ const isSame = (a: Config, b: Config) =>
   splitsOf(a) === splitsOf(b);
 
 const withGroups = (config: Config) =>
-  `${inWords(config)} with the groups ${Object.keys(config.groups).sort().join(', ') || '(none)'}`;
-
-/** How many shards each group of a configuration has. */
-function loads({ shards, groups }: Config): Map<GroupId, number> {
-  const counts = new Map(Object.keys(groups).map((id) => [id, 0]));
-  for (const owner of shards) if (owner !== null) counts.set(owner, (counts.get(owner) ?? 0) + 1);
-  return counts;
-}
-
-/** No change can move fewer: all shards of a group that is gone, and what the others have too many of. */
-function movesNeeded(before: Config, after: Config): number {
-  const groups = Object.keys(after.groups).length;
-  const all = after.shards.length;
-  const counts = [...loads(after).keys()]
-    .map((id) => before.shards.filter((owner) => owner === id).length)
-    .sort((a, b) => b - a);
-  const kept = counts.map((count, i) =>
-    Math.min(count, Math.floor(all / groups) + (i < all % groups ? 1 : 0)),
-  );
-  return all - kept.reduce((a, b) => a + b, 0);
-}
-
-/** Even, complete, and with as few moves as possible. */
-export function expectShared(
-  cluster: Cluster,
-  before: Config,
-  change: Change,
-  after: Config,
-): void {
-  const counts = [...loads(after).values()];
-  const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
-  const nobody = after.shards.includes(null);
-  const strangers = after.shards.filter((id) => id !== null && !Object.hasOwn(after.groups, id));
-  const evidence = `${describe(change)} made ${inWords(after)} from ${inWords(before)}`;
-  cluster.expect(isEven && !nobody && strangers.length === 0, {
-    kind: 'safety',
-    ruleId: 'uneven',
-    rule: 'After a join or a leave every shard has an owner that is in, and no group has two more than another (handout, Part A)',
-    evidence,
-    lookAt: 'how many shards must each group have, when they do not divide evenly?',
-  });
-  const moved = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
-  const needed = movesNeeded(before, after);
-  cluster.expect(moved <= needed, {
-    kind: 'contract',
-    ruleId: 'moves-too-much',
-    rule: 'A join or a leave moves no shard that could have stayed (handout, Part A)',
-    evidence: `${evidence}: ${moved} shards changed their owner, ${needed} had to`,
-    lookAt: 'which shards may stay where they are?',
-  });
-}
+  `${formatConfig(config)} with the groups ${Object.keys(config.groups).sort().join(', ') || '(none)'}`;
 
 /**
- * One history of changes: every configuration that anybody was told is the one that the log made with
- * that number, and whoever asks later is told no older one.
+ * Checks that every configuration that a client received is the one in the log with that number,
+ * and that no later request returned an older one.
  */
-export function expectOneHistory(cluster: Cluster): void {
-  const { controlled, view: known } = sharded(cluster);
-  for (const { client, input, config, returnAt } of controlled) {
-    const truth = known.configs[config.num];
-    cluster.expect(truth !== undefined && isSame(truth, config), {
+function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
+  const { controlResults, view: clusterView } = sharded(cluster);
+  for (const { client, input, config, returnAt } of controlResults) {
+    const logged = clusterView.configs[config.num];
+    cluster.expect(logged !== undefined && isSame(logged, config), {
       kind: 'safety',
       ruleId: 'config-differs',
       rule: 'A configuration that exists never changes (contract, Config)',
-      evidence: `${client}: ${describe(input)} gave ${withGroups(config)} at ${s(returnAt)}; the log made ${truth ? withGroups(truth) : 'none with that number'}`,
+      evidence: `${client}: ${describeOperation(input)} gave ${withGroups(config)} at ${s(returnAt)}; the log made ${logged ? withGroups(logged) : 'none with that number'}`,
       lookAt: 'from which state is the answer taken, and is it committed?',
     });
   }
-  const inOrder = controlled.filter(({ input }) => input.kind !== 'query' || input.num < 0);
+  const inOrder = controlResults.filter(({ input }) => input.kind !== 'query' || input.num < 0);
   for (const later of inOrder)
     for (const earlier of inOrder) {
       if (earlier.returnAt >= later.callAt || earlier.config.num <= later.config.num) continue;
@@ -102,28 +55,30 @@ export function expectOneHistory(cluster: Cluster): void {
         kind: 'safety',
         ruleId: 'config-stale',
         rule: 'A client that asks for the latest configuration gets it (contract, Query)',
-        evidence: `${later.client}: ${describe(later.input)} began at ${s(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${s(earlier.returnAt)}`,
+        evidence: `${later.client}: ${describeOperation(later.input)} began at ${s(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${s(earlier.returnAt)}`,
         lookAt:
           'how does a controller know that it still leads, and that it has applied everything?',
       });
     }
 }
 
-/** The end of every scenario of this part; after a power failure, all configurations are still there. */
-function finish(cluster: Cluster): void {
+/** Ends every scenario of this part: all configurations must survive a power failure. */
+function finish(cluster: Cluster<ShardedKvContract>): void {
   expectOneHistory(cluster);
   const { num: latest } = view(cluster).latest;
   sharded(cluster).loseLeaders(cluster.ids.c1);
   for (const num of [1, latest, -1])
-    sharded(cluster).control1(sharded(cluster).reader, { kind: 'query', num });
+    sharded(cluster).controlAndWait(sharded(cluster).reader, { kind: 'query', num });
   expectOneHistory(cluster);
 }
 
-/** After changes that were all possible: each has made one configuration. */
-function expectEachOnce(cluster: Cluster): void {
-  const { controlled, view: known } = sharded(cluster);
-  const changes = controlled.filter(({ input }) => input.kind !== 'query');
-  const { num } = known.latest;
+/**
+ * Checks that each change created exactly one configuration. All changes must have been possible.
+ */
+function expectEachOnce(cluster: Cluster<ShardedKvContract>): void {
+  const { controlResults, view: clusterView } = sharded(cluster);
+  const changes = controlResults.filter(({ input }) => input.kind !== 'query');
+  const { num } = clusterView.latest;
   const nums = new Set(changes.map(({ config }) => config.num));
   cluster.expect(num === changes.length && nums.size === changes.length, {
     kind: 'safety',
@@ -134,8 +89,12 @@ function expectEachOnce(cluster: Cluster): void {
   });
 }
 
-/** Each client lets a group of its own join, then leave, and so on, through whatever happens. */
-function turns(cluster: Cluster, clients: readonly NodeId[], untilMs: number): void {
+/** Each client alternately joins and removes a group of its own, until `untilMs`. */
+function toggleMembership(
+  cluster: Cluster<ShardedKvContract>,
+  clients: readonly NodeId[],
+  untilMs: number,
+): void {
   const workload = sharded(cluster);
   for (const [i, client] of clients.entries()) {
     const own = 'defghij'[i] as string;
@@ -154,16 +113,16 @@ function turns(cluster: Cluster, clients: readonly NodeId[], untilMs: number): v
   }
 }
 
-/** A group that is in, and does not own this shard. */
-const otherThan = (cluster: Cluster, shard: number): GroupId => {
+/** A member group that does not own this shard. */
+const otherThan = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId => {
   const { groups, shards } = view(cluster).latest;
   return Object.keys(groups).find((id) => id !== shards[shard]) as GroupId;
 };
 
-/** Of the controllers. */
+/** The faults that are injected on the controllers. */
 const FAULTS = ['crashLeader', 'isolateLeader', 'pauseLeader', 'powerCycle'] as const;
 
-export const control: readonly Scenario[] = [
+export const controller: readonly Scenario<ShardedKvContract>[] = [
   {
     id: 'A1',
     title: 'a single operator sees the results of its own changes',
@@ -175,8 +134,8 @@ export const control: readonly Scenario[] = [
       const { c1 } = cluster.ids;
       const workload = sharded(cluster);
       const made: Config[] = [NO_CONFIG];
-      const makes = (change: Change) => made.push(workload.change1(c1, change));
-      const isImpossible = (change: Change) => workload.change1(c1, change, { makes: 0 });
+      const makes = (change: Change) => made.push(workload.changeAndWait(c1, change));
+      const isImpossible = (change: Change) => workload.changeAndWait(c1, change, { makes: 0 });
       makes(join('p'));
       makes(join('q', 'r'));
       isImpossible(join('p', 's'));
@@ -189,12 +148,12 @@ export const control: readonly Scenario[] = [
       makes(leave('q'));
       makes(join('s'));
       for (const [num, config] of [...made.entries(), [-1, made.at(-1)] as const]) {
-        const told = workload.control1(c1, { kind: 'query', num });
-        cluster.expect(told.num === config?.num && isSame(told, config), {
+        const returned = workload.controlAndWait(c1, { kind: 'query', num });
+        cluster.expect(returned.num === config?.num && isSame(returned, config), {
           kind: 'safety',
           ruleId: 'config-differs',
           rule: 'A configuration that exists never changes (contract, Config)',
-          evidence: `query ${num} gave ${withGroups(told)}, but it was ${config && withGroups(config)}`,
+          evidence: `query ${num} gave ${withGroups(returned)}, but it was ${config && withGroups(config)}`,
           lookAt: 'does a change make a new configuration, or change the old one?',
         });
       }
@@ -203,7 +162,7 @@ export const control: readonly Scenario[] = [
         kind: 'safety',
         ruleId: 'move-ignored',
         rule: 'A move gives one shard to another group, and changes nothing else (contract, Change)',
-        evidence: `move shard 3 from ${owner} made ${inWords(moved)}`,
+        evidence: `move shard 3 from ${owner} made ${formatConfig(moved)}`,
       });
       finish(cluster);
     },
@@ -227,20 +186,20 @@ export const control: readonly Scenario[] = [
         const some = (from: readonly GroupId[], most: number) =>
           draw.shuffle(from).slice(0, draw.int(1, most));
         if (isIn.length > 1 && draw.chance(0.3)) {
-          // An operator's own choice: the next join or leave shares out evenly again.
+          // A manual move, which the next join or leave must rebalance.
           const move = {
             kind: 'move',
             shard: draw.int(0, SHARDS - 1),
             group: draw.pick(isIn),
           } as const;
-          config = workload.control1(c1, move);
+          config = workload.controlAndWait(c1, move);
         }
         const change =
           isOut.length > 0 && (isIn.length < 2 || draw.chance(0.55))
             ? join(...some(isOut, 3))
             : leave(...some(isIn, Math.min(3, isIn.length - 1)));
-        const after = workload.change1(c1, change);
-        expectShared(cluster, config, change, after);
+        const after = workload.changeAndWait(c1, change);
+        expectBalanced(cluster, config, change, after);
         config = after;
       }
       finish(cluster);
@@ -256,22 +215,22 @@ export const control: readonly Scenario[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = sharded(cluster);
-      workload.change1(c1, join('p', 'q', 'r'));
+      workload.changeAndWait(c1, join('p', 'q', 'r'));
       for (const ids of ['ab', 'de', 'fg', 'hi']) {
-        const [one = '', two = ''] = cluster.draw.shuffle([...ids]);
-        workload.change1(c1, join(one, two));
+        const [first = '', second = ''] = cluster.draw.shuffle([...ids]);
+        workload.changeAndWait(c1, join(first, second));
         const leader = workload.leader(CONTROLLERS);
-        if (cluster.draw.chance(0.5)) workload.change1(c1, leave('p'));
-        else workload.change1(c1, { kind: 'move', shard: 3, group: otherThan(cluster, 3) });
+        if (cluster.draw.chance(0.5)) workload.changeAndWait(c1, leave('p'));
+        else workload.changeAndWait(c1, { kind: 'move', shard: 3, group: otherThan(cluster, 3) });
         cluster.crash(leader);
-        workload.change1(c1, leave(one));
-        if (!Object.hasOwn(view(cluster).latest.groups, 'p')) workload.change1(c1, join('p'));
+        workload.changeAndWait(c1, leave(first));
+        if (!Object.hasOwn(view(cluster).latest.groups, 'p')) workload.changeAndWait(c1, join('p'));
         cluster.restart(leader);
         cluster.run(200);
       }
       crashAll(cluster);
       restartAll(cluster);
-      workload.control1(c1, { kind: 'query', num: -1 });
+      workload.controlAndWait(c1, { kind: 'query', num: -1 });
       cluster.run(300);
       finish(cluster);
     },
@@ -286,22 +245,22 @@ export const control: readonly Scenario[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
-      workload.elect();
-      workload.change1(c1, join('p', 'q'));
-      // A move that is done again, when it is asked for again, makes one configuration more.
+      workload.awaitLeaders();
+      workload.changeAndWait(c1, join('p', 'q'));
+      // A retried move that is executed again would create an extra configuration.
       for (const group of ['p', 'q', 'p', 'q']) {
         const shard = view(cluster).latest.shards.indexOf(group === 'p' ? 'q' : 'p');
         const { num } = view(cluster).latest;
-        dropFirst(cluster, 2, (m) => m.to === c1 && isDone(m));
+        dropFirst(cluster, 2, (message) => message.to === c1 && isSuccessReply(message));
         workload.ask(c1, { kind: 'move', shard, group });
         cluster.runUntil(() => view(cluster).latest.num > num, 1000);
         // Meanwhile another operator undoes it, so that moving again is possible.
-        workload.control1(c2, { kind: 'move', shard, group: group === 'p' ? 'q' : 'p' });
+        workload.controlAndWait(c2, { kind: 'move', shard, group: group === 'p' ? 'q' : 'p' });
         workload.settle();
       }
       delayNext(cluster, c1, 1200);
-      workload.change1(c1, join('r'));
-      workload.change1(c1, leave('r'));
+      workload.changeAndWait(c1, join('r'));
+      workload.changeAndWait(c1, leave('r'));
       cluster.run(1200);
       expectEachOnce(cluster);
       finish(cluster);
@@ -318,19 +277,19 @@ export const control: readonly Scenario[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
-      const old = workload.leader(CONTROLLERS);
-      workload.change1(c1, join('p'));
-      const others = without(cluster.nodes, old);
-      cluster.partition([old, c1], [...others, c2]);
+      const oldLeader = workload.leader(CONTROLLERS);
+      workload.changeAndWait(c1, join('p'));
+      const others = without(cluster.nodes, oldLeader);
+      cluster.partition([oldLeader, c1], [...others, c2]);
       workload.ask(c1, { kind: 'query', num: -1 });
       cluster.runUntil(() => !workload.isBusy(c1), 30);
       cluster.runUntil(() => view(cluster).leaderOf(CONTROLLERS, others) !== undefined, 3000);
-      for (const id of ['q', 'r', 's']) workload.control1(c2, join(id));
+      for (const id of ['q', 'r', 's']) workload.controlAndWait(c2, join(id));
       if (!workload.isBusy(c1)) workload.ask(c1, { kind: 'query', num: -1 });
       cluster.run(600);
       cluster.heal();
       workload.settle();
-      workload.control1(c1, leave('p'));
+      workload.controlAndWait(c1, leave('p'));
       expectEachOnce(cluster);
       finish(cluster);
     },
@@ -345,17 +304,20 @@ export const control: readonly Scenario[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = sharded(cluster);
-      workload.elect();
-      workload.change1(c1, join('p', 'q'));
-      cluster.filter((m) => (m.to === c2 && isDone(m) ? 'drop' : undefined));
+      workload.awaitLeaders();
+      workload.changeAndWait(c1, join('p', 'q'));
+      cluster.filter((message) =>
+        message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
+      );
       workload.ask(c2, join('d'));
-      for (let i = 0; i < 60; i++) workload.control1(c1, i % 2 === 0 ? join('r') : leave('r'));
+      for (let i = 0; i < 60; i++)
+        workload.controlAndWait(c1, i % 2 === 0 ? join('r') : leave('r'));
       crashAll(cluster);
       cluster.run(20);
       restartAll(cluster);
       cluster.filter(undefined);
       workload.settle();
-      for (const num of [1, 20, 62, -1]) workload.control1(c1, { kind: 'query', num });
+      for (const num of [1, 20, 62, -1]) workload.controlAndWait(c1, { kind: 'query', num });
       expectEachOnce(cluster);
       finish(cluster);
     },
@@ -371,16 +333,16 @@ export const control: readonly Scenario[] = [
       {
         ...actions,
         turns: (cluster, { untilMs }: { untilMs: number }) => {
-          // One that stays, so that each of the others may always leave.
-          sharded(cluster).change1(cluster.ids.c1, join('p'));
-          turns(cluster, cluster.clients, untilMs);
+          // One group stays, so that each of the others may always leave.
+          sharded(cluster).changeAndWait(cluster.ids.c1, join('p'));
+          toggleMembership(cluster, cluster.clients, untilMs);
         },
       },
       (draw) => {
         const profile = { dropChance: draw.pick([0, 0.1, 0.2]), duplicateChance: 0.1, tailMs: 400 };
         return [
           { atMs: 0, do: 'network', profile },
-          { atMs: 0, do: 'turns', untilMs: TURNS_MS },
+          { atMs: 0, do: 'turns', untilMs: CHURN_MS },
           ...Array.from({ length: 5 }, (_, i) => ({
             atMs: 500 + 700 * i + draw.int(0, 400),
             do: draw.pick(FAULTS),
@@ -392,11 +354,11 @@ export const control: readonly Scenario[] = [
     ),
     run(cluster) {
       const { c1 } = cluster.ids;
-      calm(cluster);
+      healAllFaults(cluster);
       const workload = sharded(cluster);
-      cluster.run(Math.max(0, TURNS_MS - cluster.nowMs));
+      cluster.run(Math.max(0, CHURN_MS - cluster.nowMs));
       workload.settle();
-      workload.control1(c1, { kind: 'query', num: -1 });
+      workload.controlAndWait(c1, { kind: 'query', num: -1 });
       expectEachOnce(cluster);
       finish(cluster);
     },

@@ -1,15 +1,24 @@
 /**
- * What the grader knows of the groups: who leads, what each log has decided. Kept up to date by what
- * nodes emit, so that scenarios can wait for a configuration, and invariants can judge it.
+ * The grader's view of the cluster: the configurations, and each group's leader and applied state.
+ * It follows the outputs of nodes, so that scenarios can wait for a configuration.
  */
+
 import type { Cluster, NodeId } from 'faultlab';
-import { leaderAmong } from '../kit/nodes.ts';
-import { type Config, type GroupId, NO_CONFIG, type Shard, type ShardOutputs } from './contract.ts';
+import { leaderAmong } from '../../kit/nodes.ts';
+import {
+  type Config,
+  type GroupId,
+  NO_CONFIG,
+  type Shard,
+  type ShardOutputs,
+} from '../contract.ts';
+import { formatShards } from '../feedback/format.ts';
+import type { ShardedKvContract } from './types.ts';
 
 export type Applied = ShardOutputs['applied'];
 export type Configured = ShardOutputs['configured'];
 
-/** What the log of a group has decided, as far as any of its replicas has applied it. */
+/** The state of a group, as applied by its most advanced replica. */
 export interface GroupState extends Applied {
   readonly node: NodeId;
   readonly atMs: number;
@@ -20,47 +29,21 @@ export const CONTROLLERS: GroupId = 'k';
 /** `p2` → `p`. */
 export const groupOf = (node: NodeId): GroupId => node.replace(/\d+$/, '');
 
-/** Shards in words: `shards 0, 3`. */
-export const shards = (list: readonly Shard[]) =>
-  list.length === 0 ? 'no shard' : `shard${list.length === 1 ? '' : 's'} ${list.join(', ')}`;
-
-/** All splits of a configuration, in a form to be compared. */
+/** The splits of a configuration as a string, for comparison. */
 export const splitsOf = ({ splits = [] }: Config): string =>
   splits.map(({ of, at, shard }) => `${of}/${at}/${shard}`).join();
 
-/** `config 3 (pppppqqqqqp, shard 10 from d5)`: who owns which shard, and what was split. */
-export const inWords = ({ num, shards, splits = [] }: Config) => {
-  const owners = shards.map((owner) => owner ?? '–').join('');
-  return `config ${num} (${[owners, ...splits.map(({ at, shard }) => `shard ${shard} from ${at}`)].join(', ')})`;
-};
-
-/**
- * How outputs are worded in traces and stories; a submission may report anything.
- * `p2 applied 17: config 3, serves shards 0, 1`.
- */
-export const outputFormatters = {
-  applied: (value: unknown): string => {
-    const { index, num, serving } = value as Partial<Applied>;
-    const list = Array.isArray(serving) ? shards(serving) : JSON.stringify(serving);
-    return `applied ${index}: config ${num}, serves ${list}`;
-  },
-  configured: (value: unknown): string => {
-    const { index, num, owners } = value as Partial<Configured>;
-    return `applied ${index}: config ${num} (${owners})`;
-  },
-};
-
 export class View {
-  readonly #cluster: Cluster;
-  /** By number, as soon as a controller has applied it. */
+  readonly #cluster: Cluster<ShardedKvContract>;
+  /** The configurations by number, each as soon as a controller has applied it. */
   readonly configs: Config[] = [NO_CONFIG];
   readonly groups = new Map<GroupId, GroupState>();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     cluster.onEmit((node, name, value) => {
-      if (name === 'configured') this.#configured(value as Configured);
-      else if (name === 'applied') this.#applied(node, value as Applied);
+      if (name === 'configured') this.#configured(value);
+      else if (name === 'applied') this.#applied(node, value);
     });
   }
 
@@ -90,7 +73,7 @@ export class View {
     return this.configs.at(-1) as Config;
   }
 
-  /** All letters but that of the controllers. */
+  /** All groups except the controllers. */
   get groupIds(): GroupId[] {
     return [...new Set(this.#cluster.nodes.map(groupOf))].filter((id) => id !== CONTROLLERS);
   }
@@ -103,7 +86,7 @@ export class View {
     return leaderAmong(this.#cluster, among);
   }
 
-  /** Whether a group has come to the latest configuration, and serves all that it is given there. */
+  /** Whether a group has reached the latest configuration and serves all of its shards. */
   hasSettled(group: GroupId): boolean {
     const { num, shards: owners } = this.latest;
     const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
@@ -116,7 +99,9 @@ export class View {
     const leader = this.leaderOf(group);
     const state = this.groups.get(group);
     const where =
-      state === undefined ? 'no configuration' : `config ${state.num}, ${shards(state.serving)}`;
+      state === undefined
+        ? 'no configuration'
+        : `config ${state.num}, ${formatShards(state.serving)}`;
     return `${group} (${leader === undefined ? 'no leader' : `leader ${leader}`}) ${where}`;
   }
 
@@ -127,7 +112,14 @@ export class View {
   }
 }
 
-/** The view of a run; made before the nodes boot (`prepare` in lab.ts). */
-export function view(cluster: Cluster): View {
+/** The view of a run. `prepare` in lab.ts creates it before the nodes boot. */
+export function view(cluster: Cluster<ShardedKvContract>): View {
   return cluster.state('view', () => new View(cluster));
 }
+
+/** The shards that the latest configuration gives to a group. */
+export const ownedBy = (cluster: Cluster<ShardedKvContract>, group: GroupId): Shard[] =>
+  view(cluster).latest.shards.flatMap((owner, shard) => (owner === group ? [shard] : []));
+
+export const nodesOf = (cluster: Cluster<ShardedKvContract>, group: GroupId): NodeId[] =>
+  view(cluster).nodesOf(group);

@@ -1,12 +1,14 @@
 /**
- * How busy two groups are, and what their clients feel of it. Simulated machines take no time to work;
- * here each of them takes a while for each request of a client, one after the other.
+ * Measures the load on two groups and the latency that their clients see. Simulated nodes normally
+ * work in zero time; here each serves client requests one at a time, with a fixed service time.
  */
+
 import type { Cluster, NodeId } from 'faultlab';
-import type { GroupId } from './contract.ts';
-import { isClient } from './scenarios/faults.ts';
+import type { GroupId } from '../contract.ts';
+import { sharded } from '../workload.ts';
+import { isClient } from './nemesis.ts';
+import type { ShardedKvContract } from './types.ts';
 import { CONTROLLERS, groupOf } from './view.ts';
-import { sharded } from './workload.ts';
 
 const SERVICE_MS = 8;
 /** How long a measurement takes. */
@@ -14,7 +16,7 @@ const LOAD_MS = 1200;
 const CHART_EVERY_MS = 200;
 
 export interface Load {
-  /** Operations on hot keys that ended, per second. */
+  /** The operations on hot keys that completed per second. */
   readonly hotPerSecond: number;
   /** The share of all requests that `p` had to answer, in percent. */
   readonly shareOfP: number;
@@ -22,20 +24,26 @@ export interface Load {
   readonly othersMs: number;
 }
 
-/** From now on machines are slow, and what they are asked is counted, and drawn below the result. */
+/**
+ * Gives the nodes a service time, counts their requests, and charts the counts below the result.
+ */
 export class LoadMeter {
-  readonly #cluster: Cluster;
+  readonly #cluster: Cluster<ShardedKvContract>;
   readonly #requests = new Map<GroupId, number>();
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     const freeAtMs = new Map<NodeId, number>();
-    cluster.filter((m) => {
-      if (m.kind !== 'request' || !isClient(m.from) || groupOf(m.to) === CONTROLLERS)
+    cluster.filter((message) => {
+      if (
+        message.kind !== 'request' ||
+        !isClient(message.from) ||
+        groupOf(message.to) === CONTROLLERS
+      )
         return undefined;
-      this.#requests.set(groupOf(m.to), this.#count(groupOf(m.to)) + 1);
-      const endMs = Math.max(cluster.nowMs, freeAtMs.get(m.to) ?? 0) + SERVICE_MS;
-      freeAtMs.set(m.to, endMs);
+      this.#requests.set(groupOf(message.to), this.#count(groupOf(message.to)) + 1);
+      const endMs = Math.max(cluster.nowMs, freeAtMs.get(message.to) ?? 0) + SERVICE_MS;
+      freeAtMs.set(message.to, endMs);
       return endMs - cluster.nowMs;
     });
     const [p, q] = ['p', 'q'].map((group) => {
@@ -50,16 +58,21 @@ export class LoadMeter {
   }
 
   /**
-   * One client reads another key of `p`, and all others the hot ones, as fast as they are answered. Nobody
-   * writes: how long a write takes may depend on clocks, whatever the load.
+   * One client reads another key of `p` while all others read the hot keys in a closed loop. There
+   * are no writes, because their latency may depend on clocks instead of load.
    */
   measure({ hot, other }: { hot: readonly string[]; other: string }): Load {
     const workload = sharded(this.#cluster);
     const since = this.#cluster.nowMs;
     const before = { p: this.#count('p'), q: this.#count('q') };
-    const [, neighbour = '', ...guests] = this.#cluster.clients;
-    workload.begin(LOAD_MS, { clients: [neighbour], keys: [other], reads: 1, pauseMs: 20 });
-    workload.mingle(LOAD_MS, { clients: guests, keys: hot, reads: 1, pauseMs: 2 });
+    const [, neighbour = '', ...hotClients] = this.#cluster.clients;
+    workload.startRandomClients(LOAD_MS, {
+      clients: [neighbour],
+      keys: [other],
+      reads: 1,
+      pauseMs: 20,
+    });
+    workload.runRandomClients(LOAD_MS, { clients: hotClients, keys: hot, reads: 1, pauseMs: 2 });
     const done = workload.doneSince(since);
     const others = done.filter(({ input }) => input.key === other);
     const [p, q] = [this.#count('p') - before.p, this.#count('q') - before.q];
@@ -73,10 +86,10 @@ export class LoadMeter {
   }
 }
 
-export const inNumbers = ({ hotPerSecond, shareOfP, othersMs }: Load): string =>
+export const describeLoad = ({ hotPerSecond, shareOfP, othersMs }: Load): string =>
   `p gets ${shareOfP.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${othersMs.toFixed(0)} ms`;
 
-export const inLines = (before: Load, after: Load): readonly string[] => [
+export const formatComparison = (before: Load, after: Load): readonly string[] => [
   `requests that p gets     ${before.shareOfP.toFixed(0)} % → ${after.shareOfP.toFixed(0)} %`,
   `operations on hot keys   ${before.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
   `one on another key of p  ${before.othersMs.toFixed(0)} ms → ${after.othersMs.toFixed(0)} ms`,

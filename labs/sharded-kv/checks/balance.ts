@@ -1,0 +1,57 @@
+/** Checks the assignment of shards after a join or a leave. */
+
+import type { Cluster } from 'faultlab';
+import type { Change, Config, GroupId } from '../contract.ts';
+import { formatConfig } from '../feedback/format.ts';
+import { describeOperation } from '../workload.ts';
+import type { ShardedKvContract } from './types.ts';
+
+/** How many shards each group of a configuration has. */
+function loads({ shards, groups }: Config): Map<GroupId, number> {
+  const counts = new Map(Object.keys(groups).map((id) => [id, 0]));
+  for (const owner of shards) if (owner !== null) counts.set(owner, (counts.get(owner) ?? 0) + 1);
+  return counts;
+}
+
+/** The minimum number of moves: all shards of departed groups, and the surplus of the others. */
+function movesNeeded(before: Config, after: Config): number {
+  const groups = Object.keys(after.groups).length;
+  const all = after.shards.length;
+  const counts = [...loads(after).keys()]
+    .map((id) => before.shards.filter((owner) => owner === id).length)
+    .sort((a, b) => b - a);
+  const kept = counts.map((count, i) =>
+    Math.min(count, Math.floor(all / groups) + (i < all % groups ? 1 : 0)),
+  );
+  return all - kept.reduce((a, b) => a + b, 0);
+}
+
+/** Checks that an assignment is balanced and complete, and moved as few shards as possible. */
+export function expectBalanced(
+  cluster: Cluster<ShardedKvContract>,
+  before: Config,
+  change: Change,
+  after: Config,
+): void {
+  const counts = [...loads(after).values()];
+  const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
+  const hasUnowned = after.shards.includes(null);
+  const nonMembers = after.shards.filter((id) => id !== null && !Object.hasOwn(after.groups, id));
+  const evidence = `${describeOperation(change)} made ${formatConfig(after)} from ${formatConfig(before)}`;
+  cluster.expect(isEven && !hasUnowned && nonMembers.length === 0, {
+    kind: 'safety',
+    ruleId: 'uneven',
+    rule: 'After a join or a leave every shard has an owner that is in, and no group has two more than another (handout, Part A)',
+    evidence,
+    lookAt: 'how many shards must each group have, when they do not divide evenly?',
+  });
+  const moved = after.shards.filter((owner, shard) => owner !== before.shards[shard]).length;
+  const needed = movesNeeded(before, after);
+  cluster.expect(moved <= needed, {
+    kind: 'contract',
+    ruleId: 'moves-too-much',
+    rule: 'A join or a leave moves no shard that could have stayed (handout, Part A)',
+    evidence: `${evidence}: ${moved} shards changed their owner, ${needed} had to`,
+    lookAt: 'which shards may stay where they are?',
+  });
+}

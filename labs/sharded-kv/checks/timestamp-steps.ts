@@ -1,0 +1,66 @@
+/** Steps that the scenarios with timestamps share: clock offsets and the final checks. */
+
+import type { Cluster, NodeId } from 'faultlab';
+import { type GroupId, MAX_OFFSET_MS } from '../contract.ts';
+import { fourKeys, sharded } from '../workload.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+import { view } from './view.ts';
+
+/**
+ * The clock offset, as a share of the bound, at which no request may be refused. The rest is a
+ * margin for late messages.
+ */
+export const SAFE_OFFSET = 0.8;
+
+const allNodes = (cluster: Cluster<ShardedKvContract>): readonly NodeId[] => [
+  ...cluster.nodes,
+  ...cluster.clients,
+];
+
+/** Skews all clocks to near the limit: some ahead by up to half the bound, and some behind. */
+export function skew(cluster: Cluster<ShardedKvContract>): void {
+  for (const node of allNodes(cluster)) {
+    const far = cluster.draw.chance(0.7) ? SAFE_OFFSET / 2 : SAFE_OFFSET / 3;
+    cluster.jumpClock(node, Math.round((cluster.draw.chance(0.5) ? far : -far) * MAX_OFFSET_MS));
+  }
+}
+
+/** Offsets the clocks of a group from all others by `share` of the bound. */
+export function offsetGroupClocks(
+  cluster: Cluster<ShardedKvContract>,
+  group: GroupId,
+  share: number,
+): void {
+  const members = new Set(view(cluster).nodesOf(group));
+  for (const node of allNodes(cluster))
+    cluster.jumpClock(node, Math.round((members.has(node) ? 0.5 : -0.5) * share * MAX_OFFSET_MS));
+}
+
+/** Sets p and its reader c2 as far ahead of q as allowed, so that no client tells q the time. */
+export function setPAhead(cluster: Cluster<ShardedKvContract>): void {
+  const { c2 } = cluster.ids;
+  offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
+  cluster.jumpClock(c2, SAFE_OFFSET * MAX_OFFSET_MS);
+}
+
+/** Ends every scenario with timestamps: reads must be consistent, also after a power failure. */
+export function finishTimes(
+  cluster: Cluster<ShardedKvContract>,
+  keys: readonly string[] = fourKeys(cluster),
+): void {
+  const { c1 } = cluster.ids;
+  const store = timestampWorkload(cluster);
+  store.settle();
+  sharded(cluster).settle();
+  sharded(cluster).expectSettled();
+  const read = (count: number) => {
+    store.readAgain(c1, count);
+    store.snapshot(c1, keys);
+    store.wait(c1);
+    store.expectConsistent();
+  };
+  read(8);
+  sharded(cluster).loseLeaders(c1);
+  read(2);
+}

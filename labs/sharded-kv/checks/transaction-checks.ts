@@ -1,0 +1,52 @@
+/** The final checks of scenarios with transactions. */
+
+import type { Cluster } from 'faultlab';
+import { formatHlc } from '../feedback/format.ts';
+import { aboutOperations } from '../feedback/suspects.ts';
+import { fourKeys, sharded } from '../workload.ts';
+import { timestampWorkload } from './timestamp-workload.ts';
+import { transactionWorkload } from './transaction-workload.ts';
+import type { ShardedKvContract } from './types.ts';
+
+/** Checks that every snapshot shows all writes of a transaction or none. */
+function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
+  const { done } = transactionWorkload(cluster);
+  for (const read of timestampWorkload(cluster).reads)
+    for (const transaction of done) {
+      const appends = transaction.steps.flatMap((step) => {
+        const i = read.keys.indexOf(step.key);
+        if (step.kind === 'get' || i < 0) return [];
+        return [{ step, isIn: `.${read.values[i]}`.includes(`.${step.value}`) }];
+      });
+      const [visible, invisible] = [true, false].map((isIn) =>
+        appends.find((each) => each.isIn === isIn),
+      );
+      if (visible === undefined || invisible === undefined) continue;
+      cluster.fail({
+        kind: 'safety',
+        ruleId: 'half-a-transaction',
+        about: aboutOperations([visible.step.key, invisible.step.key], transaction, read),
+        rule: 'A snapshot shows all writes of a transaction, or none (handout, Part F)',
+        evidence: `${read.client} read ${read.keys.join(', ')} at ${formatHlc(cluster, read.at)} and saw that ${transaction.client} had appended "${visible.step.kind === 'append' && visible.step.value}" to ${visible.step.key}, and not yet "${invisible.step.kind === 'append' && invisible.step.value}" to ${invisible.step.key}`,
+        lookAt:
+          'at which time did each shard promise, at which did it write, and did the read pass a lock?',
+      });
+    }
+}
+
+/** Ends every scenario with transactions: checks them before and after a power failure. */
+export function finishTransactions(
+  cluster: Cluster<ShardedKvContract>,
+  keys: readonly string[] = fourKeys(cluster),
+): void {
+  const work = transactionWorkload(cluster);
+  work.settle();
+  timestampWorkload(cluster).settle();
+  sharded(cluster).settle();
+  sharded(cluster).expectSettled();
+  const { reader } = sharded(cluster);
+  work.finish(reader, keys);
+  expectAtomicSnapshots(cluster);
+  sharded(cluster).loseLeaders(reader);
+  work.finish(reader, keys);
+}

@@ -1,0 +1,77 @@
+/**
+ * Selects the few transactions to show from a history that is not serializable. A lost append
+ * causes long cycles, so it is reported directly.
+ */
+import type { Failure } from 'faultlab';
+import { s } from '../../kit/words.ts';
+import { MAX_OFFSET_MS, type Step } from '../contract.ts';
+
+interface CompletedCall {
+  readonly client: string;
+  readonly callAt: number;
+  readonly returnAt: number;
+}
+
+interface Transaction extends CompletedCall {
+  readonly steps: readonly Step[];
+  readonly values: readonly (string | null)[];
+}
+
+/** The `about` of a finding that concerns these operations on these keys. */
+export const aboutOperations = (
+  keys: readonly string[],
+  ...operations: readonly CompletedCall[]
+): Failure['about'] => ({
+  keys,
+  operations: operations.map(({ client, callAt }) => ({ client, callAtMs: callAt })),
+  atMs: Math.max(...operations.map(({ returnAt }) => returnAt)),
+});
+
+/** Narrows a finding to the suspect transactions. `cycle` are those that the checker reported. */
+export function describeSuspects(
+  done: readonly Transaction[],
+  cycle: readonly Transaction[],
+): Partial<Failure> {
+  const touches = (transaction: Transaction, key: string, kind?: Step['kind']) =>
+    transaction.steps.some((step) => step.key === key && step.kind === (kind ?? step.kind));
+  for (const transaction of done)
+    for (const step of transaction.steps) {
+      if (step.kind === 'get') continue;
+      const { key, value } = step;
+      const reader = done.findLast((other) => touches(other, key, 'get'));
+      // A read may miss writes that other clients completed within the last second.
+      if (reader === undefined || reader.callAt < transaction.returnAt + 2 * MAX_OFFSET_MS)
+        continue;
+      const read =
+        reader.values[
+          reader.steps.findIndex((other) => other.key === key && other.kind === 'get')
+        ] ?? '';
+      const times = read.split('.').filter((token) => `${token}.` === value).length;
+      if (times === 1) continue;
+      const gapMs = (other: Transaction) => Math.abs(other.returnAt - transaction.returnAt);
+      const rivals = done
+        .filter(
+          (other) =>
+            other !== transaction &&
+            touches(other, key, 'append') &&
+            other.callAt < transaction.returnAt,
+        )
+        .filter((other) => transaction.steps.length === 1 || other.returnAt > transaction.callAt)
+        .sort((a, b) => gapMs(a) - gapMs(b));
+      return {
+        evidence: `${transaction.client} was told at ${s(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${s(reader.callAt)}, that is ${times === 0 ? 'lost' : `there ${times} times`}`,
+        picture: undefined,
+        about: aboutOperations([key], transaction, ...rivals.slice(0, times === 0 ? 1 : 0)),
+        lookAt:
+          times === 0
+            ? 'did the shard of this key promise, was it told the outcome that the client was told, and who else could write there meanwhile?'
+            : 'which attempt took effect although its client tried again, and where was its outcome decided?',
+      };
+    }
+  if (cycle.length === 0) return {};
+  const keys = [...new Set(cycle.flatMap(({ steps }) => steps.map(({ key }) => key)))];
+  const shared = keys.filter(
+    (key) => cycle.filter((transaction) => touches(transaction, key)).length > 1,
+  );
+  return { about: aboutOperations(shared.length > 0 ? shared : keys, ...cycle) };
+}
