@@ -1,4 +1,4 @@
-/** What lab authors import as `faultlab`. */
+/** The public API for lab authors, imported as `faultlab`. */
 
 export type { History, Operation, Outcome } from './checkers/history.ts';
 export { judgeHistory } from './checkers/judge.ts';

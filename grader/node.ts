@@ -12,7 +12,7 @@
  * `await`: messages arrived, timers fired, the term moved on.
  */
 
-/** The name of a node: `n1`, `n2`, … Unique in the cluster, the same after a restart. */
+/** The id of a node: `n1`, `n2`, … It is unique in the cluster and survives a restart. */
 export type NodeId = string;
 
 /** The methods that nodes call on each other: one member per RPC, from its arguments to its reply. */
@@ -30,7 +30,7 @@ export interface CallOptions {
  * @typeParam Outputs what the node reports to the grader, by name
  */
 export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
-  /** The name of this node. */
+  /** The id of this node. */
   readonly id: NodeId;
 
   /**
@@ -80,14 +80,14 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
   ): void;
 
   /**
-   * Keeps one CPU of this node busy for `costMs` of virtual time, then resolves. While all are busy it
-   * waits, first come, first served. This is how labs about overload give a cost to what would have
-   * none; everything else that a node does takes no time.
-   * @throws {TypeError} when the cost is not a number of milliseconds, 0 or more
+   * Keeps one CPU of this node busy for `costMs` of virtual time, then resolves. If all CPUs are
+   * busy, the work waits in a FIFO queue. Labs about overload use this to give work a cost; all
+   * other computation takes no virtual time.
+   * @throws {TypeError} when `costMs` is not a finite number of at least 0
    */
   work(costMs: number): Promise<void>;
 
-  /** Reports something to the grader, such as an entry that is now applied. Takes no time. */
+  /** Reports an output to the grader, such as an entry that has been applied. Takes no time. */
   emit<Name extends keyof Outputs & string>(name: Name, value: Outputs[Name]): void;
 
   /** Writes a line into the trace, with the virtual time and this node's name. */
@@ -95,15 +95,15 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
 }
 
 /**
- * A disk with a volatile cache, as real ones have. Names are flat: no folders.
+ * A disk with a volatile write cache, like a real one. It has one flat directory.
  *
- * A completed `write`, `append` or `truncate` is visible to `read` at once, but survives a crash
- * for certain only after a completed `fsync` of the same file. Of what was not synced, a crash may
- * keep all, none, a part, or a torn piece. `rename` and `remove` are atomic, and durable only
- * after `fsyncDirectory`.
+ * A completed `write`, `append` or `truncate` is visible to `read` at once, but is durable only
+ * after a completed `fsync` of the same file. A crash may keep all, some or none of the unsynced
+ * writes, and may tear one. `rename` and `remove` are atomic, and durable only after
+ * `fsyncDirectory`.
  *
- * Every operation takes virtual time. One that fails with `ENOSPC` has written nothing. Operations of
- * one node finish in the order in which they were called.
+ * Every operation takes virtual time. One that fails with `ENOSPC` has written nothing. The
+ * operations of one node complete in the order in which they were called.
  */
 export interface Disk {
   /** The content as text (UTF-8), or `undefined` when there is no such file. */
@@ -117,21 +117,21 @@ export interface Disk {
    * @throws {DiskError} `ENOSPC`, `EIO`
    */
   write(file: string, data: string | Uint8Array): Promise<void>;
-  /** Adds at the end; makes the file when needed. @throws {DiskError} `ENOSPC`, `EIO` */
+  /** Appends to the file, creating it if needed. @throws {DiskError} `ENOSPC`, `EIO` */
   append(file: string, data: string | Uint8Array): Promise<void>;
   /**
-   * Makes everything written to the file so far durable. When it fails, what was not yet durable
-   * may be gone for good, and a later successful `fsync` does not bring it back: what is appended
-   * later lies behind a hole of zeros.
+   * Makes everything written to the file so far durable. If it fails, the unsynced data may be lost
+   * for good, even after a later successful `fsync`. Later appends then follow a hole of zeros.
    * @throws {DiskError} `EIO`; `ENOENT` when there is no such file
    */
   fsync(file: string): Promise<void>;
   /**
-   * Makes the renames and removals so far durable; a new file needs no more than its own `fsync`.
-   * When it fails they are not durable, and the next one tries again. @throws {DiskError} `EIO`
+   * Makes all renames and removals so far durable. A new file needs only its own `fsync`. If this
+   * fails, they are not durable, and the next call tries again.
+   * @throws {DiskError} `EIO`
    */
   fsyncDirectory(): Promise<void>;
-  /** Atomically gives a file another name, replacing any file that had it. @throws {DiskError} `ENOENT` */
+  /** Renames a file atomically, replacing any file named `to`. @throws {DiskError} `ENOENT` */
   rename(from: string, to: string): Promise<void>;
   /** Cuts the file to its first `sizeBytes` bytes. @throws {DiskError} `ENOENT` */
   truncate(file: string, sizeBytes: number): Promise<void>;

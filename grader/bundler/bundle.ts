@@ -1,6 +1,6 @@
 /**
- * Bundles a submission into one factory function, and refuses what a node must not touch, with file, line
- * and what to use instead. Runs in the bundler's own process: see apart.ts.
+ * Bundles a submission into one factory function with esbuild. An import that a node must not use
+ * is rejected with its file, its line and advice on what to use instead.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
@@ -34,10 +34,12 @@ function adviceFor(name: string, api: string): string {
   return ADVICE[base] ?? 'A node may import its own files and faultlab/node, nothing else.';
 }
 
-/** Called with each file of the submission that is read, and its text. */
+/** Called with the name and contents of each file of the submission that is read. */
 export type OnRead = (name: string, text: string) => void;
 
-/** Resolves what a submission may import, and nothing else. */
+/**
+ * An esbuild plugin that resolves the imports that a submission may use, and rejects all others.
+ */
 function walls(options: LoadOptions, onRead: OnRead): Plugin {
   const root = resolve(options.folder);
   const { api = NODE_API } = options;
@@ -87,7 +89,7 @@ function walls(options: LoadOptions, onRead: OnRead): Plugin {
   };
 }
 
-/** Statements for the end of a file, which freeze the methods of the classes that it declares. */
+/** Returns statements to append to a file, which freeze the prototypes of its classes. */
 function seals(text: string): string {
   const classes = text.matchAll(/^(?:export )?(?:default )?(?:abstract )?class ([A-Z]\w*)/gm);
   return [...classes].map(([, name]) => `\nObject.freeze(${name}.prototype);`).join('');
@@ -102,7 +104,7 @@ function lost(name: string) {
   return { errors: [{ text: `there is no file ${JSON.stringify(name)}`, detail }] };
 }
 
-/** Where `../raft/raft.ts` really is; undefined when it belongs to no lab that may be used. */
+/** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */
 function usedBy({ uses = {} }: LoadOptions, name: string): string | undefined {
   const [up, slug = '', ...rest] = name.split(sep).join('/').split('/');
   const used = up === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
@@ -111,7 +113,7 @@ function usedBy({ uses = {} }: LoadOptions, name: string): string | undefined {
   return used.given[file] ?? join(used.folder, file);
 }
 
-/** What esbuild says in its own terms, put in those of a node. */
+/** Messages of esbuild that are reworded for the author of a node. */
 const SAID_OTHERWISE = [
   {
     says: /^Top-level await/,
@@ -141,12 +143,13 @@ const TARGET = {
   tsconfigRaw: { compilerOptions: { target: 'es2023', useDefineForClassFields: true } },
 } as const;
 
-/** Nothing that a person writes becomes as long as this. */
+/** No hand-written submission bundles to this size. */
 const CODE_CHARS_MAX = 16 * 1024 * 1024;
 
 /**
- * Bundles a submission. What is wrong with its text comes back as problems.
- * @throws {TooMuch} for text that V8 cannot take, or any other error when esbuild's process has died
+ * Bundles a submission. Errors in its source are returned as problems.
+ * @throws {CompilerLimitError} when V8 cannot parse the result; any other error when esbuild has
+ * died
  */
 export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bundled> {
   const root = resolve(options.folder);
@@ -187,22 +190,22 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
   }
 }
 
-/** Text on which a compiler gives up; the message completes "this file …". */
+/** The source exceeds what a compiler can handle. The message completes "this file …". */
 export class TooMuch extends Error {
   override readonly name = 'TooMuch';
 }
 
-/** What V8 refuses though esbuild let it pass: regular expressions, above all. */
+/** Finds syntax errors that esbuild accepts but V8 rejects, mostly in regular expressions. */
 function refusedByV8(loaded: Loaded): BuildProblem | undefined {
   const error = syntaxErrorIn(loaded.code);
   if (error === undefined) return undefined;
-  // Where it is, the line, and a mark below the column.
+  // The stack starts with the location, the source line, and a caret below the column.
   const [place = '', line = '', mark = ''] = (error.stack ?? '').split('\n');
   const where = makeLocator(loaded)(`${place}:${mark.indexOf('^') + 1}`);
   return { where: where ?? '(submission)', text: error.message, line: line.trim() };
 }
 
-/** Reads code as each worker will. @throws {TooMuch} */
+/** Parses the code as each worker will. @throws {CompilerLimitError} */
 function syntaxErrorIn(code: string): Error | undefined {
   if (code.length > CODE_CHARS_MAX) throw new TooMuch('grows without measure');
   try {
@@ -214,7 +217,9 @@ function syntaxErrorIn(code: string): Error | undefined {
   }
 }
 
-/** Compiles one file by itself. Rejects as {@link bundle} does; an ordinary mistake is none here. */
+/**
+ * Compiles one file in isolation. It throws as {@link bundle} does, but ignores ordinary errors.
+ */
 export async function tryAlone(text: string): Promise<void> {
   const options = { ...TARGET, loader: 'ts', format: 'cjs' } as const;
   const result = await transform(text, options).catch((error) => {
@@ -223,7 +228,7 @@ export async function tryAlone(text: string): Promise<void> {
   if (result) syntaxErrorIn(`(function () {${result.code}\n})`);
 }
 
-/** The script of `boot.ts`: an expression whose value is `install`. */
+/** Bundles `realm/boot.ts` into an expression that evaluates to its `install` function. */
 export async function bundleBoot(bootFile: string): Promise<string> {
   const result = await build({
     entryPoints: [bootFile],

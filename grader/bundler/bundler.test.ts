@@ -9,7 +9,7 @@ const base = mkdtempSync(join(tmpdir(), 'bundler-'));
 afterAll(() => rmSync(base, { recursive: true }));
 
 let count = 0;
-/** A submission whose entry imports `text`; how it is bundled. */
+/** Bundles a submission whose entry imports a file with this source. */
 function bundled(text: string, isApart = false) {
   const folder = join(base, String(count++));
   mkdirSync(folder);

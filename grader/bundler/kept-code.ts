@@ -1,14 +1,16 @@
 /**
- * Rewrites a bundle so that its classes and functions are made once for a realm, and kept for all lives. V8 compiles
- * a method for the classes that it has met; if each life brings new ones, the program runs a third slower.
+ * Rewrites a bundle to use shared code: its classes and functions are created once per realm and
+ * reused by all incarnations. V8 optimizes a method for the classes that it has seen, so a program
+ * runs a third slower if each incarnation brings new ones.
  *
- * No data may last, or pass from one node to another. So:
- * - What is kept is frozen at once (`realm/modules.ts`), and a class that could hold data all the same is not kept.
- * - All other statements run for each life, as before.
- * - The variables that kept code mentions move out of the bundle's function. Each life has its own values of them,
- *   which are put in place when its turn comes.
+ * No data may survive a crash or pass from one node to another. Therefore:
+ * - Shared values are frozen at once (`realm/modules.ts`), and a class that could still hold data
+ *   is not shared.
+ * - All other statements run once per incarnation.
+ * - The variables that shared code refers to are hoisted out of the bundle's function. Each
+ *   incarnation has its own values for them, which are swapped in when it runs.
  *
- * Every line keeps its number, so that the source map still holds. In doubt there is no rewrite.
+ * Every line keeps its number, so the source map stays valid. If in doubt, nothing is rewritten.
  */
 import {
   type AnyNode,
@@ -20,20 +22,25 @@ import {
 } from 'acorn';
 import { full } from 'acorn-walk';
 
-/** Reading more than this would take longer than it saves. */
+/** Parsing a larger bundle would cost more time than sharing saves. */
 const CODE_CHARS_MAX = 500_000;
-/** The name of `Keep` in `realm/modules.ts`. */
+/** The identifier under which the bundle calls `Share` of `realm/modules.ts`. */
 const KEEP = 'faultlab$keep';
-/** Kept code would see those of the first life. */
+/**
+ * Shared code must not use these parameters, because it would see those of the first incarnation.
+ */
 const PARAMETERS = ['module', 'exports'];
 
-/** The text of an expression whose value is a `KeptFactory`; undefined for a bundle that is better left alone. */
+/**
+ * Returns an expression that evaluates to a `SharedCodeFactory`, or undefined if the bundle cannot
+ * be rewritten safely.
+ */
 export function withKeptCode(bundle: string): string | undefined {
   if (bundle.length > CODE_CHARS_MAX) return undefined;
   try {
     return rewrite(bundle);
   } catch {
-    // Syntax that only V8 knows, or nesting without measure.
+    // The bundle has syntax that only V8 knows, or is nested too deeply.
     return undefined;
   }
 }
@@ -75,7 +82,7 @@ function rewrite(bundle: string): string | undefined {
   );
   const outer = moved.flatMap(namesOf);
   const own = outer.filter((name) => !constants.has(name) && !classes.has(name));
-  // No life may see that another has got further than itself.
+  // Reset the hoisted variables, so that an incarnation cannot see values that another has set.
   const beginning = [`${[...outer, 'void 0'].join(' = ')};`, ...functions.map(keptFunction)];
   let from = statements.find((one) => !('directive' in one && one.directive))?.start ?? 0;
   let text = bundle.slice(0, from) + beginning.join(' ');
@@ -97,8 +104,9 @@ function rewrite(bundle: string): string | undefined {
 }
 
 /**
- * The same positions, with a byte for each character. V8 keeps a name as it has first seen it, and with wide names
- * all that a node makes of JSON is slower. Where a character mattered, this text no longer parses.
+ * Converts the source to one byte per character, keeping all offsets. V8 interns a name in the
+ * width in which it first sees it, and two-byte names slow down all JSON handling in a node. If a
+ * replaced character was significant, the result no longer parses.
  */
 const narrowed = (text: string) =>
   Buffer.from(
@@ -112,14 +120,14 @@ const keptFunction = ({ id: { name } }: FunctionDeclaration) =>
 const isVar = (node: AnyNode): node is VariableDeclaration =>
   node.type === 'VariableDeclaration' && node.kind === 'var';
 
-/** It declares nothing that code outside it could mention. */
+/** Whether the statement declares nothing that code outside it could refer to. */
 function isPlain(statement: Statement): boolean {
   if (statement.type === 'ExpressionStatement') return true;
   if (statement.type.endsWith('Declaration')) return false;
   return !nodesOf(statement).some((node) => isVar(node) || node.type === 'FunctionDeclaration');
 }
 
-/** The same primitive in every life. */
+/** Whether the expression has the same primitive value in every incarnation. */
 function isConstant(node: AnyNode, constants: ReadonlySet<string>): boolean {
   switch (node.type) {
     case 'Literal':
@@ -136,8 +144,9 @@ function isConstant(node: AnyNode, constants: ReadonlySet<string>): boolean {
 }
 
 /**
- * Making it runs no code. And its private fields get onto new objects only: a constructor that returns an object
- * could have them added to one that lasts, frozen or not.
+ * Whether a class is safe to share. Defining it must run no code, and its private fields must be
+ * added only to new objects: a constructor that returns an object could add them to a long-lived
+ * one, even if that is frozen.
  */
 function holdsNoData(
   { superClass, body }: ClassExpression,
@@ -152,7 +161,7 @@ function holdsNoData(
   });
 }
 
-/** Not counting the functions within it. */
+/** Whether a method returns a value, ignoring the functions nested in it. */
 function returnsSomething(method: AnyNode): boolean {
   const nodes = nodesOf(method);
   const inner = nodes.filter((node) => node !== method && node.type.includes('Function'));
@@ -173,7 +182,7 @@ function nodesOf(root: AnyNode): AnyNode[] {
 const mentionedIn = (roots: readonly AnyNode[]) =>
   new Set(roots.flatMap(nodesOf).flatMap((node) => (node.type === 'Identifier' ? node.name : [])));
 
-/** The names that are assigned to, themselves or a member of theirs, in whatever scope. */
+/** The names that are assigned to, directly or through a member, in any scope. */
 function writtenIn(root: AnyNode): ReadonlySet<string> {
   return new Set(
     nodesOf(root).flatMap((node) => {
@@ -190,7 +199,7 @@ function writtenIn(root: AnyNode): ReadonlySet<string> {
 const namesOf = ({ declarations }: VariableDeclaration) =>
   declarations.flatMap(({ id }) => rootsOf(id));
 
-/** Of the target of an assignment: `a` and `d` for `[a.b[c], ...d]`. */
+/** The root variables of an assignment target: `a` and `d` for `[a.b[c], ...d]`. */
 function rootsOf(target: AnyNode | null): string[] {
   switch (target?.type) {
     case 'Identifier':

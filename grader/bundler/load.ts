@@ -1,6 +1,6 @@
 /**
- * From a folder of TypeScript to code that a realm can evaluate, and from places in that code back to the
- * student's files. The bundling itself is done in `bundler/`.
+ * A bundled submission as plain data, the options that produce it, and the mapping from stack
+ * traces back to the student's source files. `loader.ts` does the bundling.
  */
 import { SourceMap, type SourceMapPayload } from 'node:module';
 
@@ -11,18 +11,18 @@ export const BUNDLE_NAME = 'submission.js';
 
 /** A submission, ready to be evaluated in any number of realms. Plain data. */
 export interface Loaded {
-  /** JavaScript of an expression: `(require, module, exports) => …`. */
+  /** A JavaScript expression of the form `(require, module, exports) => …`. */
   readonly code: string;
-  /** The same with classes that all lives share, where that can be had: see `kept-code.ts`. */
+  /** The bundle rewritten to use shared code, if that is possible; see `bundler/kept-code.ts`. */
   readonly keptCode?: string | undefined;
   readonly map: string;
   /** SHA-256 of the code, 16 hex digits. */
   readonly hash: string;
-  /** The same with the files of `Lab.shipped` as in the skeleton; for labs that have any. */
+  /** The bundle with the skeleton's versions of `Lab.shipped`, for labs that have such files. */
   readonly shipped?: Loaded;
   /** The store that a lab on real servers runs beside the servers; see `ServerLab.store`. */
   readonly store?: Loaded;
-  /** The files of a specification, by name. It has no code. */
+  /** The files of a TLA+ specification, by name. Such a submission has no code. */
   readonly texts?: Readonly<Record<string, string>>;
 }
 
@@ -33,17 +33,17 @@ export interface LoadOptions {
   readonly api?: string;
   /** Files that replace those of the submission: name → full path. */
   readonly given: Readonly<Record<string, string>>;
-  /** Files whose classes no other file can change. */
+  /** Files whose classes are frozen, so that no other file can change them. */
   readonly sealed?: readonly string[];
   /** Sibling folders that it may import from, by name: `../raft/raft.ts`. */
   readonly uses?: Readonly<Record<string, UsedFolder>>;
-  /** Edits of the loaded text: see {@link applyEdit}. */
+  /** Edits to apply to the source files as they are read; see {@link applyEdit}. */
   readonly edits?: readonly {
     readonly file: string;
     readonly find: string;
     readonly replace: string;
   }[];
-  /** In a process of its own, as it is somebody else's code: slower by the start of a process, once. */
+  /** Bundles in a child process, for untrusted code. Starting that process is a one-time cost. */
   readonly isApart?: boolean;
 }
 
@@ -54,8 +54,8 @@ export interface UsedFolder {
 }
 
 /**
- * Replaces the only occurrence; an empty `find` stands for the whole text.
- * @throws {Error} when there is none, or more than one
+ * Replaces the only occurrence of `find`. An empty `find` matches the whole text.
+ * @throws {Error} when it occurs less or more than once
  */
 export function applyEdit(
   text: string,
@@ -71,13 +71,16 @@ export function applyEdit(
   return text.replace(edit.find, () => edit.replace);
 }
 
-/** Finds the place in the student's files that a stack trace from a realm points to: `raft.ts:41:7`. */
+/**
+ * Returns a function that maps a stack trace from a realm to its innermost source location:
+ * `raft.ts:41:7`.
+ */
 export function makeLocator(loaded: Loaded): (stack: string) => string | undefined {
   const frames = framesOf(loaded);
   return (stack) => frames(stack)[0];
 }
 
-/** All places in the student's files that a stack trace goes through, innermost first. */
+/** Returns a function that maps a stack trace to all its source locations, innermost first. */
 export function framesOf(loaded: Loaded): (stack: string) => string[] {
   let map: SourceMap | undefined;
   return (stack) => {
@@ -96,7 +99,7 @@ export function framesOf(loaded: Loaded): (stack: string) => string[] {
   };
 }
 
-/** The text of the line at a place such as `raft.ts:41:7`; '' when there is none. */
+/** Returns a function that gives the source line at a location, or '' if there is none. */
 export function sourceLines(loaded: Loaded): (place: string) => string {
   let sources: Map<string, string[]> | undefined;
   return (place) => {

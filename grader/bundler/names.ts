@@ -1,4 +1,4 @@
-/** Names of files that are taken in, from whoever hands them in. */
+/** The file names that a submission may use. Files with other names are ignored. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 export const NAME_CHARS_MAX = 100;
 
@@ -6,6 +6,6 @@ export const NAMES_ALLOWED = `Names have letters, digits, ".", "_" and "-", at m
 
 export const isPlainName = (name: string) => NAME.test(name) && name.length <= NAME_CHARS_MAX;
 
-/** Whether all parts of a path have names that are taken in. */
+/** Whether every segment of a path is an allowed name. */
 export const hasPlainName = (path: string) =>
   path.split('/').every((part) => /^\.{1,2}$/.test(part) || isPlainName(part));

@@ -1,6 +1,7 @@
 /**
- * Bundles one submission after another, and watches over esbuild, a process of its own: a text may make it
- * crash, hang or fill the memory. Then it is started again, and the answer names the file that it failed on.
+ * Bundles submissions one at a time, and supervises the esbuild process, which a source file can
+ * crash, hang or run out of memory. In that case esbuild is restarted, and the problem names the
+ * file that it failed on.
  */
 import { readFileSync } from 'node:fs';
 import { stop } from 'esbuild';
@@ -9,11 +10,11 @@ import type { LoadOptions } from './load.ts';
 
 /** An ordinary submission needs 10 ms and 30 MB. */
 const RSS_BYTES_MAX = 400 * 1024 * 1024;
-/** Counted in looks, not by a clock: a machine that is busy or asleep looks less often. */
+/** The time limit is counted in polls, so that a busy or suspended machine does not exceed it. */
 const LOOK_EVERY_MS = 25;
 const LOOKS_MAX = 200;
 
-/** One at a time: what esbuild fails on is then beyond doubt. */
+/** Returns a queue that runs jobs serially, so that a failure of esbuild has exactly one cause. */
 export function makeQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
@@ -25,7 +26,7 @@ export function makeQueue(): <T>(work: () => Promise<T>) => Promise<T> {
 
 const inTurn = makeQueue();
 
-/** Whatever is wrong with a submission comes back as problems, never as an exception. */
+/** Bundles a submission. Its errors are returned as problems, never thrown. */
 export const bundleWatched = (options: LoadOptions): Promise<Bundled> =>
   inTurn(() => bundled(options));
 
@@ -44,7 +45,7 @@ async function bundled(options: LoadOptions): Promise<Bundled> {
       return tooMuch(name, error);
     }
   }
-  // None of the files is to blame by itself: it was the machine, or it is all of them together.
+  // No file fails by itself, so the cause is either the machine or the files in combination.
   return attempt().catch((error) => tooMuch(options.entry, error));
 }
 
@@ -55,7 +56,9 @@ function tooMuch(where: string, error: unknown): Bundled {
   return { problems: [{ where, text, advice }] };
 }
 
-/** Resolves as `work` does. @throws {TooMuch} when esbuild died of it, or had to be ended */
+/**
+ * Runs `work` under the limits. @throws {CompilerLimitError} when esbuild died or had to be stopped
+ */
 async function watched<T>(work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
@@ -69,7 +72,7 @@ async function watched<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await Promise.race([work(), limit]);
   } catch (error) {
-    // Whoever is next gets a new one.
+    // The next job starts a new esbuild process.
     await stop();
     throw error instanceof TooMuch ? error : new TooMuch('makes it crash, as deep nesting does');
   } finally {

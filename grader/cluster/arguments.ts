@@ -1,15 +1,17 @@
 /**
- * What the arguments of a fault may be, said once. The compiler has their types from here. Whoever gives something
- * else at run time is told its place, the value, and what is allowed.
+ * Schemas for the arguments of faults. Each schema gives both the static type and a run-time check,
+ * whose error names the argument, its value and what is allowed.
  */
 import type { NodeId } from '../node.ts';
 import type { Some } from '../trace/words.ts';
 
 export interface Kind<T> {
-  /** What is wrong with the value at `place`, such as `network: profile.dropChance`. */
+  /**
+   * Returns an error message if the value is invalid. `path` is like `network: profile.dropChance`.
+   */
   readonly problem: (value: unknown, place: string) => string | undefined;
   readonly isOptional?: true;
-  /** For the compiler. */
+  /** Never set. It only carries the static type. */
   readonly type?: T;
 }
 
@@ -36,7 +38,7 @@ export const optional = <T>({ problem }: Kind<T>): Kind<T> & { readonly isOption
   isOptional: true,
 });
 
-/** A number that is one: not NaN. */
+/** A number in a closed range. NaN is rejected. */
 export function number(min: number, max = Number.POSITIVE_INFINITY): Kind<number> {
   const least = min === Number.NEGATIVE_INFINITY ? 'a number' : `from ${min} on`;
   const allowed = max === Number.POSITIVE_INFINITY ? least : `from ${min} to ${max}`;
@@ -47,7 +49,7 @@ export const oneOf = <const T extends string>(...values: readonly T[]): Kind<T> 
   kind(values.join(', '), (value) => values.includes(value as T));
 
 export const text: Kind<string> = kind('a text', (value) => typeof value === 'string');
-/** Whether there is such a node, only a run knows. */
+/** A node id. Whether the node exists is checked when the fault is injected. */
 export const node: Kind<NodeId> = kind('a node', (value) => typeof value === 'string');
 export const nodes: Kind<Some> = kind('a node, or a list of nodes', (value) =>
   [value].flat().every((one) => typeof one === 'string'),
@@ -60,12 +62,12 @@ export const listOf = <T>({ problem }: Kind<T>): Kind<readonly T[]> => ({
       : `${place} is ${shown(value)}; allowed: a list`,
 });
 
-/** An object with these members, and no others. */
+/** An object with exactly these members. */
 export const objectOf = <T extends object>(members: KindsOf<T>): Kind<T> => ({
   problem: (value, place) => problemInside(members, value, place, Object.keys(members)),
 });
 
-/** An object with some of these members, and no others. */
+/** An object with any subset of these members. */
 export const someOf = <T extends object>(members: KindsOf<T>): Kind<Partial<T>> => ({
   problem: (value, place) => problemInside(members, value, place, Object.keys(value ?? {})),
 });
@@ -82,7 +84,7 @@ function problemInside(members: Kinds, value: unknown, place: string, wanted: re
   );
 }
 
-/** What is wrong with the arguments that a fault was given. */
+/** Returns an error message for the first invalid argument of a fault, if there is one. */
 export const problemWith = (fault: string, takes: Kinds, given: Given): string | undefined =>
   unknownIn(takes, given, fault) ??
   first(

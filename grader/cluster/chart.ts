@@ -1,14 +1,14 @@
 /**
- * Measurements over the virtual time of a run: how a scenario shows goodput, a queue, retries. They
- * are taken by the simulation itself at fixed intervals, so they are the same in every run of a seed,
- * and they are not events of the system: a run that is measured keeps its trace hash.
+ * Samples metrics over the virtual time of a run, such as goodput, queue lengths or retries. The
+ * simulation takes the samples at fixed intervals, so they are the same in every run of a seed.
+ * Sampling does not change the trace hash.
  */
 
 import type { Chart } from '../results/report.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { ChartSeries } from './interface.ts';
 
-/** Four digits say all that a picture can show. */
+/** A chart cannot show more than four significant digits. */
 const rounded = (value: number) => Number(value.toPrecision(4));
 
 export class ChartRecorder {
@@ -17,7 +17,7 @@ export class ChartRecorder {
   readonly #measures: readonly ChartSeries[];
   readonly #values: number[][];
   readonly #marks: { atMs: number; text: string }[] = [];
-  /** What the counters last said. */
+  /** The previous reading of each counter. */
   readonly #counted: number[];
 
   constructor(simulation: Simulation, everyMs: number, measures: readonly ChartSeries[]) {

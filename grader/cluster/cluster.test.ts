@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { outputsOf, tryOut } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
-/** n1 calls n2 every 50 ms; n2 reports what arrives, n1 what comes back. */
+/** n1 calls n2 every 50 ms. n2 emits the requests that arrive, and n1 emits the outcomes. */
 const CALLS = `
   c.serve('ping', (n) => { c.emit('out', n); return n; });
   for (let n = 1; c.id === 'n1' && n <= 4; n++) {

@@ -1,7 +1,7 @@
 /**
- * What a scenario works with: the processes, the network between them, and everything that can be
- * done to them. Implements {@link Cluster} over the simulation. A run ends early by throwing
- * `RunEnded` out of the event loop, never into code of a submission, which could catch it.
+ * Implements {@link Cluster} on top of the simulation: the processes, the network between them, and
+ * the faults that a scenario can inject. A run ends early by throwing `RunEnded` out of the event
+ * loop, and never through the submission's code, which could catch it.
  */
 
 import { judgeLinearizable } from '../checkers/failure.ts';
@@ -31,7 +31,7 @@ import type { CrashPoint } from './surroundings.ts';
 import { ClusterWatch } from './watch.ts';
 import { RunEnded, Watchers } from './watchers.ts';
 
-/** Where the date varies, it is one of the three years from the usual one on. */
+/** A randomized date lies within three years after the default epoch. */
 const DATES_MS = 3 * 365 * 24 * 3600 * 1000;
 
 /** A node that has sent nothing for this long is reported as silent. */
@@ -40,26 +40,26 @@ const SILENT_MS = 1000;
 type Boundary = CrashPoint['boundary'];
 
 export interface ClusterOptions {
-  /** Called now and then between events; see {@link Simulation}. */
+  /** Called periodically between events; see {@link Simulation}. */
   readonly pulse?: () => void;
   readonly seed: number;
   readonly eventsMax: number;
   readonly names: readonly NodeId[];
-  /** The same by their places. */
+  /** The same ids by position. */
   readonly cast: NodeIds;
   readonly realms: readonly NodeRealm[];
   readonly lab: NodeRules;
   readonly invariants: readonly Invariant[];
   readonly keepTrace: boolean;
-  /** In the trace, keep which line of code sent each message. */
+  /** Records in the trace the call stack of each send. */
   readonly keepStacks?: boolean;
-  /** The messages with these numbers are lost: to see what would have happened. */
+  /** The numbers of messages to drop, for a what-if run. */
   readonly dropped?: readonly number[];
-  /** Every message takes this many times as long. @default 1 */
+  /** Multiplies the latency of every message. @default 1 */
   readonly latencyFactor?: number;
-  /** Every disk operation takes this many times as long. @default 1 */
+  /** Multiplies the latency of every disk operation. @default 1 */
   readonly diskFactor?: number;
-  /** `raft.ts:41:7` for a stack trace from a realm. */
+  /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
 }
 
@@ -67,18 +67,18 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly seed: number;
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** Nodes and clients. */
+  /** The ids of all nodes and clients. */
   readonly names: readonly NodeId[];
   readonly ids: NodeIds;
   readonly epochMs: number;
   readonly draw: Draw;
   readonly simulation: Simulation;
   readonly trace: Trace;
-  /** Names of `sometimes` claims that were not reached. */
+  /** The names of the `sometimes` assertions that were not reached. */
   readonly unreached: string[] = [];
   /** Lines to show below the result. */
   readonly notes: string[] = [];
-  /** Why a claim could not be decided. */
+  /** The reason why an assertion could not be decided. */
   undecided: string | undefined;
 
   readonly #processes: readonly Process[];
@@ -154,8 +154,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   /**
-   * Boots all nodes at virtual time 0: as late as possible, when a scenario first lets time pass or
-   * touches a node, so that it can set up network, disks and clocks first.
+   * Boots all nodes at virtual time 0. This happens lazily, when a scenario first advances time or
+   * uses a node, so that it can set up the network, disks and clocks first.
    */
   #ensureBooted(): void {
     if (this.#booted) return;
@@ -246,7 +246,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.#watchers.boots.push(listener);
   }
 
-  /** Each fault is an entry of faults.ts; `perform` takes it as a step of a plan. */
+  /** Injects one of the faults that are defined in `faults.ts`. */
   protected strike<N extends FaultName>(name: N, given: ArgumentsOf<N>): void {
     strike(this.#scene, name, given);
     this.#watchers.check();
@@ -267,7 +267,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.#network.filter = fate;
   }
 
-  /** How the messages went that {@link reorder} was about. */
+  /** The choices that the scheduler of {@link reorder} has made. */
   get turns(): readonly Turn[] {
     return this.#delivery.turnstile?.choices ?? [];
   }
@@ -277,7 +277,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     return this.#process(node).cpu;
   }
 
-  /** Which messages have been lost, duplicated or late by chance so far. */
+  /** The messages that the network has randomly lost, duplicated or delayed so far. */
   get noise(): Network['noise'] {
     return this.#network.noise;
   }
@@ -323,7 +323,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.#chart?.mark(text);
   }
 
-  /** The measurements, if any were taken. */
+  /** The chart, if the scenario has asked for one. */
   get measured(): Chart | undefined {
     return this.#chart?.chart;
   }
@@ -336,28 +336,30 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     if (!reached) this.unreached.push(name);
   }
 
-  /** What was found below code of a submission that has not returned. */
+  /**
+   * A finding that was raised while the submission's code was on the stack, and is not yet thrown.
+   */
   get pendingFinding(): Finding | undefined {
     return this.#watchers.pending;
   }
 
-  /** A node was called while another one was running. */
+  /** Whether a node was ever called while another one was running. */
   get hasNested(): boolean {
     return this.#observer.entries.haveNested;
   }
 
-  /** Which node is in the middle of what: for the report of an endless loop. */
+  /** Describes the node that is running and what it is doing, for the report of an endless loop. */
   get running(): string | undefined {
     const process = this.#processes.find((p) => p.running !== undefined);
     return process && `${process.id}, in ${process.running},`;
   }
 
-  /** The kinds of messages sent most, for the report of a storm. */
+  /** Describes the most frequent RPCs, for the report of an event storm. */
   busiest(): string {
     return this.#recorder.busiest();
   }
 
-  /** The process of a node, booted. */
+  /** Returns the process of a node, after booting the cluster if that has not happened yet. */
   #live(node: NodeId): Process {
     this.#ensureBooted();
     return this.#process(node);

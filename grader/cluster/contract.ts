@@ -27,7 +27,7 @@ export interface Contract {
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyContract = any;
 
-/** One member of a contract, or `Otherwise` where the contract does not have it. */
+/** One member of a contract, or `Otherwise` if the contract omits it. */
 type Member<C, Name extends keyof Contract, Otherwise> = unknown extends C
   ? Otherwise
   : C extends { readonly [N in Name]: infer Type }

@@ -1,6 +1,7 @@
 /**
- * The path of a message from one process to another: copied, so that nothing is shared; counted, hashed
- * and shown to watchers; then lost, late, duplicated or delivered, as the network and the seed decide.
+ * Carries messages between processes. A message is copied, so that nodes share nothing. It is
+ * counted, hashed and passed to the invariants, and then lost, delayed, duplicated or delivered, as
+ * the network and the seed decide.
  */
 
 import type { NodeId } from '../node.ts';
@@ -23,22 +24,22 @@ export interface DeliveryOptions {
   readonly watchers: Watchers;
   readonly names: readonly NodeId[];
   readonly processOf: (id: NodeId) => Process | undefined;
-  /** The messages with these numbers are lost: to see what would have happened. */
+  /** The numbers of messages to drop, for a what-if run. */
   readonly dropped: readonly number[] | undefined;
-  /** Every message takes this many times as long. */
+  /** Multiplies the latency of every message. */
   readonly latencyFactor: number;
 }
 
-/** A request or a reply on its way. */
+/** A request or a reply in flight. */
 interface Message extends Recorded {
   readonly from: Process;
   readonly to: Process;
   readonly call: Origin<Process>;
-  /** Of the receiver, when it was sent. */
+  /** The receiver's incarnation at the time of sending. */
   readonly life: number;
-  /** For the receiver alone. */
+  /** The receiver's own copy of the payload. */
   readonly body: unknown;
-  /** The network has made it of another. */
+  /** The message is a duplicate that the network has made. */
   readonly isCopy: boolean;
 }
 
@@ -52,7 +53,7 @@ export class Delivery {
   readonly #dropped: ReadonlySet<number> | undefined;
   readonly #latencyFactor: number;
   #messages = 0;
-  /** While it is open, messages wait there instead of travelling. */
+  /** While this scheduler is active, it decides when messages arrive, not the network. */
   turnstile: Turnstile | undefined;
 
   constructor(options: DeliveryOptions) {
@@ -66,7 +67,7 @@ export class Delivery {
     this.#latencyFactor = options.latencyFactor;
   }
 
-  /** Returns '' or what is wrong with it, as `reply` does. */
+  /** Sends a request. Like `reply`, it returns an error message, or '' on success. */
   request(
     from: Process,
     to: NodeId,
@@ -91,7 +92,7 @@ export class Delivery {
     };
     const problem = this.#transmit(from, target, call, args);
     if (problem !== '') {
-      // The program may swallow the error that it gets.
+      // Record the refusal, because the program may swallow the error.
       this.#recorder.refused(from, `cannot call ${to}: ${problem}`);
       return problem;
     }
@@ -103,12 +104,12 @@ export class Delivery {
     return this.#transmit(from, origin.caller, origin, value);
   }
 
-  /** Copies a message, and shows it. Returns '' or what is wrong with it. */
+  /** Copies, records and routes a message. Returns an error message, or '' on success. */
   #transmit(from: Process, to: Process, call: Origin<Process>, value: unknown): string {
     const kind = from === call.caller ? 'request' : 'reply';
     const { method } = call;
     const { api } = to.realm;
-    // The only time that the sender's object is read: a getter in it could say something else later.
+    // Read the sender's object only once: a getter could return something else the next time.
     const body = api.copy(value);
     const sizeBytes = api.meter.sizeBytes;
     if (sizeBytes === -1) return 'not plain';
@@ -142,7 +143,7 @@ export class Delivery {
     return '';
   }
 
-  /** Lets a message travel, once or twice; or says why it is lost. */
+  /** Schedules the arrival of a message and of any duplicate, or returns why it is lost. */
   #route(message: Message): string | undefined {
     const network = this.#network;
     const from = message.from.index;
@@ -180,7 +181,7 @@ export class Delivery {
 
   readonly #arrive = (message: Message): void => {
     const { from, to, call } = message;
-    // A request is for whoever lives there by now.
+    // A request goes to the receiver's current incarnation; a reply only to the one it was sent to.
     const life = from === call.caller ? to.life : message.life;
     if (this.#network.isCut(from.index, to.index)) this.#recorder.lost(to, message, 'cut');
     else to.deliver(life, this.#handOver, message);
@@ -206,7 +207,7 @@ export class Delivery {
   };
 }
 
-/** Of a message that has been copied once: it is known to be plain data, and has its size and its hash. */
+/** Deep-copies a payload that has been validated as plain data, without measuring it again. */
 function snapshotOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) {

@@ -1,4 +1,4 @@
-/** Forwards each deprecated member of `Cluster` to its successor. */
+/** Forwards each deprecated member of `Cluster` to its replacement. */
 import type { NodeId } from '../node.ts';
 import type { NodeIds } from '../sim/names.ts';
 import type { DeprecatedClusterMembers } from './deprecated.ts';

@@ -1,4 +1,6 @@
-/** The calls of one process to its disk, from their beginning to their answer. A crash may strike in between. */
+/**
+ * Runs the disk operations of one process, from call to completion. A crash may come in between.
+ */
 
 import type { NodeRealm } from '../realm/realm.ts';
 import type { SimDisk } from '../sim/disk.ts';
@@ -6,7 +8,7 @@ import type { DiskQueue } from '../sim/disk-queue.ts';
 import { type DiskRequest, isSync, perform } from '../sim/disk-request.ts';
 import type { CrashPoint, Surroundings } from './surroundings.ts';
 
-/** What these calls need of a process. */
+/** The part of a process that disk operations use. */
 interface Caller {
   readonly realm: NodeRealm;
   readonly disk: SimDisk;
@@ -22,7 +24,9 @@ interface Caller {
 interface Call {
   readonly request: DiskRequest;
   readonly life: number;
-  /** The record that led to it; once it is done, its own. */
+  /**
+   * The trace index of the event that caused the call; after completion, that of the disk event.
+   */
   cause: number | undefined;
   error: string;
   data: string | undefined;

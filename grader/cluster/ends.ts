@@ -1,12 +1,12 @@
 /**
- * Faults that end by themselves. Once a scenario has ended all of them, none does so later: it would undo what the
- * scenario has done since, and accuse a correct program.
+ * Faults with a duration. Once a scenario has ended all faults, their scheduled repairs are
+ * cancelled: a late repair could undo what the scenario has done since, and fail a correct program.
  */
 import type { Cluster } from './interface.ts';
 
 const faultsOf = (cluster: Cluster) => cluster.state('faults that end', () => ({ areOver: false }));
 
-/** Calls `end` in `forMs` of virtual time, unless {@link endFaults} was called by then. */
+/** Calls `end` after `forMs` of virtual time, unless {@link endFaults} has been called by then. */
 export function endAfter(cluster: Cluster, forMs: number, end: () => void): void {
   const faults = faultsOf(cluster);
   cluster.after(forMs, () => {
@@ -14,7 +14,7 @@ export function endAfter(cluster: Cluster, forMs: number, end: () => void): void
   });
 }
 
-/** From now on, no fault ends by itself; whoever calls this repairs everything. */
+/** Cancels every pending and future {@link endAfter}. The caller must repair all faults itself. */
 export function endFaults(cluster: Cluster): void {
   faultsOf(cluster).areOver = true;
 }

@@ -1,4 +1,6 @@
-/** Each fault as a method: what scenarios call. Plans name the same faults in their steps; see faults.ts. */
+/**
+ * The fault methods of `Cluster`. Each forwards to its definition in `faults.ts`, as plan steps do.
+ */
 import type { NodeId } from '../node.ts';
 import type { CrashMode, DiskProfile } from '../sim/disk.ts';
 import type { NetworkProfile } from '../sim/network.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
 import type { FaultStep } from './faults.ts';
 
-/** Why a run ends in which this step is performed; undefined when the step is fine. */
+/** The error with which this step is rejected, or undefined if the step is valid. */
 async function refusalOf(step: Readonly<Record<string, unknown>>): Promise<string | undefined> {
   const { result } = await tryOut({
     files: nodeSource(''),

@@ -1,7 +1,9 @@
 /**
- * Everything that a scenario can do to a cluster, one entry a fault: its arguments with what they may be, and its
- * effect with its words. `cluster.crash(n)` and the step `{ do: 'crash', node: n }` of a plan are the same entry.
- * An argument that is unknown, missing or impossible is refused: a fault that does nothing would let a run pass.
+ * Defines every fault that a scenario can inject: its arguments, its effect and its description in
+ * the trace. `cluster.crash(n)` and the plan step `{ do: 'crash', node: n }` share one definition.
+ *
+ * Unknown, missing or invalid arguments are rejected, because a fault that silently did nothing
+ * would let a wrong program pass.
  */
 import type { NodeId } from '../node.ts';
 import {
@@ -33,21 +35,21 @@ import type { Process } from './process.ts';
 import type { Recorder } from './recorder.ts';
 import { describeProfile, plural } from './words.ts';
 
-/** What a fault reaches. */
+/** The parts of a cluster that faults act on. */
 export interface Scene {
   readonly processes: readonly Process[];
   /** @throws {Error} when there is no such node */
   readonly process: (node: NodeId) => Process;
-  /** The same, after all nodes have booted. */
+  /** Like `process`, but boots the cluster first if that has not happened yet. */
   readonly live: (node: NodeId) => Process;
   readonly network: Network;
   readonly recorder: Recorder;
   readonly simulation: Simulation;
-  /** From now on, this many messages arrive one at a time. */
+  /** Delivers the next `messages` messages one at a time. */
   readonly reorder: (messages: number, picks: readonly number[]) => void;
 }
 
-/** While a fault strikes, it tells the trace what it does. */
+/** The target of a fault, and a function with which it describes itself in the trace. */
 interface Telling extends Scene {
   readonly tell: (words: string, more?: Partial<Pick<TraceEvent, 'cuts' | 'clock'>>) => void;
 }
@@ -93,7 +95,7 @@ const FAULTS = {
       process(given.node).crashMode = given.unsynced;
     },
   ),
-  /** The disk is replaced by an empty one, as when a machine is. */
+  /** Replaces the disk with an empty one, as when a machine is replaced. */
   wipe: fault({ node }, ({ live, recorder, tell }, given) => {
     live(given.node).wipe();
     recorder.hit('wipe');
@@ -232,12 +234,12 @@ const FAULTS = {
     one.isAbsent = true;
     tell(`${one.id} is not there yet`);
   }),
-  /** For smaller runs: it is never switched on. */
+  /** Used by shrinking: the node never boots. */
   off: fault({ node }, ({ process, recorder }, given) => {
     process(given.node).off = true;
     recorder.calm(`${given.node} stays off`);
   }),
-  /** For smaller runs: one source of chance is taken out of the network, but for some messages. */
+  /** Used by shrinking: disables one kind of network noise, except for the listed messages. */
   calm: fault(
     {
       what: oneOf<Noise>('drop', 'duplicate', 'late', 'jitter'),
@@ -263,7 +265,10 @@ export type FaultStep = {
 
 export const FAULT_NAMES: readonly string[] = Object.keys(FAULTS);
 
-/** @throws {Error} when the fault or one of its arguments is unknown, missing or impossible */
+/**
+ * Injects a fault.
+ * @throws {Error} when the fault is unknown, or an argument is unknown, missing or invalid
+ */
 export function strike(scene: Scene, name: string, given: Readonly<Record<string, unknown>>): void {
   if (!FAULT_NAMES.includes(name))
     throw new Error(`there is no fault "${name}"; there are: ${FAULT_NAMES.join(', ')}`);
@@ -280,7 +285,7 @@ function setCut({ process, network }: Scene, link: readonly [Some, Some], isCut:
   for (const a of from as number[]) for (const b of to as number[]) network.setCut(a, b, isCut);
 }
 
-/** With the links that are cut from now on, for a trace. */
+/** Announces a change of connectivity. A trace also gets the list of all links that are now cut. */
 function tellLinks({ processes, network, recorder, tell }: Telling, words: string): void {
   const cuts = () =>
     processes.flatMap((from) =>

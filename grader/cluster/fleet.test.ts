@@ -1,4 +1,6 @@
-/** Many nodes in one realm are as separate as those with a realm each; and a CPU is a CPU. */
+/**
+ * Many nodes in one realm are as isolated as nodes with a realm each. Also tests simulated CPUs.
+ */
 import { expect, test } from 'vitest';
 import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';

@@ -1,7 +1,8 @@
 /**
- * What scenarios and invariants work with during a run: the nodes, their faults, and the claims.
- * Scenarios are synchronous: virtual time moves only inside `cluster.run…`, so a scenario reads from
- * top to bottom in the order in which things happen.
+ * The API that scenarios and invariants use during a run: nodes, faults and assertions.
+ *
+ * Scenarios are synchronous. Virtual time advances only inside `cluster.run` and
+ * `cluster.runUntil`, so a scenario reads from top to bottom in the order in which things happen.
  */
 
 import type { History } from '../checkers/history.ts';
@@ -24,243 +25,327 @@ import type {
 } from './contract.ts';
 import type { DeprecatedClusterMembers, DeprecatedInvariantFields } from './deprecated.ts';
 
-/** Watches one run. Each hook is called right at its event; call `context.fail` to end the run. */
+/**
+ * A safety property that is checked at every event of one run. Each hook is called synchronously at
+ * its event, and ends the run by calling `context.fail`.
+ */
 export interface Invariant<C extends Contract = AnyContract> extends DeprecatedInvariantFields {
   readonly name: string;
-  /** It judges nothing, and collects what a finding shows. So it is left out until a failure is run again with a trace. */
+  /**
+   * Marks an invariant that never fails and only collects details for a finding. It is skipped
+   * until a failure is rerun with a trace.
+   */
   readonly isDiagnostic?: boolean;
-  /** A message leaves its sender. */
+  /** Called when a message leaves its sender, even if the network then loses it. */
   onSend?(message: MessageOf<C>, context: InvariantContext): void;
-  /** A message is about to be delivered. */
+  /** Called just before a message is passed to its receiver. */
   onDeliver?(message: MessageOf<C>, context: InvariantContext): void;
-  /** A node called `emit`. */
+  /** Called when a node calls `emit`. Declare all four parameters to get typed values. */
   onEmit?(...args: [...Emitted<C>, context: InvariantContext]): void;
-  /** `inspect()` of a node, after each event on it (a shallow copy; undefined if it has none). */
+  /**
+   * Called after each event on a node, with a fresh copy of what its `inspect()` returns, or with
+   * `undefined` if it has no such method.
+   */
   onState?(node: NodeId, state: StateOf<C> | undefined, context: InvariantContext): void;
+  /** Called when an fsync of a file or of the directory begins, and when it succeeds. */
   onFsync?(node: NodeId, phase: 'begin' | 'done', context: InvariantContext): void;
-  /** Fsyncs end in the order in which they begin, this one with an error. */
+  /**
+   * Called instead of `onFsync(node, 'done')` when an fsync fails. Fsyncs end in the order in which
+   * they began.
+   */
   onFsyncFailed?(node: NodeId, context: InvariantContext): void;
+  /** Called when a node has crashed. */
   onCrash?(node: NodeId, context: InvariantContext): void;
+  /** Called when a node boots or restarts, before its constructor runs. */
   onBoot?(node: NodeId, context: InvariantContext): void;
 }
 
-/** What an invariant can ask and do. */
+/** The part of the cluster that the hooks of an {@link Invariant} may use. */
 export interface InvariantContext {
   /** Virtual time in milliseconds. */
   readonly nowMs: number;
-  /** The same room as {@link Cluster.state}: for what invariants see and scenarios judge. */
+  /** The same store as {@link Cluster.state}, so an invariant can share data with the scenario. */
   state<T>(name: string, make: () => T): T;
   fail(failure: Failure): never;
-  /** Puts a line into the trace, marked as the grader's. */
+  /** Adds an annotation to the trace. */
   note(text: string): void;
 }
 
 /**
- * What a scenario works with. All times are virtual; nothing happens between calls. The nodes boot
- * at time 0, but only when time first passes or a node is first touched: anything set before that –
- * filters, cuts, disks, clocks, subscriptions – is in force from the very start.
+ * The simulated cluster that a scenario drives. All times are virtual, and nothing happens between
+ * calls.
+ *
+ * The nodes boot at time 0, but lazily: when time first passes or a node is first used. Filters,
+ * cuts, disk and clock settings and listeners that are set up before then apply from the very
+ * start.
+ *
+ * @typeParam C the lab's {@link Contract}, which types methods, RPCs, outputs and state
  */
 export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClusterMembers {
+  /** The seed from which all randomness of this run is derived. */
   readonly seed: number;
-  /** All but the clients. */
+  /** The ids of all nodes except clients. */
   readonly nodes: readonly NodeId[];
-  /** `c1` …, in labs whose clients are the student's. */
+  /** The ids of the clients (`c1` …), in labs where the student writes the client. */
   readonly clients: readonly NodeId[];
   /**
-   * The same by their places in the scenario: `cast.n1` is the first node, whatever the seed calls it;
-   * see `randomize` of a lab.
+   * Node ids by position. `ids.n1` is the id of the first node, which need not be `'n1'` if the lab
+   * sets `randomize`.
    */
   readonly ids: NodeIds;
   /** Virtual milliseconds since the start of the run. */
   readonly nowMs: number;
-  /** What wall clocks showed at virtual time 0, give or take what the lab allows them to be apart. */
+  /**
+   * The wall-clock time at virtual time 0. A node's clock may be ahead of it by up to the lab's
+   * `randomize.clocksApartMs`.
+   */
   readonly epochMs: number;
-  /** Seeded choices for scripts. */
+  /** The seeded random number generator for the scenario's own choices. */
   readonly draw: Draw;
-  /** Room for the lab's own bookkeeping during one run, by name; made on first use. */
+  /**
+   * Returns the value stored under `name` for this run, calling `make` to create it on first use.
+   */
   state<T>(name: string, make: () => T): T;
 
-  /** Lets `ms` virtual milliseconds pass. */
+  /** Advances virtual time by `ms`, running all events that fall due. */
   run(ms: number): void;
   /**
-   * Runs until `condition` holds, checked after each event; false if `withinMs` passed first.
+   * Runs until `condition` holds, checking it at once and after each event. Returns false if
+   * `withinMs` passed first.
    */
   runUntil(condition: () => boolean, withinMs: number): boolean;
-  /** Calls `action` once, `ms` from now, during some `run`. */
+  /** Schedules `action` to run once, `ms` from now. It runs only while time is advancing. */
   after(ms: number, action: () => void): void;
 
   /**
-   * Calls a method of the node object at once and returns a copy of what it returned. A promise
-   * gives `undefined`; use {@link request} for methods that return one.
-   * Also returns `undefined` when the node is down or paused.
+   * Calls a method of a node synchronously and returns a copy of the result.
+   *
+   * Returns `undefined` if the node is down or paused, or if the method returns a promise. Use
+   * {@link request} for async methods.
    */
   invoke<M extends MethodOf<C>>(
     node: NodeId,
     method: M,
     ...args: ArgumentsOfMethod<C, M>
   ): ResultOfMethod<C, M> | undefined;
-  /** Calls an async method; `done` gets a copy of the value when (and if) it settles. */
+  /**
+   * Calls an async method of a node, and passes the outcome to `done` when the promise settles.
+   * `done` is never called if the node is down or paused now, or crashes before it answers.
+   */
   request<M extends MethodOf<C>>(
     node: NodeId,
     method: M,
     args: Readonly<ArgumentsOfMethod<C, M>>,
     done: (reply: RequestOutcome<Awaited<ResultOfMethod<C, M>>>) => void,
   ): void;
-  /** A copy of `inspect()`, or undefined when the node is down. */
+  /** Returns a copy of the node's `inspect()`, or `undefined` if the node is down. */
   inspect(node: NodeId): StateOf<C> | undefined;
+  /** Whether the node has booted and not crashed since. A paused node is up. */
   isUp(node: NodeId): boolean;
   isPaused(node: NodeId): boolean;
   /**
-   * For messages about what did not happen: `; n1,n3 silent since 20.974 s` for those of the nodes that
-   * are running but have sent nothing for a second or longer; '' if there are none.
+   * Describes those of `nodes` that are running but have sent nothing for at least a second, as a
+   * suffix for evidence: `; n1,n3 silent since 20.974 s`. Returns '' if there are none.
    */
   describeSilence(...nodes: readonly NodeId[]): string;
-  /** Sent so far, all kinds of messages or only requests of one method. */
+  /**
+   * Counts what has been sent so far, for one RPC method or for all. `messages` and `bytes` include
+   * replies.
+   */
   count(what: 'messages' | 'requests' | 'bytes', method?: string): number;
-  /** Size in bytes of all files of a node. */
+  /** The total size of a node's files, in bytes. */
   diskBytes(node: NodeId): number;
   /**
-   * How often a node has passed a boundary at which it could have crashed: `fsync` also counts
-   * directories, `write` every other operation that changes the disk, `send` messages.
+   * How many crash points of one kind a node has passed in this run. `fsync` includes the
+   * directory, `write` is any other operation that changes the disk, and `send` is any message.
    */
   boundaryCount(node: NodeId, boundary: 'fsync' | 'write' | 'send'): number;
-  /** How often a fault actually struck: messages dropped, cut, duplicated or late, crashes … */
+  /**
+   * How often a fault has actually occurred in this run: `'dropped'`, `'cut'`, `'duplicated'`,
+   * `'late'`, `'crash'`, `'pause'`, `'partition'` and so on.
+   */
   faultCount(fault: string): number;
   /**
-   * Subscribes to what nodes emit. The listener runs in the middle of the node's code, so it must
-   * not call the node: use `after(0, …)` for that.
+   * Subscribes to the outputs of all nodes. The listener runs inside the node's call of `emit`, so
+   * it must not call that node. Use `after(0, …)` for that.
    */
   onEmit(listener: (...args: Emitted<C>) => void): void;
+  /** Subscribes to boots and restarts. The listener runs before the node's constructor. */
   onBoot(listener: (node: NodeId) => void): void;
 
-  /** Power off: memory is gone, unsynced writes may be. No effect on a node that is down. */
+  /**
+   * Cuts the power: memory is lost, and unsynced writes may be. Does nothing if the node is down.
+   */
   crash(node: NodeId): void;
-  /** Power on: a fresh instance on the same disk. No effect on a node that is up. */
+  /** Boots a new incarnation on the same disk. Does nothing if the node is up. */
   restart(node: NodeId): void;
   /**
-   * Crashes the node right at the boundary, its `after`-th from now: `fsync` – the data is durable, but
-   * the node is not told; `write` – written, not synced; `send` – the message has left.
-   * For `send`, `method` counts only requests (`appendEntries`) or replies (`appendEntries.reply`).
+   * Arms a crash point: the node crashes at its `after`-th boundary of this kind, counted from now.
+   *
+   * - `fsync`: the data is durable, but the node does not learn that.
+   * - `write`: the data is written, but not synced.
+   * - `send`: the message has left. `method` counts only the requests (`appendEntries`) or the
+   *   replies (`appendEntries.reply`) of one RPC.
    */
   crashAt(node: NodeId, boundary: 'fsync' | 'write' | 'send', after: number, method?: string): void;
-  /** Cancels a crash point that has not struck yet, and failing fsyncs. */
+  /** Cancels the node's crash point if it has not been reached, and any pending fsync failures. */
   disarm(node: NodeId): void;
-  /** Power off, and the disk is replaced by an empty one: what was on it is gone. */
+  /** Crashes the node and replaces its disk with an empty one. */
   wipe(node: NodeId): void;
-  /** Not there at the start of the run, and said so first; {@link restart} lets the node join. */
+  /**
+   * Keeps a node from booting with the others, until {@link restart} lets it join. Call it before
+   * time passes.
+   */
   absent(node: NodeId): void;
-  /** Stops the node (a long GC pause); whatever arrives waits, and is delivered at once on resume. */
+  /**
+   * Suspends a node, like a long GC pause. Its messages and timers queue up until {@link resume}.
+   */
   pause(node: NodeId): void;
+  /** Ends a pause. All queued events are delivered at once. */
   resume(node: NodeId): void;
 
-  /** Only nodes of the same group hear each other; nodes in no group hear nobody. */
+  /**
+   * Partitions the network, replacing all earlier cuts. Nodes can reach only their own group, and a
+   * node that is in no group can reach nobody.
+   */
   partition(...groups: readonly (readonly NodeId[])[]): void;
-  /** Cuts one node off. */
+  /** Cuts all links to and from one node. */
   isolate(node: NodeId): void;
-  /** Cuts one direction of one link, or of all links between two groups. */
+  /**
+   * Cuts the links from `from` to `to`, in that direction only. Messages in flight are lost, too.
+   */
   cut(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
-  /** Undoes {@link cut}. */
+  /** Restores the links from `from` to `to`, in that direction only. */
   mend(from: NodeId | readonly NodeId[], to: NodeId | readonly NodeId[]): void;
-  /** Mends all links; latency and loss stay as they are. */
+  /** Restores all links. Latency and loss rates stay as they are. */
   heal(): void;
-  /** Changes how all messages, or those of one link, travel from now on. */
+  /** Changes latency, loss and duplication from now on, for all links or for one. */
   network(profile: Partial<NetworkProfile>, link?: { from: NodeId; to: NodeId }): void;
   /**
-   * Decides the fate of individual messages instead of chance: 'drop', a fixed delay in ms,
-   * 'duplicate', or undefined to leave it to chance. Replaces an earlier filter; undefined removes it.
+   * Overrides the network's random choices for single messages. `fate` returns `'drop'`,
+   * `'duplicate'`, a fixed delay in milliseconds, or `undefined` to leave the message to the
+   * network.
+   *
+   * A new filter replaces the previous one, and `filter(undefined)` removes it.
    */
   filter(
     fate: ((message: MessageOf<C>) => 'drop' | 'duplicate' | number | undefined) | undefined,
   ): void;
 
   /**
-   * The next messages arrive one at a time: `picks` says which of those that wait comes next (0: the oldest),
-   * and the oldest does where it ends. {@link Scenario.orders} goes through other picks.
+   * Delivers the next `messages` messages one at a time. Each entry of `picks` selects one of the
+   * pending messages, where 0 is the oldest. When `picks` runs out, the oldest goes first.
+   * `Scenario.orders` explores other schedules.
    */
   reorder(messages: number, picks?: readonly number[]): void;
 
+  /** Changes the latency of a node's disk from now on. */
   disk(node: NodeId, profile: Partial<DiskProfile>): void;
-  /** The next fsync fails with EIO, and the data that it should have made durable is lost in a crash. */
+  /** Makes the next fsync fail with `EIO`. The data that it covered will be lost in a crash. */
   failNextFsync(node: NodeId): void;
-  /** All fsyncs fail for so long, in the same way. */
+  /** Makes every fsync fail for `forMs`, as in {@link failNextFsync}. */
   failFsyncs(node: NodeId, forMs: number): void;
-  /** From now on at most this many bytes fit (ENOSPC beyond); Infinity to lift. */
+  /**
+   * Limits the size of a node's disk. Writes beyond it fail with `ENOSPC`. `Infinity` lifts the
+   * limit.
+   */
   limitDisk(node: NodeId, sizeBytes: number): void;
   /**
-   * Bit rot: flips one bit (0 … 7) of a node's durable data; `atByte` counts through its files in name
-   * order. No effect beyond the end.
+   * Simulates bit rot by flipping one bit (0 to 7) of a node's durable data. `atByte` is an offset
+   * into all its files, concatenated in name order. An offset beyond the end has no effect.
    */
   flipBit(node: NodeId, atByte: number, bit: number): void;
   /**
-   * How the next crashes of this node treat unsynced writes: 'seeded' (the default: the seed decides),
-   * 'lose' all of them, 'keep' all of them, 'torn': keep the first half of the first one.
+   * Sets what future crashes of this node do to unsynced writes.
+   *
+   * - `seeded` (the default): the seed decides.
+   * - `lose`: all are lost.
+   * - `keep`: all survive.
+   * - `torn`: only the first half of the first one survives.
    */
   onCrash(node: NodeId, unsynced: 'seeded' | 'lose' | 'keep' | 'torn'): void;
   /**
-   * What `context.work` has done so far on the CPUs of a node; `capacity` first changes their number or their
-   * speed: at 0.05, work that begins from now on takes twenty times as long. @default one CPU, speed 1
+   * Returns a live view of the CPU use that `context.work` has caused on a node.
+   *
+   * `capacity` first changes the number of CPUs or their speed, both 1 by default. At a speed of
+   * 0.05, work that starts from now on takes twenty times as long.
    */
   cpu(node: NodeId, capacity?: { workers?: number; speed?: number }): Readonly<CpuUse>;
-  /** Moves the wall clock of a node; timers do not see it. */
+  /** Moves a node's wall clock (`Date.now()`) forward or back. Timers are not affected. */
   jumpClock(node: NodeId, ms: number): void;
-  /** Makes the clocks of a node, timers too, run faster (> 1) or slower (< 1). */
+  /** Makes a node's clocks and timers run faster (`rate` > 1) or slower (`rate` < 1). */
   clockRate(node: NodeId, rate: number): void;
 
   /**
-   * Performs a step of a plan: each fault above is one, with its arguments by their names:
-   * `{ do: 'crashAt', node, boundary, after }`. `cluster/faults.ts` has them all, and what they may be.
+   * Injects a fault that is given as a step of a plan, with its arguments by name: `{ atMs, do:
+   * 'crashAt', node, boundary, after }`. It happens now, whatever `atMs` says. `FaultStep` is the
+   * type of all such steps.
    */
   perform(step: Step): void;
 
-  /** A claim of the scenario; ends the run as failed when it does not hold. */
+  /** Asserts a condition: unless it holds, the run fails. `kind` defaults to `'liveness'`. */
   expect(holds: boolean, failure: Omit<Failure, 'kind'> & { readonly kind?: FindingKind }): void;
   /**
-   * The claim that a history is linearizable, decided exactly. A failure is reported with the
-   * operations that matter; a search that has to give up leaves the run undecided.
+   * Asserts that a history is linearizable. A failure reports the operations that conflict. If the
+   * search exceeds its budget, the run is undecided.
    */
   expectLinearizable<State, Input, Output>(
     model: Model<State, Input, Output>,
     history: History<Input, Output>,
   ): void;
   fail(failure: Failure): never;
-  /** Puts a line into the trace and the story. */
+  /** Adds an annotation to the trace and to the story of a failure. */
   note(text: string): void;
-  /** A line to show below the result of the scenario, even when it passed: a measurement. */
+  /** Adds a line, such as a measurement, below the scenario's result, even if it passes. */
   reportMetric(line: string): void;
   /**
-   * Takes measurements from now on, to be drawn with the result. Once per run.
+   * Samples each series every `everyMs` from now on, for a chart that is shown with the result.
+   * Call it at most once per run.
    */
   chart(everyMs: number, measures: readonly ChartSeries[]): void;
-  /** Puts a line into the trace and the story, and a mark into the chart. */
+  /** Adds an annotation like {@link note}, and marks the current time in the chart. */
   markChart(text: string): void;
-  /** A run in which this was not reached is no evidence: it ends as undecided unless it failed. */
+  /**
+   * Asserts coverage. If `reached` is false, the run did not exercise what the scenario is about,
+   * so it ends as undecided unless it fails.
+   */
   sometimes(name: string, reached: boolean): void;
 }
 
-/** Work on the CPUs of a node: a live view. */
+/** A live view of the CPUs of a node. */
 export interface CpuUse {
+  /** The number of CPUs. */
   readonly workers: number;
-  /** Pieces of work under way, and those waiting for a CPU. */
+  /** The number of jobs that are running. */
   readonly busy: number;
+  /** The number of jobs that are waiting for a CPU. */
   readonly waiting: number;
-  /** Pieces that are done, and the CPU milliseconds that they took. */
+  /** The number of jobs that have finished. */
   readonly served: number;
+  /** The CPU time that the finished jobs took. */
   readonly workedMs: number;
 }
 
-/** Something to be drawn over time. */
+/** One series of a chart over virtual time. */
 export interface ChartSeries {
   readonly name: string;
-  /** `%`, `/s` or another short unit; '' for numbers of things. */
+  /** A short unit such as `%` or `/s`, or '' for a plain count. */
   readonly unit: string;
-  /** A `level` is drawn as it is read; a `count`, which only grows, as its increase per second. */
+  /**
+   * A `level` is a gauge and is drawn as read. A `count` only grows, and is drawn as a rate per
+   * second.
+   */
   readonly of: 'level' | 'count';
-  /** The measure whose scale this one is drawn on, for comparison. @default its own */
+  /** The name of another series whose scale this one shares. @default its own scale */
   readonly scaledAs?: string;
+  /** Returns the current value. It is called once per sample. */
   readonly read: () => number;
 }
 
-/** `where` in the submission the error was made, to stand behind it: ` at client.ts:41:7`, or ''. */
+/**
+ * The outcome of {@link Cluster.request}. `where` is the source location of the error, as a suffix
+ * for evidence: ` at client.ts:41:7`, or '' if it is unknown.
+ */
 export type RequestOutcome<Value = unknown> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: string; readonly where: string };

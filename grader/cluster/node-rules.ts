@@ -1,39 +1,43 @@
 import type { Formatter } from './contract.ts';
 
-/** What a lab declares about its nodes, as far as a cluster has to know it. */
+/** The part of a lab's definition that a cluster needs in order to run its nodes. */
 export interface NodeRules {
   /**
-   * Methods that every node must have, checked when it boots; by kind, when there are several:
-   * `{ n: ['start'], c: ['get', 'put'] }`.
+   * The methods that every node must have, checked at boot. With several kinds of nodes, list them
+   * by kind: `{ n: ['start'], c: ['get', 'put'] }`.
    */
   readonly methods: readonly string[] | Readonly<Record<string, readonly string[]>>;
   /**
-   * How outputs read in traces and stories, by name: `{ enters: () => 'enters' }` for "n1 enters".
-   * A submission may emit anything, so expect any value. By default, the name and the value as JSON.
+   * Formats outputs for traces and stories, by name: `{ enters: () => 'enters' }` gives "n1
+   * enters". A submission may emit anything, so a formatter must accept any value.
+   * @default the name, and the value as JSON
    */
   readonly outputFormatters?: Readonly<Record<string, Formatter<unknown>>>;
   /**
-   * Whom nodes of a kind know as `peers`, by kinds: `{ s: ['m'] }`. @default everybody but clients
+   * The kinds of nodes that each kind has as `peers`: `{ s: ['m'] }`.
+   * @default all other nodes except clients
    */
   readonly peers?: Readonly<Record<string, readonly string[]>>;
   /**
-   * What no program can know in advance, because the seed decides it. Then the date and the uptimes of
-   * the nodes are drawn as well. @default nothing
+   * Derives node ids and clock offsets from the seed, so that a submission cannot hard-code them.
+   * If this is set, the date and the uptimes of the nodes are random, too.
+   * @default nothing is randomized
    */
   readonly randomize?: Randomization;
-  /** Turns of the simulation that one run may take before it counts as a storm. @default 200,000 */
+  /** The number of simulation events after which a run fails as an event storm. @default 200,000 */
   readonly eventsMax?: number;
 }
 
+/** What the seed decides about the nodes of a run. */
 export interface Randomization {
   /**
-   * Kinds of nodes whose numbers are drawn: `n4`, `n7`, `n2`. Scenarios then call them by their places:
-   * `cluster.ids.n1`.
+   * The kinds of nodes that get random ids, such as `n4`, `n7`, `n2`. Scenarios then refer to them
+   * by position: `cluster.ids.n1`.
    */
   readonly names: readonly string[];
   /**
-   * How far apart the wall clocks of two nodes may be from the start; by kind, when only some kinds must
-   * do without the date: `{ m: 60_000 }`.
+   * The largest initial skew between the wall clocks of two nodes. Give it by kind if only some
+   * kinds must tolerate skew: `{ m: 60_000 }`.
    */
   readonly clocksApartMs: number | Readonly<Record<string, number>>;
 }

@@ -1,6 +1,7 @@
 /**
- * What happens in the processes, as their cluster takes it: messages are sent on; everything is recorded, and shown
- * to the invariants and listeners of the run. What these find has to wait until the submission's code has returned.
+ * The cluster's side of {@link ProcessEnvironment}. It forwards the messages of processes, records
+ * their events, and passes these to the invariants and listeners of the run. A failure that those
+ * raise is deferred until the submission's code has returned.
  */
 import type { NodeId } from '../node.ts';
 import type { Failure } from '../results/report.ts';
@@ -24,7 +25,7 @@ export interface ObserverOptions {
   readonly names: readonly NodeId[];
   readonly lab: NodeRules;
   readonly keepsStacks: boolean;
-  /** `raft.ts:41:7` for a stack trace from a realm. */
+  /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
   readonly locate: (stack: string) => string | undefined;
   readonly fail: (failure: Failure) => never;
 }
@@ -37,9 +38,12 @@ export class Observer implements Surroundings<Process> {
   readonly entries = { underWay: 0, haveNested: false };
   readonly #given: ObserverOptions;
   readonly #peers = new Map<NodeId, string>();
-  /** By index of a node: whether its state is inspected after each event on it. */
+  /** For each node index, whether the node's state is inspected after each of its events. */
   readonly #observed: readonly boolean[];
-  /** A node is inspected only for the trace: a run without a trace would not see what that breaks. */
+  /**
+   * A node is being inspected only for the trace. Errors are ignored then, because a run without a
+   * trace would not see them.
+   */
   #isLooking = false;
 
   constructor(given: ObserverOptions) {
@@ -49,7 +53,7 @@ export class Observer implements Surroundings<Process> {
     this.uptimesVary = lab.randomize !== undefined;
     this.keepsTrace = recorder.trace.keeping;
     this.keepsStacks = keepsStacks;
-    // Where the lab requires `inspect`, it has no side effects: it may be called just for a trace.
+    // If the lab requires `inspect`, it has no side effects and may be called just for the trace.
     const tells = (id: NodeId) => methodsFor(lab.methods, id).includes('inspect');
     this.#observed = names.map((id) => watchers.seeStates || (this.keepsTrace && tells(id)));
   }
@@ -127,7 +131,7 @@ export class Observer implements Surroundings<Process> {
   stepped(process: Process): void {
     const { recorder, watchers } = this.#given;
     const isObserved = process.up && this.#observed[process.index] === true;
-    // Readers of the trace want to see what the event that ended the run has done to its node.
+    // The trace should show what the event that ended the run has done to its node.
     if (watchers.pending && isObserved && this.keepsTrace)
       recorder.changes(process, this.#look(process));
     watchers.check();
@@ -141,7 +145,7 @@ export class Observer implements Surroundings<Process> {
 
   #look(process: Process): unknown {
     this.#isLooking = !this.#given.watchers.seeStates;
-    // An invariant may change what it is given, so it gets a new copy each time.
+    // An invariant may mutate the state that it is given, so it gets a new copy each time.
     const state = process.inspect(this.#isLooking);
     this.#isLooking = false;
     return state;
@@ -177,7 +181,10 @@ export class Observer implements Surroundings<Process> {
   }
 }
 
-/** What a scenario is about says little of a slip; of an error that the program throws itself, it may. */
+/**
+ * Chooses the hint for an uncaught error. The scenario's own hint rarely helps with an RPC timeout
+ * or a built-in error, but may help with an error that the program throws on purpose.
+ */
 function questionAbout(error: string): { lookAt?: string } {
   if (error.startsWith('RpcError'))
     return { lookAt: 'any call may time out: what catches the rejection?' };

@@ -1,8 +1,8 @@
 /**
- * One simulated process: a realm, a disk, clocks, and the bookkeeping between them and the
- * simulation. It translates what the submission does (in `realm/boot.ts`) into events, and events
- * into calls of the submission. Everything that may happen to a process alone lives here: boot,
- * crash, pause; everything between processes is the cluster's.
+ * One simulated process: a realm, a disk, clocks, and the bookkeeping that ties them to the
+ * simulation. It turns the actions of the submission into events, and events into calls of the
+ * submission. Boot, crash and pause are handled here; anything that involves two processes belongs
+ * to the cluster.
  */
 
 import type { NodeId } from '../node.ts';
@@ -21,7 +21,7 @@ import { DiskCalls } from './disk-calls.ts';
 import type { RequestOutcome } from './interface.ts';
 import type { CrashPoint, Origin, Surroundings } from './surroundings.ts';
 
-/** A call of the workload that has not ended. */
+/** A call of the workload that has not completed yet. */
 interface Request {
   readonly method: string;
   readonly done: (outcome: RequestOutcome) => void;
@@ -33,7 +33,7 @@ interface Work {
 }
 
 const TIMER = { kind: 'timer' } as const;
-/** Of one node; what it logs later is left out. */
+/** The number of log lines per node. Later lines are dropped. */
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
 
@@ -43,30 +43,31 @@ export class Process implements HostFunctions, Tenant {
   readonly realm: NodeRealm;
   disk = new SimDisk();
   readonly clock: NodeClock;
-  /** Counts boots; what belongs to an earlier life is ignored. */
+  /** The number of boots so far. Events of an earlier incarnation are ignored. */
   life = 0;
   up = false;
-  /** When it last booted, and when it last sent something in this life. */
+  /** The time of the last boot. */
   bootedMs = Number.NaN;
+  /** The time of the last send in this incarnation. */
   sentMs: number | undefined;
-  /** Never switched on in this run. */
+  /** The node never boots in this run. */
   off = false;
-  /** Not switched on with the others. */
+  /** The node does not boot with the others. */
   isAbsent = false;
   paused = false;
   readonly diskQueue: DiskQueue;
   crashMode: CrashMode = 'seeded';
   crashPoint: CrashPoint | undefined;
-  /** Boundaries passed since the start of the run: where a crash could have struck. */
+  /** The number of crash points of each kind that the node has passed in this run. */
   readonly passed: Record<CrashPoint['boundary'], number> = { fsync: 0, write: 0, send: 0 };
   origins = new Pending<Origin<Process>>();
 
   readonly #around: Surroundings<Process>;
   readonly #diskCalls: DiskCalls<Process>;
-  /** The CPUs of the node, and what waits for them. */
+  /** The CPUs of the node and their queue. */
   readonly cpu: CpuQueue;
   #timers = new Pending<SimEvent>();
-  /** The timers of this life, and the timeouts of its calls. */
+  /** The timers and RPC timeouts of this incarnation. */
   #alarms = new EventGroup();
   readonly #requests = new Map<number, Request>();
   #held: (() => void)[] = [];
@@ -75,14 +76,16 @@ export class Process implements HostFunctions, Tenant {
   #isRunning = false;
   /** The method whose handler is running. */
   serving: string | undefined;
-  /** Where in the code the request that is being sent comes from, if that is kept. */
+  /** The call stack of the request that is being sent, if stacks are recorded. */
   site: { readonly stack?: string } | undefined;
-  /** The record of what it is busy with, by its place in the trace; kept for a trace only. */
+  /** The trace index of the event that the node is handling. Meaningful only with a trace. */
   cause: number | undefined;
-  /** The crash point was passed inside code that is still running: nothing it does counts any more. */
+  /**
+   * The node has passed its crash point, but its code is still running. Its effects are discarded.
+   */
   #doomed = false;
 
-  /** `startMs` is what its wall clock shows at first. */
+  /** `startMs` is the initial reading of the wall clock. */
   constructor(
     id: NodeId,
     index: number,
@@ -150,7 +153,7 @@ export class Process implements HostFunctions, Tenant {
     this.#requests.clear();
     this.origins = new Pending();
     this.#held = [];
-    // What the disk was doing may have reached the platter, or not: it counts as unsynced.
+    // Operations in flight may or may not have reached the disk, so they count as unsynced.
     for (const request of this.diskQueue.clear())
       if (this.crashMode !== 'lose') performUnsynced(this.disk, request);
     this.cpu.clear();
@@ -162,7 +165,7 @@ export class Process implements HostFunctions, Tenant {
     this.#around.crashed(this);
   }
 
-  /** It comes back with an empty disk, once it is switched on. */
+  /** Crashes the node and gives it an empty disk for its next boot. */
   wipe(): void {
     this.crash();
     this.disk = new SimDisk();
@@ -183,7 +186,7 @@ export class Process implements HostFunctions, Tenant {
     for (const event of held) this.#around.simulation.schedule(0, event);
   }
 
-  /** Runs `event` on the process if it still lives that life; a paused one gets it later. */
+  /** Runs `event` if that incarnation is still up. A paused process runs it when it resumes. */
   deliver<T>(life: number, event: (subject: T) => void, subject: T): void {
     if (!this.up || this.life !== life) return;
     if (this.paused) {
@@ -199,10 +202,10 @@ export class Process implements HostFunctions, Tenant {
     this.#held.push(() => this.deliver(life, event, subject));
   }
 
-  /** Calls a method of the node now. Undefined when it is down or paused. */
+  /** Calls a method of the node now. Returns undefined if the node is down or paused. */
   invoke(method: string, args: readonly unknown[]): unknown {
     if (!this.up || this.paused) return undefined;
-    // A call without arguments is a question of the scenario's own, often asked after every event.
+    // Calls without arguments are not traced: scenarios use them to poll after every event.
     if (args.length > 0) this.#tellCall(method, args);
     const before = this.#enter();
     const result = this.realm.api.invoke(method, JSON.stringify(args));
@@ -231,7 +234,7 @@ export class Process implements HostFunctions, Tenant {
     const { entries } = this.#around;
     const before = this.realm.attach(this);
     const state = this.realm.api.inspect(mayRepeat);
-    // A microtask that it leaves behind would run in the next life, or in that of another node.
+    // Drain its microtasks now, or they would run in another incarnation or another node.
     if (entries.underWay === 0) this.realm.drain();
     else if (before !== undefined && before !== this) {
       entries.haveNested = true;
@@ -246,7 +249,7 @@ export class Process implements HostFunctions, Tenant {
     return token;
   }
 
-  /** Begins to wait for the reply to a call of this life. */
+  /** Starts the timeout of an RPC that this incarnation has sent. */
   startTimeout(call: Origin<Process>, timeoutMs: number): void {
     const delayUs = this.clock.toSimulationUs(timeoutMs);
     call.timeout = this.#around.simulation.schedule(delayUs, this.#callIsDue, call, this.#alarms);
@@ -262,7 +265,7 @@ export class Process implements HostFunctions, Tenant {
     this.realm.api.timeOut(callId);
   };
 
-  /** Before a piece of the submission. Returns what {@link #leave} needs. */
+  /** Prepares to run code of the submission. Returns the previous tenant, for `#leave`. */
   #enter(): Tenant | undefined {
     if (this.#isRunning) throw new Error(`${this.id} was entered while it ran ${this.running}`);
     this.#isRunning = true;
@@ -271,7 +274,7 @@ export class Process implements HostFunctions, Tenant {
     return this.realm.attach(this);
   }
 
-  /** After a piece of the submission: runs its microtasks. */
+  /** Runs the microtasks that the submission's code has left, and ends the step. */
   #leave(before: Tenant | undefined): void {
     this.realm.drain();
     if (--this.#around.entries.underWay > 0 && before !== undefined) this.realm.attach(before);
@@ -281,7 +284,7 @@ export class Process implements HostFunctions, Tenant {
     this.#around.stepped(this);
   }
 
-  /** Counts down to the crash point; true when this was it. */
+  /** Counts a boundary, and returns true if it is the armed crash point. */
   passes(boundary: CrashPoint['boundary'], method = '', ending = ''): boolean {
     this.passed[boundary]++;
     const point = this.crashPoint;
@@ -290,7 +293,7 @@ export class Process implements HostFunctions, Tenant {
     return --point.remaining <= 0;
   }
 
-  // What the realm calls.
+  // The rest implements `HostFunctions`, which the realm calls.
 
   wallMs(): number {
     return this.clock.wallMs(this.#around.simulation.nowUs);
@@ -302,7 +305,7 @@ export class Process implements HostFunctions, Tenant {
 
   send(peer: NodeId, method: string, args: unknown, callId: number, timeoutMs: number): string {
     if (this.#doomed) return '';
-    // Frames of the grader are left out, so that Node's limit counts only those of the submission.
+    // Omit the grader's frames, so that Node's stack limit counts only those of the submission.
     if (this.#around.keepsStacks) {
       this.site = {};
       Error.captureStackTrace(this.site, this.send);

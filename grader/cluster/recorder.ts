@@ -1,7 +1,7 @@
 /**
- * The record of a run: every event goes into the hash and, when one is kept, into the trace;
- * messages and faults are counted. What is recorded only for the sake of a trace is not hashed: a run
- * must not depend on being looked at.
+ * Records a run. Every event goes into the trace hash, and into the trace if one is kept. Messages
+ * and faults are counted. Events that exist only for the trace are not hashed, because tracing must
+ * not change a run.
  */
 
 import type { DiskRequest } from '../sim/disk-request.ts';
@@ -26,12 +26,12 @@ import type { Process } from './process.ts';
 /** Stands for "no node" in the hash. */
 const NOBODY = 15;
 
-/** What is recorded of a message. */
+/** The parts of a message that are recorded. */
 export interface Recorded {
   readonly number: number;
-  /** Of its content. */
+  /** The hash of the payload. */
   readonly hash: number;
-  /** A copy that no node can change; made only when somebody looks. */
+  /** A copy that no node can change. It is made only for an invariant, a filter or a trace. */
   readonly wire: WireMessage | undefined;
 }
 
@@ -42,7 +42,7 @@ export class Recorder {
   readonly #counts = new Map<string, { messages: number; requests: number; bytes: number }>();
   readonly #hits = new Map<string, number>();
   readonly #lastRole: string[] = [];
-  /** What `inspect` of each node last returned; kept for a trace only. */
+  /** The last result of `inspect` for each node, if a trace is kept. */
   readonly #lastState: (Fields | undefined)[] = [];
 
   constructor(simulation: Simulation, keepTrace: boolean, outputFormatters: OutputFormatters) {
@@ -51,35 +51,38 @@ export class Recorder {
     this.trace = new Trace(keepTrace, outputFormatters);
   }
 
-  /** Adds an event to the hash, with a number that depends on its content, and to the trace if there is one. */
+  /** Adds an event to the hash and to the trace, if any. `detail` is derived from its content. */
   mark(event: HashedEvent, process: Process | undefined, detail: number): void {
     this.trace.mark(HASHED[event.kind], this.#simulation.nowUs, process?.index ?? NOBODY, detail);
     this.tell(event, process);
   }
 
-  /** For what is told but not hashed: a call of the workload, say. */
+  /** Adds an event to the trace without hashing it, such as a call of the workload. */
   tell(event: TraceEvent, process?: Process): void {
     if (this.trace.keeping) this.trace.keep(this.#simulation.nowUs, process?.id, event);
   }
 
-  /** A call that never left; of those of one node, the first is told. */
+  /** Counts an RPC that could not be sent. Only the first of each node is traced. */
   refused(process: Process, words: string): void {
     this.hit('refused');
     this.hit(`refused ${process.id}`);
     if (this.hits(`refused ${process.id}`) === 1) this.tell({ kind: 'note', words }, process);
   }
 
-  /** What will not happen is told, but is no event: a run that it does not affect keeps its hash. */
+  /**
+   * Notes in the trace what shrinking has disabled. It is not hashed, so that an unaffected run
+   * keeps its hash.
+   */
   calm(words: string): void {
     this.tell({ kind: 'calm', words });
   }
 
-  /** What concerns the whole cluster, and is hashed by its words. */
+  /** Records a cluster-wide event, which is hashed by its description. */
   announce(event: HashedEvent & { readonly kind: 'fault' | 'note' }): void {
     this.mark(event, undefined, hashOf(event.words));
   }
 
-  // The most frequent events by far: no object is made for them.
+  // The following events are by far the most frequent, so no object is allocated for them.
 
   #keep<A, B, C>({ id }: Process, make: Maker<A, B, C>, a: A, b: B, c: C): void {
     this.trace.keepParts(this.#simulation.nowUs, id, make, a, b, c);
@@ -121,7 +124,7 @@ export class Recorder {
     this.tell({ kind: 'drop', message: number, method: wire.method, wire, why }, to);
   }
 
-  /** The state of a node after an event, for a trace. */
+  /** Records the state of a node after an event, if a trace is kept. */
   state(process: Process, state: unknown): void {
     if (!this.trace.keeping || (state && state === this.#lastState[process.index])) return;
     this.#noteRole(process, state);
@@ -132,7 +135,9 @@ export class Recorder {
     this.#lastState[process.index] = undefined;
   }
 
-  /** A change of role is what stories of replicated systems are made of. For a trace only, not hashed. */
+  /**
+   * Records a change of role, which stories of replicated systems are built on. It is not hashed.
+   */
   #noteRole(process: Process, state: unknown): void {
     const { role, term, epoch } = (state ?? {}) as Record<string, unknown>;
     if (typeof role !== 'string' || this.#lastRole[process.index] === role) return;
@@ -140,7 +145,9 @@ export class Recorder {
     this.tell({ kind: 'state', role, term, epoch }, process);
   }
 
-  /** For readers of a trace: not hashed, as a run must not depend on being looked at. */
+  /**
+   * Records the fields that have changed. They are not hashed, as tracing must not change a run.
+   */
   changes(process: Process, state: unknown): void {
     const now = (state ?? {}) as Fields;
     const before = this.#lastState[process.index] ?? {};
@@ -167,7 +174,7 @@ export class Recorder {
     return sum;
   }
 
-  /** The kinds of messages sent most, for the report of a storm. */
+  /** Describes the most frequent RPCs, for the report of an event storm. */
   busiest(): string {
     const top = [...this.#counts]
       .sort((a, b) => b[1].requests - a[1].requests)

@@ -1,4 +1,6 @@
-/** For a trace, a state that has not changed is not copied again. No reader may notice that. */
+/**
+ * An unchanged state is not copied again for the trace. That optimization must not be observable.
+ */
 import { expect, test } from 'vitest';
 import { nodeSource, type Trial, tryOut } from '../testing/run.ts';
 import type { Invariant, InvariantContext } from './interface.ts';

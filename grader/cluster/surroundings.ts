@@ -1,6 +1,6 @@
 /**
- * What a process and the cluster around it know of each other. `Process` is a parameter, as process.ts is built
- * on this file.
+ * The interface between a process and its cluster. `Process` is a type parameter, because
+ * `process.ts` imports this file.
  */
 import type { NodeId } from '../node.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
@@ -9,27 +9,30 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
 
-/** Who called, so that the reply finds its way back. */
+/** An RPC in flight, with what is needed to route its reply. */
 export interface Origin<Process> {
   readonly caller: Process;
   readonly callerLife: number;
   readonly callId: number;
   readonly callee: NodeId;
   readonly method: string;
-  /** When the caller gives up. */
+  /** The event at which the call times out. */
   timeout: SimEvent | undefined;
-  /** A copy for observers; undefined when nobody watches. */
+  /** A copy of the arguments for invariants, filters and the trace; undefined if there are none. */
   args: unknown;
 }
 
 /** What a process needs from the cluster. */
 export interface Surroundings<Process> {
   readonly simulation: Simulation;
-  /** Into the code of nodes. They nest when a listener of the scenario calls a node while another one runs. */
+  /**
+   * Tracks calls into the code of nodes. They nest if a listener calls one node while another is
+   * running.
+   */
   readonly entries: { underWay: number; haveNested: boolean };
-  /** Whether the monotonic clock of each life starts somewhere else. */
+  /** Whether the monotonic clock of each incarnation starts at a random value. */
   readonly uptimesVary: boolean;
-  /** Names of the methods that this node must have, with spaces between. */
+  /** The methods that this node must have, separated by spaces. */
   methodsOf(node: NodeId): string;
   peersOf(node: NodeId): string;
   sendRequest(
@@ -44,9 +47,9 @@ export interface Surroundings<Process> {
   emitted(from: Process, name: string, value: unknown): void;
   usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void;
   fsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
-  /** After every piece of the submission that has run. */
+  /** Called each time the submission's code has run and its microtasks are done. */
   stepped(process: Process): void;
-  /** Where in the submission a stack leads, to stand behind an error: ` at raft.ts:41:7`, or ''. */
+  /** The source location of a stack, as a suffix for an error: ` at raft.ts:41:7`, or ''. */
   placeOf(stack: string): string;
   programFailed(
     process: Process,
@@ -55,15 +58,15 @@ export interface Surroundings<Process> {
     text: string,
     stack: string,
   ): void;
-  /** An event: always hashed, with a number that depends on its content, and kept when there is a trace. */
+  /** Adds an event to the hash and to the trace, if any. `detail` is derived from its content. */
   mark(event: HashedEvent, process: Process, detail: number): void;
-  /** A call of the workload, say: for the trace only, not hashed. */
+  /** Adds an event to the trace without hashing it, such as a call of the workload. */
   tell(event: TraceEvent, process: Process): void;
-  /** Whether there is a trace at all. */
+  /** Whether a trace is kept. */
   readonly keepsTrace: boolean;
-  /** Whether the trace keeps which line of code sent what. */
+  /** Whether the trace records the call stack of each send. */
   readonly keepsStacks: boolean;
-  /** How many records the trace has: the place of the next one. */
+  /** The length of the trace, which is the index of the next event. */
   readonly recorded: number;
   crashed(process: Process): void;
   booted(process: Process): void;

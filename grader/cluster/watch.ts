@@ -1,11 +1,12 @@
 /**
- * The part of a cluster that invariants may use. It is no object literal with a getter: V8 keeps such a getter among
- * the old objects, and with it the whole run, which is then copied by each collection of garbage.
+ * The view of a cluster that invariants get. It is a class, not an object literal with a getter: V8
+ * allocates such a getter in the old generation, where it keeps the whole run alive to be copied by
+ * every scavenge.
  */
 import type { InvariantContext } from './interface.ts';
 
 export class ClusterWatch implements InvariantContext {
-  // Each is a member of its own, so that a watch can be taken apart or spread.
+  // These are own properties, so that a context can be destructured or spread.
   declare readonly nowMs: number;
   readonly state: InvariantContext['state'] = (name, make) => this.#cluster.state(name, make);
   readonly fail: InvariantContext['fail'] = (failure) => this.#cluster.fail(failure);

@@ -1,6 +1,7 @@
 /**
- * What watches a run: the lab's invariants, and its scenarios' listeners. They are called below code
- * of a submission, which could catch what they throw; so that is kept, and rethrown after the event.
+ * Dispatches events to the lab's invariants and the scenario's listeners. They run while the
+ * submission's code is on the stack and could catch their exceptions, so an exception is stored and
+ * rethrown after the event.
  */
 
 import type { NodeId } from '../node.ts';
@@ -8,7 +9,7 @@ import type { Finding } from '../results/report.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
-/** Ends a run: with a finding, or because of a fault of the grader itself. */
+/** Thrown to end a run with a finding. */
 export class RunEnded extends Error {
   override readonly name = 'RunEnded';
   readonly finding: Finding;
@@ -24,18 +25,18 @@ type Hook<Name extends keyof Invariant> = NonNullable<Invariant[Name]>;
 export class Watchers {
   readonly emits: ((node: NodeId, name: string, value: unknown) => void)[] = [];
   readonly boots: ((node: NodeId) => void)[] = [];
-  /** Some invariant looks at messages. */
+  /** Whether any invariant observes messages. */
   readonly seeMessages: boolean;
-  /** Some invariant looks at states: then `inspect` is part of the run. */
+  /** Whether any invariant observes states. If so, calling `inspect` is part of the run. */
   readonly seeStates: boolean;
   readonly #invariants: readonly Invariant[];
-  /** Those that care about the most frequent events, each of which has a loop of its own below. */
+  /** The hooks for the most frequent events, each of which has a loop of its own below. */
   readonly #onSend: readonly Hook<'onSend'>[];
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
   readonly #onEmit: readonly Hook<'onEmit'>[];
   readonly #watch: InvariantContext;
-  /** What was thrown, until the event is over. */
+  /** The first exception, stored until the event is over. */
   #ended: unknown;
 
   constructor(invariants: readonly Invariant[], watch: InvariantContext) {
@@ -89,7 +90,7 @@ export class Watchers {
     }
   }
 
-  /** Runs code of a lab below code of a submission: its exception must wait. */
+  /** Runs code of the lab, and defers its exception until the submission's code has returned. */
   observe(run: () => void): void {
     try {
       run();
@@ -98,12 +99,12 @@ export class Watchers {
     }
   }
 
-  /** @throws {RunEnded} if something has been found meanwhile */
+  /** Rethrows the deferred exception, if there is one. @throws {RunEnded} for a finding */
   check(): void {
     if (this.#ended !== undefined) throw this.#ended;
   }
 
-  /** What was found below code of a submission that has not returned. */
+  /** The finding that has been deferred, if there is one. */
   get pending(): Finding | undefined {
     return this.#ended instanceof RunEnded ? this.#ended.finding : undefined;
   }

@@ -1,7 +1,7 @@
-/** How faults put profiles into words. */
+/** Formats the arguments of faults for the trace. */
 import type { NetworkProfile } from '../sim/network.ts';
 
-/** `drop 20 %, late 5 % by up to 300 ms`; of a disk: `fsync 40 ms`. */
+/** Describes a network or disk profile: `drop 20 %, late 5 % by up to 300 ms`, `fsync 40 ms`. */
 export function describeProfile(profile: object): string {
   const { tailChance, tailMs, ...rest } = profile as Partial<NetworkProfile>;
   const words = Object.entries(rest).map(([name, value]) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { randomName } from './aliases.ts';
 
-/** As much of a cluster as aliases need. */
+/** The part of a cluster that `randomName` uses. */
 function runOf(seed: number) {
   const states = new Map<string, unknown>();
   const state = <T>(name: string, make: () => T): T => {

@@ -1,17 +1,20 @@
 /**
- * What a scenario calls `k1` has another name in each run, such as `tomi1`: a submission that knew in
- * advance which keys are used could take care of these alone. Letters become a word, numbers stay, so
- * that keys that belong together look alike, in messages too.
+ * Gives keys and similar names a different spelling in each run, such as `tomi1` for `k1`, so that
+ * a submission cannot special-case the keys that a scenario uses. The letters become a random word
+ * and the number stays, so related keys still look alike in messages.
  */
 import type { Cluster } from '../cluster/interface.ts';
 import { Choice, keyedBits } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
-/** Any two or three of their syllables can be read aloud, and none of them offends anybody. */
+/** Any two or three syllables of these letters are pronounceable and inoffensive. */
 const CONSONANTS = 'bdlmnrstv';
 const VOWELS = 'aeiou';
 
-/** The name of a key, a lock or a client's value in this run; two names never get the same. */
+/**
+ * Returns this run's alias for a key, a lock or a value: `k1` may become `tomi1`. A name has the
+ * same alias throughout a run, and no two names share one.
+ */
 export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: string): string {
   const words = cluster.state('aliases', () => new Map<string, string>());
   const letters = name.replace(/\d+$/, '');

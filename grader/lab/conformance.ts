@@ -12,9 +12,10 @@ export type ActionArgument =
   | readonly ActionArgument[]
   | { readonly [field: string]: ActionArgument };
 
-/** The name of an action, and its arguments. They must leave the action at most one way to happen. */
+/** The name of an action and its arguments, which must determine at most one successor state. */
 export type ActionCall = readonly [action: string, ...ActionArgument[]];
 
+/** One step of a run, as an action of the specification. */
 export interface ConformanceStep {
   readonly call: ActionCall;
   readonly event: TraceRecord;
@@ -22,6 +23,7 @@ export interface ConformanceStep {
   readonly request: TraceRecord | undefined;
 }
 
+/** How the runs of a lab map to a TLA+ specification. */
 export interface Conformance {
   /** The lab whose `modules/` has the specification. */
   readonly lab: string;

@@ -1,6 +1,6 @@
 /**
- * What a lab is, to its author: data and a few pure functions; the grader owns all control flow. A lab is
- * simulated, or it runs on real servers, or it is about a specification.
+ * The definition of a lab: data and a few pure functions. The grader owns all control flow. A lab
+ * runs in the simulation, on real servers, or in the model checker.
  */
 import type { AnyContract, Contract, Formatter } from '../cluster/contract.ts';
 import type { Cluster, Invariant } from '../cluster/interface.ts';
@@ -20,30 +20,30 @@ import type {
   SpecificationScenario,
 } from './scenario.ts';
 
-/** What every lab has; it is a {@link SimulatedLab}, a {@link ServerLab} or a {@link SpecificationLab}. */
+/** The fields common to {@link SimulatedLab}, {@link ServerLab} and {@link SpecificationLab}. */
 export interface Lab {
-  /** What the scenarios are about: absent in a simulation. */
+  /** The system on which the scenarios run. Omit it for a simulated lab. */
   readonly on?: SystemName | 'specification' | undefined;
   /** The folder name, and the name on the command line. */
   readonly slug: string;
   readonly title: string;
   /** One sentence for the syllabus. */
   readonly summary: string;
-  /** The file that a student opens first; a folder that holds it is a submission of this lab. */
+  /** The file that a student opens first. A folder that contains it is a submission of this lab. */
   readonly entry: string;
   /** Files that the grader always replaces with its own copy, such as `contract.ts`. */
   readonly given: readonly string[];
   /**
-   * Labs whose submission this one is built on: its files import `../raft/raft.ts`, say. By default
-   * that is the folder beside the submission, as in `work/`.
+   * The slugs of labs whose submissions this one imports, as in `../raft/raft.ts`. By default they
+   * are found in the folders next to the submission, as in `work/`.
    */
   readonly uses?: readonly string[];
   readonly parts: readonly Part[];
-  /** Rough hours a student needs, for the syllabus. */
+  /** An estimate of the hours that a student needs, for the syllabus. */
   readonly hours: string;
 }
 
-/** A lab whose nodes live in the simulation. */
+/** A lab whose nodes run in the deterministic simulation. */
 export interface SimulatedLab<C extends Contract = AnyContract>
   extends Lab,
     NodeRules,
@@ -51,38 +51,47 @@ export interface SimulatedLab<C extends Contract = AnyContract>
   readonly on?: undefined;
   readonly parts: readonly Part<Scenario<C>>[];
   /**
-   * The file whose default export is the node class; or, with several kinds of nodes, an object of
-   * them: `export default { n: Server, c: Client }`. @default entry
+   * The file whose default export is the node class. With several kinds of nodes, it exports one
+   * class per kind: `export default { n: Server, c: Client }`.
+   * @default entry
    */
   readonly program?: string;
   /**
-   * A message in a few words, by its method, for lines that have no room for all of it. Labs that use this one
-   * have these words, too. A submission may send anything, so expect any body.
+   * Summarizes a message in a few words, by RPC method, where there is no room for its whole body.
+   * Labs that use this one inherit the formatters. A submission may send anything, so a formatter
+   * must accept any body.
    */
   readonly messageFormatters?: Readonly<Record<string, Formatter<WireMessage>>>;
-  /** Picks from the trace of a failed run what the code did at the deciding moment; shown below the evidence. */
+  /**
+   * Extracts from the trace of a failed run what the code did at the step that caused the failure.
+   * The result is shown below the evidence, and never changes a verdict.
+   */
   readonly diagnose?: Diagnoser;
   /**
-   * Files that a student may change, but that scenarios marked `shipped` take from the skeleton: so
-   * that a failure can be shown on the system as it was, whatever has been repaired since.
+   * Files that a student may edit, but that scenarios marked `shipped` take from the skeleton.
+   * Those scenarios show a failure on the original system, whatever the student has repaired since.
    */
   readonly shipped?: readonly string[];
-  /** Given files whose classes the grader believes: no submission can replace their methods. @default in an outage, all */
+  /**
+   * Given files whose classes are frozen, so that a submission cannot replace their methods.
+   * @default all given files in an outage, otherwise none
+   */
   readonly sealed?: readonly string[];
-  /** Called at the very start of every run, before the nodes boot: the place to subscribe. */
+  /** Called at the start of every run, before the nodes boot. Subscribe to outputs here. */
   readonly prepare?: (cluster: Cluster<C>) => void;
   /**
-   * Fresh invariants for one run of a scenario; each watches every event of that run. The
-   * scenarios of a part should not demand what it has not asked for yet.
+   * Creates the invariants for one run of a scenario. Each sees every event of that run. Return
+   * only those that the handout has required by the scenario's part.
    */
   readonly invariants: (scenario: Scenario<C>) => readonly Invariant<C>[];
   /**
-   * What `lab hunt` runs for as long as one likes; these earn nothing. @default the scenarios of all parts
+   * Random scenarios without points, which `lab hunt` runs with one seed after another.
+   * @default the scenarios of all parts
    */
   readonly hunts?: readonly Hunt<C>[];
   /**
-   * Runs that `lab explain` asks about, once they pass: some three to six questions each. They cost and
-   * earn nothing; for questions that count, see {@link Part.explain}.
+   * The runs that `lab explain` asks about once they pass, with three to six questions each. These
+   * questions earn no points; for questions that do, see {@link Part.explain}.
    */
   readonly explain?: readonly Explain[];
   /** The specification against which `lab conform` checks runs of this lab. */
@@ -90,22 +99,25 @@ export interface SimulatedLab<C extends Contract = AnyContract>
 }
 
 /**
- * A lab on real servers. The submission is a program that operates them: `entry` exports
- * functions that get the cluster as their first argument (`faultlab/postgres`, `faultlab/etcd` …).
+ * A lab on real servers. The submission is a runbook that operates them: `entry` exports functions
+ * that take the cluster as their first argument (`faultlab/postgres`, `faultlab/etcd` …).
  */
 export interface ServerLab extends Lab {
   readonly on: SystemName;
   /**
-   * A lab of `uses` whose submission runs for real beside the servers, one member on each machine: a
-   * `{ n: Server, c: Client }` where the client has `get`, `put` and `cas`.
+   * One of `uses`, whose submission runs as a real store next to the servers, with one member on
+   * each machine. It must export `{ n: Server, c: Client }`, and its client must have `get`, `put`
+   * and `cas`.
    */
   readonly store?: string;
-  /** How many clusters run in parallel, per core: more than one where a run mostly waits. @default 1 */
+  /**
+   * The number of clusters that run in parallel per core. Raise it if runs mostly wait. @default 1
+   */
   readonly clustersPerCore?: number;
   readonly parts: readonly Part<AnyServerScenario>[];
 }
 
-/** For each system, a lab whose scenarios are about that system. */
+/** Maps each system to the type of a lab on that system. */
 type LabsOnServers = {
   [On in SystemName]: Omit<ServerLab, 'on' | 'parts'> & {
     readonly on: On;
@@ -113,6 +125,7 @@ type LabsOnServers = {
   };
 };
 
+/** A lab on real PostgreSQL servers. */
 export type PostgresLab = LabsOnServers['postgres'];
 
 /**
@@ -121,13 +134,16 @@ export type PostgresLab = LabsOnServers['postgres'];
  */
 export interface SpecificationLab extends Lab {
   readonly on: 'specification';
-  /** The variables of the submission: no more and no fewer. */
+  /** The exact set of variables that the submission must declare. */
   readonly variables: readonly string[];
-  /** Its constants, with values as a .cfg file has them: `{ Client: '{"a", "b"}' }`. */
+  /** The values of its constants, in .cfg syntax: `{ Client: '{"a", "b"}' }`. */
   readonly constants: Readonly<Record<string, string>>;
-  /** The module with the lab's claims. */
+  /** The module that defines the lab's properties. */
   readonly claims: string;
-  /** A definition in that module. States in which it is false have no successors, so that there is an end. */
+  /**
+   * The state constraint, which is defined in that module. States that violate it have no
+   * successors, which keeps the state space finite.
+   */
   readonly constraint: string;
   readonly parts: readonly Part<SpecificationScenario>[];
 }
@@ -136,33 +152,33 @@ export const isSimulated = (lab: Lab): lab is SimulatedLab => lab.on === undefin
 export const isOnServers = (lab: Lab): lab is ServerLab => isSystemName(lab.on);
 export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on === 'specification';
 
-/** For what needs a simulation: replay, shrinking, debugging. @throws {Error} when there is none */
+/** Narrows a lab for replay, shrinking or debugging. @throws {Error} if it is not simulated */
 export function simulated(lab: Lab): SimulatedLab {
   if (isSimulated(lab)) return lab;
   const what = isOnServers(lab) ? 'runs on real servers' : 'is about a specification';
   throw new Error(`${lab.slug} ${what}: it has no simulation to run again`);
 }
 
-/** Of a scenario that does not say how many it needs. */
+/** Default seed counts per scenario. */
 const SIMULATED_SEEDS = { test: 5, grade: 20 };
-/** A seed is a variant of the story there, and each takes real seconds. */
+/** On real servers a seed selects a variant of the scenario, and each run takes seconds. */
 const SERVER_SEEDS = { test: 2, grade: 3 };
-/** All states are explored: there is nothing to draw. */
+/** The model checker explores all states, so one run is enough. */
 const NO_SEEDS = { test: 1, grade: 1 };
 
-/** What `lab test` runs, in the order of the parts. */
+/** The scenarios that `lab test` runs, in the order of the parts. */
 export function scenariosOf<S extends AnyScenario>(lab: {
   readonly parts: readonly Part<S>[];
 }): S[] {
   return lab.parts.flatMap((part) => part.scenarios);
 }
 
-/** What `lab hunt` runs. */
+/** The scenarios that `lab hunt` runs. */
 export function huntsOf(lab: SimulatedLab): readonly Scenario[] {
   return lab.hunts?.map((hunt) => ({ ...hunt, points: 0 })) ?? scenariosOf(lab);
 }
 
-/** All that has an id and can be run: the scenarios of the parts, and the hunts. */
+/** Everything that can be run by id: the scenarios of the parts, and the hunts. */
 export function runnableOf(lab: SimulatedLab): readonly Scenario[] {
   return lab.hunts ? [...scenariosOf(lab), ...huntsOf(lab)] : scenariosOf(lab);
 }
@@ -177,6 +193,7 @@ export function seedCounts(lab: Lab, { seeds }: AnyScenario): { test: number; gr
   return seeds ?? (isSimulated(lab) ? SIMULATED_SEEDS : SERVER_SEEDS);
 }
 
+/** A group of scenarios that share a letter and a section of the handout. */
 export interface Part<S extends AnyScenario = AnyScenario> {
   /** One capital letter. Scenario ids begin with it. */
   readonly id: string;
@@ -185,13 +202,13 @@ export interface Part<S extends AnyScenario = AnyScenario> {
   readonly needs?: readonly string[];
   readonly scenarios: readonly S[];
   /**
-   * Questions about runs of this lab that earn points, beside scenarios or instead of them: a right
-   * answer at the first try earns its whole share, at the second half of it, later none.
+   * Questions about runs that earn points, in addition to scenarios or instead of them. A correct
+   * answer earns its full share on the first try, half on the second, and nothing after that.
    */
   readonly explain?: { readonly points: number; readonly runs: readonly Explain[] };
 }
 
-/** What can be earned in a part. */
+/** The points of a part's scenarios and questions together. */
 export function pointsOfPart({ scenarios, explain }: Part): number {
   return scenarios.reduce((sum, { points }) => sum + points, explain?.points ?? 0);
 }
@@ -199,7 +216,9 @@ export function pointsOfPart({ scenarios, explain }: Part): number {
 export const pointsOf = (lab: Lab): number =>
   lab.parts.reduce((points, part) => points + pointsOfPart(part), 0);
 
-/** Identity, for typing and discoverability. */
+/**
+ * Declares a lab. It returns its argument unchanged, and lets the compiler check the definition.
+ */
 export function defineLab<L extends SimulatedLab | LabsOnServers[SystemName] | SpecificationLab>(
   lab: L,
 ): L {

@@ -10,8 +10,8 @@ import type { Lab } from './lab.ts';
 import type { OwnModule } from './own.ts';
 
 /**
- * Loads the definition of a lab by its folder name, or from its {@link ownDefinition}.
- * @throws {Error} when there is none
+ * Loads the definition of a lab by its slug, or from `compiledFile` for a lab of a workspace.
+ * @throws {Error} when there is no such lab
  */
 export async function loadLab(slug: string, compiledFile?: string): Promise<Lab> {
   if (compiledFile !== undefined) return withCurrentNames(await defaultExportOf<Lab>(compiledFile));

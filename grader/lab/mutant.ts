@@ -1,86 +1,99 @@
 /**
- * Mutants, variants and idlers: wrong submissions that must be found, right ones that must not be accused,
- * and those that do no work and must earn nothing.
+ * The programs that test a lab: mutants, which must fail; variants, which must pass; and no-op
+ * programs, which must earn nothing.
  */
 import type { NodeContext } from '../node.ts';
 
-/** A known, real bug: an edit of the reference solution, and the scenarios that must fail for it. */
+/**
+ * The reference solution with one realistic bug planted in it. A scenario kills it by failing it.
+ */
 export interface Mutant {
-  /** kebab-case: `vote-not-persisted`. */
+  /** A unique name in kebab-case: `vote-not-persisted`. */
   readonly name: string;
-  /** What the student did, as one would say it in a code review. */
+  /** The mistake, as a code review would describe it. */
   readonly bug: string;
-  /** The scenario that was built to kill it. Others may, too. */
+  /** The id of the scenario that is meant to kill it. Others may kill it, too. */
   readonly killedBy: string;
   /** The id in the catalogue of bugs: E01, R02, S03 … */
   readonly id?: string;
-  /** Each `find` must occur exactly once in the file. An empty one stands for the whole file. */
+  /**
+   * Edits of the reference. Each `find` must occur exactly once; an empty one matches the whole
+   * file.
+   */
   readonly edit: readonly {
     readonly file: string;
     readonly find: string;
     readonly replace: string;
   }[];
-  /** Often made: the handout of the lab lists it among the common mistakes. */
+  /** Lists the bug among the common mistakes in the handout. */
   readonly common?: boolean;
-  /** The handout shows the failing message that it causes. One per lab. */
+  /** Shows this mutant's failure message in the handout. Set it on one mutant per lab. */
   readonly shown?: boolean;
-  /** Not distinguishable from the reference in this code base, and why; then `killedBy` is ''. */
+  /**
+   * Marks an equivalent mutant, and says why it behaves like the reference. `killedBy` is then ''.
+   */
   readonly equivalent?: string;
 }
 
-/** A correct submission that decides differently from the reference; no scenario may fail it. */
+/** A correct solution that differs from the reference. No scenario may fail it. */
 export interface Variant {
-  /** kebab-case. */
+  /** A unique name in kebab-case. */
   readonly name: string;
   /** What it does differently. */
   readonly what: string;
   readonly edit: Mutant['edit'];
-  /** By scenario: the demand of the handout that this variant does not meet. */
+  /**
+   * The scenarios that it may fail, each with the requirement of the handout that it does not meet.
+   */
   readonly mayFail?: Readonly<Record<string, string>>;
 }
 
 /**
- * A program that looks like one and does no work: the solution with some of its answers replaced. Each
- * answer is a value, or an arrow function that gets the node's context and then the arguments. It runs
- * inside the node, so it can use only what it is given.
+ * A submission that does no work: the reference with some of its answers replaced by stubs. A stub
+ * is a value, or an arrow function that takes the node's context and then the arguments. The
+ * function runs inside the node, so it cannot capture variables.
  */
 export interface NoOpProgram {
-  /** What the grader gets when it calls these methods. */
+  /** Stubs for the methods that the grader calls. */
   readonly methods?: Readonly<Record<string, unknown>>;
-  /** What other nodes get when they call these RPCs. */
+  /** Stubs for the RPCs that other nodes call. */
   readonly handlers?: Readonly<Record<string, unknown>>;
-  /** Scenarios that ask for what is missing, when not all do: `['D', 'E4']` is a part, and one more. */
+  /** The parts and scenarios that test the stubbed behaviour, if not all do: `['D', 'E4']`. */
   readonly askedIn?: readonly string[];
-  /** The scenarios that it passes, each with the reason why these points are earned. */
+  /** The scenarios that it passes, each with the reason why that is acceptable. */
   readonly earns?: Readonly<Record<string, string>>;
 }
 
 /**
- * By what they do: `{ 'refuses everything': { … } }`. Every lab has `does nothing`, `never answers`,
- * `remembers nothing` and `sends nothing`, and may say what these earn.
+ * No-op programs by description: `{ 'refuses everything': { … } }`. Every lab gets `does nothing`,
+ * `never answers`, `remembers nothing` and `sends nothing`, and may declare what these earn.
  */
 export type NoOpPrograms = Readonly<Record<string, NoOpProgram>>;
 
-/** The context of a node in an {@link NoOpProgram}, whatever its RPCs are. */
+/** The context of a node in a {@link NoOpProgram}, with untyped RPCs and outputs. */
 // biome-ignore lint/suspicious/noExplicitAny: of any lab
 export type AnyContext = NodeContext<any, any>;
 
-/** A mutant with one replacement, as most are: `put` instead of `find`. */
+/** The short form of a mutant with a single edit, which replaces `find` with `put`. */
 export interface Planted extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'> {
-  /** {@link Mutant.killedBy} */
+  /** The id of the scenario that is meant to kill it. */
   readonly by: string;
   readonly find: string;
   readonly put: string;
 }
 
-/** For lists of mutants: `const plant = plantIn('raft.ts'); plant('no-fsync', { … })`. */
+/**
+ * Returns a function that declares mutants of one file:
+ * `const mutant = mutantsIn('raft.ts');`
+ * `mutant('no-fsync', { bug, by, find, put })`.
+ */
 export function mutantsIn(file: string): (name: string, bug: Planted) => Mutant {
   return (name, { by, find, put, ...rest }) => {
     return { name, killedBy: by, edit: [{ file, find, replace: put }], ...rest };
   };
 }
 
-/** Identity, for typing. */
+/** Declares the mutants of a lab. It returns its argument unchanged, and gives it its type. */
 export function defineMutants(mutants: readonly Mutant[]): readonly Mutant[] {
   return mutants;
 }

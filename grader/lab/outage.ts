@@ -1,7 +1,7 @@
 /**
- * What an outage in miniature is, to its author: a lab whose system is given, and was once broken by
- * something small. Part R is the trigger, part F the repair, part E what the student knows of it. It
- * becomes an ordinary {@link SimulatedLab}, so that everything that knows labs knows outages.
+ * The definition of an outage: a lab that reproduces a published incident in a given system. In
+ * part R the student writes the trigger, in part F the fix, and in part E answers questions. An
+ * outage becomes an ordinary {@link SimulatedLab}, so the rest of the grader needs no special case.
  */
 
 import type { AnyContract, Contract } from '../cluster/contract.ts';
@@ -13,45 +13,48 @@ import type { Part, SimulatedLab } from './lab.ts';
 import type { QuestionMaker } from './question.ts';
 import type { Scenario } from './scenario.ts';
 
-/** The node that reads a trigger: its program's `trigger()` returns what the student wrote. */
+/** The node whose `trigger()` method returns the student's trigger. */
 const OPERATOR = 'o1';
 
-/** The file in which the trigger is. */
+/** The file that contains the trigger. */
 const TRIGGER_FILE = 'trigger.ts';
 
-/** An overload takes many events, and is what the lab is about: it is not a storm. */
+/** Outages are often about overload, which takes many events without being an event storm. */
 const EVENTS_MAX = 5_000_000;
 
+/** The argument of {@link defineOutage}. */
 export interface Outage<C extends Contract = AnyContract>
   extends Omit<
     SimulatedLab<C>,
     'entry' | 'program' | 'parts' | 'shipped' | 'eventsMax' | 'invariants' | 'explain'
   > {
-  /** Whom it happened to, when, and the account of those who ran the system. */
+  /** The real incident that the lab reproduces. */
   readonly incident: Incident;
-  /** The files that part F repairs. Part R runs on the skeleton's. */
+  /** The files that the student repairs in part F. Part R uses the skeleton's versions. */
   readonly open: readonly [string, ...string[]];
   readonly invariants?: SimulatedLab<C>['invariants'];
-  /** Part R: scenarios on the system as it was shipped; each has the operator {@link OPERATOR}. */
+  /** Part R: scenarios on the system as it was shipped. Each gets an operator node, `o1`. */
   readonly reproduce: readonly Scenario<C>[];
   /** Part F: scenarios on the repaired system. */
   readonly fix: readonly Scenario<C>[];
-  /** Part E: what the student is asked about the run of their own trigger, in the first of part R. */
+  /** Part E: questions about the run of the student's trigger in the first scenario of part R. */
   readonly explain?: { readonly points: number; readonly questions: readonly QuestionMaker[] };
 }
 
+/** A published incident. */
 export interface Incident {
-  /** `Amazon DynamoDB, us-east-1`. */
+  /** The service that was affected: `Amazon DynamoDB, us-east-1`. */
   readonly what: string;
-  /** The day it began, where it was: `2015-09-20`. */
+  /** The local date on which it began: `2015-09-20`. */
   readonly date: string;
-  /** The operator's own account. */
+  /** The URL of the operator's own postmortem. */
   readonly source: string;
 }
 
 /**
- * An outage as a lab of parts R, F and, when it asks something, E. Names, dates and uptimes do not vary by
- * seed: the system is given, and the files that are open decide by what it shows them, not by who is who.
+ * Declares an outage as a lab with parts R and F, and part E if it has questions. Node ids, dates
+ * and uptimes are not randomized: the system is given, and the student's files act on what it
+ * passes to them, not on node identities.
  */
 export function defineOutage<C extends Contract = AnyContract>(
   outage: Outage<NoInfer<C>>,
@@ -84,27 +87,26 @@ function onShipped(scenario: Scenario): Scenario {
   return { ...scenario, shipped: true, nodes: { ...nodes, o: 1 } };
 }
 
-/** What a trigger may say: the kinds of events, and the range of each of their numbers. */
+/** The limits on a student's trigger. */
 export interface TriggerBudget {
+  /** The largest number of events in a trigger. */
   readonly eventsMax: number;
+  /** The allowed kinds of events, each with the `[min, max]` of its numeric arguments. */
   readonly kinds: Readonly<Record<string, Readonly<Record<string, readonly [number, number]>>>>;
 }
 
-/** One event of a trigger, within its budget. */
+/** One event of a trigger, checked against its budget. */
 export interface TriggerStep {
   readonly do: string;
   readonly [argument: string]: string | number;
 }
 
-/** An event with its time; on real servers, events happen one after the other instead. */
+/** A trigger event with its virtual time. On real servers, events run in sequence instead. */
 export interface TriggerEvent extends TriggerStep {
   readonly atMs: number;
 }
 
-/**
- * The student's trigger, in the order of time; ends the run with a finding when it is not within the
- * budget.
- */
+/** Returns the student's trigger, sorted by time. Fails the run if it exceeds the budget. */
 export function readTrigger(cluster: Cluster, budget: TriggerBudget): readonly TriggerEvent[] {
   const trigger = cluster.invoke(OPERATOR, 'trigger');
   const problem = whyNotWithin(trigger, budget);
@@ -112,7 +114,10 @@ export function readTrigger(cluster: Cluster, budget: TriggerBudget): readonly T
   return [...(trigger as TriggerEvent[])].sort((a, b) => a.atMs - b.atMs);
 }
 
-/** The same on real servers, in the order in which it is written: there, `trigger` is a function. */
+/**
+ * Like {@link readTrigger}, for real servers. It calls the submission's `trigger` function, and
+ * keeps the events in the order in which they are written.
+ */
 export async function callTrigger(
   drill: Drill,
   budget: TriggerBudget,
@@ -131,7 +136,9 @@ const overBudget = (problem: string): Failure => ({
   lookAt: 'which small thing, soon over, was enough?',
 });
 
-/** What is wrong with a trigger, with the value and what is allowed; undefined when nothing is. */
+/**
+ * Returns why a trigger exceeds its budget, with the value and the limit, or undefined if it fits.
+ */
 export function whyNotWithin(
   trigger: unknown,
   { eventsMax, kinds }: TriggerBudget,
@@ -170,7 +177,7 @@ function whyNotAllowed(event: unknown, kinds: TriggerBudget['kinds']): string | 
 
 const shown = (value: unknown) => JSON.stringify(value) ?? String(value);
 
-/** The nodes of one kind: `s1`, `s2` … */
+/** The ids of the nodes of one kind: `s1`, `s2` … */
 export function nodesOfKind(cluster: Cluster, kind: string): readonly string[] {
   return cluster.nodes.filter((node) => node.replace(/\d+$/, '') === kind);
 }

@@ -1,6 +1,7 @@
 /**
- * Labs that a workspace adds to the course. They are compiled to its `.lab/labs/` each time they are loaded:
- * one file, with everything but the grader, which it shares with whoever loads it. Workers read no other.
+ * Loads the labs that a workspace adds to the course. Each time such a lab is loaded, it is
+ * compiled into a single file in `.lab/labs/`, which is the only one that workers read. The file
+ * includes everything except the grader, which it shares with the process that loads it.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,11 +19,11 @@ import { problemsOfShape } from './schema.ts';
 export interface OwnModule {
   readonly workspace: string;
   readonly slug: string;
-  /** `mutants` and `variants` are beside the solution. */
+  /** `mutants` and `variants` are in the folder of the solution. */
   readonly name: 'lab' | 'mutants' | 'variants';
 }
 
-/** The default export of a module of a lab. @throws {LabProblem} */
+/** Compiles and imports a module of a lab, and returns its default export. @throws {LabProblem} */
 export async function loadOwn(module: OwnModule): Promise<unknown> {
   const { workspace, slug, name } = module;
   const folder = name === 'lab' ? 'labs' : 'solutions';
@@ -56,7 +57,7 @@ export async function loadOwn(module: OwnModule): Promise<unknown> {
 interface Compiled {
   readonly code: string;
   readonly map: string;
-  /** Below the workspace. */
+  /** Paths relative to the workspace. */
   readonly sources: readonly string[];
 }
 
@@ -66,7 +67,7 @@ async function compile(workspace: string, source: string): Promise<Compiled> {
     const result = await build({
       absWorkingDir: workspace,
       entryPoints: [source],
-      // A name in the folder of the sources: the map then gives their paths below the workspace.
+      // With the output at the workspace root, the source map has paths relative to it.
       outfile: 'lab.mjs',
       bundle: true,
       write: false,
@@ -94,7 +95,7 @@ async function compile(workspace: string, source: string): Promise<Compiled> {
   }
 }
 
-/** `faultlab` is this very grader, wherever it is installed. */
+/** Resolves `faultlab` to the running grader, wherever it is installed. */
 const sharedGrader: Plugin = {
   name: 'shared-grader',
   setup(plugin) {
@@ -109,7 +110,7 @@ const sharedGrader: Plugin = {
   },
 };
 
-/** Where a member is written: the first line of the sources with its name before a colon. */
+/** Guesses where a member is defined: the first line that has its name before `:`, `(` or `,`. */
 function placeOf(workspace: string, sources: readonly string[], name: string): string | undefined {
   for (const source of sources) {
     const lines = readFileSync(join(workspace, source), 'utf8').split('\n');

@@ -1,6 +1,6 @@
 /**
- * Plans whose steps the compiler checks. A step is a fault of the cluster or an action of the lab, with exactly its
- * arguments. A scenario may also have a `plan` of plain {@link Step}s, which can hold anything.
+ * Typed plans. A step is either a fault or an action of the lab, and the compiler checks its name
+ * and its arguments. A scenario may also have an unchecked `plan` of plain `Step`s.
  */
 
 import type { FaultStep } from '../cluster/faults.ts';
@@ -10,9 +10,12 @@ import type { Draw } from '../sim/prng.ts';
 import type { Scenario } from './scenario.ts';
 
 /**
- * What a lab can do in its plans besides faults, by name. The second parameter says which arguments a step has:
- * `crashLeader(cluster, { forMs }: { forMs: number }) { … }`. An action must tolerate any order of steps.
- * A function that makes actions returns one for `NoInfer<Given>`: the compiler would take `never` from here.
+ * The lab's own steps for plans, by name. The second parameter declares the arguments of the step:
+ * `crashLeader(cluster, { forMs }: { forMs: number }) { … }`. Shrinking removes and moves steps, so
+ * an action must tolerate any order.
+ *
+ * A generic function that creates actions should type their arguments as `NoInfer<Args>`, or the
+ * compiler infers `never` from this type.
  */
 export type Actions = Readonly<Record<string, (cluster: Cluster, given: never) => void>>;
 
@@ -27,11 +30,14 @@ type GivenTo<Action> = Action extends (cluster: Cluster, given: infer Given) => 
   ? Given
   : never;
 
-/** The `plan` and `actions` of a random scenario: `{ id: 'B8', …, ...planned(actions, (draw) => […]), run }`. */
+/**
+ * Builds the `plan` and `actions` of a random scenario, with each step type-checked:
+ * `{ id: 'B8', …, ...planned(actions, (draw) => […]), run }`.
+ */
 export function planned<A extends Actions>(
   actions: A,
   plan: (draw: Draw, cast: NodeIds) => readonly StepOf<NoInfer<A>>[],
 ): Required<Pick<Scenario, 'plan' | 'actions'>> {
-  // Each action gets only steps of its own name, whose arguments the type of `plan` has checked.
+  // Each action gets only the steps with its name, and the type of `plan` has checked those.
   return { plan, actions: actions as unknown as Required<Scenario>['actions'] };
 }

@@ -1,4 +1,6 @@
-/** A lab of somebody's own cannot be loaded. For its author: each line has the file and the place. */
+/**
+ * A lab of a workspace cannot be loaded. Each line of the message starts with a source location.
+ */
 export class LabProblem extends Error {
   override readonly name = 'LabProblem';
 }

@@ -1,4 +1,7 @@
-/** What was written against commit 6739a97 keeps working: a lab of that date compiles and runs, with its solution. */
+/**
+ * Backward compatibility: a lab written against commit 6739a97 still compiles, and its solution
+ * passes.
+ */
 
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,7 +1,6 @@
 /**
- * How lab authors make questions about a student's own run: what they write, and what they can read of the
- * run. An answer is never written down by an author: it is read off the run, or comes from running it again
- * with one thing changed.
+ * The API for writing questions about a student's own run. An author never hard-codes an answer: it
+ * is read from the run, or found by rerunning the same seed with one change.
  */
 import type { Cluster } from '../cluster/interface.ts';
 import type { NodeId } from '../node.ts';
@@ -11,75 +10,79 @@ import type { Draw } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { Scenario } from './scenario.ts';
 
-/** What lab authors write: a name, and how to find the question in a run. */
+/** Generates one question from a run. Create it with `question(id, make)`. */
 export interface QuestionMaker {
-  /** kebab-case, unique among the questions about one run: `who-led`. */
+  /** A kebab-case id, unique among the questions about one run: `who-led`. */
   readonly id: string;
-  /** Undefined when this run holds no good question of this kind. */
+  /** Returns the question, or undefined if this run offers no good one of this kind. */
   readonly make: (run: RunRecord) => QuestionDraft | undefined | Promise<QuestionDraft | undefined>;
 }
 
-/** The run that questions are about. It must pass before they are asked. */
+/** A run and the questions about it. They are asked only once the run passes. */
 export interface Explain {
-  /** A scenario of this lab in which much happens and little is noise. */
+  /** The id of a scenario of this lab. Choose one that is eventful but has little noise. */
   readonly scenario: string;
   /** @default 1 */
   readonly seed?: number;
   readonly questions: readonly QuestionMaker[];
 }
 
+/** A question as its generator returns it, before the options are shuffled and labelled. */
 export interface QuestionDraft {
   readonly text: string;
-  /** Told with a right answer: what the run shows, and why. */
+  /** Shown after a correct answer: what happened in the run, and why. */
   readonly fact: string;
-  /** The events to look at; they bound what the replay command shows. */
+  /** The relevant events. They determine the time range of the suggested `--events` command. */
   readonly about: readonly RunEvent[];
   readonly answer: DraftAnswer;
 }
 
+/** The correct answer. Its shape determines the kind of question. */
 export type DraftAnswer =
   /**
-   * Shown in any order, with the first three of `wrong` that differ from it and from each other: put
-   * the most plausible first.
+   * Multiple choice. The first three distinct entries of `wrong` become the other options, so put
+   * the most plausible first. With fewer than two, the question is skipped. The options are
+   * shuffled, or sorted if `inOrder` is set.
    */
   | { readonly choice: string; readonly wrong: readonly string[]; readonly inOrder?: boolean }
+  /** A number, which may be off by up to `tolerance`. */
   | { readonly number: number; readonly tolerance: number; readonly unit: string }
-  /** The number of an event; `orAlso` for others that are just as right. */
+  /** An event, which the student names by its number. `orAlso` lists equally correct ones. */
   | { readonly event: RunEvent; readonly orAlso?: readonly RunEvent[] }
-  /** A place in the submission: `raft.ts:214`. */
+  /** A source line of the submission: `raft.ts:214`. */
   | { readonly line: string };
 
-/** One thing that is different from the run as it was: what would have happened then? */
+/** A what-if change, with which a seed is run again. */
 export interface Change {
-  /** The messages with these numbers are lost. */
+  /** The numbers of the messages to drop. */
   readonly drop?: readonly number[];
-  /** Every message takes this many times as long. */
+  /** Multiplies the latency of every message. */
   readonly latencyFactor?: number;
-  /** So does every operation of a disk. */
+  /** Multiplies the latency of every disk operation. */
   readonly diskFactor?: number;
-  /** Another number of nodes, for scenarios that do not mind. */
+  /** A different number of nodes, for scenarios that work with any. */
   readonly nodes?: NodeCounts;
-  /** Called before everything else; may use `cluster.after` to strike later. */
+  /** Called before the scenario starts. It may use `cluster.after` to inject a fault later. */
   readonly before?: (cluster: Cluster) => void;
 }
 
 /** How two events are ordered by happened-before. */
 export type Order = 'before' | 'after' | 'concurrent';
 
-/** One event of a run. Its number is its name: `#214`. */
+/** One event of a run. Students refer to it by its number: `#214`. */
 export interface RunEvent {
-  /** From 1 on, in the order in which things happened. */
+  /** The position of the event in the run, starting at 1. */
   readonly number: number;
   readonly atMs: number;
   readonly node: NodeId | undefined;
   readonly kind: EventKind;
-  /** All that is known of it: `facts.wire?.method`. Questions read this, never its words. */
+  /** The event as data: `facts.wire?.method`. Read this instead of parsing `text`. */
   readonly facts: TraceEvent;
-  /** For people. */
+  /** A description for people. */
   readonly text: string;
 }
 
-/** A run as makers of questions read it. */
+/** A recorded run, with the queries that question generators need. */
 export interface RunRecord {
   readonly scenario: Scenario;
   readonly seed: number;
@@ -87,30 +90,34 @@ export interface RunRecord {
   readonly events: readonly RunEvent[];
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
-  /** The same run, with one thing changed. */
+  /** Runs the same seed again with one change. */
   again(change: Change): Promise<RunRecord>;
-  /** Seeded choices for a maker, independent of those of others. */
+  /** A seeded random number generator that is independent of those with other names. */
   draw(name: string): Draw;
+  /** All events of one kind, optionally only those of one node. */
   all(kind: string, node?: NodeId): RunEvent[];
-  /** The sending of a message, by the message's number. */
+  /** The `send` event of the message with this number. */
   sending(message: number): RunEvent | undefined;
-  /** Its first arrival; undefined when it was lost. */
+  /** The first `deliver` event of a sent message, or undefined if it was lost. */
   arrival(send: RunEvent): RunEvent | undefined;
-  /** What the node was busy with when it did this. */
+  /** The event that the node was handling when it did this. */
   causeOf(event: RunEvent): RunEvent | undefined;
-  /** Undefined when one of the two belongs to no node. */
+  /** How `a` relates to `b` by happened-before, or undefined if either belongs to no node. */
   order(a: RunEvent, b: RunEvent): Order | undefined;
   /**
-   * Where in the submission this was done, innermost first: `raft.ts:41:7`. For messages only, and only
-   * lines that the student wrote.
+   * The call stack of a `send` event as source locations, innermost first: `raft.ts:41:7`. It
+   * includes only lines that the student wrote, and is empty for other events.
    */
   placesOf(event: RunEvent): readonly string[];
-  /** The source line of a place, without its indentation. */
+  /** The source line at a location, without its indentation. */
   sourceOf(place: string): string;
-  /** What a node's `inspect` returned right after an event: all fields, as they were by then. */
+  /** All fields of a node's `inspect()` right after the event with this number. */
   stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined;
-  /** The same, by time. */
+  /** All fields of a node's `inspect()` at a virtual time. */
   stateAt(node: NodeId, atMs: number): Readonly<Record<string, unknown>> | undefined;
-  /** Which fields of `inspect` an event changed on its node; none also where there is no `inspect`. */
+  /**
+   * The fields of `inspect()` that an event changed on its node. Empty if the node has no
+   * `inspect`.
+   */
   changesBy(event: RunEvent): { field: string; before: unknown; after: unknown }[];
 }

@@ -1,4 +1,4 @@
-/** What a scenario is, to its author: in the simulation, on real servers, or about a specification. */
+/** The definition of a scenario: in the simulation, on real servers, or about a specification. */
 import type { AnyContract, Contract } from '../cluster/contract.ts';
 import type { Cluster } from '../cluster/interface.ts';
 import type { Step } from '../results/report.ts';
@@ -11,59 +11,74 @@ import type { Draw } from '../sim/prng.ts';
 
 export type AnyScenario = Scenario | AnyServerScenario | SpecificationScenario;
 
-/** What listing, choosing and scoring need to know of a scenario. */
+/** The fields that listing, selection and scoring need. */
 interface ScenarioBase {
   /** The part's letter and a number: `A3`. */
   readonly id: string;
-  /** A claim: "a committed entry survives a crash of its leader". */
+  /**
+   * The property that is tested, as a statement: "a committed entry survives a crash of its
+   * leader".
+   */
   readonly title: string;
   readonly points: number;
-  /** Seeds per run, by default: `lab test` and `lab grade`. */
+  /** How many seeds `lab test` and `lab grade` run by default. */
   readonly seeds?: { readonly test: number; readonly grade: number };
-  /** One that students do not get (`hidden.ts`): they see only its title and the kind of failure. */
+  /**
+   * Marks a scenario that students do not get (`hidden.ts`). They see only its title and the kind
+   * of failure.
+   */
   readonly hidden?: boolean;
-  /** Runs on the files of {@link SimulatedLab.shipped} as they were shipped. */
+  /** Runs with the skeleton's versions of the files in `SimulatedLab.shipped`. */
   readonly shipped?: boolean;
-  /** Asked when the scenario fails and the broken rule has no question of its own. */
+  /**
+   * A question that points the student at the concept. It is shown with any failure that has no
+   * `lookAt` of its own.
+   */
   readonly lookAt: string;
 }
 
 /**
- * A story on real servers: break them, let the submission repair, and judge what they hold then. The
- * seed chooses the variant: which node, which table, how much. Time is real.
+ * A scenario on real servers: it breaks them, lets the submission repair them, and checks their
+ * data. The seed selects a variant, such as the node, the table or the amount. Time is real.
  */
 export type ServerScenario<On extends SystemName = 'postgres'> = AnyServerScenario<
   ServersOf<On>,
   SpecOf<On>
 >;
 
-/** What such a scenario works with. */
+/** The API with which a {@link ServerScenario} drives the servers and calls the submission. */
 export type DrillOn<On extends SystemName = 'postgres'> = Drill<ServersOf<On>>;
 
 /** A {@link ServerScenario} as the grader sees it, which is the same for all systems. */
 export interface AnyServerScenario<C extends Servers = Servers, Spec = ServersSpec>
   extends ScenarioBase {
   readonly nodes: number;
-  /** How the cluster is set up; by seed, when that is part of the variant. */
+  /** The configuration of the cluster, or a function that derives it from the seed. */
   readonly cluster?: Omit<Spec, 'nodes'> | ((seed: number) => Omit<Spec, 'nodes'>);
-  /** Without these a backend cannot run it; then it is undecided, with the reason. */
+  /** The capabilities that the backend must have. If one is missing, the scenario is undecided. */
   readonly requires?: readonly Capability[];
-  /** Can be solved in a shell: `run` calls `drill.repair()`, where `lab up` stops for a person. */
+  /** The scenario can be solved in a shell: `lab up` waits for a person at `drill.repair()`. */
   readonly byHand?: boolean;
-  /** It leaves the cores idle. Its runs get the next free turn, so that a grading does not end with them alone. */
+  /**
+   * The scenario leaves the CPUs mostly idle. Its runs are started first, so that they do not
+   * prolong the end of a grading.
+   */
   readonly mostlyWaits?: boolean;
   run(drill: Drill<C>): Promise<void>;
 }
 
-/** Claims about a TLA+ specification. All states are explored, so there are no seeds. */
+/**
+ * A scenario that model-checks a TLA+ specification. All states are explored, so it has no seeds.
+ */
 export interface SpecificationScenario extends ScenarioBase {
-  /** Judged one after the other; the first that does not come out as expected is told. */
+  /** The checks, run in order. The first with an unexpected result is reported. */
   readonly checks: readonly ModelCheck[];
 }
 
 /**
- * One model, explored whole: a protocol, and claims about it. Either can be the submission's. So a specification is
- * judged by the claims of the lab, and the claims of a submission by protocols of the lab, right and wrong ones.
+ * One exhaustive run of the model checker: a protocol, and properties of it. Either may come from
+ * the submission. A student's specification is checked against the lab's properties, and a
+ * student's properties against correct and faulty protocols of the lab.
  */
 export interface ModelCheck {
   /** A module of the lab with `Init` and `Next`. @default the submission's specification */
@@ -74,61 +89,69 @@ export interface ModelCheck {
    */
   readonly claims?: readonly string[];
   /**
-   * `hold`: in all behaviours. `break`: in some behaviour. So claims find a mistake, and a specification shows that
-   * it allows what the claim denies.
+   * `hold` expects the properties to hold in all behaviours. `break` expects a counterexample,
+   * which shows that the properties catch a bug, or that the specification allows a behaviour.
    */
   readonly expect: 'hold' | 'break';
   /** Values that differ from `SpecificationLab.constants`. */
   readonly constants?: Readonly<Record<string, string>>;
-  /** A claim of the lab that `protocol` breaks: shows what claims of a submission have missed. */
+  /**
+   * A property of the lab that `protocol` violates. It shows what the student's properties missed.
+   */
   readonly shownBy?: string;
-  /** As in a `Finding`. */
+  /** The stable id of the rule, as in a `Finding`. */
   readonly ruleId: string;
   readonly rule: string;
-  /** What it means when it comes out otherwise; numbers and names are added. */
+  /** Explains an unexpected result. The grader adds numbers and names. */
   readonly evidence: string;
-  /** @default that of the scenario */
+  /** The question to show with a failure. @default the scenario's `lookAt` */
   readonly lookAt?: string;
 }
 
-/** A workload, faults and claims. It passes only if every seed passes. */
+/** A workload, faults and assertions in the simulation. It passes only if every seed passes. */
 export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase {
-  /** How many nodes, `n1` …; or by kind: `{ n: 3, c: 2 }`, where `c1` and `c2` are clients. */
+  /**
+   * The number of nodes (`n1` …), or a number per kind: `{ n: 3, c: 2 }`. Kind `c` is for clients.
+   */
   readonly nodes: NodeCounts;
   /**
-   * Random scenarios: the steps (operations and faults) of one run, drawn from `draw`. Explicit
-   * data, so that a failing plan can be cut down. Executed before `run`, from virtual time 0. `cast` has
-   * the names of the nodes. `planned()` (plan.ts) gives a scenario this and its `actions`, and has the compiler
-   * check each step.
+   * Makes this a random scenario: generates the operations and faults of one run from `draw`. The
+   * steps are plain data, so that a failing plan can be shrunk. They run from virtual time 0,
+   * before `run`.
+   *
+   * Prefer `planned()`, which sets both `plan` and `actions` and type-checks each step.
    */
   readonly plan?: (draw: Draw, cast: NodeIds) => readonly Step[];
-  /** What a step named `do` does, for steps that are not built in. Must tolerate any order. */
+  /** Implements the steps that are not built-in faults, by name. They must tolerate any order. */
   readonly actions?: Readonly<Record<string, (cluster: Cluster<C>, step: Step) => void>>;
   /**
-   * An exhaustive single-crash sweep: each seed is run once without it, then once more for every
-   * boundary of this kind that any node passed, with a crash of that node just there. The seed
-   * passes only if all these runs do. `run` has to restart what is down.
+   * Sweeps crash points exhaustively. Each seed runs once without a crash, and then once for every
+   * boundary of these kinds that any node passed, crashing that node there. The seed passes only if
+   * all these runs do. `run` must restart nodes that are down.
    */
   readonly sweep?: readonly ('fsync' | 'write' | 'send')[];
   /** The kinds of nodes that a sweep crashes: `['w']`. @default all but clients */
   readonly sweepOf?: readonly string[];
   /**
-   * Each seed is run again with other orders in which the messages of its `reorder` step can arrive, at most
-   * this many times. Orders that no node can tell apart are tried once.
+   * Reruns each seed with up to this many other schedules for the messages of its `reorder` step.
+   * Schedules that no node can tell apart are tried only once.
    */
   readonly orders?: number;
-  /** The script of a directed scenario; in a random one, what comes after the plan. */
+  /** The script of a directed scenario. In a random scenario, it runs after the plan. */
   readonly run: (cluster: Cluster<C>) => void;
 }
 
-/** A random scenario that no right program can fail, whatever its seed. Its id is `H1`, `H2` … */
+/**
+ * A random scenario without points, which a correct program passes with every seed. Its id is `H1`,
+ * `H2` …
+ */
 export interface Hunt<C extends Contract = AnyContract>
   extends Omit<Scenario<C>, 'points' | 'seeds' | 'hidden'> {
-  /** What it expects is asked for by the end of these parts: it is for programs that pass them. */
+  /** The parts that a submission must pass before this hunt applies to it. */
   readonly needs: readonly string[];
 }
 
-/** One seed of such a scenario is tens or hundreds of runs. */
+/** Whether the scenario sweeps crash points or schedules, so that one seed is many runs. */
 export function hasVariations(scenario: AnyScenario): boolean {
   const { sweep, orders } = scenario as Partial<Scenario>;
   return sweep !== undefined || orders !== undefined;

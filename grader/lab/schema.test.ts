@@ -1,4 +1,4 @@
-/** Every lab of the course has the shape that a lab of one's own must have; misspelt members are named. */
+/** Every built-in lab passes the schema for workspace labs, and misspelt fields are reported. */
 import { expect, test } from 'vitest';
 import echo from '../testdata/echo/lab.ts';
 import { course } from './catalog.ts';

@@ -1,6 +1,6 @@
 /**
- * The shape of a lab, checked when one of somebody's own is loaded: a member that is misspelt would
- * otherwise be ignored, or end a run much later. What functions do is for the compiler to check.
+ * Validates the shape of a workspace's lab when it is loaded. A misspelt field would otherwise be
+ * ignored, or break a run much later. The signatures of functions are left to the compiler.
  */
 
 import { z } from 'zod';
@@ -147,7 +147,7 @@ const simulated = z.strictObject({
   invariants: calls,
   hunts: z.array(hunt).optional(),
   explain: z.array(explain).optional(),
-  // What `defineOutage` leaves in the lab that it makes.
+  // `defineOutage` leaves this field in the lab that it returns.
   incident: z.unknown().optional(),
 } satisfies Members<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
 
@@ -170,14 +170,14 @@ const specification = z.strictObject({
 } satisfies Members<SpecificationLab>);
 
 export interface ShapeProblem {
-  /** `parts[0].scenarios[1].points`; '' for the lab itself. */
+  /** The path of the field, such as `parts[0].scenarios[1].points`; '' for the lab itself. */
   readonly where: string;
-  /** A name that is not one of a lab's, to be found in its sources. */
+  /** The name of an unknown field, so that it can be looked up in the sources. */
   readonly unknown?: string;
   readonly text: string;
 }
 
-/** What is wrong with the shape of a lab; empty when nothing is. */
+/** Returns all problems with the shape of a lab. */
 export function problemsOfShape(lab: unknown): readonly ShapeProblem[] {
   const on = (lab as Partial<Lab> | null | undefined)?.on;
   const others = on === 'specification' ? specification : onServers;

@@ -1,4 +1,4 @@
-/** Questions about which code of the submission did something, and what set it off. */
+/** Questions about which code of the submission did something, and what caused it. */
 import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { question } from './question.ts';
 import { at, bodyOf, citeEvent } from './words.ts';
@@ -6,8 +6,8 @@ import { at, bodyOf, citeEvent } from './words.ts';
 const lineOf = (place: string) => place.split(':').slice(0, 2).join(':');
 
 /**
- * Which line of the code sent this message. When all messages of a kind leave from one line, which a
- * search for `call(` finds, the question is from where that line was reached this time.
+ * Asks which line of the student's code sent a message. If all messages of a method leave from one
+ * line, which a search for `call(` would find, it asks which caller reached that line this time.
  */
 export function whichLine({ method }: { readonly method?: string } = {}): QuestionMaker {
   return question('line', (run) => {
@@ -20,16 +20,17 @@ export function whichLine({ method }: { readonly method?: string } = {}): Questi
       const own = sends.filter((e) => e.facts.method === name);
       return forkOf(run, own) ?? [];
     });
-    // The more ways there are, the harder it is to guess.
+    // The more call sites there are, the harder the answer is to guess.
     const [fork] = forks.sort((a, b) => b.lines.size - a.lines.size);
     return fork && draftOf(run, fork);
   });
 }
 
+/** The point at which the call stacks of several sends diverge. */
 interface Fork {
-  /** Places from the sending line outwards that all these messages share. */
+  /** The frames that all these sends have in common, from the sending line outwards. */
   readonly shared: readonly string[];
-  /** Behind them: the line by which each message came, and the messages. */
+  /** The sends, grouped by the line of their next frame. */
   readonly lines: ReadonlyMap<string, readonly RunEvent[]>;
 }
 
@@ -50,7 +51,7 @@ function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
 
 function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undefined {
   const draw = run.draw('line');
-  // Not the line by which most messages come: that one would be guessed.
+  // Avoid the most frequent call site, which would be an easy guess.
   const ways = [...lines].sort((a, b) => a[1].length - b[1].length);
   const [line, sends] = draw.pick(ways.slice(0, Math.max(1, ways.length - 1)));
   const send = draw.pick(sends);
@@ -71,14 +72,17 @@ function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undef
   return { text, fact, about: [send], answer: { choice: ask(line), wrong: others.map(ask) } };
 }
 
-/** Shorter is read off at a glance; longer is tedious. */
+/** A shorter causal chain is obvious, and a longer one is tedious to follow. */
 const CHAIN_MIN = 6;
 const CHAIN_MAX = 14;
 
-/** Events that begin something of their own accord. */
+/** The kinds of events that start a causal chain. */
 const ROOTS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
 
-/** From an event back to what set it off: each step is what the node was busy with, or the sending. */
+/**
+ * Returns the causal chain that ends in `event`, oldest first. The predecessor of a delivery is its
+ * send; that of any other event is the one that its node was handling.
+ */
 export function chainOf(run: RunRecord, event: RunEvent): RunEvent[] {
   const chain = [event];
   for (let last: RunEvent | undefined = event; last !== undefined; ) {
@@ -92,8 +96,8 @@ export function chainOf(run: RunRecord, event: RunEvent): RunEvent[] {
 }
 
 /**
- * What an event goes back to, over several messages: a timer, a call, a boot. `pick` selects the events
- * worth asking about; the rarer the better.
+ * Asks which timer, call or boot started the chain of messages that led to an event. `pick` selects
+ * the candidate events, by default all outputs. Rare events make better questions.
  */
 export function whatBegan({
   pick = (event) => event.kind === 'emit',
@@ -127,7 +131,7 @@ export function whatBegan({
   });
 }
 
-/** At most one per node and kind, the last ones first. */
+/** The last event of each node and kind, latest first. */
 function distinct(events: readonly RunEvent[]): RunEvent[] {
   const seen = new Set<string>();
   return [...events].reverse().filter(({ node, kind }) => {

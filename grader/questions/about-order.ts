@@ -1,17 +1,17 @@
-/** Questions about what could have influenced what, and about what an arrival changed. */
+/** Questions about happened-before, and about the effect of a message on its receiver. */
 import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { question } from './question.ts';
 import { bodyOf, citeEvent } from './words.ts';
 
-/** Events that did not happen before. */
+/** The number of wrong options, all of which are concurrent with the target. */
 const OTHERS = 3;
 
-/** What a person would tell; timers and single disk operations are left out. */
+/** The kinds of events that are offered as options. Timers and disk operations are too minor. */
 const TELLING = new Set(['send', 'deliver', 'emit', 'crash', 'state', 'call', 'return']);
 
 /**
- * Of four events that all come earlier by the clock, which one happened before this one? The other
- * three are concurrent with it: nothing from them had reached its node.
+ * Asks which of four earlier events happened before a target event, in Lamport's sense. The other
+ * three are concurrent with it. `pick` selects the targets, by default outputs and role changes.
  */
 export function whatHappenedBefore({
   pick = (event) => event.kind === 'emit' || event.kind === 'state',
@@ -28,7 +28,7 @@ export function whatHappenedBefore({
         const concurrent = ofMany(
           spread(earlier.filter((e) => run.order(e, target) === 'concurrent')),
         ).slice(0, OTHERS);
-        // Earlier than all of them, so that the clock misleads.
+        // Choose a correct answer that is older than the wrong ones, so that timestamps mislead.
         const first = Math.min(...concurrent.map(({ number }) => number));
         const before = earlier.findLast(
           (e) => e.number < first && run.order(e, target) === 'before',
@@ -58,7 +58,7 @@ function spread(events: readonly RunEvent[]): RunEvent[] {
   });
 }
 
-/** One of each node first: what happens on many nodes is harder to overlook. */
+/** Moves one event of each node to the front, so that the options cover many nodes. */
 function ofMany(events: readonly RunEvent[]): RunEvent[] {
   const first = events.filter(({ node }, i) => events.findIndex((e) => e.node === node) === i);
   return [...first, ...events.filter((event) => !first.includes(event))];
@@ -66,13 +66,16 @@ function ofMany(events: readonly RunEvent[]): RunEvent[] {
 
 const nodesOf = (events: readonly RunEvent[]) => new Set(events.map(({ node }) => node)).size;
 
-/** What a node says of itself differently once a message has arrived. For labs whose nodes `inspect`. */
+/**
+ * Asks how the arrival of a message changed the receiver's `inspect()`. `pick` selects the
+ * candidate deliveries.
+ */
 export function whatChanged({
   pick = () => true,
   fields,
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
-  /** Which fields of `inspect` are worth it; all when absent. */
+  /** The fields of `inspect()` to consider. @default all */
   readonly fields?: readonly string[];
 } = {}): QuestionMaker {
   return question('changed', (run) => {

@@ -1,31 +1,31 @@
 /**
- * The answers in a submission (`explain.json`), and what they are worth. The file is a
- * student's: it may hold anything, and is read with care.
+ * Reads and scores the answers in a submission's `explain.json`. The file is untrusted input, so
+ * its shape is validated.
  */
 import type { Lab } from '../lab/lab.ts';
 import type { AnsweredQuestion, Explanation } from '../results/report.ts';
 import { isRight, type Question } from './question.ts';
 import type { Sheet } from './sheet.ts';
 
-/** Beside the files of the submission. */
+/** The name of the file, in the folder of the submission. */
 export const ANSWERS_FILE = 'explain.json';
 
 export interface Answers {
   readonly version: 1;
   readonly lab: string;
-  /** By id of the question; all tries, in order. */
+  /** All tries in order, by question id. */
   readonly answers: Readonly<Record<string, GivenAnswer>>;
 }
 
 export interface GivenAnswer {
-  /** Of the question that was answered. */
+  /** The fingerprint of the question as it was when it was answered. */
   readonly fingerprint: string;
   readonly tries: readonly string[];
 }
 
 const TRIES_MAX = 1000;
 
-/** What a file holds, or what is wrong with it, as the end of a sentence. */
+/** Parses the file. `wrong` is a problem, phrased to follow the file's name in a sentence. */
 export function parseAnswers(text: string, lab: string): { answers: Answers } | { wrong: string } {
   let value: unknown;
   try {
@@ -53,7 +53,7 @@ export function parseAnswers(text: string, lab: string): { answers: Answers } | 
 
 const show = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
-/** One try more; answers for another version of the code are forgotten. */
+/** Adds a try. Earlier tries are dropped if the question has changed since. */
 export function withTry(answers: Answers, { id, fingerprint }: Question, text: string): Answers {
   const before = own(answers, id);
   const tries = before?.fingerprint === fingerprint ? before.tries : [];
@@ -80,7 +80,10 @@ export function judge(sheet: Sheet, answers: Answers | undefined): Explanation['
   });
 }
 
-/** Right at the first try: the whole share; at the second: half; later: nothing. Rounded down. */
+/**
+ * A correct answer earns its full share on the first try, half on the second, and nothing after
+ * that. The sum is rounded down.
+ */
 export function earnedBy(questions: Explanation['questions'], points: number): number {
   if (questions.length === 0) return 0;
   const shares = questions.map(({ verdict, tries }) =>
@@ -89,7 +92,7 @@ export function earnedBy(questions: Explanation['questions'], points: number): n
   return Math.floor((points * shares.reduce<number>((a, b) => a + b, 0)) / questions.length + 1e-9);
 }
 
-/** The section of a report; `text` is what the file holds, undefined when there is none. */
+/** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */
 export function explanationOf(lab: Lab, sheet: Sheet, text: string | undefined): Explanation {
   const read = text === undefined ? undefined : parseAnswers(text, lab.slug);
   const answers = read && 'answers' in read ? read.answers : undefined;

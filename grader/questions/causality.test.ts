@@ -32,7 +32,7 @@ it.each([
   expect(new Causality(STORY).order(a, b)).toBe(order);
 });
 
-/** By the definition: a path over "next on the node" and "sent, then arrived". */
+/** The definition of happened-before: a path along program order and message edges. */
 function reaches(events: readonly Happening[], a: number, b: number): boolean {
   const next = (i: number) => {
     const { node, kind, message } = events[i] as Happening;

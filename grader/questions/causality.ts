@@ -1,12 +1,12 @@
 /**
- * Happened-before (Lamport 1978): the order of events on one node, from each sending to its arrival,
- * and what follows from these. Two events of which neither happened before the other are concurrent:
- * neither can have influenced the other, whatever the clock on the wall says. What the network and
- * the workload do belongs to no node, and orders nothing.
+ * Happened-before (Lamport 1978): the transitive closure of the order of events on each node and of
+ * the order from a send to its delivery. Two events are concurrent if neither happened before the
+ * other, whatever their timestamps. Events of the network and the workload belong to no node and
+ * are unordered.
  */
 import type { Order } from '../lab/question.ts';
 
-/** What matters of an event here. */
+/** The parts of an event that determine its causal order. */
 export interface Happening {
   readonly node: string | undefined;
   readonly kind: string;
@@ -15,7 +15,7 @@ export interface Happening {
 
 /** Vector clocks over a list of events in the order in which they happened. */
 export class Causality {
-  /** Per event: how many events of each node it knows of; undefined for an event of no node. */
+  /** The vector clock of each event; undefined for an event that belongs to no node. */
   readonly #clocks: (Int32Array | undefined)[] = [];
   readonly #lanes: (number | undefined)[] = [];
 
@@ -24,7 +24,7 @@ export class Causality {
     const last = names.map(() => new Int32Array(names.length));
     const sent = new Map<number, Int32Array>();
     for (const { node, kind, message } of events) {
-      // Nobody notices a message that was lost.
+      // No node observes the loss of a message.
       const lane = node === undefined || kind === 'drop' ? -1 : names.indexOf(node);
       if (lane === -1) {
         this.#clocks.push(undefined);
@@ -44,7 +44,7 @@ export class Causality {
     }
   }
 
-  /** Whether the event at `a` happened before that at `b`; undefined when one belongs to no node. */
+  /** How the events at indexes `a` and `b` are ordered; undefined if either belongs to no node. */
   order(a: number, b: number): Order | undefined {
     const [clockA, clockB] = [this.#clocks[a], this.#clocks[b]];
     const [laneA, laneB] = [this.#lanes[a], this.#lanes[b]];

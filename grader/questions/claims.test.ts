@@ -5,7 +5,7 @@ import { checkClaims, withoutComments } from './claims.ts';
 import { RecordedRun } from './record.ts';
 import { checkWriteUp, runNamed } from './write-up.ts';
 
-/** n1 asks n2 and emits the answer; n3 minds its own business. */
+/** n1 calls n2 and emits the reply. n3 emits something independently. */
 const files = nodeSource(`
   async start() {
     const c = this.c;

@@ -1,7 +1,8 @@
 /**
- * What a write-up claims about a run, found in its sentences and checked against the run:
- * `#120 happened before #214`, `#120 and #214 are concurrent`, `#120 set off #214`, `#120 (1.204 s)`,
- * `37 appendEntries were sent`, `without #120, #214 comes at 1.254 s`. Prose around them is for people.
+ * Finds the factual claims in a write-up and checks them against the run. The recognized forms are
+ * `#120 happened before #214`, `#120 and #214 are concurrent`, `#120 set off #214`,
+ * `#120 (1.204 s)`, `37 appendEntries were sent` and `without #120, #214 comes at 1.254 s`. All
+ * other prose is left to human readers.
  */
 import type { RunEvent, RunRecord } from '../lab/question.ts';
 import { plain } from '../results/plain.ts';
@@ -12,11 +13,11 @@ import { at } from './words.ts';
 export type ClaimKind = 'event' | 'before' | 'concurrent' | 'cause' | 'time' | 'count' | 'without';
 
 export interface Claim {
-  /** From 1 on. */
+  /** The line number, starting at 1. */
   readonly line: number;
   readonly kind: ClaimKind;
   readonly text: string;
-  /** What the run says instead; '' when the claim holds. */
+  /** What actually happened, or '' if the claim holds. */
   readonly wrong: string;
 }
 
@@ -25,7 +26,7 @@ type Check = (run: RunRecord, words: readonly string[]) => string | Promise<stri
 interface Form {
   readonly kind: ClaimKind;
   readonly pattern: RegExp;
-  /** '' or what is true. */
+  /** Returns what actually happened, or '' if the claim holds. */
   readonly check: Check;
 }
 
@@ -83,7 +84,7 @@ const FORMS: readonly Form[] = [
 
 const REFERENCE = /#(\d+)\b/g;
 
-/** All claims in a text, in the order of its lines. Markdown comments claim nothing. */
+/** Checks all claims in a write-up, in line order. Markdown comments are ignored. */
 export async function checkClaims(run: RunRecord, text: string): Promise<Claim[]> {
   const claims: Claim[] = [];
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
@@ -104,7 +105,7 @@ export async function checkClaims(run: RunRecord, text: string): Promise<Claim[]
   return claims;
 }
 
-/** Nobody reads more; each "without" is a run of its own. */
+/** Limits the work per write-up: each "without" claim costs a run. */
 const CLAIMS_MAX = 60;
 
 /** Comments are blanked, so that lines keep their numbers. */

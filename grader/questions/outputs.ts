@@ -1,12 +1,13 @@
-/** What nodes emitted, for questions about it. */
+/** Reads the outputs of a recorded run. */
 import type { RunEvent, RunRecord } from '../lab/question.ts';
 
+/** An emitted value with its event. */
 export interface Output<Value> {
   readonly event: RunEvent;
   readonly value: Value;
 }
 
-/** All that was emitted under a name; `Value` is what the contract of the lab says of it. */
+/** Returns all outputs with this name, in order. `Value` is their type in the lab's contract. */
 export function outputs<Value>(run: RunRecord, name: string): readonly Output<Value>[] {
   return run.all('emit').flatMap((event) => {
     const { emitted } = event.facts;

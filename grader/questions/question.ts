@@ -1,7 +1,7 @@
 /**
- * A question about a student's own run, and how lab authors make them. An answer is never written
- * down by an author: it is read off the run, or comes from running it again with one thing changed.
- * Everything depends on (submission, scenario, seed) alone, so whoever grades gets the same questions.
+ * Turns drafts into questions about a student's own run, and checks answers. A question depends
+ * only on the submission, the scenario and the seed, so the student and the grader get the same
+ * one.
  */
 
 import type {
@@ -16,19 +16,21 @@ import { Stream } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
 const PARTS = ['almost none', 'less than half', 'more than half', 'nearly all'];
-/** A share this small is nearly none, and one that lacks no more than this is nearly all. */
+/** A share within this distance of 0 is "almost none", and of 1 is "nearly all". */
 const NEARLY = 0.05;
 
-/** Roughly how many of a whole, as a choice. `share`: 0 … 1. */
+/**
+ * Turns a share between 0 and 1 into a multiple-choice answer, from "almost none" to "nearly all".
+ */
 export function nearlyHowMany(share: number): DraftAnswer {
   const at = share <= NEARLY ? 0 : share >= 1 - NEARLY ? 3 : share < 0.5 ? 1 : 2;
   const choice = PARTS[at] as string;
   return { choice, wrong: PARTS.filter((one) => one !== choice), inOrder: true };
 }
 
-/** A question as it is asked and judged. Plain data. */
+/** A finished question with its correct answers, as plain data. */
 export interface Question {
-  /** `B4.who-led` */
+  /** The scenario id and the generator id: `B4.who-led`. */
   readonly id: string;
   readonly scenario: string;
   readonly seed: number;
@@ -36,15 +38,19 @@ export interface Question {
   readonly text: string;
   readonly options: readonly AnswerOption[];
   readonly unit: string;
-  /** How an answer is written: `a, b, c or d`. */
+  /** The expected format of an answer: `a, b, c or d`. */
   readonly form: string;
   readonly answers: readonly string[];
-  /** For a number, how far off is still right; for a line, by how many lines. */
+  /** The allowed error of a number, or of a line number. */
   readonly tolerance: number;
   readonly fact: string;
-  /** Arguments for `lab explain --events`, to see it: `B4 --from 1190 --until 1204`. */
+  /**
+   * The arguments of `lab explain --events` that show the events: `B4 --from 1190 --until 1204`.
+   */
   readonly look: string;
-  /** Changes when the question or its answer does: an old answer was then to another question. */
+  /**
+   * A hash of the question and its answer. Stored answers with another fingerprint are outdated.
+   */
   readonly fingerprint: string;
 }
 
@@ -53,7 +59,10 @@ export interface AnswerOption {
   readonly text: string;
 }
 
-/** Identity, for typing and discoverability. */
+/**
+ * Declares a question generator. `make` builds the question from a run, or returns undefined if the
+ * run offers none.
+ */
 export function question(id: string, make: QuestionMaker['make']): QuestionMaker {
   return { id, make };
 }
@@ -62,12 +71,12 @@ const OPTIONS_MAX = 4;
 const WRONG_MIN = 2;
 /** A call may begin on another line than the one with its name. */
 const LINE_TOLERANCE = 1;
-/** How much is shown around the events that a question is about. */
+/** The margin that is shown before and after the events of a question. */
 const AROUND_MS = 5;
 
 export const idOf = ({ scenario }: RunRecord, { id }: QuestionMaker) => `${scenario.id}.${id}`;
 
-/** A draft as a question; undefined when too few wrong answers are plausible. */
+/** Turns a draft into a question. Returns undefined if it has too few wrong options. */
 export function finish(
   run: RunRecord,
   maker: QuestionMaker,
@@ -77,7 +86,7 @@ export function finish(
   const answered = answersOf(draft.answer, new Stream(run.seed ^ hashOf(id)));
   if (answered === undefined) return undefined;
   const { about } = draft;
-  // These texts hold what a submission emitted.
+  // These strings may contain what a submission emitted.
   const [text, fact] = [plain(draft.text), plain(draft.fact)];
   const content = JSON.stringify([text, answered.options, answered.answers]);
   return {
@@ -133,7 +142,7 @@ function lookAt({ scenario }: RunRecord, about: readonly RunEvent[]): string {
   return `${run} --from ${from} --until ${Math.ceil(Math.max(...times) + AROUND_MS)}`;
 }
 
-/** Why a text is no answer at all to a question; undefined when it can be judged. */
+/** Returns why an answer is malformed, or undefined if it can be checked. */
 export function whyNoAnswer({ kind, options, form }: Question, given: string): string | undefined {
   const text = normal(given);
   const isAnswer = {

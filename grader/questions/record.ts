@@ -1,6 +1,6 @@
 /**
- * A run as the makers of questions read it: its events with their numbers, what each node said of
- * itself when, which line of code did what, and the same run again with one thing changed.
+ * Implements {@link RunRecord} over a trace: numbered events, the state of each node over time, the
+ * source locations of sends, and what-if reruns.
  */
 
 import type { SimulatedLab } from '../lab/lab.ts';
@@ -32,7 +32,7 @@ interface TracedRun {
   readonly trace: readonly TraceRecord[];
 }
 
-/** Not events: what a node says of itself after one, and what shrinking left out. */
+/** These records get no number: state changes, and notes on what shrinking has disabled. */
 const UNNUMBERED = new Set(['change', 'calm']);
 
 export class RecordedRun implements RunRecord {
@@ -44,7 +44,7 @@ export class RecordedRun implements RunRecord {
   readonly clients: readonly NodeId[];
   readonly #session: RunSource;
   readonly #trace: readonly TraceRecord[];
-  /** Number of the event by its place in the trace; of a change, that of the event before. */
+  /** The event number for each trace index. An unnumbered record has that of the previous event. */
   readonly #numbers: readonly number[];
   readonly #again: (change: Change) => Promise<RecordedRun>;
   #causality: Causality | undefined;
@@ -69,7 +69,7 @@ export class RecordedRun implements RunRecord {
     this.#again = (other) => RecordedRun.of(session, scenario, this.seed, { ...change, ...other });
   }
 
-  /** Runs it, without the crashes of a sweep. */
+  /** Runs a seed and records it. Crash-point sweeps are skipped. */
   static async of(
     session: RunSource,
     scenario: Scenario,
@@ -80,12 +80,10 @@ export class RecordedRun implements RunRecord {
     return new RecordedRun(session, scenario, run, change);
   }
 
-  /** The same run, with one thing changed. */
   again(change: Change): Promise<RecordedRun> {
     return this.#again(change);
   }
 
-  /** Seeded choices for a maker, independent of those of others. */
   draw(name: string): Draw {
     let seed = this.seed;
     for (const character of name) seed = Math.imul(seed ^ character.charCodeAt(0), 0x01000193);
@@ -96,24 +94,20 @@ export class RecordedRun implements RunRecord {
     return this.events.filter((e) => e.kind === kind && (node === undefined || e.node === node));
   }
 
-  /** The sending of a message, by the message's number. */
   sending(message: number): RunEvent | undefined {
     return this.events.find((e) => e.kind === 'send' && e.facts.message === message);
   }
 
-  /** Its first arrival; undefined when it was lost. */
   arrival(send: RunEvent): RunEvent | undefined {
     const { message } = send.facts;
     return this.events.find((e) => e.kind === 'deliver' && e.facts.message === message);
   }
 
-  /** What the node was busy with when it did this. */
   causeOf({ facts: { cause } }: RunEvent): RunEvent | undefined {
     const number = cause === undefined ? undefined : this.#numbers[cause];
     return number === undefined ? undefined : this.events[number - 1];
   }
 
-  /** Undefined when one of the two belongs to no node. */
   order(a: RunEvent, b: RunEvent): Order | undefined {
     this.#causality ??= new Causality(
       this.events.map(({ node, kind, facts: { message } }) => ({ node, kind, message })),
@@ -121,22 +115,16 @@ export class RecordedRun implements RunRecord {
     return this.#causality.order(a.number - 1, b.number - 1);
   }
 
-  /**
-   * Where in the submission this was done, innermost first: `raft.ts:41:7`. For messages only, and only
-   * lines that the student wrote.
-   */
   placesOf({ facts: { stack } }: RunEvent): readonly string[] {
     const { given } = this.#session.lab;
     const places = this.#session.framesOf(stack?.stack ?? '');
     return places.filter((place) => !given.some((file) => place.startsWith(`${file}:`)));
   }
 
-  /** The source line of a place, without its indentation. */
   sourceOf(place: string): string {
     return this.#session.sourceLine(place).trim();
   }
 
-  /** What a node's `inspect` returned right after an event: all fields, as they were by then. */
   stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined {
     let state: Record<string, unknown> | undefined;
     for (const [i, record] of this.#trace.entries()) {
@@ -148,13 +136,11 @@ export class RecordedRun implements RunRecord {
     return state;
   }
 
-  /** The same, by time. */
   stateAt(node: NodeId, atMs: number): Readonly<Record<string, unknown>> | undefined {
     const last = this.events.findLast((event) => event.atMs <= atMs);
     return this.stateAfter(node, last?.number ?? 0);
   }
 
-  /** Which fields of `inspect` an event changed on its node; none also where there is no `inspect`. */
   changesBy(event: RunEvent): { field: string; before: unknown; after: unknown }[] {
     const { node, number } = event;
     if (node === undefined) return [];
@@ -163,7 +149,7 @@ export class RecordedRun implements RunRecord {
     const changes: Record<string, unknown> = {};
     for (let i = place + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;
-      // The change is recorded after all that the event did: its sends, emits and notes.
+      // The state change is recorded after the sends, outputs and annotations of the event.
       if (record.node === node && record.facts.changes) {
         Object.assign(changes, record.facts.changes);
         break;
@@ -178,7 +164,7 @@ export class RecordedRun implements RunRecord {
   }
 }
 
-/** Each of these begins another piece of the program. */
+/** Each of these events starts a new step of a node. */
 const BEGINS = new Set(['deliver', 'timer', 'disk', 'boot', 'restart', 'crash', 'call', 'timeout']);
 
 class Numbered implements RunEvent {

@@ -1,4 +1,6 @@
-/** All questions of a lab about one submission: the same for the student and for whoever grades. */
+/**
+ * Builds the sheet of all questions about one submission. Student and grader get the same sheet.
+ */
 
 import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
@@ -11,9 +13,9 @@ import { checkWriteUp, runNamed } from './write-up.ts';
 export interface Sheet {
   readonly runs: readonly AskedRun[];
   readonly questions: readonly Question[];
-  /** Makers that could not cope with a run, by the id of the question, and why: a fault of the lab. */
+  /** The generators that threw, with their errors. These are bugs in the lab. */
   readonly broken: readonly { readonly id: string; readonly why: string }[];
-  /** Undefined when there is none, or none about a run that passes. */
+  /** The checked write-up, if there is one and its run passes. */
   readonly writeUp?: WriteUp;
 }
 
@@ -27,7 +29,7 @@ export interface AskedRun {
   readonly part?: string;
 }
 
-/** Whether there is anything to explain. */
+/** Whether the lab has any questions. */
 export function isExplained(lab: Lab): lab is SimulatedLab {
   return isSimulated(lab) && runsOf(lab).length > 0;
 }
@@ -39,7 +41,7 @@ export function explainedRuns(lab: SimulatedLab): { scenario: Scenario; seed: nu
   });
 }
 
-/** @throws {Error} when the lab has none by that name: its author's fault */
+/** @throws {Error} when the lab has no such scenario, which is a bug in the lab */
 function scenarioOf(lab: SimulatedLab, id: string): Scenario {
   const scenario = lab.parts.flatMap((part) => part.scenarios).find((s) => s.id === id);
   if (scenario === undefined)
@@ -55,7 +57,8 @@ function runsOf(lab: SimulatedLab): { explain: Explain; part?: string }[] {
 }
 
 /**
- * Runs what the lab names, and whatever else its questions and the write-up need. Deterministic.
+ * Runs the lab's explained scenarios, and the reruns that questions and the write-up need. The
+ * result is deterministic.
  */
 export async function makeSheet(
   session: RunSource,

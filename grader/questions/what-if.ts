@@ -1,16 +1,17 @@
-/** Questions that the grader answers by running the same seed again with one thing changed. */
+/** What-if questions, which the grader answers by rerunning the same seed with one change. */
 import type { Change, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { chainOf } from './about-code.ts';
 import { question } from './question.ts';
 import { at, bodyOf, citeEvent, describeEvent, formatList } from './words.ts';
 
-/** The same thing in another run: what was emitted or answered, on which node, and for which time. */
+/** An event that can be recognized in another run: the n-th with the same kind, node and text. */
 export interface Milestone {
   readonly event: RunEvent;
-  /** Where it is in another run; undefined when it does not happen there. */
+  /** Finds the corresponding event in another run, or undefined if it does not happen there. */
   find(run: RunRecord): RunEvent | undefined;
 }
 
+/** Identifies an event so that it can be found again in a what-if rerun. */
 export function milestone(run: RunRecord, event: RunEvent): Milestone {
   const isSame = ({ kind, node, text }: RunEvent) =>
     kind === event.kind && node === event.node && text === event.text;
@@ -19,20 +20,20 @@ export function milestone(run: RunRecord, event: RunEvent): Milestone {
 }
 
 export interface IfOptions {
-  /** The outputs or answers worth asking about, the best first. @default everything emitted */
+  /** Selects the outputs or results to ask about. @default all outputs */
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
-  /** Messages that may be lost. @default all requests */
+  /** Selects the messages that may be dropped. @default all */
   readonly messages?: (send: RunEvent, run: RunRecord) => boolean;
 }
 
 const MILESTONES_TRIED = 6;
 const MESSAGES_TRIED = 10;
-/** Two moments closer together than this are one to a reader. */
+/** An event that moves by less than this counts as unchanged. */
 const APART_MS = 3;
 
 /**
- * What would have become of an output if one message before it had been lost? Wrong answers are what
- * would have become of it if another one had been.
+ * Asks when an output would have occurred if one earlier message had been lost. The wrong options
+ * are the outcomes of losing other messages.
  */
 export function whatIfLost(options: IfOptions = {}): QuestionMaker {
   const { pick = (e) => e.kind === 'emit', messages = () => true } = options;
@@ -51,7 +52,7 @@ export function whatIfLost(options: IfOptions = {}): QuestionMaker {
       }
       const [chosen] = outcomes.filter(({ words }) => words !== asItDid(end));
       if (chosen === undefined) continue;
-      // A wrong answer that is nearly right is not fair.
+      // A wrong option that is nearly correct would be unfair.
       const apart = [chosen];
       for (const other of outcomes)
         if (apart.every(({ then }) => isApart(then, other.then))) apart.push(other);
@@ -68,12 +69,12 @@ export function whatIfLost(options: IfOptions = {}): QuestionMaker {
   });
 }
 
-/** Far enough from each other to be told apart by reasoning. */
+/** Whether two outcomes are far enough apart to be distinguished by reasoning. */
 const isApart = (a: RunEvent | undefined, b: RunEvent | undefined) =>
   a === undefined || b === undefined || Math.abs(a.atMs - b.atMs) > MOMENTS_MS;
 const MOMENTS_MS = 20;
 
-/** The sendings in the past of an event, by messages and the order on each node. */
+/** All sends that happened before an event. */
 function causesOf(run: RunRecord, end: RunEvent): RunEvent[] {
   return run.all('send').filter((send) => run.order(send, end) === 'before');
 }
@@ -92,17 +93,17 @@ function outcomeWords(end: RunEvent, other: RunRecord, then: RunEvent | undefine
 
 export interface AnswerOptions {
   readonly id: string;
-  /** Which message of the call is lost: the request, so that nothing happens, or the reply to it. */
+  /** Which message of the RPC is lost: the request, so that nothing happens, or the reply. */
   readonly lose: 'request' | 'reply';
-  /** The answers worth asking about. */
+  /** Selects the `return` events to ask about. */
   readonly pick: (answer: RunEvent, run: RunRecord) => boolean;
-  /** Answers that a student may think of, in the words of `answerWords`. */
+  /** Plausible wrong answers, formatted as `answerWords` would. */
   readonly plausible: readonly string[];
-  /** @default the value as JSON */
+  /** Formats the result of a call. @default the value as JSON */
   readonly answerWords?: (value: unknown) => string;
 }
 
-/** What would a call have resolved to, had its request, or the reply to it, been lost? */
+/** Asks what a call would have resolved to if its request or its reply had been lost. */
 export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
   const {
     id,
@@ -137,14 +138,14 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
   });
 }
 
-/** The call of the workload that an answer belongs to. */
+/** Returns the `call` event that belongs to a `return` event. */
 export function callOf(run: RunRecord, answer: RunEvent): RunEvent | undefined {
   return run
     .all('call', answer.node)
     .findLast((event) => event.facts.call === answer.facts.call && event.number < answer.number);
 }
 
-/** A call that took one request and one reply: those two; else none. */
+/** The request and the reply of a call that took exactly one RPC; otherwise an empty list. */
 function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent): RunEvent[] {
   if (call === undefined) return [];
   const between = run.all('send').filter((e) => e.number > call.number && e.number < answer.number);
@@ -159,7 +160,10 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent
   return isAnswered && run.causeOf(request) === call ? [request, reply] : [];
 }
 
-/** Which nodes were indispensable at a moment: a crash of which one prevents an output? */
+/**
+ * Asks which nodes were indispensable for an output. Each other node in turn is crashed `leadMs`
+ * before the output's causal chain begins.
+ */
 export function whatIfCrashed(
   options: IfOptions & { readonly leadMs?: number } = {},
 ): QuestionMaker {
@@ -195,37 +199,43 @@ export function whatIfCrashed(
   });
 }
 
+/** A measurement whose value after a what-if change the student must predict. */
 export interface Metric {
   readonly id: string;
-  /** Reads figures off a run, in the same order for each run; one of them is asked about. */
+  /** Measures a run. It must return corresponding figures in the same order for every run. */
   readonly of: (run: RunRecord) => readonly Figure[];
-  /** "1.204 s passed from … to …": the figure as it is. */
+  /** States the measured value: "1.204 s passed from … to …". */
   readonly is: (value: number, about: readonly RunEvent[]) => string;
   readonly change: Change;
-  /** "How many ms would it be if every message took three times as long?" */
+  /** The question: "How many ms would it be if every message took three times as long?" */
   readonly asks: string;
   readonly unit: string;
-  /** Share of the right figure by which an answer may be off. @default 0.15 */
+  /** The relative error that is still accepted. @default 0.15 */
   readonly within?: number;
   /**
-   * Whether what the figure becomes can be explained by `because`, and is worth a question; another
-   * one is taken if not. @default it moves by more than the tolerance
+   * Whether `because` explains the change from `before` to `after`. The first figure for which this
+   * holds is asked about.
+   * @default the figure changes by more than the tolerance
    */
   readonly holds?: (before: number, after: number) => boolean;
-  /** Why it is so: shown with the figure. */
+  /** The explanation that is shown with the correct answer. */
   readonly because: string;
 }
 
+/** One measured value, with the events that it was measured from. */
 export interface Figure {
   readonly value: number;
   readonly about: readonly RunEvent[];
 }
 
-/** For {@link Metric.holds}: what is made up of messages and other things grows, but by no more than they. */
+/**
+ * A predicate for {@link Metric.holds}: the figure grows by over 30 %, but at most by `factor`. It
+ * suits a duration of which only a part is slowed down by that factor.
+ */
 export const growsUpTo = (factor: number) => (before: number, after: number) =>
   after > 1.3 * before && after <= factor * before;
 
-/** A figure of the run, predicted for another parameter. */
+/** Asks the student to predict a measurement after a what-if change. */
 export function predict({ id, within = 0.15, ...metric }: Metric): QuestionMaker {
   const toleranceOf = (value: number) => Math.max(value < 10 ? 0 : 1, Math.round(value * within));
   const moves = (before: number, after: number) => Math.abs(after - before) > toleranceOf(after);

@@ -1,18 +1,19 @@
-/** Events in the words of questions: `#214, n1 sends appendEntries to n3 (1.204 s)`. */
+/** Formats events for questions: `#214, n1 sends n3 appendEntries (1.204 s)`. */
 
 import type { RunEvent } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
 
 const BODY_MAX = 110;
 
+/** Formats a time in milliseconds as seconds: `1.204 s`. */
 export const at = seconds;
 
-/** With its number and its time. */
+/** Describes an event with its number and time: `#214, n1 sends n3 appendEntries (1.204 s)`. */
 export function citeEvent(event: RunEvent): string {
   return `#${event.number}, ${describeEvent(event)} (${at(event.atMs)})`;
 }
 
-/** What happened, without number and time. */
+/** Describes an event without its number and time: `n1 sends n3 appendEntries`. */
 export function describeEvent({ kind, node = '', text, facts }: RunEvent): string {
   const { wire } = facts;
   if (wire !== undefined) {
@@ -32,7 +33,7 @@ export function describeEvent({ kind, node = '', text, facts }: RunEvent): strin
   return cut(`${node} ${text}`.trim());
 }
 
-/** The contents of a message, in short. */
+/** The body of an event's message as JSON, truncated to fit into a question. */
 export function bodyOf({ facts: { wire } }: RunEvent): string {
   return cut(JSON.stringify(wire?.body) ?? '');
 }
@@ -40,7 +41,7 @@ export function bodyOf({ facts: { wire } }: RunEvent): string {
 export const cut = (text: string, length = BODY_MAX) =>
   text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 
-/** `n1`, `n1 and n3`, `n1, n2 and n3`. */
+/** Joins items as in a sentence: `n1`, `n1 and n3`, `n1, n2 and n3`. An empty list is `nobody`. */
 export function formatList(items: readonly string[], word = 'and'): string {
   const last = items.at(-1) ?? 'nobody';
   return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${word} ${last}`;

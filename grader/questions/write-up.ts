@@ -1,6 +1,6 @@
 /**
- * The write-up of a run: a template with slots. The facts in it are checked against the run; the prose
- * is read by people, with the rubric at its end.
+ * The write-up of a run, which a student fills in from a template. Its facts are checked against
+ * the run. Its prose is graded by people, with the rubric at the end of the template.
  */
 
 import type { Lab } from '../lab/lab.ts';
@@ -9,7 +9,7 @@ import { plain } from '../results/plain.ts';
 import type { WriteUp } from '../results/report.ts';
 import { type Claim, type ClaimKind, checkClaims, withoutComments } from './claims.ts';
 
-/** Beside the files of the submission. */
+/** The name of the file, in the folder of the submission. */
 export const WRITE_UP_FILE = 'explain.md';
 
 /** How many claims of each kind a write-up needs. */
@@ -20,10 +20,10 @@ const NEEDED: Partial<Record<ClaimKind, { count: number; form: string }>> = {
   without: { count: 1, form: 'without #12, #34 comes at 1.234 s' },
 };
 
-/** An event, or some words, that are still to be filled in. */
+/** A placeholder for an event or for text that has not been filled in. */
 const SLOT = /\[#\]|\[…\]/;
 
-/** Which run a write-up is about: its line `Run: B4`; undefined when it does not say. */
+/** The scenario id in the write-up's line `Run: B4`, or undefined if there is no such line. */
 export const runNamed = (text: string) => /^Run:\s*([A-Za-z]\d+)\b/m.exec(text)?.[1]?.toUpperCase();
 
 export function template(
@@ -79,7 +79,7 @@ and what this run would show if that line were missing.
 
 /** Checks the facts of a write-up. */
 export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteUp> {
-  // The rubric is ours.
+  // The rubric comes from the template, so it is not checked.
   const [own = ''] = text.split(/^## For whoever reads this/m);
   const claims = await checkClaims(run, own);
   const open = withoutComments(own)

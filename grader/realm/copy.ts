@@ -1,21 +1,27 @@
 /**
- * Structural copy of plain data, measuring its size and hashing its content on the way. Runs inside a
- * realm, so that the copy belongs to that realm: nodes never share an object.
+ * Deep-copies plain data, and measures and hashes it on the way. It runs inside a realm, so that
+ * the copy belongs to that realm and nodes never share an object.
  */
 import { charCodeAt } from './text.ts';
 
-/** What the last `copy` saw. Read by the host. */
+/** The size and hash of the value that was last copied. The host reads them. */
 export const meter = { sizeBytes: 0, hash: 0 };
 
 const DEPTH_MAX = 64;
-/** Of all arrays in a value together. No message holds as many, but a Proxy can claim any length. */
+/**
+ * The limit for all array elements of a value. No message has as many, but a Proxy can claim any
+ * length.
+ */
 const ITEMS_MAX = 2 ** 21;
 const ObjectPrototype = Object.prototype;
 const { getOwnPropertyDescriptor, getPrototypeOf, hasOwn } = Object;
 const { isArray } = Array;
 const { apply } = Reflect;
 
-/** What a typed array is and how long, read where no own member of it can say otherwise. */
+/**
+ * The built-in getters for the type and length of a typed array, which own properties cannot
+ * shadow.
+ */
 const TypedArrayPrototype = getPrototypeOf(Uint8Array.prototype);
 const tagOf = getOwnPropertyDescriptor(TypedArrayPrototype, Symbol.toStringTag)
   ?.get as () => string;
@@ -26,7 +32,7 @@ let size = 0;
 let hash = 0;
 let items = 0;
 
-/** Thrown for what is not plain data; `whyNotPlain` then finds the words. */
+/** Thrown for a value that is not plain data. `whyNotPlain` then explains why. */
 const NOT_PLAIN = { notPlain: true };
 
 /** Returns a copy, or `undefined` and a size of -1 when the value is not plain data. */
@@ -122,7 +128,7 @@ function copyObject(value: object, depth: number): unknown {
   return result;
 }
 
-/** An object literal, from this realm or another. */
+/** Whether the value is an object literal, of this realm or another. */
 function isPlain(value: object): boolean {
   const prototype = getPrototypeOf(value);
   if (prototype === ObjectPrototype || prototype === null) return true;
@@ -134,8 +140,8 @@ function isBytes(value: object): value is Uint8Array {
 }
 
 /**
- * Whether an object has the members that it had the last time, and none of them could have changed inside.
- * `seen` holds their names and values side by side, and is brought up to date.
+ * Whether an object has the same members as at the last call, and all of them are primitives.
+ * `lastEntries` holds their names and values, alternating, and is updated.
  */
 export function isAsSeen(value: unknown, seen: unknown[]): boolean {
   if (typeof value !== 'object' || value === null || isArray(value)) {
@@ -159,7 +165,7 @@ export function isAsSeen(value: unknown, seen: unknown[]): boolean {
   return false;
 }
 
-/** Says what the first thing is that cannot travel, and where. Never throws. */
+/** Describes the first part of a value that is not plain data, with its path. Never throws. */
 export function whyNotPlain(value: unknown, path: string, depth = 0): string | undefined {
   try {
     if (typeof value === 'function') return `${path} is a function`;

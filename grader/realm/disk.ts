@@ -1,4 +1,4 @@
-/** The disk as a node sees it: promises over operations that the host numbers, delays, and may fail. */
+/** The `Disk` of a node: promises for operations that the host numbers, delays and may fail. */
 import { DiskError, type DiskErrorCode } from '../node.ts';
 import { binaryToBytes, bytesToBinary, fromBinary, toBinary } from './text.ts';
 
@@ -8,10 +8,10 @@ export interface PendingDisk {
   reject(error: unknown): void;
 }
 
-/** Hands an operation to the host. Data travels as text, a character for each byte. */
+/** Passes an operation to the host. Data travels as a binary string, one character per byte. */
 type Begin = (pending: PendingDisk, kind: string, data: string, size: number) => void;
 
-/** `begin` keeps what is pending, until {@link settleDisk} is called with it. */
+/** Creates the disk API. `begin` must store the pending operation for {@link settleDisk}. */
 export function diskOf(begin: Begin) {
   function operate(kind: string, file: unknown, data = '', size = 0): Promise<string | undefined> {
     if (typeof file !== 'string' || file === '') {
@@ -49,7 +49,7 @@ function dataFor(kind: string, data: unknown): string {
   );
 }
 
-/** `error` is '' when all went well. */
+/** Completes an operation. `error` is '' on success. */
 export function settleDisk(pending: PendingDisk, error: string, data: string | undefined): void {
   const { file, resolve, reject } = pending;
   if (error === '') resolve(data);

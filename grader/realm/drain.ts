@@ -1,7 +1,8 @@
 /**
- * Runs the microtasks of a realm. Node does that only after it has evaluated something there, so nothing is
- * evaluated, once or twice for each event. The documented ways cost as much as the rest of the event. Two faster
- * ones are internal to Node: each is tried once, and not used if it has changed.
+ * Drains the microtask queue of a realm. Node does that only after evaluating something in the
+ * context, so an empty script is evaluated once or twice per event. The documented API for this
+ * costs as much as the rest of the event. Two faster ones are internal to Node: each is probed
+ * once, and skipped if it no longer works.
  */
 import vm from 'node:vm';
 
@@ -9,7 +10,9 @@ type Drain = () => void;
 
 const NOTHING = new vm.Script('0', { filename: 'faultlab-drain.js' });
 
-/** A module that has been evaluated is not run again: 0.2 µs. Needs `--experimental-vm-modules`. */
+/**
+ * Re-evaluates a module, which does not run it again: 0.2 µs. Needs `--experimental-vm-modules`.
+ */
 function byModule(context: vm.Context): Drain | undefined {
   const module = new vm.SourceTextModule('', { context });
   const key = Object.getOwnPropertySymbols(module).find((one) => one.description === 'kWrap');
@@ -18,11 +21,11 @@ function byModule(context: vm.Context): Drain | undefined {
   // The arguments: timeout, breakOnSigint.
   const drain = () => native.evaluate(-1, false);
   const [first, second] = [drain(), drain()];
-  // Since Node 22 each call makes a promise, which takes up memory until the run is over.
+  // Since Node 22 each call creates a promise, which stays in memory until the run is over.
   return first === second ? drain : undefined;
 }
 
-/** The method beneath `Script.runInContext` takes its options ready-made: 0.6 µs. */
+/** Calls the native method below `Script.runInContext`, skipping its option parsing: 0.6 µs. */
 function byScript(context: vm.Context): Drain {
   const native = Object.getPrototypeOf(vm.Script.prototype).runInContext;
   // The arguments: context, timeout, displayErrors, breakOnSigint, breakOnFirstLine.
@@ -49,7 +52,7 @@ function works(way: typeof byModule): boolean {
 
 let fastest: typeof byModule | undefined;
 
-/** For a context with `microtaskMode: 'afterEvaluate'`. */
+/** Returns the fastest working drain for a context with `microtaskMode: 'afterEvaluate'`. */
 export function drainOf(context: vm.Context): Drain {
   fastest ??= [byModule, byScript].find(works) ?? asDocumented;
   return fastest(context) as Drain;

@@ -1,12 +1,14 @@
-/** Options of Node for a process that simulates: workers, tests and benchmarks. They change its speed, and no run. */
+/**
+ * Node options for workers, tests and benchmarks that simulate. They affect speed, never results.
+ */
 export const SIMULATION_FLAGS: readonly string[] = [
-  // Nearly all of what a run allocates dies with its event: a larger nursery saves a tenth of all time.
+  // Nearly all allocations die with their event, so a larger nursery saves a tenth of the time.
   '--max-semi-space-size=32',
-  // Each core has a worker, so further threads for garbage only wait for each other.
+  // Each core already has a worker, so extra GC threads would only wait for each other.
   '--no-parallel-scavenge',
-  // A worker lives for seconds: learning about its code from the first call on saves it a tenth.
+  // A worker lives for seconds. Collecting type feedback from the first call saves a tenth of that.
   '--no-lazy-feedback-allocation',
-  // A third of those seconds would go into compiling, mostly the same few functions into each of their callers.
+  // A third of the time would go into compiling, mostly into inlining the same few functions.
   '--max-inlined-bytecode-size-cumulative=150',
   // See drain.ts.
   '--experimental-vm-modules',

@@ -1,7 +1,7 @@
 /**
- * The globals of a realm: virtual timers, clocks, chance and console. Of what V8 puts there, only what
- * computes remains: nothing that would let in real time, real chance or shared memory. Then all is frozen,
- * so that no state survives outside a node.
+ * The globals of a realm: virtual timers, clocks, randomness and the console. Only the pure
+ * built-ins remain, and nothing that gives access to real time, real randomness or shared memory.
+ * Everything is then frozen, so that no state survives outside a node.
  */
 import { Pending } from '../sim/pending.ts';
 
@@ -17,20 +17,20 @@ export interface GlobalsHost {
 
 export interface Timers {
   fire(id: number): void;
-  /** A set without timers, for a new life; the first that is set gets this id. */
+  /** Creates the empty timer set of a new incarnation. Its first timer gets the id `firstId`. */
   none(firstId: number): TimerSet;
-  /** The timers that are set and fired from now on. */
+  /** Selects the set in which timers are created and fired from now on. */
   use(timers: TimerSet): void;
-  /** As `console.log`. */
+  /** The implementation of `console.log`. */
   log(...values: unknown[]): void;
-  /** The names of the globals that were made. */
+  /** The names of the globals that were installed. */
   readonly globals: readonly string[];
-  /** What nodes reach by way of a timer. */
+  /** The class of timer handles. Nodes can reach it, so it must be frozen. */
   readonly Timeout: object;
 }
 
 const DELAY_MS_MAX = 2 ** 31 - 1;
-/** For one node: no sound program has more of them waiting. */
+/** The limit on pending timers per node, far above what a correct program needs. */
 export const TIMERS_MAX = 20_000;
 
 interface Timer {
@@ -39,7 +39,7 @@ interface Timer {
   readonly repeats: boolean;
 }
 
-/** The timers of one life of one node. */
+/** The timers of one incarnation. */
 export interface TimerSet {
   readonly waiting: Pending<Timer>;
   nextId: number;
@@ -48,7 +48,7 @@ export interface TimerSet {
 export function installGlobals(host: GlobalsHost): Timers {
   let timers: TimerSet = noTimers(1);
 
-  /** What setTimeout returns: converts to a number, and has the methods of Node's `Timeout`. */
+  /** The handle that setTimeout returns. It converts to a number, and mimics Node's `Timeout`. */
   class Timeout {
     #id: number;
     readonly #timer: Timer;
@@ -82,7 +82,7 @@ export function installGlobals(host: GlobalsHost): Timers {
     const id = timers.nextId++;
     timers.waiting.add(id, timer);
     host.setTimer(id, timer.delayMs);
-    // The grader has its verdict by now; a loop that sets timers would go on until memory runs out.
+    // The run has already failed. Throw, or a loop that sets timers would exhaust the memory.
     if (timers.waiting.size > TIMERS_MAX) {
       throw new RangeError(`more than ${TIMERS_MAX} timers are waiting`);
     }
@@ -176,7 +176,9 @@ function define(members: Record<string, unknown>): void {
   }
 }
 
-/** A new object: were a member of the built-in one redefined, V8 would no longer inline `Math.min` and the like. */
+/**
+ * Copies `Math`, because V8 stops inlining `Math.min` and the like once the built-in is modified.
+ */
 function virtualMath(host: GlobalsHost): unknown {
   const members = Object.getOwnPropertyDescriptors(Math);
   return Object.defineProperties({}, { ...members, random: { value: host.random } });
@@ -224,8 +226,9 @@ function formatOne(value: unknown): string {
 }
 
 /**
- * The globals of the language that a node has. All others go, also those that a later version of V8 adds:
- * real time (`Temporal`), collection of garbage (`WeakRef`), shared memory (`Atomics`), locales (`Intl`).
+ * The built-in globals that a node may use. All others are deleted, including any that a later V8
+ * adds. This excludes real time (`Temporal`), garbage collection (`WeakRef`), shared memory
+ * (`Atomics`) and locales (`Intl`).
  */
 const KEPT = new Set(
   `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol Date
@@ -240,13 +243,15 @@ const KEPT = new Set(
 
 const KEPT_OF_REGEXP = new Set(['length', 'name', 'prototype', 'escape']);
 
-/** `api` is what nodes are given besides globals. */
+/**
+ * Deletes and freezes globals. `api` lists the other objects that nodes can reach, to freeze too.
+ */
 export function hardenGlobals({ globals: ours, Timeout }: Timers, api: readonly object[]): void {
   const globals = globalThis as Record<string, unknown>;
   for (const name of Reflect.ownKeys(globals))
     if (!KEPT.has(name as string) && !ours.includes(name as string))
       Reflect.deleteProperty(globals, name);
-  // A way to `Temporal`.
+  // This method would give access to `Temporal`.
   Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
   for (const type of [Date, Number, BigInt, Array, String]) {
     const prototype = type.prototype as unknown as Record<string, unknown>;
@@ -265,8 +270,8 @@ export function hardenGlobals({ globals: ours, Timeout }: Timers, api: readonly 
 }
 
 /**
- * The text of a stack. Without this, Node would make it, and for an error whose name is no text it throws
- * one of its own, which leads out of the realm.
+ * Formats a stack trace. Node's own formatter throws a host error if the name of the error is not a
+ * string, and that host error would be a way out of the realm.
  */
 function stackText(error: unknown, sites: readonly unknown[]): string {
   let text = '';
@@ -287,9 +292,9 @@ function compareText(this: unknown, other: unknown): number {
 }
 
 /**
- * A frozen prototype forbids assigning to a member of the same name in an object that inherits from
- * it (`this.name = …` in a class that extends Error). Accessors that define an own member keep such
- * ordinary code working.
+ * Works around the override mistake: a frozen prototype forbids assigning a property of the same
+ * name on objects that inherit from it, as in `this.name = …` in a subclass of Error. Accessors
+ * that define an own property keep such code working.
  */
 function allowOverrides(): void {
   const errors = [Error, TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError];
@@ -320,7 +325,7 @@ function allowOverrides(): void {
   }
 }
 
-/** Not reachable by name, but shared by all code in the realm. */
+/** Returns the intrinsics that have no global name but are shared by all code in the realm. */
 function hiddenIntrinsics(): unknown[] {
   const samples: unknown[] = [
     async () => {},

@@ -1,4 +1,4 @@
-/** The process that held a node is gone, for the reason `because`; the run ends with it. */
+/** The process of a remote node has ended or was killed. The run ends with it. */
 export class NodeGone extends Error {
   override readonly name = 'NodeGone';
   readonly because: 'hangs' | 'memory' | 'ended';

@@ -1,6 +1,6 @@
 /**
- * Where code is that does not return. Only another thread can tell: it stops this one now and then, reads the
- * stack, and lets it go on.
+ * Locates an endless loop. Only another thread can do that: it periodically pauses this thread
+ * through the inspector, reads the stack, and resumes it.
  */
 import {
   MessageChannel,
@@ -11,7 +11,10 @@ import {
 import { BUNDLE_NAME } from '../bundler/load.ts';
 
 const PAUSE_EVERY_MS = 100;
-/** Of the time of the run. Its end must not come during a pause, in which it can get lost. */
+/**
+ * The share of the time limit during which stacks are sampled. A timeout that fires during a pause
+ * can get lost.
+ */
 const WATCHED_SHARE = 0.55;
 
 const WATCHER = `
@@ -40,7 +43,7 @@ session.post('Debugger.enable', () => {
 });
 `;
 
-/** Undefined where a process may have no threads, as one that grades a class. */
+/** Returns undefined if this process may not start threads, as when it grades a class. */
 function watcherWith(port: MessagePort, forMs: number): Worker | undefined {
   try {
     return new Worker(WATCHER, { eval: true, workerData: { port, forMs }, transferList: [port] });
@@ -49,7 +52,9 @@ function watcherWith(port: MessagePort, forMs: number): Worker | undefined {
   }
 }
 
-/** The stacks that were seen in `run`, the last one first, until it was cut off; '' where nobody may look. */
+/**
+ * Returns the stacks sampled while `run` executed, latest first, or '' if sampling is not allowed.
+ */
 export async function stacksOf(run: () => void, timeoutMs: number): Promise<string> {
   const { port1, port2 } = new MessageChannel();
   const worker = watcherWith(port2, timeoutMs * WATCHED_SHARE);

@@ -1,14 +1,15 @@
 /**
- * A node forgets all but its disk when it crashes, and shares nothing with another. So whatever its code
- * can reach is either frozen or made anew for each life. Proved by trying: one life leaves a mark on every
- * object that it can reach, and later lives, and other nodes, look for marks.
+ * A node loses everything but its disk in a crash, and shares nothing with other nodes. So every
+ * object that its code can reach must be frozen, or new in each incarnation. To test this, one
+ * incarnation marks every object that it can reach, and later incarnations and other nodes look for
+ * the marks.
  */
 import { expect, test } from 'vitest';
 import { nodeSource, tryOut } from '../testing/run.ts';
 
 /**
- * Walks everything: members, accessors and prototypes of each object, and what its functions return when
- * they are called in a few ways, as some objects of the language have no name.
+ * Walks the members, accessors and prototypes of each object. It also calls functions in a few ways
+ * and walks the results, because some built-in objects have no name.
  */
 const WALKER = `
 const NOT_CALLED = /^(setTimeout|setInterval|setImmediate|queueMicrotask|repeat|padStart|padEnd|fill|serve|emit|log|info|debug|warn|error|trace|call|work|write|append|remove|rename|truncate|fsync|fsyncDirectory|constructor|then|catch|finally)$/;
@@ -24,7 +25,7 @@ function* returned(f: any, self: any, name: string) {
         if (result instanceof Promise) result.catch(() => {});
         yield result;
       } catch (error) {
-        // Of an error only its kind: there are thousands, each with a stack.
+        // Keep only the prototype: there are thousands of errors, each with a stack.
         yield Object.getPrototypeOf(error);
       }
     }
@@ -60,7 +61,7 @@ const MARK = 'remembered';
 const isMarked = (value: any) => { try { return Object.hasOwn(value, MARK); } catch { return false; } };
 const mark = (value: any) => { try { value[MARK] = 1; } catch {} try { Object.defineProperty(value, MARK, { value: 1 }); } catch {} };
 
-/** One of each that the language or the API makes and that no member leads to. */
+/** Samples of the objects that the language or the API creates and that no property leads to. */
 async function samples(c: any): Promise<unknown[]> {
   const errors: unknown[] = [];
   await c.call(c.peers[0], 'silent', {}, { timeoutMs: 5 }).catch((e: unknown) => errors.push(e));
@@ -106,7 +107,7 @@ test('a life finds no trace of another, of its own node or of others in its real
     files: SOURCE,
     nodes,
     run(cluster) {
-      // A busy machine tries a run again.
+      // On a busy machine the run may be retried.
       seen.length = 0;
       // The walk calls `emit` as well.
       cluster.onEmit((_node, name, value) => name === 'walked' && seen.push(value as Seen));
@@ -122,7 +123,7 @@ test('a life finds no trace of another, of its own node or of others in its real
   expect(seen).toHaveLength(3 * nodes);
   for (const { size, marked, left } of seen) {
     expect(marked).toEqual([]);
-    // It did walk, and could leave marks on what belongs to this life.
+    // The walk did happen, and could mark the objects of its own incarnation.
     expect(size).toBeGreaterThan(1000);
     expect(left).toBeGreaterThan(20);
   }

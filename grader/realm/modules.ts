@@ -1,22 +1,25 @@
-/** Inside a realm: evaluates the modules of the submission for a life, anew or with kept code (`bundler/kept-code.ts`). */
+/**
+ * Evaluates the submission's modules for an incarnation, either from scratch or with shared code
+ * (`bundler/kept-code.ts`). This file runs inside the realm.
+ */
 import { DiskError, RpcError, sleep } from '../node.ts';
 import { freezeAll } from './globals.ts';
 
 type Exports = Record<string, unknown>;
 
-/** The submission, compiled: called once per life, like a module that is loaded afresh. */
+/** The compiled submission. It is called once per incarnation, like a freshly loaded module. */
 export type Factory = (
   require: (name: string) => unknown,
   module: { exports: Exports },
   exports: Exports,
 ) => void;
 
-/** What is kept under a name; with a value, it is that from now on. */
+/** Returns the shared value with this name. If `value` is given, it is frozen and stored first. */
 type Keep = (name: string, value?: unknown) => unknown;
 
 export interface Modules {
   readonly evaluate: Factory;
-  /** Copies the variables that kept code mentions, and that differ from life to life. */
+  /** Saves the module variables that shared code uses and that differ between incarnations. */
   save?(to: unknown[]): void;
   restore?(from: readonly unknown[]): void;
 }
@@ -35,7 +38,7 @@ export function keptModules(factory: KeptFactory): Modules {
   return modules;
 }
 
-/** Evaluates the modules, and gives the default export. */
+/** Evaluates the modules and returns the default export. */
 export function defaultExportOf({ evaluate }: Modules): unknown {
   const module = Object.freeze(new Module());
   evaluate(requireGiven, module, module.exports);
@@ -43,8 +46,8 @@ export function defaultExportOf({ evaluate }: Modules): unknown {
 }
 
 /**
- * A bundle sets its exports before any of its files runs. So none of them can replace a given program.
- * It is a class for the reason that `cluster/watch.ts` gives.
+ * A `module` whose exports can be set only once. A bundle sets them before any of its files runs,
+ * so no file can replace a given program. It is a class for the reason given in `cluster/watch.ts`.
  */
 class Module {
   #exports: Exports = {};
@@ -70,5 +73,5 @@ function requireGiven(name: string): unknown {
   );
 }
 
-/** What the modules of all lives can reach. */
+/** The objects that the modules of all incarnations can reach, which must therefore be frozen. */
 export const OF_ALL_MODULES: readonly object[] = [GIVEN, requireGiven, Module];

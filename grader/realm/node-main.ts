@@ -1,8 +1,9 @@
 /**
- * The program of a process that holds one node, for submissions that are not trusted at all: a realm
- * like any other, with the simulation, which shares no memory with it, at the other end of a pipe. The
- * node's effects are collected and handed over in order when its event is over, or when it needs an
- * answer; no time passes meanwhile, so runs are the same as within one process.
+ * The main program of a process that hosts a node of an untrusted submission. It has an ordinary
+ * realm, and talks to the simulation over pipes instead of sharing memory with it.
+ *
+ * The node's effects are buffered, and sent in order when its event ends or when it needs an
+ * answer. No virtual time passes meanwhile, so runs are identical to those in a single process.
  */
 import type { HostFunctions } from './protocol.ts';
 import { Realm, RealmSource, type Tenant } from './realm.ts';
@@ -19,14 +20,14 @@ const does =
   (...args: readonly unknown[]) =>
     void effects.push([name, args]);
 
-/** Asks the simulation, which first receives all the effects so far. */
+/** Calls the simulation and waits for its answer. All buffered effects are sent first. */
 function ask(name: string, args: readonly unknown[]): string {
   wire.send({ effects, ask: [name, args] });
   effects = [];
   for (;;) {
     const frame = wire.receive();
     if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
-    // The grader looks at a state while this node is in the middle of something.
+    // The grader is inspecting a state while this node is in the middle of an event.
     const [called, calledArgs, , slot] = frame as unknown as Call;
     const before = realm.attach(tenantAt(slot));
     wire.send({ effects: [], value: perform(called, calledArgs) });
@@ -38,7 +39,7 @@ const [bootCode, code] = wire.receive() as [string, string];
 const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
 const plain = (value: unknown) => {
   const copied = realm.api.copy(value);
-  // A function: the wire packs it as "cannot be copied".
+  // Substitute a function, which the channel encodes as "not plain data".
   return realm.api.meter.sizeBytes === -1 ? does : copied;
 };
 const host: HostFunctions = {
@@ -57,7 +58,7 @@ const host: HostFunctions = {
   failed: does('failed'),
 };
 
-/** One node, or all nodes of a fleet that share this process. */
+/** The nodes of this process: one, or all nodes of a large cluster. */
 const tenants = new Map<number, Tenant>();
 function tenantAt(slot: number): Tenant {
   const tenant = tenants.get(slot) ?? { host, slot };

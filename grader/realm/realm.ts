@@ -1,9 +1,10 @@
 /**
- * The host's side of a realm: a V8 context, evaluated once and used for many lives
- * and many seeds, because a context keeps its compiled code warm (measured: 3 µs per event against
- * 7 with a new context per boot). Each life calls the submission's factory again, so its module
- * state is fresh; everything else in a realm is frozen. Hundreds of nodes can share one realm: all
- * that each owns is its factory's result, so none can reach another.
+ * The host's side of a realm. A realm is a V8 context that is reused for many incarnations and
+ * seeds, which keeps its compiled code warm: 3 µs per event, against 7 µs with a new context per
+ * boot.
+ *
+ * Each incarnation calls the submission's factory again and so gets fresh module state. Everything
+ * else in the realm is frozen, so hundreds of nodes can share it without reaching each other.
  */
 import vm from 'node:vm';
 import { BUNDLE_NAME } from '../bundler/load.ts';
@@ -11,18 +12,18 @@ import type { install } from './boot.ts';
 import { drainOf } from './drain.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 
-/** The texts that a realm evaluates. */
+/** The scripts that a realm evaluates. */
 export interface RealmCode {
   readonly bootCode: string;
   /** The bundle of the submission. */
   readonly code: string;
-  /** The same with classes that all lives share, see `bundler/kept-code.ts`. */
+  /** The bundle rewritten to use shared code; see `bundler/kept-code.ts`. */
   readonly keptCode?: string | undefined;
   /** The source map as a URL, for a debugger. */
   readonly mapUrl?: string | undefined;
 }
 
-/** What all realms of one submission share: its scripts, compiled once. */
+/** The scripts of one submission, compiled once for all its realms. */
 export class RealmSource {
   readonly boot: vm.Script;
   readonly submission: vm.Script;
@@ -36,19 +37,19 @@ export class RealmSource {
   }
 }
 
-/** One node of one run, as seen by the realm it lives in. */
+/** One node of one run, as its realm sees it. */
 export interface Tenant {
   readonly host: HostFunctions;
-  /** Its place in the realm, the same in all runs. */
+  /** The node's index in the realm, which is the same in all runs. */
   readonly slot: number;
 }
 
-/** Where nodes live: in this process ({@link Realm}), or in one of their own (`remote.ts`). */
+/** A realm in this process ({@link Realm}) or in a separate one (`remote.ts`). */
 export interface NodeRealm {
   readonly api: RealmApi;
   /**
-   * Sets the node whose life all later calls concern, and the host that answers it. To be called before
-   * each piece of a node's code, as nodes may share the realm. Returns the previous tenant.
+   * Selects the node to which later calls apply, and the host that serves it. Nodes may share a
+   * realm, so call this before running any code of a node. Returns the previous tenant.
    */
   attach(tenant: Tenant): Tenant | undefined;
   /** Runs the microtasks of the realm until there are none. */

@@ -1,18 +1,20 @@
 /**
- * The realms of one submission, kept for all its seeds: in this process, or each in a process of its own.
- * Thrown away after an endless loop had to be cut off.
+ * The realms of one submission, which are reused for all its seeds. They are discarded after an
+ * endless loop has been interrupted.
  */
 import { type NodeRealm, Realm, type RealmCode, RealmSource } from './realm.ts';
 
-/** A rejected promise that nothing waits for. */
+/** A promise rejection that nothing has handled. */
 export interface Uncaught {
-  /** Which slot, if known. */
+  /** The slot of the node that caused it, if that is known. */
   readonly slot: number | undefined;
   readonly text: string;
   readonly stack: string;
 }
 
-/** More nodes than these always share one realm: each realm costs megabytes, and has to warm up. */
+/**
+ * A larger cluster always shares one realm, because each realm costs megabytes and must warm up.
+ */
 export const REALMS_MAX = 8;
 
 export interface RealmSharing {
@@ -21,11 +23,11 @@ export interface RealmSharing {
 }
 
 export interface Realms {
-  /** The realm of each slot below `count`, made when needed; the same one for all when `isShared`. */
+  /** Returns the realm for each of `count` slots, creating realms as needed. */
   take(count: number, sharing: RealmSharing): readonly NodeRealm[];
-  /** The first rejection that the last run did not catch; asked for once after each run. */
+  /** Returns the first unhandled rejection of the last run. Call it once after each run. */
   uncaught(): Promise<Uncaught | undefined>;
-  /** Uses new realms from now on. */
+  /** Discards the realms, so that the next run gets new ones. */
   refresh(): void;
   close(): void;
 }

@@ -1,10 +1,10 @@
-/** The realms of a submission that nobody vouches for: one process per node, watched. */
+/** The realms for untrusted code: one process per node, supervised by a watchdog. */
 import type { NodeRealm } from './realm.ts';
 import type { RealmSharing, Realms, Uncaught } from './realms.ts';
 import { type NodeCode, RemoteRealm } from './remote.ts';
 import { Watchdog } from './watchdog.ts';
 
-/** For one node: as much as a worker that holds all of them may use for each. */
+/** The memory limit of one node's process, equal to the heap limit of a worker. */
 const RSS_BYTES_MAX = 400 * 1024 * 1024;
 
 export class RemoteRealms implements Realms {

@@ -1,6 +1,7 @@
 /**
- * Nodes in processes of their own: the same runs, event for event, as within one process; and what a
- * submission that has escaped its realm can do, tried by programs that are outside from the start.
+ * Nodes in separate processes must produce exactly the same runs as nodes in one process. A
+ * submission that has escaped its realm must still be contained, which is tested with programs that
+ * start outside the realm.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -64,7 +65,7 @@ describe('the same runs', () => {
   });
 });
 
-/** What two nodes do in `start`, each in its own process, and how the run ends. */
+/** Runs `body` in the `start` of two remote nodes, and returns how the run ended. */
 async function run(body: string, evil = '', main = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const result = await loadText(nodeSource(`async start() { const c = this.c; ${body} }`));
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
@@ -120,8 +121,8 @@ test.each([
 });
 
 /**
- * Code that is outside its realm from the start: it runs before our program, with all that Node has.
- * What it tries must fail; if it succeeds, the process ends, and the run with it.
+ * Code that runs outside the realm, before our program and with full access to Node. Its attempt
+ * must fail. If it succeeds, the process exits, which fails the run.
  */
 const tries = (attempt: string) => `
 import child from 'node:child_process';

@@ -1,7 +1,7 @@
 /**
- * A realm in a process of its own, as the simulation sees it. The process has no files, no network
- * and, where possible, a user of its own; it knows neither seed nor scenario nor checker. All that it
- * can do is what a node does: send messages, write to its disk and so on.
+ * The simulation's proxy for a realm in a separate process. That process has no files, no network
+ * and, where possible, an unprivileged user. It knows neither the seed nor the scenario nor the
+ * checkers, and can do only what any node can: send messages, use its disk and so on.
  */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -33,15 +33,15 @@ const works = ([command = '', ...args]: readonly string[]) =>
   spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0;
 
 interface Seals {
-  /** Put before a command: a network of its own with nothing in it. */
+  /** A command prefix that gives the process an empty network namespace. */
   readonly network: readonly string[] | undefined;
-  /** Put before a command: a user that owns nothing. */
+  /** A command prefix that runs the process as a user who owns nothing. */
   readonly user: readonly string[] | undefined;
 }
 
 let found: Seals | undefined;
 
-/** What this machine lets us do, found by trying. */
+/** Probes, once, which kinds of isolation this machine allows. */
 function seals(): Seals {
   found ??= {
     network: NETWORK_SEALS.find(works),
@@ -50,7 +50,7 @@ function seals(): Seals {
   return found;
 }
 
-/** Which promises of this level cannot be kept on this machine, in words; empty when all can. */
+/** Describes the guarantees of official isolation that this machine cannot provide, if any. */
 export function gapsOfRemote(): readonly string[] {
   const { network, user } = seals();
   return [
@@ -59,12 +59,12 @@ export function gapsOfRemote(): readonly string[] {
   ];
 }
 
-/** What runs in the process of a node. */
+/** The code that runs in the process of a node. */
 export interface NodeCode {
   readonly bootCode: string;
   /** The bundle of the submission. */
   readonly code: string;
-  /** Replaces `node-main.ts`, to try what a process can do that is no longer ours. */
+  /** Replaces `node-main.ts`, so that tests can play a compromised process. */
   readonly program?: string;
 }
 
@@ -92,7 +92,7 @@ export class RemoteRealm implements NodeRealm {
       meter,
       copy,
       keepCode: () => {},
-      // Said with each call.
+      // The slot is sent with each call instead.
       select: () => {},
       boot: call('boot') as RealmApi['boot'],
       fireTimer: call('fireTimer'),
@@ -114,10 +114,10 @@ export class RemoteRealm implements NodeRealm {
     return before;
   }
 
-  /** The call itself has done it. */
+  /** The remote process drains its microtasks at the end of each call. */
   drain(): void {}
 
-  /** A rejection that was not caught in the last run. */
+  /** Returns the unhandled rejection of the last run, if there was one. */
   uncaught(): { readonly text: string; readonly stack: string } | undefined {
     const value = this.#call('uncaught', []);
     if (typeof value !== 'object' || value === null) return undefined;
@@ -147,7 +147,9 @@ export class RemoteRealm implements NodeRealm {
     });
   }
 
-  /** Performs these effects only, whatever the other side asks for. */
+  /**
+   * Performs an effect of the node. The other side is untrusted, so only these effects are allowed.
+   */
   #perform(host: HostFunctions, effect: unknown, values: readonly unknown[]): void {
     const [a, b, c, d, e] = values;
     if (effect === 'setTimer') host.setTimer(number(a), number(b));
@@ -161,7 +163,7 @@ export class RemoteRealm implements NodeRealm {
       host.failed(a === 'contract' ? a : 'crash', String(b), String(c), String(d));
     else if (effect !== 'emit') throw new Disconnected('an effect that no node has');
     else {
-      // Copied on this side for its hash, which goes into that of the run.
+      // Copy it on this side to compute its hash, which goes into the trace hash.
       const value = copy(b);
       if (meter.sizeBytes !== -1) host.emit(String(a), value);
     }
@@ -174,7 +176,7 @@ export class RemoteRealm implements NodeRealm {
     throw new Disconnected('a question that no node asks');
   }
 
-  /** Runs under the eyes of the watchdog, which kills a process that does not return. */
+  /** Runs a call under the watchdog, which kills the process if it does not return. */
   #guarded<T>(run: () => T): T {
     this.#watchdog.begin(this.#child.pid ?? 0);
     try {
@@ -199,18 +201,18 @@ interface Answer {
 
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-/** Times, sizes and operation numbers are finite and not negative, or the sender is not our program. */
+/** Validates a time, size or id. Our own program sends only finite, non-negative numbers. */
 function number(value: unknown): number {
   if (typeof value === 'number' && value >= 0 && Number.isFinite(value)) return value;
   throw new Disconnected('a number that no node sends');
 }
 
-/** Two pipes that can be read synchronously, and a process at the other end of them. */
+/** Starts a node process, connected by two FIFOs that can be read synchronously. */
 function start(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-node-'));
   const names = ['to', 'from'].map((name) => join(folder, name));
   execFileSync('mkfifo', ['-m', '600', ...names]);
-  // Opening a FIFO both ways never blocks; while that is held, neither does opening its ends.
+  // Opening a FIFO read-write never blocks, and while it is open, neither does opening one end.
   const held = names.map((name) => openSync(name, constants.O_RDWR));
   const [to = '', from = ''] = names;
   const mine = [openSync(from, constants.O_RDONLY), openSync(to, constants.O_WRONLY)] as const;
@@ -218,7 +220,7 @@ function start(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   rmSync(folder, { recursive: true });
   const node = [process.execPath, ...sealedOptions(), '--input-type=module', '--eval', program];
   const { network = [], user = [] } = seals();
-  // Last, as a change of user would undo it.
+  // `diesWithParent` comes last, because changing the user would undo it.
   const [command = '', ...args] = [...network, ...user, ...diesWithParent(), ...node];
   const child = spawn(command, args, {
     cwd: '/',

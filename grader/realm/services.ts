@@ -1,4 +1,4 @@
-/** What a node gets as its context, besides its name and its peers: calls, handlers, a disk, work, outputs. */
+/** The members of `NodeContext` that all nodes share: RPCs, the disk, CPU work and outputs. */
 import type { NodeId } from '../node.ts';
 import { copy, meter, whyNotPlain } from './copy.ts';
 import { diskOf } from './disk.ts';
@@ -7,7 +7,7 @@ import type { HostFunctions } from './protocol.ts';
 
 const CALL_TIMEOUT_MS = 1000;
 
-/** All nodes of a realm share these; `current` is the life of the one whose code is running. */
+/** Creates the services of a realm. `current` returns the incarnation whose code is running. */
 export function servicesOf(host: HostFunctions, current: () => Incarnation) {
   const disk = diskOf((pending, kind, data, size) => {
     const id = current().nextId++;

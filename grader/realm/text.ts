@@ -1,6 +1,9 @@
-/** UTF-8 to and from "binary strings" (one character per byte), as the simulated disk keeps them. */
+/**
+ * Converts between strings and UTF-8 "binary strings" (one character per byte), as the disk stores
+ * them.
+ */
 
-/** V8 has many kinds of strings. Looking the method up on each costs more than reading a character. */
+/** V8 has many string representations, so looking this method up costs more than calling it. */
 export const { charCodeAt } = String.prototype;
 
 const BEYOND_ASCII = /[\u0080-\uffff]/;

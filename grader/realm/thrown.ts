@@ -1,6 +1,9 @@
-/** What a submission throws or returns may be hostile: it is only ever looked at in here. */
+/**
+ * Inspects values that a submission has thrown or returned. Any access to them may run hostile
+ * code.
+ */
 
-/** The text of an error that may be hostile: every access to it is guarded. */
+/** Describes a thrown value. Never throws, even if the value's getters do. */
 export function describe(error: unknown): string {
   try {
     if (error instanceof Error) {

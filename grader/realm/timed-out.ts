@@ -1,9 +1,10 @@
-/** What a call rejects with when no reply came in time. */
+/** The error with which an RPC rejects when it times out. */
 import { type NodeId, RpcError } from '../node.ts';
 
 /**
- * An {@link RpcError} whose constructor is not run: for its stack, V8 would visit every frame down to the grader's
- * first, which takes several times as long as the rest of the event and yields no line of the submission.
+ * An {@link RpcError} that skips the Error constructor. Capturing a stack would walk all the
+ * grader's frames, which takes several times as long as the rest of the event and yields no line of
+ * the submission.
  */
 export class TimedOut {
   readonly name = 'RpcError';
@@ -16,7 +17,8 @@ export class TimedOut {
     this.method = method;
   }
 
-  // Members of a real error that are not enumerable. Defining them for each call costs as much as a message.
+  // On a real error these are not enumerable. Defining them per instance costs as much as a
+  // message.
 
   get message(): string {
     return `no reply from ${this.peer} to ${this.method} in time; the outcome is unknown`;

@@ -1,12 +1,12 @@
 /**
- * Kills node processes that do not return or that grow without bound. The simulating thread waits for
- * them in a blocking read and cannot look at a clock; this thread does nothing else.
+ * Kills node processes that hang or exceed their memory limit. The simulating thread waits for them
+ * in a blocking read and cannot check the time, so a separate thread does.
  */
 import { Worker } from 'node:worker_threads';
 import { NodeGone } from './gone.ts';
 
 export interface WatchdogLimits {
-  /** CPU time that one call may take; on a busy machine it takes longer than that by the clock. */
+  /** The CPU time that one call may take. On a busy machine, more real time than that may pass. */
   readonly callMs: number;
   readonly rssBytes: number;
 }
@@ -17,7 +17,7 @@ const PID = 1;
 const REASON = 2;
 const HANGS = 1;
 const MEMORY = 2;
-/** Real time allowed, as a multiple of `callMs`: the process may get no CPU. */
+/** The limit in real time, as a multiple of `callMs`, for a process that gets or uses no CPU. */
 const PATIENCE = 20;
 
 const THREAD = `
@@ -28,7 +28,7 @@ const resident = (pid) => {
   try { return Number(readFileSync('/proc/' + pid + '/statm', 'utf8').split(' ')[1]) * 4096; }
   catch { return 0; }
 };
-// In ticks of 10 ms; where it cannot be read, real time has to do.
+// The resolution is 10 ms. Where /proc is not available, real time is used instead.
 const cpuMs = (pid) => {
   try {
     const [user, system] = readFileSync('/proc/' + pid + '/stat', 'utf8').split(') ').pop().split(' ').slice(11, 13);
@@ -64,7 +64,7 @@ export class Watchdog {
     this.#thread.unref();
   }
 
-  /** A call into this process begins. */
+  /** Starts supervising a call into the process `pid`. */
   begin(pid: number): void {
     Atomics.store(this.#shared, PID, pid);
     Atomics.store(this.#shared, REASON, 0);
@@ -75,7 +75,7 @@ export class Watchdog {
     Atomics.add(this.#shared, CALL, 1);
   }
 
-  /** Why we killed the process during the present call, if we did. */
+  /** The reason why the watchdog killed the process during the current call, if it did. */
   reason(): NodeGone | undefined {
     const { callMs, rssBytes } = this.#limits;
     const reason = Atomics.load(this.#shared, REASON);

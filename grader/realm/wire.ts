@@ -1,22 +1,25 @@
 /**
- * How a node in a process of its own talks to the simulation: frames over a pair of pipes, read and
- * written synchronously, so that one event is still one call. A frame is its length, then JSON; what
- * JSON lacks (undefined, NaN, bytes) has a mark. Whatever arrives is only ever read as data: nothing
- * from the other side can be called here.
+ * The channel between a remote node and the simulation: frames over a pair of pipes. They are read
+ * and written synchronously, so that one event is still one call.
+ *
+ * A frame is a length followed by JSON. Values that JSON lacks (undefined, NaN, bytes) are encoded
+ * as tagged objects. Incoming frames are only ever treated as data.
  */
 import { readSync, writeSync } from 'node:fs';
 
 /** More than the largest message, with room for a batch of them. */
 export const FRAME_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Begins the name of a mark; objects with names of their own that begin with it are wrapped. */
+/**
+ * The prefix of a tag. An object that has such a key of its own is encoded as a list of entries.
+ */
 const MARK = '\0';
-/** Stands for a value that cannot be copied; the simulation then says so in its own words. */
+/** Stands for a value that is not plain data, which the simulation then rejects as usual. */
 const NOT_PLAIN = Symbol('not plain');
 
 type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 
-/** Plain data (`copy.ts`) as JSON. */
+/** Encodes plain data (see `copy.ts`) as JSON. */
 export function pack(value: unknown): Json {
   switch (typeof value) {
     case 'string':
@@ -46,7 +49,9 @@ function packObject(value: object): Json {
   return Object.fromEntries(entries.map(([name, member]) => [name, pack(member)]));
 }
 
-/** The value again, rebuilt from objects of this side. @throws {Error} for what `pack` never makes */
+/**
+ * Decodes a value into objects of this process. @throws {Error} for JSON that `pack` never produces
+ */
 export function unpack(json: Json): unknown {
   if (typeof json !== 'object' || json === null) return json;
   if (Array.isArray(json)) return json.map(unpack);
@@ -81,7 +86,7 @@ export class Disconnected extends Error {
   override readonly name = 'Disconnected';
 }
 
-/** Our end of the pair. */
+/** One end of the channel. */
 export class Wire {
   readonly #from: number;
   readonly #to: number;
@@ -107,7 +112,7 @@ export class Wire {
     try {
       return unpack(JSON.parse(text));
     } catch (error) {
-      // Nested too deeply, say: our program sends no such frame, so this is another one.
+      // Our own program never sends such a frame, so the process has been compromised.
       throw new Disconnected(`a frame that is not data: ${(error as Error).message}`);
     }
   }

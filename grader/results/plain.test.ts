@@ -1,4 +1,4 @@
-/** What a submission chose to say, on each of its ways to a reader. */
+/** Text from a submission must be sanitized on every path by which it reaches a reader. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ const MARKER = '\u001b[31m\u009b1m\u202egpj\ud800 ##[error]x ##vso[task.x]y\n ::
 const HARMFUL = /(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}|##\w*\[|(^|\n)\s*::[a-z]/iu;
 const SEEN = /gpj|error/;
 
-/** Whether a reader gets to see it, and nothing of it comes alive. */
+/** Asserts that the marker is still readable, and that none of its control sequences survive. */
 function expectHarmless(value: unknown): void {
   const texts: string[] = [];
   JSON.stringify(value, (_, one) => {

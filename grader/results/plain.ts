@@ -1,26 +1,29 @@
 /**
- * The one door for text that a submission may have chosen, on its way to a terminal, a log that a runner
- * parses, XML, a spreadsheet. Ordinary text stays as it is. What else a format must escape, its writer does.
+ * Sanitizes untrusted text before it reaches a terminal, a CI log, XML or a spreadsheet. Ordinary
+ * text is unchanged. Escaping that is specific to one format is left to that format's writer.
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { BuildProblem } from './report.ts';
 
-/** Longest text of one test in a result file; platforms cut at different lengths, none below this. */
+/** The longest text for one test in a result file. No platform truncates below this length. */
 const TEXT_CHARS_MAX = 16_000;
-/** Of one line that stands for a whole: a name, a message, a line of source. */
+/** The longest single line, such as a name or a message. */
 const LINE_CHARS_MAX = 400;
 const SOURCE_CHARS_MAX = 160;
 
-/** Nearly all text has nothing that the rules below are about. */
+/** A fast check: nearly all text matches none of the patterns below. */
 const UNUSUAL = /[^\t\n -~]|##|::/;
-/** Control characters except tab and line feed, marks that change the direction of writing, noncharacters. */
+/** Control characters except tab and line feed, bidirectional controls, and noncharacters. */
 const UNSHOWN = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
-/** Halves of pairs: JSON and XML readers stumble over them. */
+/** Lone surrogates break JSON and XML parsers. */
 const LONE_SURROGATE = /\p{Surrogate}/gu;
-/** Runners obey `##[error]` and `##vso[…]` anywhere in a line that is printed, `::error::` at its beginning. */
+/** CI runners obey `##[error]` and `##vso[…]` anywhere in a line, and `::error::` at its start. */
 const COMMAND = /(?<=#)#(?=\w*\[)|(?<=(?:^|\s):):(?=[a-z])/gi;
 
-/** Without terminal escapes, commands for runners and the like; at most `charsMax` characters. */
+/**
+ * Removes terminal escapes and control characters, defuses CI commands, and truncates to
+ * `charsMax`.
+ */
 export function plain(text: string, charsMax = TEXT_CHARS_MAX): string {
   const clean = UNUSUAL.test(text) ? cleaned(text) : text;
   if (clean.length <= charsMax) return clean;
@@ -33,14 +36,14 @@ const cleaned = (text: string) =>
     .replace(LONE_SURROGATE, '\ufffd')
     .replace(COMMAND, (sign) => ` ${sign}`);
 
-/** `xxxxxxxxxxxx` as `xxx…`: mere filling says nothing. */
+/** Shortens a long run of one character, which is only padding, to `xxx…`. */
 export const squeezed = (text: string) => text.replace(/(\S)\1{11,}/g, '$1$1$1…');
 
-/** The same on one line. */
+/** Sanitizes a string and collapses it to one line. */
 export const plainLine = (text: string, charsMax = LINE_CHARS_MAX) =>
   plain(text.replace(/\s+/g, ' '), charsMax).replaceAll('\n', ' ');
 
-/** All text in a value, at any depth. */
+/** Sanitizes every string in a value, at any depth. */
 export function allPlain<T>(value: T): T {
   if (typeof value === 'string') return plain(value) as T;
   if (typeof value !== 'object' || value === null) return value;
@@ -48,7 +51,10 @@ export function allPlain<T>(value: T): T {
   return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, allPlain(one)])) as T;
 }
 
-/** Whoever made the mistake reads the line as it stands in the file, with its tabs. */
+/**
+ * Sanitizes a build problem. The source line keeps its tabs, so that it looks as it does in the
+ * file.
+ */
 export function plainProblem({ where, text, line, advice }: BuildProblem): BuildProblem {
   const source = line && plain(line.trim().replaceAll('\n', ' '), SOURCE_CHARS_MAX);
   return {

@@ -1,13 +1,13 @@
 /**
- * The one value that every output format is made from. Plain data: what `lab test --json` prints is
- * this, and what a course stores is this. Data flows one way: seed results make a scenario result,
- * these a part result, these a Report; nothing here is computed twice.
+ * The results of runs and gradings, as plain data. Every output format is derived from a `Report`,
+ * which is also what `lab test --json` prints and a course stores. Data flows one way, from seeds
+ * to scenarios to parts to the report, and nothing is computed twice.
  */
 
 /** Undecided is the grader's or the machine's fault, and is never scored as a pass. */
 export type Verdict = 'passed' | 'failed' | 'undecided';
 
-/** What kind of thing went wrong; decides the wording, never the score. */
+/** The category of a failure. It affects the wording, never the score. */
 export type FindingKind =
   | 'safety' /* a rule that must always hold was broken */
   | 'liveness' /* something that must happen in time did not */
@@ -15,50 +15,51 @@ export type FindingKind =
   | 'contract' /* the submission used the API, or answered, in a way the contract forbids */
   | 'runaway'; /* endless loop, storm of messages or timers, memory */
 
-/** One moment of a story. */
+/** One event in the story of a failure. */
 export interface StoryEvent {
   /** Virtual time since the start of the run, in milliseconds. */
   readonly atMs: number;
   readonly text: string;
-  /** Its place in the trace of the run, from 0 on. Reports of before have none. */
+  /** The index of the event in the trace. Older reports do not have it. */
   readonly event?: number;
 }
 
-/** What a client asked and was told, in words and times. */
+/** One operation of a client, described for a finding. */
 export interface DescribedOperation {
   readonly client: string;
-  /** Virtual milliseconds. */
+  /** The virtual time of the invocation. */
   readonly callAtMs: number;
-  /** Absent when it was never answered. */
+  /** The virtual time of the completion; absent if the operation never completed. */
   readonly returnAtMs?: number;
   readonly text: string;
+  /** Marks the operation that cannot be reconciled with the others. */
   readonly isCulprit?: true;
 }
 
-/** What was found wrong in one run: the first broken rule of that run. */
+/** A failure as it is reported: the first rule that a run has broken. */
 export interface Finding {
   readonly kind: FindingKind;
   /** Stable name of the rule, for grouping, hints and shrinking: `election-safety`. */
   readonly ruleId: string;
-  /** The rule in words with its source: `Election safety (Raft §5.2): at most one leader per term`. */
+  /** The rule and its source: `Election safety (Raft §5.2): at most one leader per term`. */
   readonly rule: string;
-  /** What was seen, with names, times and values. */
+  /** What was observed, with node ids, times and values. */
   readonly evidence: string;
-  /** The evidence drawn, in lines of at most 78 columns: operations over time, say. */
+  /** A diagram of the evidence, such as operations over time, in lines of at most 78 columns. */
   readonly picture?: readonly string[];
-  /** The operations of clients that are impossible together; the culprit is the one too many. */
+  /** The client operations that are impossible together. */
   readonly core?: readonly DescribedOperation[];
-  /** One question that points at the concept, when the scenario or the rule has one. */
+  /** A question that points the student at the concept, from the rule or else from the scenario. */
   readonly lookAt?: string;
-  /** When it ended the run. */
+  /** The virtual time at which the failure ended the run. */
   readonly atMs: number;
-  /** The shortest story, at most six events. Filled in by the explainer. */
+  /** Up to six events that lead to the failure. The grader fills this in from the trace. */
   readonly story?: readonly StoryEvent[];
 }
 
 /**
- * One step of a scenario's plan: an operation or a fault, as data. Times are virtual. For whoever stores, shrinks or
- * shows plans of any lab; a lab has the exact type of its own steps (`StepOf`).
+ * One step of a plan, as data: an operation or a fault at a virtual time. This untyped form is for
+ * code that stores, shrinks or shows the plans of any lab. `StepOf` is the exact type for one lab.
  */
 export interface Step {
   readonly atMs: number;
@@ -66,16 +67,16 @@ export interface Step {
   readonly [argument: string]: unknown;
 }
 
-/** Measurements over the virtual time of one run, and what happened when. */
+/** Time series over the virtual time of one run, with annotations. */
 export interface Chart {
   /** Interval between samples; the first is taken after one interval. */
   readonly everyMs: number;
   readonly rows: readonly {
     readonly name: string;
-    /** `%`, `/s` or another short unit; '' for numbers of things. */
+    /** A short unit such as `%` or `/s`, or '' for a plain count. */
     readonly unit: string;
     readonly values: readonly number[];
-    /** The row whose scale this one is drawn on. @default its own */
+    /** The name of another row whose scale this one shares. @default its own scale */
     readonly scaledAs?: string;
   }[];
   readonly marks: readonly { readonly atMs: number; readonly text: string }[];
@@ -88,32 +89,34 @@ export interface SeedResult {
   readonly finding?: Finding;
   /** Why no verdict could be reached. */
   readonly undecided?: string;
-  /** Hash of every event of the run, 16 hex digits. Same submission + same seed = same hash. */
+  /** The hash of all events, as 16 hex digits. It depends only on the submission and the seed. */
   readonly traceHash: string;
   readonly virtualMs: number;
-  /** Turns of the simulation, a measure of its work; a trace has several events a turn. */
+  /**
+   * The number of simulation events, as a measure of work. Each may add several events to a trace.
+   */
   readonly events: number;
   /** Lines to print below the result, even of a run that passed. */
   readonly notes?: readonly string[];
   readonly chart?: Chart;
   /**
-   * Of a run on real servers, which cannot be replayed. `record` is the folder with every step and the
-   * servers' logs, when it was kept.
+   * Present for a run on real servers, which cannot be replayed. `record` is the folder with all
+   * steps and the servers' logs, if it was kept.
    */
   readonly onServers?: { readonly record?: string };
-  /** Of a specification: how many states were explored. It has no seeds, and no run to replay. */
+  /** For a specification, the number of states explored. It has no seeds and no run to replay. */
   readonly states?: number;
 }
 
-/** It had to be ended from outside, after seconds: each further seed is likely to take as long. */
+/** Whether the run had to be stopped from outside. Further seeds would probably take as long. */
 export const isCutOff = ({ finding }: SeedResult) => finding?.kind === 'runaway';
 
-/** A failing run, shrunk, with the plan that still shows the failure. */
+/** The result of shrinking: a smaller plan that still breaks the same rule. */
 export interface Shrunk {
   readonly plan: readonly Step[];
   readonly stepsBefore: number;
   readonly stepsAfter: number;
-  /** Events of the trace: what a replay prints, and a page shows. */
+  /** The length of the trace, which is what a replay prints and the viewer shows. */
   readonly eventsBefore: number;
   readonly eventsAfter: number;
   readonly runs: number;
@@ -132,24 +135,24 @@ export interface ScenarioResult {
   /** The first failing (or else undecided) seed in the order of the seed list. */
   readonly firstBad?: SeedResult;
   readonly shrunk?: Shrunk;
-  /** Students see its title and the kind of failure only, whatever they see of others. */
+  /** Students see only its title and the kind of failure, whatever the course's level of detail. */
   readonly hidden?: true;
-  /** What a course shows instead of `firstBad`, when it does not show all (`detail.ts`). */
+  /** Replaces `firstBad` when a course withholds details; see `detail.ts`. */
   readonly withheld?: { readonly kind: FindingKind | 'undecided'; readonly rule?: string };
   readonly virtualMs: number;
   readonly events: number;
-  /** What the first seed has to report: measurements, how many crash points were swept. */
+  /** The notes of the first seed, such as measurements or the number of crash points swept. */
   readonly notes?: readonly string[];
-  /** Of the first failing seed, or else of the first. */
+  /** The chart of the first failing seed, or else of the first seed. */
   readonly chart?: Chart;
-  /** Of a specification: how many states were explored. */
+  /** For a specification, the number of states explored. */
   readonly states?: number;
 }
 
 export interface PartResult {
   readonly id: string;
   readonly title: string;
-  /** Blocked: a part that this one needs has earned nothing, so this one was not run. */
+  /** `blocked` means that the part was not run, because a part that it needs has earned nothing. */
   readonly verdict: Verdict | 'blocked';
   readonly blockedBy?: string;
   readonly points: number;
@@ -159,15 +162,17 @@ export interface PartResult {
   readonly explain?: { readonly points: number; readonly earned: number };
 }
 
-/** A question about the student's own run, and what became of it. The right answer is not given here. */
+/** A question and the status of its answer. The correct answer is not revealed. */
 export interface AnsweredQuestion {
   readonly id: string;
   readonly text: string;
-  /** Outdated: answered for a version of the code for which the question was a different one. */
+  /**
+   * `outdated` means that the code, and with it the question, has changed since it was answered.
+   */
   readonly verdict: 'right' | 'wrong' | 'open' | 'outdated';
-  /** The right answer, or else the last. */
+  /** The student's correct answer, or else the last one. */
   readonly answer?: string;
-  /** Up to the right answer, or so far; 0 before the first try. */
+  /** The number of tries up to the correct answer, or so far. */
   readonly tries: number;
 }
 
@@ -179,17 +184,17 @@ export interface WriteUp {
     readonly line: number;
     readonly kind: string;
     readonly text: string;
-    /** What the run says instead; '' when the claim holds. */
+    /** What actually happened, or '' if the claim holds. */
     readonly wrong: string;
   }[];
-  /** Lines with slots that are not filled in. */
+  /** The numbers of the lines that still have placeholders. */
   readonly open: readonly number[];
-  /** Which claims it lacks, by their form. */
+  /** The required kinds of claims that are missing, each with an example. */
   readonly missing: readonly string[];
   readonly text: string;
 }
 
-/** `lab explain`: what the student knows of their own runs. Worth points only in parts that say so. */
+/** The results of `lab explain`. They earn points only in parts that declare `explain`. */
 export interface Explanation {
   /** The runs that questions are about; nothing is asked about those that do not pass. */
   readonly runs: readonly {
@@ -242,18 +247,18 @@ export function worstOf(verdicts: readonly Verdict[]): Verdict {
   return verdicts.includes('undecided') ? 'undecided' : 'passed';
 }
 
-/** Given to `cluster.fail`, which ends the run with it; when, and the story, are added there. */
+/** The argument of `cluster.fail`: a finding without its time and story, which the grader adds. */
 export type Failure = Omit<Finding, 'atMs' | 'story'> & {
-  /** What the story and the lab's close-up follow. It is no part of a report. */
+  /** Focuses the story and the lab's diagnosis. It does not appear in reports. */
   readonly about?: {
-    /** @default those that the evidence names */
+    /** The nodes involved. @default those that the evidence names */
     readonly nodes?: readonly string[];
-    /** Keys, commands and the like. */
+    /** The keys, commands or similar values involved. */
     readonly keys?: readonly string[];
     readonly operations?: readonly Pick<DescribedOperation, 'client' | 'callAtMs'>[];
-    /** The start of the time that was judged. @default 0 */
+    /** The start of the period that was checked. @default 0 */
     readonly sinceMs?: number;
-    /** When it had gone wrong; the story ends there. @default when it was found */
+    /** The time at which things went wrong, where the story ends. @default the time of detection */
     readonly atMs?: number;
   };
 };

@@ -1,4 +1,6 @@
-/** Breaks text at spaces, and words longer than a line anywhere. Keeps line breaks. */
+/**
+ * Wraps text at spaces, and splits words that are longer than a line. Keeps existing line breaks.
+ */
 export function wrap(text: string, width: number): string[] {
   return text.split('\n').flatMap((paragraph) => {
     const lines: string[] = [];
@@ -11,7 +13,7 @@ export function wrap(text: string, width: number): string[] {
       }
       while (rest.length > width) {
         let at = width;
-        // A line that began with `::` could be a command to the runner that prints it.
+        // A line that starts with `::` could be a command to a CI runner.
         while (at > 1 && rest[at] === ':') at--;
         lines.push(rest.slice(0, at));
         rest = rest.slice(at);
@@ -22,17 +24,17 @@ export function wrap(text: string, width: number): string[] {
   });
 }
 
-/** The same, two spaces further in. */
+/** Wraps text and indents it by two spaces. */
 export const indented = (text: string, width: number) =>
   wrap(text, width - 2).map((line) => `  ${line}`);
 
-/** A time in a run, or how long something took: `1.204 s`. */
+/** Formats a time or a duration in milliseconds as seconds: `1.204 s`. */
 export const seconds = (ms: number) => `${inSeconds(ms)} s`;
 
-/** The same for columns, without its unit: `1.204`. */
+/** Formats milliseconds as seconds without the unit, for columns: `1.204`. */
 export const inSeconds = (ms: number) => (ms / 1000).toFixed(3);
 
-/** Whether a sentence says when, as {@link seconds} writes it. */
+/** Whether a sentence contains a time in the format of {@link seconds}. */
 export const saysWhen = (sentence: string) => /\d\.\d{3} s/.test(sentence);
 
 export function plural(count: number, noun: string): string {

@@ -1,22 +1,22 @@
 /**
- * What runs the seeds of a lab: simulations in worker processes (pool.ts), real servers (servers.ts), or the model
- * checker (specification.ts).
+ * A runner runs the seeds of one kind of lab: in worker processes (`simulation/`), on real servers
+ * (`servers/`), or in the model checker (`specification/`).
  */
 import type { Sheet } from '../questions/sheet.ts';
 import type { BuildProblem, SeedResult, Shrunk } from '../results/report.ts';
 
 export interface Runner {
-  /** Why the submission cannot be run at all, where only the runner can tell. */
+  /** Returns build problems that only the runner can detect. */
   problems?(): Promise<readonly BuildProblem[]>;
   runSeeds(
     scenario: string,
     seeds: readonly number[],
     options: { checkTwice: boolean; onSeed: (result: SeedResult) => void },
   ): Promise<readonly SeedResult[]>;
-  /** Shrinks a failing run; absent where a run cannot be had twice. */
+  /** Shrinks a failing run. Absent if the runner's runs are not reproducible. */
   shrink?(scenario: string, seed: number, budget?: number): Promise<Shrunk | undefined>;
-  /** Questions about runs of the submission, and its write-up checked; undefined when none could be made. */
+  /** Builds the questions and checks the write-up. Resolves to undefined if that fails. */
   explain?(writeUp?: string): Promise<Sheet | undefined>;
-  /** Ends everything at once, even what is under way. */
+  /** Stops all work immediately, including runs in progress. */
   close(): void | Promise<void>;
 }

@@ -4,11 +4,13 @@
  * either way; `Date` follows it. No node sees the simulation's own time.
  */
 
-/** Where wall clocks start by default: 2024-01-01T00:00:00Z, so that dates in traces look like dates. */
+/**
+ * The default start of wall clocks, 2024-01-01T00:00:00Z, so that dates in traces look realistic.
+ */
 export const EPOCH_MS = 1_704_067_200_000;
 
 export class NodeClock {
-  /** What the monotonic clock showed when the node's time began; a machine that boots has a new one. */
+  /** The offset of the monotonic clock. A lab that randomizes draws a new one at each boot. */
   uptimeMs = 0;
   #rate = 1;
   #sinceUs = 0;
@@ -42,7 +44,7 @@ export class NodeClock {
     this.#startMs += ms;
   }
 
-  /** @param rate times as fast as the simulation; 0.01 … 100, see cluster/faults.ts */
+  /** @param rate the speed relative to virtual time, from 0.01 to 100 */
   setRate(rate: number, nowUs: number): void {
     this.#localUs = this.#passedMs(nowUs) * 1000;
     this.#sinceUs = nowUs;

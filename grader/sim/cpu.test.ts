@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { CpuQueue } from './cpu.ts';
 import { Simulation } from './simulation.ts';
 
-/** Serves jobs that arrive at these times; returns when each was done, undefined if refused. */
+/** Serves these jobs, and returns when each one finished, or undefined if it was refused. */
 function serve(
   options: ConstructorParameters<typeof CpuQueue>[1],
   jobs: readonly { readonly atMs: number; readonly costMs: number }[],

@@ -1,10 +1,9 @@
 /**
- * The CPUs of a node: some workers, and one line in front of them. The simulation sets the
- * capacity: a job occupies a worker for its service time, and nothing a program does makes that
- * shorter.
+ * The CPUs of a node: several workers behind one FIFO queue. A job occupies a worker for its
+ * service time, and no program can shorten that.
  *
- * The line is an array with a moving head and the end of service is the only event, so a job costs
- * two heap operations: overload labs have millions of them.
+ * The queue is an array with a moving head, and the end of service is the only event. So a job
+ * costs two heap operations, which matters because overload labs have millions of jobs.
  */
 import { EventGroup } from './queue.ts';
 import type { Simulation } from './simulation.ts';
@@ -12,14 +11,14 @@ import type { Simulation } from './simulation.ts';
 export interface CpuQueueOptions {
   /** How many jobs are in service at the same time. */
   readonly workers: number;
-  /** How many may wait; any more are refused. @default no limit */
+  /** The capacity of the queue. Further jobs are refused. @default no limit */
   readonly waitingMax?: number;
   /** At 0.05 a job takes twenty times as long as it costs. @default 1 */
   readonly speed?: number;
 }
 
 interface Job {
-  /** What it costs; once it is in service, what it takes. */
+  /** The cost of the job. Once it is in service, this is scaled by the speed. */
   serviceUs: number;
   readonly done: (subject: never) => void;
   readonly subject: unknown;
@@ -31,7 +30,7 @@ export class CpuQueue {
   #waitingMax: number;
   #speed: number;
   #line: Job[] = [];
-  /** Where the line begins: the jobs before have left it. */
+  /** The index of the first job that is still queued. */
   #head = 0;
   #busy = 0;
   #ends = new EventGroup();
@@ -47,7 +46,7 @@ export class CpuQueue {
     this.#speed = speed;
   }
 
-  /** Jobs in the line, without those in service. */
+  /** The number of queued jobs, excluding those in service. */
   get waiting(): number {
     return this.#line.length - this.#head;
   }
@@ -60,12 +59,12 @@ export class CpuQueue {
     return this.#workers;
   }
 
-  /** Jobs that were done. */
+  /** The number of finished jobs. */
   get served(): number {
     return this.#served;
   }
 
-  /** Jobs that found the line full. */
+  /** The number of jobs that were refused because the queue was full. */
   get refused(): number {
     return this.#refused;
   }
@@ -76,8 +75,8 @@ export class CpuQueue {
   }
 
   /**
-   * More or fewer workers from now on, or faster ones; jobs in service are finished as they began.
-   * @throws {RangeError} for fewer than one
+   * Changes the capacity. Jobs in service finish at their original speed.
+   * @throws {RangeError} for fewer than one worker
    */
   resize({ workers, waitingMax, speed }: Partial<CpuQueueOptions>): void {
     if (workers !== undefined) {
@@ -89,7 +88,7 @@ export class CpuQueue {
     this.#admit();
   }
 
-  /** Takes a job, into service at once or into the line; false when the line is full. */
+  /** Starts a job or queues it. Returns false if the queue is full. */
   offer<T>(serviceUs: number, done: (subject: T) => void, subject?: T): boolean {
     const job = { serviceUs, done, subject };
     if (this.#busy < this.#workers) this.#serve(job);
@@ -127,7 +126,7 @@ export class CpuQueue {
   #admit(): void {
     while (this.waiting > 0 && this.#busy < this.#workers) {
       this.#serve(this.#line[this.#head++] as Job);
-      // Trimmed in large pieces: `shift` on a long line would copy it for every job.
+      // Compact in large chunks: `shift` would copy a long queue for every job.
       if (this.#head < 1024 || this.#head * 2 < this.#line.length) continue;
       this.#line = this.#line.slice(this.#head);
       this.#head = 0;

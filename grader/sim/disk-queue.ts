@@ -1,4 +1,4 @@
-/** The operations of one disk that are under way. They are served one after another, in the order of the calls. */
+/** The FIFO queue of operations in flight on one disk. It decides how long each one takes. */
 import type { DiskProfile } from './disk.ts';
 import { type DiskRequest, isSync } from './disk-request.ts';
 import { Choice, keyed } from './prng.ts';
@@ -8,7 +8,7 @@ const USUAL: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
 
 export class DiskQueue {
   profile = USUAL;
-  /** Every operation takes this many times as long. */
+  /** Multiplies the latency of every operation. */
   factor = 1;
   readonly #simulation: Simulation;
   readonly #node: number;
@@ -21,7 +21,7 @@ export class DiskQueue {
     this.#node = node;
   }
 
-  /** Takes an operation of a life of the node, and says how long it is until its end. */
+  /** Queues an operation, and returns the microseconds until it completes. */
   begin(request: DiskRequest, life: number): number {
     const { seed, nowUs } = this.#simulation;
     const baseMs = isSync(request) ? this.profile.fsyncMs : this.profile.writeMs;
@@ -32,12 +32,12 @@ export class DiskQueue {
     return this.#freeUs - nowUs;
   }
 
-  /** The oldest operation is over. */
+  /** Removes the oldest operation, which has completed. */
   end(): void {
     this.#requests.shift();
   }
 
-  /** As a crash does. Returns the operations that were under way. */
+  /** Empties the queue at a crash, and returns the operations that were in flight. */
   clear(): readonly DiskRequest[] {
     this.#freeUs = 0;
     return this.#requests.splice(0);

@@ -1,4 +1,4 @@
-/** A program's disk operation as it comes from the realm, performed on a disk. */
+/** Applies a disk operation, in the form in which a realm sends it, to a simulated disk. */
 import type { SimDisk } from './disk.ts';
 
 export interface DiskRequest {
@@ -11,12 +11,12 @@ export interface DiskRequest {
 
 export const isSync = ({ kind }: DiskRequest) => kind === 'fsync' || kind === 'fsyncDirectory';
 
-/** For all files of a node together: a simulated disk lives in memory. */
+/** The limit for all files of a node together, because a simulated disk is held in memory. */
 export const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 const outcome = (result: string) => ({ error: result === 'ok' ? '' : result, data: undefined });
 
-/** Performs it at once; `error` is '' on success. */
+/** Applies an operation immediately. `error` is '' on success. */
 export function perform(
   disk: SimDisk,
   { kind, file, data, size }: DiskRequest,
@@ -46,7 +46,9 @@ export function perform(
   }
 }
 
-/** For an operation in flight at a crash. An fsync that has not returned has promised nothing. */
+/**
+ * Applies an operation that was in flight at a crash. An fsync that has not returned has no effect.
+ */
 export function performUnsynced(disk: SimDisk, request: DiskRequest): void {
   const { kind } = request;
   if (kind === 'write' || kind === 'append' || kind === 'truncate') perform(disk, request);

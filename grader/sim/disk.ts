@@ -23,19 +23,19 @@ type Change =
   | { readonly kind: 'truncate'; readonly sizeBytes: number };
 
 interface Inode {
-  /** What a read sees. */
+  /** The content that a read returns. */
   content: string;
-  /** What is on the platter, and the changes since. */
+  /** The content on stable storage. `unsynced` lists the changes since. */
   durable: string;
   unsynced: Change[];
-  /** The platter has at least an empty file. */
+  /** The file exists on stable storage, if only as an empty one. */
   created: boolean;
 }
 
 /** How a crash treats unsynced changes. */
 export type CrashMode = 'seeded' | 'lose' | 'keep' | 'torn';
 
-/** Seeded choices for one crash: uniform in [0, 1), one for each question, by its number. */
+/** Returns the n-th seeded random number for one crash, uniform in [0, 1). */
 export type CrashChoice = (question: number) => number;
 
 export const SECTOR_BYTES = 512;
@@ -70,7 +70,7 @@ function tear(content: string, change: Change, share: number): string {
 
 export class SimDisk {
   #files = new Map<string, Inode>();
-  /** The directory as it is on the platter. */
+  /** The directory as it is on stable storage. */
   #durableNames = new Map<string, Inode>();
   limitBytes = Number.POSITIVE_INFINITY;
   /** The next fsync fails. */
@@ -163,8 +163,8 @@ export class SimDisk {
   }
 
   /**
-   * Bit rot: flips one bit on the platter; `atByte` counts through all files in name order. Readers
-   * get no error. Returns where, or undefined beyond the end.
+   * Simulates silent bit rot by flipping one durable bit. `atByte` is an offset into all files,
+   * concatenated in name order. Returns a description of the bit, or undefined beyond the end.
    */
   flipBit(atByte: number, bit: number): string | undefined {
     let offset = atByte;

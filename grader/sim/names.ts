@@ -1,6 +1,7 @@
 /**
- * Names of simulated processes: a letter for what kind of program it runs, and a number. `n1`, `n2`
- * … are the nodes that a lab is about; `c1`, `c2` … are its clients, where the student writes those.
+ * Node ids. An id is a letter for the kind of program that the node runs, followed by a number.
+ * `n1`, `n2` … are the nodes that a lab is about, and `c1`, `c2` … are clients that the student
+ * writes.
  */
 import type { NodeId } from '../node.ts';
 import { Choice, keyedBits, Stream } from './prng.ts';
@@ -19,7 +20,7 @@ export function namesOf(crew: NodeCounts): NodeId[] {
   );
 }
 
-/** The nodes of a run by their places in the scenario: `n1` is what the first node is called. */
+/** The node ids of a run by position: `ids.n1` is the id of the first node of kind `n`. */
 export interface NodeIds extends Readonly<Record<`${Letter}${Digit}`, NodeId>> {}
 
 type Letter =
@@ -28,8 +29,8 @@ type Letter =
 type Digit = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
 
 /**
- * What the nodes are called in the run of a seed. Those of the kinds in `drawn` get numbers that no
- * program can know in advance: `n4`, `n7`, `n2`. A larger crew begins with the same names.
+ * The node ids for a seed. The kinds in `randomKinds` get numbers that no program can know in
+ * advance: `n4`, `n7`, `n2`. A larger cluster starts with the same ids.
  */
 export function namesFor(crew: NodeCounts, seed: number, drawn: readonly string[] = []): NodeId[] {
   const places = namesOf(crew);
@@ -41,7 +42,7 @@ export function namesFor(crew: NodeCounts, seed: number, drawn: readonly string[
   });
 }
 
-/** One digit as long as there are enough of them: names are read often. */
+/** Draws the numbers for one kind. They have as few digits as possible, to keep ids readable. */
 function numbersOf(kind: string, places: readonly NodeId[], seed: number): number[] {
   const count = places.filter((place) => kindOf(place) === kind).length;
   const highest = count < 10 ? 9 : 10 ** String(count).length - 1;
@@ -49,17 +50,19 @@ function numbersOf(kind: string, places: readonly NodeId[], seed: number): numbe
   return draw.shuffle(Array.from({ length: highest }, (_, i) => i + 1));
 }
 
-/** Places and names, which are in the same order. */
+/** Maps each position to its id. `names` must be in the order of {@link namesOf}. */
 export function castOf(crew: NodeCounts, names: readonly NodeId[]): NodeIds {
   return Object.fromEntries(namesOf(crew).map((place, i) => [place, names[i]])) as NodeIds;
 }
 
-/** With more nodes than this, no run is shrunk by leaving nodes out. */
+/** A cluster with more nodes than this counts as large, and is summarized in stories and views. */
 export const FLEET = 64;
 
 export const isFleet = (crew: NodeCounts): boolean => namesOf(crew).length > FLEET;
 
-/** `n12` → `n`. Asked for each message, where a regular expression would show. */
+/**
+ * The kind of a node: `n` for `n12`. It runs for every message, so it avoids a regular expression.
+ */
 export function kindOf(id: NodeId): string {
   let end = id.length;
   while (end > 0 && isDigit(id.charCodeAt(end - 1))) end--;
@@ -70,16 +73,16 @@ const isDigit = (code: number) => code >= 0x30 && code <= 0x39;
 
 export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT;
 
-/** Whom the steps of a plan can name as clients. */
+/** Returns the ids of all clients, for use in a plan. */
 export const clientsOf = (cast: NodeIds): NodeId[] =>
   Object.entries<NodeId>(cast).flatMap(([place, name]) => (isClient(place) ? [name] : []));
 
-/** By kind of node, which kinds it knows. */
+/** For each kind of node, the kinds that it has as peers. */
 export type Acquaintances = Readonly<Record<string, readonly string[]>>;
 
 /**
- * Whom a process knows: all others but clients, which come and go and are not addressed; or, when
- * kinds are given for its own, the processes of those kinds.
+ * The peers of a node: all other nodes except clients, which cannot be called. If `peerKinds` has
+ * an entry for the node's kind, they are the other nodes of the kinds listed there.
  */
 export function peersOf(id: NodeId, all: readonly NodeId[], known: Acquaintances = {}): NodeId[] {
   const kinds = known[kindOf(id)];

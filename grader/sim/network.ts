@@ -9,7 +9,9 @@
 import type { NodeId } from '../node.ts';
 import { Choice, keyed } from './prng.ts';
 
-/** How messages travel. All durations in virtual milliseconds; probabilities 0 … 1. */
+/**
+ * The latency and reliability of a link. Times are virtual milliseconds; chances are from 0 to 1.
+ */
 export interface NetworkProfile {
   /** One-way latency drawn per message: at least `minMs`, typically `typicalMs`. */
   readonly minMs: number;
@@ -21,14 +23,15 @@ export interface NetworkProfile {
   readonly duplicateChance: number;
 }
 
-/** A message as the network sees it. `body` is plain data: a request's arguments or a reply. */
+/** A request or a reply, as invariants and filters see it. */
 export interface WireMessage {
   readonly kind: 'request' | 'reply';
   readonly from: NodeId;
   readonly to: NodeId;
   readonly method: string;
-  /** Of a request: its arguments. Of a reply: the value; `args` then holds the arguments answered. */
+  /** The arguments of a request, or the value of a reply. */
   readonly body: unknown;
+  /** The arguments of the request. For a reply, those of the request that it answers. */
   readonly args: unknown;
   readonly sizeBytes: number;
 }
@@ -42,13 +45,16 @@ export const CALM: NetworkProfile = {
   duplicateChance: 0,
 };
 
-/** A source of chance on the wire: loss, second copies, the heavy tail, and varying latencies. */
+/** A kind of network randomness: loss, duplication, tail latency, or ordinary latency variation. */
 export type Noise = 'drop' | 'duplicate' | 'late' | 'jitter';
 
-/** Names one message: sender, receiver, and its number on that link. */
+/** Identifies a message by its sender, its receiver and its number on that link. */
 export type LinkMessage = readonly [from: number, to: number, ordinal: number];
 
-/** In words: for noise that is switched off, and for the few messages that it still affects. */
+/**
+ * Describes noise that is disabled entirely (`none`), and the messages that it still affects
+ * (`some`).
+ */
 export const CALMED: Readonly<Record<Noise, { none: string; some: string }>> = {
   drop: { none: 'nothing lost by chance', some: 'lost by chance' },
   duplicate: { none: 'nothing duplicated', some: 'duplicated' },
@@ -68,7 +74,7 @@ export class Network {
   readonly #sent: Uint32Array;
   /** The noise that is switched off, except for the messages named. */
   readonly #calm = new Map<Noise, ReadonlySet<string>>();
-  /** Which messages were lost, duplicated or late by chance. */
+  /** The messages that were randomly lost, duplicated or delayed. */
   readonly noise: Record<Exclude<Noise, 'jitter'>, LinkMessage[]> = {
     drop: [],
     duplicate: [],
@@ -94,9 +100,8 @@ export class Network {
   }
 
   /**
-   * Switches one source of chance off for the rest of the run, whatever the profiles say; the messages
-   * in `except` still meet their fate. For shrinking: a failure that persists does not depend on the
-   * rest.
+   * Disables one kind of noise for the rest of the run, overriding all profiles, except for the
+   * messages in `except`. Shrinking uses this to find out which noise a failure depends on.
    */
   calm(what: Noise, except: readonly LinkMessage[] = []): void {
     this.#calm.set(what, new Set(except.map(String)));
@@ -151,7 +156,9 @@ export class Network {
     return this.extraCopyMs(from, to, ordinal);
   }
 
-  /** Mostly at once, sometimes much later: past an election timeout. */
+  /**
+   * The delay of a duplicate: usually a few milliseconds, but sometimes beyond an election timeout.
+   */
   extraCopyMs(from: number, to: number, ordinal: number): number {
     const u = this.#choice(Choice.duplicateDelay, from, to, ordinal);
     return u < 0.7 ? 10 * u : 1000 * (u - 0.7);
@@ -162,7 +169,7 @@ export class Network {
     return this.#links.get(from * this.#size + to) ?? this.#base;
   }
 
-  /** Chance has decided that it happens: does it, or is that noise switched off? */
+  /** Whether noise that was drawn for a message takes effect. If it does, it is recorded. */
   #happens(what: Exclude<Noise, 'jitter'>, ...message: LinkMessage): boolean {
     const spared = this.#calm.get(what);
     if (spared !== undefined && !spared.has(String(message))) return false;

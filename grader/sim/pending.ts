@@ -1,32 +1,33 @@
 /**
- * What waits under a number: timers, calls, operations of a disk. Numbers are given out in order, and most are done
- * with in about that order. A `Map` would rebuild its table every few events. Here they lie in a ring, which grows
- * when it is crowded; only those that are overtaken go into a map.
+ * A map from ids to pending items: timers, calls and disk operations. Ids are allocated in sequence
+ * and mostly removed in about that order, which would make a `Map` rehash every few events. So
+ * items live in a ring buffer that grows when it is half full, and only those whose slot is reused
+ * overflow into a `Map`.
  */
 
 /** A power of two, as all later sizes are. */
 const FIRST_SIZE = 4;
 
 /**
- * An array without methods. In a realm the prototypes are frozen, and V8 then stores into an ordinary array by its
- * slowest path.
+ * Creates an array without a prototype. In a realm the prototypes are frozen, which makes V8 use
+ * its slowest path for stores into ordinary arrays.
  */
 export const bareList = <T>(length: number): (T | undefined)[] =>
   Object.setPrototypeOf(new Array(length).fill(undefined), null);
 
 export class Pending<T extends object> {
   size = 0;
-  /** Number and value of each place, side by side. */
+  /** The id and the value of each slot, alternating. */
   #ring = bareList<number | T>(2 * FIRST_SIZE);
   #overtaken: Map<number, T> | undefined;
 
-  /** `id` is not waiting yet. */
+  /** Adds an item. `id` must not be pending already. */
   add(id: number, value: T): void {
     if (4 * ++this.size > this.#ring.length) this.#grow();
     this.#put(id, value);
   }
 
-  /** Removes it. Undefined when nothing waits under this number. */
+  /** Removes and returns an item, or returns undefined if the id is not pending. */
   take(id: number): T | undefined {
     const at = this.#placeOf(id);
     let value: T | undefined;

@@ -1,10 +1,10 @@
 /**
- * All chance in a simulation, in two forms.
+ * All randomness of a simulation, in two forms.
  *
- * `keyed` is a hash: what happens to the 7th message from n1 to n2 depends on the seed and on that
- * key alone, not on how many other choices were made before. So removing one fault leaves all
- * other choices as they were, and a failing run can be cut down, edited and replayed. `Stream` is
- * an ordinary generator, for drawing a whole plan at once.
+ * `keyed` is a hash. What happens to the 7th message from n1 to n2 depends only on the seed and on
+ * that key, not on how many choices were made before. Removing one fault therefore leaves all other
+ * choices unchanged, so a failing run can be shrunk, edited and replayed. `Stream` is an ordinary
+ * generator, for drawing a whole plan at once.
  */
 
 /** Which family a keyed choice belongs to; part of its key. */
@@ -46,14 +46,17 @@ export function keyed(seed: number, kind: number, a: number, b: number, n: numbe
   return keyedBits(seed, kind, a, b, n) / 0x1_0000_0000;
 }
 
-/** A stream of choices from one seed; the same seed always draws the same choices. */
+/** A seeded random number generator. The same seed always gives the same sequence. */
 export interface Draw {
   /** An integer, `min` ≤ x ≤ `max`. */
   int(min: number, max: number): number;
   /** A real number, `min` ≤ x < `max`. */
   real(min: number, max: number): number;
+  /** Returns true with the given probability, from 0 to 1. */
   chance(probability: number): boolean;
+  /** Returns a random item. @throws {Error} when the list is empty */
   pick<T>(items: readonly [T, ...T[]] | readonly T[]): T;
+  /** Returns a shuffled copy. */
   shuffle<T>(items: readonly T[]): T[];
 }
 

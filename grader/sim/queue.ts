@@ -1,7 +1,7 @@
 /**
- * The agenda of the simulation: events ordered by (time, sequence). A binary heap, because almost
- * all of a simulation's own time is spent here. Cancelling marks an event dead; it is skipped when
- * its time comes, which is cheaper than taking it out of the middle.
+ * The event queue of the simulation, ordered by (time, sequence). It is a hand-written binary heap,
+ * because the simulation spends almost all of its own time here. A cancelled event is only marked,
+ * and skipped when it is popped, which is cheaper than removing it.
  */
 
 /** Events that are cancelled together, such as all timers of a node that crashes. */
@@ -41,14 +41,16 @@ export class SimEvent {
 
 export class EventQueue {
   readonly #heap: SimEvent[] = [];
-  /** The times of the events in the heap, side by side: comparing them touches no event. */
+  /**
+   * The times of the events, parallel to the heap, so that comparisons need not load the events.
+   */
   #timesUs = new Float64Array(256);
 
   get size(): number {
     return this.#heap.length;
   }
 
-  /** Its sequence is higher than all before. */
+  /** Adds an event, whose sequence number must be higher than all earlier ones. */
   push(event: SimEvent): void {
     const heap = this.#heap;
     let i = heap.length;

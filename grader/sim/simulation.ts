@@ -5,18 +5,18 @@
 import { type EventGroup, EventQueue, SimEvent } from './queue.ts';
 
 /**
- * A run may not take more events than this (10,000 is typical) unless its lab says otherwise; a storm
- * is a verdict, not a hang.
+ * The default limit on events per run, of which 10,000 is typical. It turns an event storm into a
+ * verdict instead of a hang.
  */
 export const EVENTS_MAX = 200_000;
 
 /** Events within one virtual microsecond before the run counts as stuck in time. */
 const EVENTS_PER_INSTANT_MAX = 50_000;
 
-/** Events between two pulses: few enough that a single slow event stands out. */
+/** The number of events between heartbeats, small enough that a single slow event stands out. */
 const EVENTS_PER_PULSE = 64;
 
-/** The submission keeps the simulation busy without end. */
+/** Thrown when the submission generates events without end. */
 export class EventStorm extends Error {
   override readonly name = 'EventStorm';
 }
@@ -34,7 +34,9 @@ export class Simulation {
   #instantUs = 0;
   #instantEvents = 0;
 
-  /** `pulse` is called now and then between events, as a sign that each of them ends. */
+  /**
+   * `onHeartbeat` is called periodically between events, as a sign that they are still returning.
+   */
   constructor(seed: number, eventsMax = EVENTS_MAX, pulse?: () => void) {
     this.seed = seed;
     this.#eventsMax = eventsMax;
@@ -67,8 +69,8 @@ export class Simulation {
   }
 
   /**
-   * Fires all events up to and including `untilUs`, where time then stands. Stops early, returning
-   * true, as soon as `condition` holds after an event.
+   * Fires all events up to and including `untilUs`, and advances time to it. Returns true, without
+   * advancing further, as soon as `condition` holds after an event.
    */
   runUntil(untilUs: number, condition?: () => boolean): boolean {
     this.#pulse?.();

@@ -1,20 +1,22 @@
 /**
- * Messages one at a time, in an order that the plan decides. While a turnstile is open, no message travels on
- * its own: all wait here, and now and then one of them is let through. With it, every order in which a few
- * messages can arrive is a list of numbers, which can be tried, kept and cut down like any other fault.
+ * Delivers messages one at a time, in an order that the plan chooses. While the scheduler is active
+ * it holds every message, and releases one at fixed intervals. A schedule is thus a list of
+ * numbers, which can be enumerated, stored and shrunk like any other fault.
  */
 import type { Simulation } from './simulation.ts';
 
-/** Time enough for a reply, and for what a disk does first, to join those that wait. */
+/**
+ * The interval between deliveries, long enough for a reply and its disk writes to join the queue.
+ */
 const GAP_US = 2000;
 
-/** One message that was let through. */
+/** One delivery that the scheduler has chosen. */
 export interface Turn {
-  /** Of how many it was one; the plan chose which. */
+  /** The number of pending messages from which the plan chose. */
   readonly waiting: number;
   /**
-   * What each node had received by then, in its order: two runs with the same value have differed only in
-   * ways that no node can tell.
+   * A hash of the messages that each node had received by then, in order. No node can distinguish
+   * two runs that have the same hash.
    */
   readonly before: number;
 }
@@ -30,12 +32,12 @@ export class Turnstile {
   readonly #simulation: Simulation;
   readonly #picks: readonly number[];
   readonly #waiting: Waiting[] = [];
-  /** By index of a node. */
+  /** For each node index, a hash of the messages that the node has received. */
   readonly #received: number[] = [];
   #left: number;
   #isTurning = false;
 
-  /** Lets `messages` through: those with the numbers `picks` of all that wait, then always the oldest. */
+  /** Schedules the next `messages` deliveries: by the indexes in `picks`, and then oldest first. */
   constructor(simulation: Simulation, messages: number, picks: readonly number[]) {
     this.#simulation = simulation;
     this.#left = messages;
@@ -46,7 +48,7 @@ export class Turnstile {
     return this.#left > 0;
   }
 
-  /** `content` is a hash of the message with its sender. */
+  /** Holds a message until it is chosen. `contentHash` covers its payload and its sender. */
   hold(to: number, content: number, arrive: () => void): void {
     this.#waiting.push({ to, content, arrive });
     this.#turnLater();

@@ -1,4 +1,4 @@
-/** This machine's browser, for whatever has to be seen: page tests, benchmarks, pictures. */
+/** Finds and launches this machine's Chromium, for page tests, benchmarks and screenshots. */
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 
@@ -10,7 +10,7 @@ const PLACES = [
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
 
-/** Undefined when there is none. */
+/** The path of the browser, or undefined if none is installed. */
 export const CHROMIUM = PLACES.find((file) => file !== '' && existsSync(file));
 
 export const NO_CHROMIUM =
@@ -27,7 +27,7 @@ const FLAGS = [
   '--disable-sync',
 ];
 
-/** With an empty profile. @throws {Error} when there is no browser */
+/** Launches the browser with an empty profile. @throws {Error} when none is installed */
 export function launch(): Promise<Browser> {
   if (CHROMIUM === undefined) throw new Error(NO_CHROMIUM);
   return chromium.launch({ executablePath: CHROMIUM, args: FLAGS });

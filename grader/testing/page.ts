@@ -1,4 +1,4 @@
-/** A run with a bit of everything that a page draws, for its tests. */
+/** A sample run with one of everything that the viewer draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
 import type { GivenFault, TraceEvent } from '../trace/event.ts';
 import { TraceRecord } from '../trace/trace.ts';
@@ -26,8 +26,8 @@ function message(
 }
 
 /**
- * Two nodes and a client: c1 puts and gets, n1 leads and is cut off, crashes and comes back. Of its
- * messages one arrives at once, one late, one twice, and one not at all.
+ * Two nodes and a client. c1 puts and gets; n1 leads, is cut off, crashes and restarts. One message
+ * arrives at once, one late, one twice and one never.
  */
 const TRACE: readonly TraceLine[] = [
   at(0, 'n1', { kind: 'boot' }),

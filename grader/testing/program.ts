@@ -1,11 +1,11 @@
-/** For tests of what several processes do at once, or what a killed one leaves behind. */
+/** Builds small programs for tests of concurrent or killed processes. */
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { ROOT } from '../os/paths.ts';
 
-/** A program that Node can run. Its `contents` import modules of this repository as `./grader/…`. */
+/** Bundles a program and returns its path. `contents` imports this repository as `./grader/…`. */
 export function writeProgram(name: string, contents: string): string {
-  // Below the root, from where packages and the parts of the course are found.
+  // It must be inside the repository, so that it can resolve packages and labs.
   const outfile = join(ROOT, 'dist', 'testing', `${name}.mjs`);
   buildSync({
     absWorkingDir: ROOT,

@@ -1,4 +1,4 @@
-/** For the grader's own tests: runs a scenario on a submission given as text. */
+/** Helpers for the grader's own tests, which run a scenario on a submission given as strings. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +25,7 @@ export interface Trial {
   readonly keepTrace?: boolean;
 }
 
-/** Bundles a submission given as text. */
+/** Bundles a submission given as strings. */
 export async function loadText(files: Trial['files']) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   try {
@@ -36,13 +36,13 @@ export async function loadText(files: Trial['files']) {
   }
 }
 
-/** What is wrong with a submission that must not load. */
+/** Returns the build problems of a submission. */
 export async function problemsOf(files: Trial['files']): Promise<readonly BuildProblem[]> {
   const result = await loadText(files);
   return 'problems' in result ? result.problems : [];
 }
 
-/** A lab with nothing in it. */
+/** A lab without parts. */
 export function emptyLab(invariants: readonly Invariant[] = []): SimulatedLab {
   return {
     slug: 'test',
@@ -74,7 +74,7 @@ export async function openSession(
   return openLoaded(lab, result.loaded);
 }
 
-/** One run of `trial.run` on the submission. */
+/** Runs `spec.run` once on the submission. */
 export async function tryOut(trial: Trial): Promise<Run> {
   const session = await openSession(trial);
   try {
@@ -86,7 +86,7 @@ export async function tryOut(trial: Trial): Promise<Run> {
   }
 }
 
-/** A node whose class body is `body`; it reports by `emit('out', …)`. */
+/** Returns the files of a node with this class body. The node's context is `this.c`. */
 export function nodeSource(body: string, before = ''): Trial['files'] {
   return {
     'node.ts': `import { RpcError, DiskError, sleep, type NodeContext } from 'faultlab/node';
@@ -102,7 +102,7 @@ ${body}
   };
 }
 
-/** Runs `body` in the `start` of each node for `ms`, and returns what it emitted as `out`, per node. */
+/** Runs `body` in the `start` of each node, and returns the outputs by node. */
 export async function outputsOf(
   body: string,
   options: { before?: string; nodes?: number; run?: (cluster: Cluster) => void } = {},

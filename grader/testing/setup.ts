@@ -1,5 +1,5 @@
 /**
- * Runs before any test. esbuild starts its process, again and again, in the folder in which it was first imported.
- * That must not be one that a test has changed into, and removes at its end.
+ * Runs before any test. esbuild always starts its process in the working directory of its first
+ * import, which must not be a temporary folder that a test later removes.
  */
 import 'esbuild';

@@ -1,6 +1,7 @@
 /**
- * A story tells what was done to the nodes. A close-up tells what their code did at the moment that decided a failure.
- * Only a lab knows which moment that is. It reads the trace after the run, so it can change no run and no verdict.
+ * Adds the story and the diagnosis to a finding. The story says what was done to the nodes. The
+ * diagnosis says what their code did at the step that caused the failure, which only the lab can
+ * identify. Both read the trace after the run, so they cannot change a verdict.
  */
 import { plainLine, squeezed } from '../results/plain.ts';
 import type { Failure, Finding } from '../results/report.ts';
@@ -8,36 +9,40 @@ import { inSeconds, wrap } from '../results/text.ts';
 import { namesIn, tellStory } from './story.ts';
 import type { TraceRecord } from './trace.ts';
 
+/** The input of a lab's `diagnose` function. */
 export interface FailedRun {
   readonly finding: Finding;
-  /** What the failure says that it is about, with defaults. */
+  /** The `about` of the failure, with its defaults filled in. */
   readonly about: Required<NonNullable<Failure['about']>>;
   readonly trace: readonly TraceRecord[];
-  /** What right clocks showed at time 0. */
+  /** The true wall-clock time at virtual time 0. */
   readonly epochMs: number;
 }
 
+/** One line of a diagnosis, at a virtual time. */
 export interface TimelineEntry {
   readonly atMs: number;
   readonly text: string;
 }
 
+/** A short timeline of what the code did at the step that caused a failure. */
 export interface Diagnosis {
-  /** `The last steps of n3` */
+  /** The heading: `The last steps of n3`. */
   readonly title: string;
-  /** In any order. Of many, the first and the last are shown. */
+  /** The entries, in any order. If there are many, only the first and the last few are shown. */
   readonly moments: readonly TimelineEntry[];
-  /** A question that fits these moments better than that of the finding. */
+  /** Replaces the finding's question with one that fits this timeline better. */
   readonly lookAt?: string | undefined;
 }
 
+/** Explains a failed run, or returns undefined if it has nothing to add. Exceptions are ignored. */
 export type Diagnoser = (run: FailedRun) => Diagnosis | undefined;
 
 const WIDTH = 78;
 const FIRST_ROWS = 7;
 const LAST_ROWS = 9;
 
-/** The finding with its story, and with the close-up below its picture. */
+/** Returns the finding with its story, and with the diagnosis appended to its picture. */
 export function explained(
   run: Omit<FailedRun, 'about'> & Pick<Failure, 'about'>,
   make: Diagnoser | undefined,
@@ -46,7 +51,7 @@ export function explained(
   const names = new Set(trace.flatMap(({ node }) => node ?? []));
   const nodes = [...new Set(namesIn(finding.evidence, names))];
   const about = { nodes, keys: [], operations: [], sinceMs: 0, atMs: finding.atMs, ...run.about };
-  // The trace of a storm is long, and has no deciding moment.
+  // The trace of a runaway is long, and no single step caused it.
   const closeUp = finding.kind === 'runaway' ? undefined : attempt(make, { ...run, about });
   const hasCloseUp = closeUp !== undefined;
   const story = tellStory(trace, { ...finding, atMs: about.atMs }, { hasCloseUp });

@@ -1,25 +1,26 @@
 /**
- * What happens in a run, as data. Whoever reads a trace asks for fields; `words.ts` alone makes sentences of them.
- * A new kind of event needs a member here and its words there.
+ * The events of a run, as data. Code that reads a trace uses these fields; only
+ * `grader/trace/words.ts` turns them into text. A new kind of event needs a member here and a case
+ * there.
  */
 import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 
-/** A message. Its sending and whatever becomes of it have the same number. */
+/** The fields of an event about a message. Its send, deliveries and loss share one number. */
 interface OfMessage {
   readonly message: number;
   readonly method: string;
-  /** As it was when it was sent. */
+  /** A snapshot of the message at the time of sending. */
   readonly wire: WireMessage;
 }
 
-/** Done by a node while it was busy with something. */
+/** The fields of an event that a node causes while it handles another event. */
 interface Caused {
-  /** The place in the trace of what the node was busy with. */
+  /** The trace index of the event that the node was handling. */
   readonly cause?: number | undefined;
 }
 
-/** A fault with its arguments, as a plan has it. */
+/** A fault with its arguments, as in a plan. */
 export interface GivenFault {
   readonly do: string;
   readonly [argument: string]: unknown;
@@ -29,15 +30,15 @@ type Known =
   | { readonly kind: 'boot' | 'restart' | 'pause' | 'timer' }
   | {
       readonly kind: 'crash';
-      /** Disk operations that were not synced, and are lost or torn. */
+      /** The number of unsynced disk operations that were lost or torn. */
       readonly lostOperations: number;
-      /** Files whose names are as before, because the directory was not synced. */
+      /** The file names that reverted, because the directory was not synced. */
       readonly undoneNames: readonly string[];
     }
   | { readonly kind: 'resume' /** Events that came meanwhile. */; readonly waited: number }
   | {
       readonly kind: 'fault';
-      /** In the words of its entry in `cluster/faults.ts`. */
+      /** The description from the fault's definition in `cluster/faults.ts`. */
       readonly words: string;
       readonly fault: GivenFault;
       /** The links that are cut from now on, one way each: `n1>n2`. */
@@ -45,18 +46,18 @@ type Known =
       /** How a clock differs from the true time from now on. */
       readonly clock?: { readonly node: string; readonly rate?: number; readonly jumpMs?: number };
     }
-  /** What a smaller run does without. */
+  /** Something that shrinking has disabled. */
   | { readonly kind: 'calm'; readonly words: string }
-  /** What a scenario or an invariant remarks. */
+  /** An annotation by a scenario or an invariant. */
   | {
       readonly kind: 'note';
       readonly words: string;
-      /** It tells what the faults of the same instant do. */
+      /** The annotation describes the faults of the same instant, and replaces them in a story. */
       readonly tells?: true;
     }
   | ({
       readonly kind: 'send';
-      /** Where in the code it was done; only when stacks are kept. */
+      /** The call stack of the send, if stacks are recorded. */
       readonly stack?: { readonly stack?: string } | undefined;
     } & OfMessage &
       Caused)
@@ -64,7 +65,7 @@ type Known =
   | ({ readonly kind: 'drop' /** `cut`, `dropped` … */; readonly why: string } & OfMessage)
   | {
       readonly kind: 'drop';
-      /** It arrived, and the node has no handler for it. */
+      /** The request arrived, but the node has no handler for it. */
       readonly unserved: { readonly method: string; readonly from: string };
     }
   | ({
@@ -79,26 +80,26 @@ type Known =
       readonly emitted: {
         readonly name: string;
         readonly value: unknown;
-        /** The lab has words of its own for it, with a verb. */
+        /** The lab has a formatter for this output, whose text includes a verb. */
         readonly inWords: boolean;
       };
     } & Caused)
   | { readonly kind: 'log'; readonly words: string }
-  /** A new role, by what `inspect` returns. */
+  /** A change of the `role` field of `inspect()`. */
   | {
       readonly kind: 'state';
       readonly role: string;
       readonly term?: unknown;
       readonly epoch?: unknown;
     }
-  /** What else `inspect` returns differently after an event. */
+  /** A change of any fields of `inspect()` after an event. */
   | {
       readonly kind: 'change';
-      /** Field → its new value. */
+      /** The new value of each field that changed. */
       readonly changes: Readonly<Record<string, unknown>>;
       readonly before: Readonly<Record<string, unknown>>;
     }
-  /** The workload calls a method of a node. Its answer has the same `call`. */
+  /** The workload calls a method of a node. The `return` event has the same `call` number. */
   | {
       readonly kind: 'call';
       readonly call?: number;
@@ -113,7 +114,7 @@ type Known =
         readonly value: unknown;
       };
     } & Caused)
-  /** No reply came in time. */
+  /** An RPC timed out. */
   | {
       readonly kind: 'timeout';
       readonly unanswered: { readonly method: string; readonly to: string };
@@ -124,7 +125,9 @@ type Askable<Event, Field extends PropertyKey> = Event extends unknown
   ? Event & { readonly [Missing in Exclude<Field, keyof Event>]?: undefined }
   : never;
 
-/** Any field can be asked for, and is undefined where it makes no sense: `event.wire?.method`. */
+/**
+ * An event of any kind. Fields of other kinds can be read and are undefined: `event.wire?.method`.
+ */
 export type TraceEvent = Askable<Known, FieldOf<Known>>;
 
 export type EventKind = TraceEvent['kind'];

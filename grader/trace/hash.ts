@@ -1,7 +1,7 @@
-/** Hashes of what happened: the same submission and seed give the same hash, or something is wrong. */
+/** Trace hashes. The same submission and seed must always give the same hash. */
 import type { EventKind, TraceEvent } from './event.ts';
 
-/** What stands for a kind of event in the hash. Another number would change the hashes of all runs. */
+/** The code of each kind of event in the hash. Changing one would change the hashes of all runs. */
 export const HASHED = {
   boot: 1,
   restart: 2,
@@ -20,15 +20,15 @@ export const HASHED = {
   work: 17,
 } as const satisfies Partial<Record<EventKind, number>>;
 
-/** An event that every run has, looked at or not. The others are told for the sake of a trace. */
+/** An event that is hashed in every run. The other kinds are recorded only when a trace is kept. */
 export type HashedEvent = TraceEvent & { readonly kind: keyof typeof HASHED };
 
-/** The hash of a run, event by event. */
+/** The incremental hash of a run. */
 export class RunHash {
   #low = 0x811c9dc5 | 0;
   #high = 0x01000193 | 0;
 
-  /** `kind` is a small number, `detail` anything about the content of the event. */
+  /** Adds an event. `kind` is its code, and `detail` is any number derived from its content. */
   add(kind: number, atUs: number, node: number, detail: number): void {
     let h = Math.imul(this.#low ^ kind, 0x01000193);
     h = Math.imul(h ^ atUs, 0x01000193);
@@ -44,14 +44,14 @@ export class RunHash {
   }
 }
 
-/** 32 bits of a text. */
+/** The 32-bit FNV-1a hash of a string. */
 export function hashOf(text: string): number {
   let h = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
   return h;
 }
 
-/** The hash of two runs, one after the other. */
+/** Combines the hashes of two consecutive runs. */
 export function combineHashes(first: string, second: string): string {
   const both = new RunHash();
   for (const hash of [first, second]) {

@@ -1,9 +1,9 @@
-/** The facts of frequent events, made from their parts when somebody reads a trace. */
+/** Builds the objects of frequent events from their parts, lazily, when a trace is read. */
 import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { TraceEvent } from './event.ts';
 
-/** What `inspect` of a node has returned. */
+/** The result of a node's `inspect()`. */
 export type Fields = Readonly<Record<string, unknown>>;
 
 export function sending(message: number, wire: WireMessage, cause: number | undefined): TraceEvent {
@@ -26,7 +26,7 @@ export function emitting(name: string, value: unknown, cause: number | undefined
   return { kind: 'emit', emitted: { name, value, inWords: false }, cause };
 }
 
-/** For an output that the lab has words for. */
+/** Builds the event of an output for which the lab has a formatter. */
 export function emittingInWords(
   name: string,
   value: unknown,
@@ -46,7 +46,7 @@ export function hasChanged(before: Fields, now: Fields): boolean {
   return false;
 }
 
-/** Of plain data. Most fields of a state are numbers and strings, which need no text. */
+/** Compares plain data. Most fields of a state are primitives, which need no serialization. */
 function isSame(one: unknown, other: unknown): boolean {
   if (Object.is(one, other)) return true;
   return typeof one === 'object' && JSON.stringify(one) === JSON.stringify(other);

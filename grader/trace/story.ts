@@ -1,7 +1,7 @@
 /**
- * The shortest story of a failure: the few events of a trace that a person would tell. What the
- * scenario itself notes comes first, then crashes, new leaders and faults; messages and timers carry
- * no story, except for what clients named in the evidence waited for in vain.
+ * Selects the story of a failure: the few events of a trace that explain it best. The scenario's
+ * annotations rank highest, followed by crashes, new leaders and faults. Messages and timers are
+ * left out, except for the losses and timeouts of clients that the evidence names.
  */
 
 import { squeezed } from '../results/plain.ts';
@@ -15,21 +15,21 @@ const EVENTS_MAX = 6;
 /** Events further back are rarely part of why a rule broke. */
 const RECENT = 40;
 /**
- * Outputs come in crowds; more of them would crowd out the rest of the story. To evidence that names
- * only nodes without outputs, such as clients, they add nothing.
+ * Outputs are frequent, and more of them would displace the rest of the story. They are left out
+ * entirely if the evidence names only nodes without outputs, such as clients.
  */
 const OUTPUTS_MAX = 2;
-/** So do messages sent in vain. */
+/** Lost messages and timeouts are frequent, too. */
 const IN_VAIN_MAX = 3;
 
-/** Among more nodes than this, what happens to those that the evidence does not name is another story. */
+/** In a larger cluster than this, events of nodes that the evidence does not name rank lower. */
 const CROWD = 7;
 const NAMED = 1.5;
 const OF_OTHER = -3;
-/** Events that a mark of the same instant tells better. */
+/** The kinds of events that a chart annotation at the same instant replaces. */
 const TOLD = new Set(['fault', 'pause', 'resume', 'crash']);
 
-/** How much each kind of event matters to a reader; the others do not matter. */
+/** The importance of each kind of event to a reader. Other kinds are left out. */
 const WEIGHT: Readonly<Record<string, number>> = {
   note: 9,
   crash: 8,
@@ -45,14 +45,17 @@ const LEADERS = new Set(['leader', 'primary']);
 
 interface Candidate {
   readonly record: TraceRecord;
-  /** The same event of other nodes or links at the same time. */
+  /** The same event on other nodes or links at the same instant. */
   readonly also: readonly TraceRecord[];
   readonly i: number;
   readonly isAbout: boolean;
   readonly weight: number;
 }
 
-/** At most six events, in order of time, up to what the finding is about. A close-up tells outputs and messages better. */
+/**
+ * Returns up to six events in time order, ending at the failure. If the finding has a diagnosis,
+ * outputs and messages are left to that.
+ */
 export function tellStory(
   records: readonly TraceRecord[],
   finding: Finding,
@@ -102,14 +105,16 @@ export function tellStory(
 
 const IN_CROWDS = new Set(['emit', 'drop', 'timeout']);
 
-/** Lost messages and timeouts are told only of clients that the evidence names: others have many. */
+/**
+ * Whether an event may appear. Losses and timeouts count only for clients that the evidence names.
+ */
 function isTold({ kind, node = '', facts }: TraceRecord, inEvidence: ReadonlySet<string>): boolean {
   if (kind !== 'drop' && kind !== 'timeout') return weigh(facts) > 0;
   const ends = facts.wire === undefined ? [node] : [facts.wire.from, facts.wire.to];
   return ends.some((end) => end.startsWith('c') && inEvidence.has(end));
 }
 
-/** When what the evidence is about had happened: a history is judged long afterwards. */
+/** The time at which the story ends. A history is checked long after its operations completed. */
 function seenAtMs({ core = [], atMs }: Finding): number {
   const ends = core.flatMap(({ returnAtMs }) => returnAtMs ?? []);
   return ends.length === 0 ? atMs : Math.max(...ends);
@@ -117,12 +122,12 @@ function seenAtMs({ core = [], atMs }: Finding): number {
 
 function weigh({ kind, role, clock }: TraceEvent): number {
   if (kind === 'state') return LEADERS.has(role) ? 8 : 0;
-  // A clock that is right again.
+  // A clock that returns to normal speed is not interesting.
   if (clock?.rate === 1) return 0;
   return WEIGHT[kind] ?? 0;
 }
 
-/** The nodes that an event is about, of those with these names. */
+/** Returns those of `names` that an event involves. */
 export function nodesOf(
   { node, facts }: Pick<TraceRecord, 'node' | 'facts'>,
   names: ReadonlySet<string>,
@@ -132,19 +137,22 @@ export function nodesOf(
   return facts.words === undefined ? [] : namesIn(facts.words, names);
 }
 
-/** Those that occur among the arguments of a fault: a node, a list of nodes, the ends of a link. */
+/** Returns those of `names` that occur in the arguments of a fault, at any depth. */
 function namesAmong(value: unknown, names: ReadonlySet<string>): string[] {
   if (typeof value === 'string') return names.has(value) ? [value] : [];
   if (typeof value !== 'object' || value === null) return [];
   return Object.values(value).flatMap((one) => namesAmong(one, names));
 }
 
-/** Evidence and notes are sentences of a lab: all that they tell a program is which nodes they name. */
+/**
+ * Returns those of `names` that a sentence mentions. Nothing else is ever parsed from a lab's
+ * prose.
+ */
 export function namesIn(sentence: string, names: ReadonlySet<string>): string[] {
   return sentence.match(/\b[a-z]\d+\b/g)?.filter((name) => names.has(name)) ?? [];
 }
 
-/** What happened to several nodes, or links, at the same instant is one event. */
+/** Merges events that happened to several nodes or links at the same instant. */
 function together(records: readonly TraceRecord[]): Pick<Candidate, 'record' | 'also' | 'i'>[] {
   const told: { record: TraceRecord; also: TraceRecord[]; i: number }[] = [];
   const firsts = new Map<string, TraceRecord[]>();
@@ -166,7 +174,7 @@ function together(records: readonly TraceRecord[]): Pick<Candidate, 'record' | '
 const OF_MANY = new Set(['crash', 'restart', 'pause']);
 const LINKS = new Set(['cut', 'mend']);
 
-/** What makes an event the same as that of another node or link; undefined when it stands alone. */
+/** The key by which simultaneous events are merged, or undefined if this one is never merged. */
 function sharedBy({ kind, facts }: TraceRecord): string | undefined {
   if (OF_MANY.has(kind)) return JSON.stringify(facts);
   return facts.fault && LINKS.has(facts.fault.do) ? facts.fault.do : undefined;
@@ -180,7 +188,7 @@ function words({ node, text, facts }: TraceRecord, also: readonly TraceRecord[])
   return `${[node, ...also.map((other) => other.node)].join(',')} ${textOfMany(facts)}`;
 }
 
-/** Behind the words of another link, which say what was done: `n2 → n1`. */
+/** Formats a further link of a merged cut or repair: `n2 → n1`. */
 const linkWords = ({ facts: { fault } }: TraceRecord) =>
   `${describeGroup(fault?.from as string)} → ${describeGroup(fault?.to as string)}`;
 

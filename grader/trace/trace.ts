@@ -1,15 +1,16 @@
 /**
- * What happened in a run. Every event goes into the hash; into a record only when a trace was asked for (a replay,
- * the story of a failure); and into words only when somebody reads them, because text costs more than the
- * simulation. Asking does not change the run.
+ * The trace of a run. Every event goes into the hash. It is stored only if a trace was requested,
+ * for a replay or a story, and formatted only when it is read, because text costs more than the
+ * simulation itself. Keeping a trace does not change the run.
  */
 import type { EventKind, TraceEvent } from './event.ts';
 import { RunHash } from './hash.ts';
 import { type OutputFormatters, textOf } from './words.ts';
 
+/** One event of a trace, with its virtual time and its node. */
 export class TraceRecord {
   readonly atMs: number;
-  /** Undefined for what concerns the whole cluster. */
+  /** The node on which it happened, or undefined for a cluster-wide event. */
   readonly node: string | undefined;
   readonly facts: TraceEvent;
   readonly #outputFormatters: OutputFormatters;
@@ -31,7 +32,7 @@ export class TraceRecord {
     return this.facts.kind;
   }
 
-  /** For people; whatever a program wants to know is in `facts`. */
+  /** A description for people. Code should read `facts` instead. */
   get text(): string {
     this.#text ??= textOf(this.facts, this.#outputFormatters);
     return this.#text;
@@ -39,24 +40,24 @@ export class TraceRecord {
 }
 
 /**
- * Events of one page. A single long list would soon be moved among the old objects, and from there keep the events of
- * a run that is over alive, to be copied again and again.
+ * The number of events per page. One long array would soon be promoted to the old generation, where
+ * it would keep the events of a finished run alive to be copied by every scavenge.
  */
 const PAGE_EVENTS = 512;
 const FIELDS = 6;
 
-/** Makes the facts of an event from three values. */
+/** Builds an event from three values. */
 export type Maker<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
 
 const asItIs = (facts: TraceEvent) => facts;
 
 export class Trace {
   readonly keeping: boolean;
-  /** How many events are kept. */
+  /** The number of stored events. */
   length = 0;
   readonly #outputFormatters: OutputFormatters;
   readonly #hash = new RunHash();
-  /** Time, node, maker and values of each event, side by side. */
+  /** The time, node, factory and three values of each event, stored flat. */
   readonly #pages: unknown[][] = [];
   #page: unknown[] = [];
   readonly #records: TraceRecord[] = [];
@@ -71,12 +72,15 @@ export class Trace {
     this.#hash.add(kind, atUs, node, detail);
   }
 
-  /** Call it only when `keeping`. */
+  /** Stores an event. Call it only if `isRecording`. */
   keep(atUs: number, node: string | undefined, facts: TraceEvent): void {
     this.keepParts(atUs, node, asItIs, facts, undefined, undefined);
   }
 
-  /** For the most frequent events: an object for each would cost more in collection of garbage than the event. */
+  /**
+   * Stores a frequent event as its parts. An object for each would cost more in garbage collection
+   * than the event itself.
+   */
   keepParts<A, B, C>(
     atUs: number,
     node: string | undefined,
@@ -121,7 +125,9 @@ export class Trace {
 
 const SOURCE = Symbol('trace');
 
-/** One getter for all: V8 would keep each new one, and all that it can reach, until a full collection of garbage. */
+/**
+ * One getter for all runs. V8 would keep each new one, and all that it references, until a full GC.
+ */
 const ON_DEMAND = {
   enumerable: true,
   get(this: { readonly [SOURCE]: Trace }) {
@@ -129,7 +135,7 @@ const ON_DEMAND = {
   },
 };
 
-/** Gives an object the member `trace`, whose records are made when it is first read. */
+/** Adds a lazy `trace` property to an object. The records are built when it is first read. */
 export function withTrace<T extends object>(holder: T, trace: Trace) {
   const members = { [SOURCE]: { value: trace }, trace: ON_DEMAND };
   return Object.defineProperties(holder, members) as T & { readonly trace: readonly TraceRecord[] };

@@ -1,13 +1,16 @@
-/** The one place that words events. The page of a run uses it in the browser, too: nothing of Node here. */
+/**
+ * Formats events as text. The viewer also uses this in the browser, so it must not import from
+ * Node.
+ */
 import type { NodeId } from '../node.ts';
 import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { TraceEvent } from './event.ts';
 
-/** How a lab words what its nodes emit, by name. */
+/** A lab's formatters for outputs, by name. */
 export type OutputFormatters = Readonly<Record<string, (value: unknown) => string>>;
 
-/** Without the name of the node that it befell: `crashes`, `put("x", "1")`, `n1 → n2 append {…}`. */
+/** Describes an event, without its node: `crashes`, `put("x", "1")`, `n1 → n2 append {…}`. */
 export function textOf(
   event: TraceEvent,
   outputFormatters: OutputFormatters = {},
@@ -67,13 +70,13 @@ export function textOf(
   }
 }
 
-/** The text of an event with all of its message, output or change, which `textOf` cuts. */
+/** Describes an event without truncating its message, output or state change. */
 export function wholeText({ facts, text }: { facts: TraceEvent; text: string }): string {
   const isCut = facts.wire || facts.changes || facts.emitted?.inWords === false;
   return isCut ? textOf(facts, {}, json) : text;
 }
 
-/** What befell several nodes in the same way and in one instant: `crash`, `are paused`. */
+/** Describes an event that happened to several nodes at once: `crash`, `are paused`. */
 export function textOfMany(event: TraceEvent): string {
   if (event.kind === 'crash') return `crash${lossWords(event)}`;
   return event.kind === 'pause' ? 'are paused' : event.kind;
@@ -85,30 +88,32 @@ function lossWords({ lostOperations: lost, undoneNames }: TraceEvent & { kind: '
   return `${lost > 0 ? operations : ''}${undoneNames.length > 0 ? names : ''}`;
 }
 
-/** What a reader has to know of a message to recognize it. */
+/** The fields that identify a message to a reader. */
 export type Envelope = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
 
-/** `n1 → n2` */
+/** Formats the sender and the receiver: `n1 → n2`. */
 export const wayOf = ({ from, to }: Envelope) => `${from} → ${to}`;
 
-/** `append`, `append reply` */
+/** Formats the method and the direction: `append`, `append reply`. */
 export const nameOf = ({ method, kind }: Envelope) =>
   kind === 'reply' ? `${method} reply` : method;
 
-/** What became of a message. */
+/** The outcome of a message. */
 export interface Arrival {
   readonly isCopy?: boolean | undefined;
-  /** Why it is lost. */
+  /** The reason why it was lost. */
   readonly why?: string | undefined;
 }
 
-/** To stand behind a message; '' when it has simply arrived. */
+/** Formats the outcome as a suffix for the message; '' if it simply arrived. */
 export function fateWords({ isCopy, why }: Arrival): string {
   if (why !== undefined) return ` is lost (${why})`;
   return isCopy ? ' (second copy)' : '';
 }
 
-/** `n1 → n2 append {…} is lost (cut)`; `contents` may be shorter than the whole body. */
+/**
+ * Formats a message: `n1 → n2 append {…} is lost (cut)`. `contents` may be a summary of the body.
+ */
 export function messageText(
   message: Arrival & { readonly wire: Envelope },
   contents: string,
@@ -117,7 +122,7 @@ export function messageText(
   return `${wayOf(wire)} ${nameOf(wire)} ${contents}${fateWords(message)}`;
 }
 
-/** What a call came to: `resolves to 7`, `rejects with "timeout"`. */
+/** Formats the outcome of a call: `resolves to 7`, `rejects with "timeout"`. */
 export function answerWords({ ok, value }: { readonly ok: boolean; readonly value: unknown }) {
   const text = JSON.stringify(value);
   if (!ok) return `rejects with ${text}`;
@@ -132,7 +137,7 @@ function diskWords({ kind, file, data, size }: DiskRequest, error: string): stri
 
 const json = (value: unknown) => JSON.stringify(value) ?? 'undefined';
 
-/** At most 200 characters of a value as JSON. */
+/** Formats a value as JSON, truncated to 200 characters. */
 export function brief(value: unknown): string {
   const text = json(value);
   return text.length > 200 ? `${text.slice(0, 200)}…` : text;
@@ -140,7 +145,7 @@ export function brief(value: unknown): string {
 
 export type Some = NodeId | readonly NodeId[];
 
-/** `n1`, `{n1,n2}`, `150 nodes (s1 …)`. */
+/** Formats a node or a group: `n1`, `{n1,n2}`, `150 nodes (s1 …)`. */
 export function describeGroup(some: Some): string {
   if (typeof some === 'string') return some;
   return some.length > 5 ? `${some.length} nodes (${some[0]} …)` : `{${some.join(',')}}`;

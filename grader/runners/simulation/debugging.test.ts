@@ -1,4 +1,4 @@
-/** Breakpoints in a student's files: a debugger is told where the source of a realm's script is. */
+/** Breakpoints work in a student's files, because the script of a realm has a source map. */
 import inspector from 'node:inspector';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,7 +14,7 @@ test('the scripts of a debugged run name the files of the submission', async () 
   const debug = new inspector.Session();
   debug.connect();
   debug.on('Debugger.scriptParsed', ({ params: { sourceMapURL = '', url } }) => {
-    // Submissions that no debugger watched may have run in this process before.
+    // Earlier tests in this process may have loaded submissions without a source map.
     if (url !== 'submission.js' || sourceMapURL === '') return;
     const map = Buffer.from(sourceMapURL.split(',')[1] as string, 'base64').toString();
     sources.push(...(JSON.parse(map) as { sources: string[] }).sources);

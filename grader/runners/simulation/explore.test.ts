@@ -5,7 +5,7 @@ import { nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 import { runTwice } from './repeat.ts';
 import { shrink } from './shrink.ts';
 
-/** Appends to a journal three times, and syncs each; `begun` is the length that it found at its boot. */
+/** Appends to a journal three times, with an fsync each. `begun` is the length found at boot. */
 const JOURNAL = nodeSource(`
   async start() {
     const found = (await this.c.disk.read('journal')) ?? '';
@@ -85,7 +85,7 @@ test('a sweep ends with the run that fails, and its plan holds the crash', async
   expect(plan).toEqual([{ atMs: 0, do: 'crashAt', node: 'n1', boundary: 'fsync', after: 2 }]);
 });
 
-/** Nodes that say what they were told, in the order in which it arrived. */
+/** Nodes that emit the words that they receive, in order of arrival. */
 const TOLD = nodeSource(`
   start() {
     this.c.serve('hear', (word) => {
@@ -96,7 +96,10 @@ const TOLD = nodeSource(`
   tell(to, word) { this.c.call(to, 'hear', word, { timeoutMs: 5000 }).catch(() => {}); }
 `);
 
-/** What the nodes hear, run by run, when n1 tells these words to these nodes and up to `orders` more orders are tried. */
+/**
+ * Has n1 send these words, tries up to `orders` more schedules, and returns what arrived in each
+ * run.
+ */
 async function heardIn(told: readonly (readonly [to: string, word: string])[], orders: number) {
   const heard: string[] = [];
   const session = await openSession({ files: TOLD });
@@ -195,7 +198,7 @@ test('what the scenario does after its plan does not come earlier in a shrunk ru
   expect(shrunk?.plan.map(({ atMs }) => atMs)).toEqual([0, 100]);
 });
 
-/** Nodes that greet each other; the second greeting that is late is one too many. */
+/** Nodes that greet each other, and throw when a second greeting arrives late. */
 const GREETERS = nodeSource(`
   start() {
     let late = 0;

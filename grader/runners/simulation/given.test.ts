@@ -1,4 +1,4 @@
-/** The given system of an outage or a lab is in one bundle with the submission, which must not change it. */
+/** Given files are bundled together with the submission, which must not be able to change them. */
 import { expect, test } from 'vitest';
 import { simulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
@@ -8,12 +8,12 @@ import { openSession } from './open.ts';
 
 const OUTAGE = { slug: 'cloudflare-2020', file: 'trigger.ts' };
 
-/** The first scenario, with this code in a file of the solution. */
+/** Runs the first scenario with this code added to a file of the solution. */
 async function runWith(code: string, { slug, file } = OUTAGE) {
   const lab = simulated(await loadLab(slug));
   const edits = [{ file, find: 'export default', replace: `${code}\nexport default` }];
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
-  // Kept code is frozen in any case, but a submission can make its run be repeated without it.
+  // Shared code is always frozen, but a submission can force a rerun without it.
   const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1, {
     isPlain: true,
   });

@@ -1,8 +1,11 @@
-/** Lives that share classes behave as if each had its own: nothing lasts, nothing is shared, nothing is refused. */
+/**
+ * With shared code, incarnations must behave as if each had its own classes: no state survives or
+ * leaks, and no correct program fails.
+ */
 import { describe, expect, test } from 'vitest';
 import { loadText, nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 
-/** A node that says what `count()` returns: at its start, and once more after the other node has had its turn. */
+/** A node that emits `count()` at its start, and again after the other node has run. */
 const counting = (before: string, body = '') =>
   nodeSource(
     `${body}
@@ -16,7 +19,7 @@ async function keptTextOf(files: Record<string, string>) {
   return { code: result.loaded.code, kept: result.loaded.keptCode };
 }
 
-/** What two nodes say in two lives each, in each of two runs in the same realm. */
+/** The outputs of two nodes with two incarnations each, over two runs in the same realm. */
 async function said(files: Record<string, string>): Promise<unknown[]> {
   const session = await openSession({ files });
   let values: unknown[] = [];

@@ -1,6 +1,6 @@
 /**
- * Opens a submission in this process: bundled, with realms to run in. Only the workers of a grading get what they
- * need from somebody else (`grading/worker.ts`).
+ * Opens a submission in this process: bundles it and creates a session. The workers of a grading do
+ * not use this, because they receive a finished bundle (`worker.ts`).
  */
 import type { Loaded } from '../../bundler/load.ts';
 import { loadBoot } from '../../bundler/loader.ts';
@@ -13,13 +13,13 @@ type Choice = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
 
 let bootCode: Promise<string> | undefined;
 
-/** The code that the grader puts into each realm, bundled once. */
+/** Returns the script that sets up each realm. It is bundled only once. */
 export function bootScript(): Promise<string> {
   bootCode ??= loadBoot(BOOT_FILE);
   return bootCode;
 }
 
-/** A submission that has been bundled. */
+/** Opens a submission that is already bundled. */
 export async function openLoaded(
   lab: SimulatedLab,
   loaded: Loaded,
@@ -28,7 +28,7 @@ export async function openLoaded(
   return new Session({ ...choice, lab, loaded, bootCode: await bootScript() });
 }
 
-/** The submission in a folder. @throws {SubmissionProblems} when it does not build */
+/** Opens the submission in a folder. @throws {SubmissionProblems} when it does not build */
 export async function openSession(
   lab: SimulatedLab,
   folder: string,

@@ -1,6 +1,6 @@
 /**
- * A pool of worker processes. Each holds the whole submission; jobs are given to whichever is free.
- * A worker that dies or uses too much memory costs the seed it was busy with, nothing else.
+ * A pool of worker processes. Each loads the whole submission, and a job goes to any idle worker.
+ * If a worker dies or exceeds its memory limit, only the seed that it was running is affected.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -14,26 +14,26 @@ import { type Finding, isCutOff, type SeedResult, type Shrunk } from '../../resu
 import type { Runner } from '../runner.ts';
 import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './worker.ts';
 
-/** A worker that uses more memory than this is ended. */
+/** A worker that uses more memory than this is killed. */
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
 const HEAP_MB_MAX = 400;
-/** An error of the grader's own, got hold of, must not lead to new code. */
+/** A submission that gets hold of a host error must not be able to compile code through it. */
 const NO_CODE_FROM_TEXT = '--disallow-code-generation-from-strings';
 /**
- * A worker cuts off what does not return, but some built-in functions cannot be cut off. One that uses
- * this much more CPU time than it was to allow is stuck in such a function.
+ * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
+ * worker that exceeds its announced limit by this much CPU time is stuck in one.
  */
 const STUCK_CPU_MS = 2000;
-/** For loading the lab and the submission, which takes a fraction of a second. */
+/** The CPU limit for loading the lab and the submission, which takes a fraction of a second. */
 const OPEN_CPU_MS = 20_000;
-/** A seed that is not back after this long in real time hangs in a way that nothing else sees. */
+/** The real-time limit per seed, for hangs that no other check detects. */
 const SEED_TIMEOUT_MS = 600_000;
 const WATCH_EVERY_MS = 100;
 
 export type TaskResult =
   | { readonly type: 'seeds'; readonly results: readonly SeedResult[] }
   | { readonly type: 'shrunk'; readonly shrunk: Shrunk | undefined }
-  /** Undefined when the process died of it. */
+  /** `sheet` is undefined if the worker died. */
   | { readonly type: 'sheet'; readonly sheet: Sheet | undefined };
 
 interface Task {
@@ -46,13 +46,15 @@ interface Task {
 class Worker {
   readonly child: ChildProcess;
   task: Task | undefined;
-  /** The seed under way. */
+  /** The seed that is being run. */
   seed = 0;
   #seedSince = 0;
-  /** When it last said that it is about to run something, and how long it will allow that to take. */
+  /** When the worker last announced a run, and the time limit that it announced. */
   #saidAt = 0;
   #allowedMs = 0;
-  /** CPU time of the process then or soon after, where it can be read: most runs end sooner. */
+  /**
+   * The worker's CPU time at the first poll after the announcement. Most runs end before that poll.
+   */
   #cpuBefore: number | undefined;
   ready = false;
   killedFor: Omit<Finding, 'atMs'> | undefined;
@@ -131,7 +133,7 @@ export class Pool implements Runner {
     return this.#enqueue(job, () => {}).then((o) => (o.type === 'shrunk' ? o.shrunk : undefined));
   }
 
-  /** The questions of the lab; undefined when they could not be made. */
+  /** Builds the lab's questions. Resolves to undefined if the worker died. */
   explain(writeUp?: string): Promise<Sheet | undefined> {
     const job: ExplainJob = {
       type: 'explain',
@@ -141,7 +143,7 @@ export class Pool implements Runner {
     return this.#enqueue(job, () => {}).then((o) => (o.type === 'sheet' ? o.sheet : undefined));
   }
 
-  /** Ends all workers at once. */
+  /** Kills all workers immediately. */
   close(): void {
     this.#closed = true;
     clearInterval(this.#timer);
@@ -150,7 +152,7 @@ export class Pool implements Runner {
     this.#workers.clear();
   }
 
-  /** Needed also when Ctrl-C ends the grader: it does not reach other process groups. */
+  /** Also runs on exit, because Ctrl-C does not reach other process groups. */
   readonly #killAll = (): void => {
     for (const { child } of this.#workers) this.#kill(child);
   };
@@ -170,7 +172,7 @@ export class Pool implements Runner {
   #enqueue(job: Task['job'], onSeed: Task['onSeed']): Promise<TaskResult> {
     return new Promise((resolve) => {
       const task = { job, results: [], onSeed, resolve };
-      // Somebody is waiting to read about a failure.
+      // Shrinking goes first, because the user is waiting to read about a failure.
       if (job.type === 'shrink') this.#waiting.splice(this.#shrinksWaiting(), 0, task);
       else this.#waiting.push(task);
       this.#dispatch();
@@ -244,7 +246,7 @@ export class Pool implements Runner {
     this.#dispatch();
   }
 
-  /** The worker is gone: the seed it was busy with is to blame, the rest goes on elsewhere. */
+  /** Blames the death of a worker on its current seed, and requeues the remaining seeds. */
   #onExit(worker: Worker, code: number | null, signal: NodeJS.Signals | null): void {
     if (!this.#workers.delete(worker) || this.#closed) return;
     const { task } = worker;

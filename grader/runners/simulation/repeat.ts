@@ -1,6 +1,6 @@
 /**
- * The promise that everything rests on, checked while grading: the same submission and seed give
- * the same run, in realms that have seen other seeds and in brand-new ones.
+ * Checks determinism during grading: the same submission and seed must give the same run, both in
+ * realms that have run other seeds and in new ones.
  */
 
 import type { Scenario } from '../../lab/scenario.ts';
@@ -9,14 +9,16 @@ import { inSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
 import type { Session } from './session.ts';
 
-/** The result of a seed; undecided, with the first event that differs, when two runs differ. */
+/**
+ * Runs a seed twice. If the runs differ, the result is undecided and names the first difference.
+ */
 export async function runTwice(
   session: Session,
   scenario: Scenario,
   seed: number,
 ): Promise<SeedResult> {
   const first = await session.run(scenario, seed, { keepTrace: true, findsLoops: true });
-  // A run that had to be cut off once may come to an end the next time.
+  // A run that hit a time limit is not reproducible: it might finish the next time.
   if (first.result.finding?.kind === 'runaway') return first.result;
   const twin = session.twin();
   const second = await twin.run(scenario, seed, { keepTrace: true }).finally(() => twin.close());

@@ -1,6 +1,7 @@
 /**
- * One run: scenario + seed (+ plan) → verdict, evidence, trace. Pure but for the realms it is given:
- * no files, no processes, no wall clock, except the one limit that stops an endless loop.
+ * Executes one run: from a scenario, a seed and optionally a plan to a verdict, evidence and a
+ * trace. Apart from the realms that it is given, it is pure. It uses no files and no processes, and
+ * reads real time only to stop endless loops.
  */
 
 import { SimCluster } from '../../cluster/cluster.ts';
@@ -25,8 +26,8 @@ import { type TraceRecord, withTrace } from '../../trace/trace.ts';
 import { withTimeout } from './timeout.ts';
 
 /**
- * How long one run may take in real time. A run takes some milliseconds; only code that never returns
- * gets here, or a run for which the machine had no processor, which is told apart.
+ * The real-time limit of one run, which normally takes milliseconds. Only an endless loop or a run
+ * that was starved of CPU reaches it, and the two are told apart by CPU time.
  */
 export const RUN_TIMEOUT_MS = 10_000;
 
@@ -38,39 +39,41 @@ export interface RunOptions {
   readonly locate: (stack: string) => string | undefined;
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
-  /** Keeps, with the trace, which line of code sent what. */
+  /** Records in the trace the call stack of each send. */
   readonly keepStacks?: boolean;
   readonly change?: Change;
-  /** Ends the run as a storm after so many events, if that is less than its lab allows. */
+  /** Lowers the lab's limit on the number of events. */
   readonly eventsMax?: number;
   /** Real time that the run may take. @default RUN_TIMEOUT_MS; Infinity at a breakpoint */
   readonly timeoutMs?: number;
-  /** How many times as long it may take, because the machine was too busy before. @default 1 */
+  /** Multiplies the time limit, for a retry on a busy machine. @default 1 */
   readonly patience?: number;
   /**
-   * A short first attempt: at the limit, only an event that does not return is judged; whatever else is not
-   * over by then is cut off as starved.
+   * Marks a short first attempt. At the time limit, only a single event that does not return fails
+   * the run; any other unfinished run counts as starved.
    */
   readonly onlyStuck?: boolean;
 }
 
 export interface Run {
   readonly result: SeedResult;
-  /** What its nodes are called, in the order of the scenario. */
+  /** The ids of the nodes, in the order of the scenario. */
   readonly names: readonly NodeId[];
   readonly plan: readonly Step[];
   readonly trace: readonly TraceRecord[];
-  /** Which messages were lost, doubled or late by chance. */
+  /** The messages that the network randomly lost, duplicated or delayed. */
   readonly noise: Network['noise'];
-  /** Where single crashes could have struck, as steps of a plan; for scenarios that sweep them. */
+  /** The crash points that the run passed, as plan steps, if the scenario sweeps them. */
   readonly crashPoints: readonly Step[];
-  /** How the messages of a `reorder` step went. */
+  /** The choices that the scheduler of a `reorder` step made. */
   readonly turns: readonly Turn[];
-  /** It was cut off before it had a fair share of time or of a processor: worth another attempt. */
+  /** The run was stopped before it had a fair amount of CPU time, so it should be retried. */
   readonly isStarved: boolean;
-  /** A node was called while another one was running: in one realm, their microtasks have mixed. */
+  /**
+   * A node was called while another was running. In a shared realm, their microtasks interleaved.
+   */
   readonly hasNested: boolean;
-  /** An endless loop was cut off: these realms must not be used again. */
+  /** The run was interrupted, so its realms must not be reused. */
   readonly realmsSpoiled: boolean;
   /** Set if the finding is an endless loop in this process; see {@link withLoopLocation}. */
   readonly endlessLoop: EndlessLoop | undefined;
@@ -93,7 +96,7 @@ export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): rea
   );
 }
 
-/** What the nodes are called in the run of a seed, in the order of the scenario. */
+/** The node ids for a seed, in the order of the scenario. */
 export function namesIn(
   { randomize: varies }: SimulatedLab,
   crew: NodeCounts,
@@ -155,7 +158,8 @@ export function runScenario(options: RunOptions): Run {
     else if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
       finding = cluster.pendingFinding;
       const cpuMs = cpuMsSince(cpuBefore);
-      // Without the system's time: a loop that fills the memory is to meet that limit on a slow machine, too.
+      // Count user time only, so that a loop that fills the memory hits that limit on slow machines
+      // too.
       const eventMs = process.cpuUsage(pulseUsage).user / 1000;
       const isStuck = cluster.running !== undefined && eventMs > Math.min(STUCK_MS, timeoutMs / 4);
       const isFair = isStuck || (!options.onlyStuck && cpuMs > timeoutMs * BUSY_SHARE);
@@ -214,7 +218,7 @@ export function runScenario(options: RunOptions): Run {
   return withTrace(run, cluster.trace);
 }
 
-/** What was thrown, and the calls that led there; with source maps, a stack begins with lines of code. */
+/** Formats an error with its stack frames, omitting the source excerpt that source maps prepend. */
 function withPlaces(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const calls = error.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
@@ -296,16 +300,19 @@ const GONE = {
   },
 };
 
-/** A run that got less than this share of its time was kept waiting: it might have come to its end. */
+/** A run that got less than this share of its time limit as CPU time was starved. */
 const BUSY_SHARE = 0.5;
 
 /**
- * An event that has had a processor for so long, or for a quarter of the limit, does not return: others take
+ * An event is stuck after this much CPU time, or a quarter of the time limit. Normal events take
  * microseconds.
  */
 const STUCK_MS = 1000;
 
-/** Exact enough for the share above; reading the CPU time at each pulse took a tenth of all of it. */
+/**
+ * CPU time is sampled at this share of the time limit. Sampling every heartbeat took a tenth of the
+ * run time.
+ */
 const PULSE_SHARE = 0.01;
 
 function cpuMsSince(before: NodeJS.CpuUsage): number {

@@ -1,6 +1,6 @@
 /**
- * Submissions that run away, graded as a user's are, in worker processes: each costs its own
- * scenarios, with a verdict that says which kind it was, and the command comes back.
+ * Runaway submissions, graded in worker processes as a user's are. Each must fail only its own
+ * scenarios, with a finding that names the kind of runaway, and the grading must finish.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -68,7 +68,7 @@ test.each([
   ],
   ['a promise that never settles', 'await new Promise(() => {});', 'no-leader'],
 ])('%s is named, and does not stop the others', { timeout: 0 }, async (_name, code, rule) => {
-  // A storm ends by its number of events or timers, before any limit of time.
+  // A storm hits the limit on events or timers before any time limit.
   const isCounted = rule === 'event-storm' || rule === 'contract';
   const report = await gradeWith(code, isCounted ? 600_000 : 700);
   const scenarios = report.parts.flatMap((part) => part.scenarios);
@@ -80,12 +80,12 @@ test.each([
   const said = scenarios[0]?.firstBad?.finding?.evidence;
   if (rule === 'endless-loop')
     expect(said).toMatch(/did not return, and was at raft\.ts:\d+:\d+; /);
-  // How fast a bomb fills the memory depends on the machine; that it ends does not.
+  // Which limit a memory bomb hits first depends on the machine.
   if (rule === 'out-of-memory') expect(['out-of-memory', 'endless-loop']).toContain(rules[0]);
   else expect(rules).toEqual([rule, rule]);
 });
 
-/** V8 looks for the end of its time between steps of JavaScript only. */
+/** V8 checks for a timeout only between JavaScript operations, so this cannot be interrupted. */
 const STUCK = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
 
 test.runIf(diesWithParent().length > 0)(

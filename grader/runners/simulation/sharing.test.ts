@@ -1,9 +1,11 @@
-/** Nodes share a realm for speed. These are the ways in which that could show, and it must not. */
+/**
+ * Nodes share a realm for speed. These tests cover the ways in which that could become observable.
+ */
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/interface.ts';
 import { nodeSource, tryOut } from '../../testing/run.ts';
 
-/** Each node emits its own name, so an output in the life of another node shows. */
+/** Each node emits its own id, which exposes an output that is attributed to another node. */
 const files = nodeSource(`
   isArmed = false;
   later() { Promise.resolve().then(() => {}).then(() => this.c.emit('later', this.c.id)); }

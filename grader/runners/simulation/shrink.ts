@@ -1,8 +1,10 @@
 /**
- * Makes a failing run small: delta debugging (Zeller and Hildebrandt, 2002) over everything that is
- * data – operations and faults, then whole nodes, then the chance on the wire, message by message, and
- * last the time between steps – keeping the broken rule. Because every choice is keyed, taking one away
- * leaves the others as they were. Deterministic: its budget is turns of the simulation, never time.
+ * Shrinks a failing run by delta debugging (Zeller and Hildebrandt, 2002), as long as the same rule
+ * breaks. It removes operations and faults, then whole nodes, then network noise message by
+ * message, and finally the time between steps.
+ *
+ * Every random choice is keyed, so removing one leaves the others unchanged. The budget is counted
+ * in simulation events, not in time, so the result is deterministic.
  */
 import type { Scenario } from '../../lab/scenario.ts';
 import type { Shrunk, Step } from '../../results/report.ts';
@@ -11,18 +13,20 @@ import { CALMED, type LinkMessage, type Noise } from '../../sim/network.ts';
 import type { Run } from './run.ts';
 import type { Session } from './session.ts';
 
-/** About ten seconds of work at most, on a slow machine; usually one. */
+/** The default budget in events: usually one second of work, and up to ten on a slow machine. */
 export const SHRINK_BUDGET = 1_000_000;
-/** What a run costs before its first event, in turns. An endless one costs seconds: it is the last. */
+/**
+ * The fixed cost of a run, in events. An endless loop takes seconds, and uses up the whole budget.
+ */
 const RUN_COST = 500;
-/** With more lost, duplicated or late messages than this, single ones are not tried. */
+/** If more messages than this were lost, duplicated or late, they are not tried individually. */
 const SINGLES_MAX = 200;
-/** The shares of a wait between two steps that are tried, in this order. */
+/** The fractions to which a gap between two steps is reduced, tried in this order. */
 const WAITS = [0, 0.25, 0.5, 0.75];
 
 const TOLD = { keepTrace: true, isPlain: true };
 
-/** Undefined when the run does not fail. With a budget of 0, it is told as it was drawn. */
+/** Returns undefined if the run passes. With a budget of 0, the run is reported unshrunk. */
 export async function shrink(
   session: Session,
   scenario: Scenario,
@@ -32,13 +36,13 @@ export async function shrink(
   const before = await session.run(scenario, seed, { ...TOLD, findsLoops: true });
   const { finding } = before.result;
   if (finding === undefined) return undefined;
-  // Each run with an endless loop takes seconds, and its place says more than a shorter story.
+  // Each run with an endless loop takes seconds, and its location says more than a shorter story.
   if (budget === 0 || finding.ruleId === 'endless-loop') return asDrawn(before);
   const search = new Search(session, scenario, seed, before, budget);
   await search.dropSteps();
   await search.switchOffNodes();
   await search.calmTheWire();
-  // Steps that were needed on a lossy wire may be superfluous on a calm one.
+  // Steps that were needed on a lossy network may be superfluous on a reliable one.
   await search.dropSteps();
   await search.closeUp();
 
@@ -59,7 +63,7 @@ export async function shrink(
     );
   };
   const small = await told(search.plan);
-  // A run that did not become shorter is told, and replayed, as it was drawn.
+  // If shrinking gained nothing, report and replay the original plan.
   return small && isShorter(small) ? small : told(before.plan);
 }
 
@@ -74,15 +78,15 @@ function asDrawn({ plan, trace, result: { finding, traceHash } }: Run): Shrunk |
   return finding && { plan, ...sizes, runs: 0, finding, traceHash };
 }
 
-/** A run with more than this share of the events that it had is not worth a plan of its own. */
+/** A shrunk run must have less than this share of the original events, or fewer steps. */
 const SHORTER = 0.9;
 
-/** Shrinking has found something worth replaying instead. */
+/** Whether the shrunk run is small enough to be replayed instead of the original. */
 export function isShorter({ eventsBefore, eventsAfter, stepsBefore, stepsAfter }: Shrunk): boolean {
   return eventsAfter < SHORTER * eventsBefore || stepsAfter < stepsBefore;
 }
 
-/** Operations and faults, as opposed to steps that only say that something does not happen. */
+/** Whether a step is an operation or a fault, and not one that only disables something. */
 const isStep = (step: Step) => step.do !== 'calm' && step.do !== 'off';
 
 class Search {
@@ -107,8 +111,8 @@ class Search {
   }
 
   /**
-   * Takes the plan if it breaks the same rule; but not in a longer run, which is no gain, nor in the
-   * same run with one more step, which then only rules out what did not happen anyway.
+   * Accepts a plan if it breaks the same rule. A longer run is rejected, and so is the same run
+   * with an extra step, which would only disable something that did not happen anyway.
    */
   async #try(plan: readonly Step[], eventsMax = this.#best.result.events * 1.1): Promise<boolean> {
     const key = JSON.stringify(plan);
@@ -139,15 +143,15 @@ class Search {
   }
 
   /**
-   * A node that has no part in the failure need not be there. Only where a rule that must always hold
-   * was broken: with too few nodes, it is no wonder that things do not happen.
+   * Removes nodes that play no part in the failure. Liveness failures are exempt, because any
+   * system stalls with too few nodes.
    */
   async switchOffNodes(): Promise<void> {
     const isRandom = this.#scenario.plan !== undefined;
     if (!isRandom || this.#first.result.finding?.kind === 'liveness') return;
     const on = new Set(this.#first.names);
     for (const node of [...on].reverse()) {
-      // Without any server every call is lost: that fails alike, and tells another story.
+      // Keep one node of each kind. Without a server, the same rule could break for another reason.
       const isLast = ![...on].some((other) => other !== node && kindOf(other) === kindOf(node));
       if (!isLast && (await this.#try([{ atMs: 0, do: 'off', node }, ...this.plan])))
         on.delete(node);
@@ -157,13 +161,12 @@ class Search {
   async calmTheWire(): Promise<void> {
     for (const what of ['drop', 'duplicate', 'late'] as const)
       if (!(await this.#try(this.#calmed(what)))) await this.#spareFew(what);
-    // A directed scenario is told with the latencies that it was written for.
+    // A directed scenario keeps the latencies that it was written for.
     if (this.#scenario.plan !== undefined) await this.#try(this.#calmed('jitter'));
   }
 
   /**
-   * Moves each step closer to the one before it, the longest waits first: most of what happens in
-   * between is heartbeats.
+   * Shortens the gaps between steps, longest first. Most of what happens in a gap is heartbeats.
    */
   async closeUp(): Promise<void> {
     const steps = () => this.plan.filter(isStep).sort((a, b) => a.atMs - b.atMs);
@@ -182,7 +185,7 @@ class Search {
     }
   }
 
-  /** The failure needs some of these messages: keeps as few of them as possible. */
+  /** Finds a minimal set of messages that must stay affected by this noise for the run to fail. */
   async #spareFew(what: Exclude<Noise, 'jitter'>): Promise<void> {
     const hit = this.#best.noise[what];
     if (hit.length > SINGLES_MAX) return;
@@ -203,7 +206,7 @@ class Search {
   }
 }
 
-/** Cuts out runs of items, shorter and shorter ones, wherever `take` accepts the rest. */
+/** Removes ever smaller chunks of items, wherever `accepts` allows the remainder. */
 async function reduce<T>(
   items: () => readonly T[],
   take: (fewer: readonly T[]) => Promise<boolean>,
@@ -222,8 +225,8 @@ async function reduce<T>(
 }
 
 /**
- * Steps after the failure had no part in it, except for the next one: until then, it holds back what
- * the scenario does after its plan.
+ * Drops the steps after the failure, except the first, which delays what the scenario does after
+ * its plan.
  */
 function withoutLater(plan: readonly Step[], run: Run): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;
@@ -232,7 +235,9 @@ function withoutLater(plan: readonly Step[], run: Run): readonly Step[] {
   return plan.filter((step) => step.atMs <= atMs || step === next);
 }
 
-/** What a shrunk plan leaves out besides steps: `without n5, nothing lost by chance, 2 late by chance`. */
+/**
+ * Describes what a shrunk plan disables: `without n5, nothing lost by chance, 2 late by chance`.
+ */
 export function quietWords(plan: readonly Step[]): string {
   const off = plan.filter((step) => step.do === 'off').map((step) => step.node as string);
   const parts = off.length === 0 ? [] : [`without ${off.sort().join(',')}`];

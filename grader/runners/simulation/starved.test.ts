@@ -1,11 +1,11 @@
-/** A run that the machine did not let run is not an endless loop. */
+/** A run that is starved of CPU must not be reported as an endless loop. */
 import { expect, test } from 'vitest';
 import { emptyLab, scenarioOf } from '../../testing/run.ts';
 import { runScenario } from './run.ts';
 
 const TIMEOUT_MS = 1000;
 
-/** A scenario without nodes, whose script does this. */
+/** Runs a scenario with this script and no nodes. */
 const runOf = (run: () => void) =>
   runScenario({
     lab: emptyLab(),

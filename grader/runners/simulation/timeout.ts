@@ -1,4 +1,7 @@
-/** Cuts off code that does not return. One timeout around a whole run costs nothing; one per event would cost more than the events. */
+/**
+ * Interrupts code that does not return. One timeout around a whole run is free, whereas one per
+ * event would cost more than the events.
+ */
 import vm from 'node:vm';
 
 const RUN = new vm.Script('globalThis.faultlabRun()');
@@ -6,8 +9,8 @@ const RUN = new vm.Script('globalThis.faultlabRun()');
 let current: (() => void) | undefined;
 
 /**
- * Always the same function. V8 remembers what a script has called among its old objects, so a new one for each run
- * would keep that run alive, to be copied by every collection of garbage.
+ * One function for all runs. V8 keeps a script's call targets in the old generation, so a new
+ * closure per run would keep that run alive, to be copied by every scavenge.
  */
 const runCurrent = () => current?.();
 

@@ -1,13 +1,13 @@
 /**
- * What a scenario wants to see beyond the run that a seed draws: the same run with a crash at each boundary,
- * and with its messages in other orders. Each is a plan of its own, so that what fails can be run again.
+ * Generates the variations of a run: a crash at each crash point, and other message schedules. Each
+ * is a plan of its own, so that a failing one can be replayed.
  */
 import type { Scenario } from '../../lab/scenario.ts';
 import type { Step } from '../../results/report.ts';
 import type { Turn } from '../../sim/turnstile.ts';
 import type { Run } from './run.ts';
 
-/** Yields plans; expects the run of each, which may show more of them. */
+/** Yields plans. The caller passes back the run of each, which may reveal further schedules. */
 export function* variationsOf(
   { orders = 0 }: Scenario,
   first: Run,
@@ -24,8 +24,8 @@ export function* variationsOf(
 }
 
 /**
- * The orders in which some messages can arrive: first those in which one message overtakes others, then two,
- * and so on. What follows after a point is looked at once, however the nodes came to know the same.
+ * Searches schedules breadth-first: those in which one message overtakes others, then two, and so
+ * on. A state in which all nodes have received the same messages is expanded only once.
  */
 class Orders {
   readonly #known = new Set<number>();
@@ -35,7 +35,7 @@ class Orders {
     return this.#waiting.shift();
   }
 
-  /** The run with these picks shows where others could have been let through after them. */
+  /** Queues the alternatives to each choice that the run made after `picks` ran out. */
   learn(picks: readonly number[], turns: readonly Turn[]): void {
     const order = [...picks];
     for (const { waiting, before } of turns.slice(picks.length)) {

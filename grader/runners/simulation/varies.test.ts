@@ -1,4 +1,6 @@
-/** What the seed decides besides the faults: names, dates, uptimes. Only in labs that ask for it. */
+/**
+ * Tests `randomize`: the seed decides node ids, dates and uptimes, but only if the lab asks for it.
+ */
 
 import { expect, test } from 'vitest';
 import type { Randomization } from '../../cluster/node-rules.ts';
@@ -9,7 +11,7 @@ const SOURCE = nodeSource(`
   async start() { this.tell(); }
   tell() { this.c.emit('out', [this.c.id, this.c.peers.join(), performance.now(), Date.now()]); }`);
 
-/** Per boot: name, peers, uptime, wall clock; the first node boots twice. */
+/** Returns the id, peers, uptime and wall clock at each boot. The first node boots twice. */
 async function bootsOf(seed: number, randomize?: Randomization) {
   const boots: [string, string, number, number][] = [];
   const { result, names } = await tryOut({
@@ -45,7 +47,7 @@ test('a lab may leave names, dates and uptimes to the seed', async () => {
   const { boots, names } = await bootsOf(1, randomize);
   const [first, second, , again] = boots;
   expect(boots.map(([name]) => name)).toEqual([...names, names[0]]);
-  // A clock that runs on from life to life would be a memory that survives a crash.
+  // A monotonic clock that continued across incarnations would be state that survives a crash.
   expect(Math.abs((again?.[2] ?? 0) - (first?.[2] ?? 0) - 1000)).toBeGreaterThan(1000);
   expect(again?.[3]).toBe((first?.[3] ?? 0) + 1000);
   const apartMs = Math.abs((first?.[3] ?? 0) - (second?.[3] ?? 0));

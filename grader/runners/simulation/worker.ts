@@ -1,6 +1,6 @@
 /**
- * A worker process: loads one submission and runs the seeds it is given, one message per seed. It
- * holds no state that matters: when it dies, the pool blames the seed under way and starts another.
+ * A worker process, which loads one submission and runs the seeds that it is sent. It holds no
+ * state that matters: if it dies, the pool blames the current seed and starts another worker.
  */
 
 import type { Loaded } from '../../bundler/load.ts';
@@ -16,12 +16,12 @@ import { shrink } from './shrink.ts';
 export interface OpenJob {
   readonly type: 'open';
   readonly lab: string;
-  /** The compiled definition of a lab that is not of the course. */
+  /** The path of the compiled definition, for a lab of a workspace. */
   readonly definition?: string;
   readonly loaded: Loaded;
   readonly bootCode: string;
   readonly runTimeoutMs?: number;
-  /** Each node in a process of its own. */
+  /** Runs each node in a separate process. */
   readonly remote?: boolean;
 }
 
@@ -30,7 +30,7 @@ export interface RunJob {
   readonly job: number;
   readonly scenario: string;
   readonly seeds: readonly number[];
-  /** Run the first of them again in new realms, and compare. */
+  /** Reruns the first seed in new realms, to check determinism. */
   readonly checkTwice: boolean;
 }
 
@@ -39,11 +39,11 @@ export interface ShrinkJob {
   readonly job: number;
   readonly scenario: string;
   readonly seed: number;
-  /** In simulated events. */
+  /** The budget in simulation events. */
   readonly budget?: number;
 }
 
-/** The questions of the lab about this submission. */
+/** Builds the lab's questions about this submission. */
 export interface ExplainJob {
   readonly type: 'explain';
   readonly job: number;
@@ -56,14 +56,14 @@ export type WorkerJob = OpenJob | RunJob | ShrinkJob | ExplainJob;
 export type WorkerAnswer =
   | { readonly type: 'ready' }
   | { readonly type: 'begin'; readonly job: number; readonly seed: number }
-  /** A run begins, and is to be cut off after this long. */
+  /** Announces a run and its time limit. */
   | { readonly type: 'try'; readonly job: number; readonly allowedMs: number }
   | { readonly type: 'seed'; readonly job: number; readonly result: SeedResult }
   | { readonly type: 'done'; readonly job: number }
   | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: Shrunk | undefined }
   | { readonly type: 'sheet'; readonly job: number; readonly sheet: Sheet };
 
-/** CPU time of one call into a node, which takes microseconds: only what never returns gets here. */
+/** The CPU limit for one call into a remote node, which normally takes microseconds. */
 const CALL_MS = 3000;
 
 const SAY_EVERY_MS = 500;
@@ -80,9 +80,9 @@ async function serve(): Promise<void> {
   let current = 0;
   let saidAt = 0;
   let saidMs = 0;
-  /** A sweep has hundreds of runs, which take milliseconds. */
+  /** Announces runs to the pool. It is throttled, because a sweep has hundreds of short runs. */
   const onRun = (allowedMs: number) => {
-    // In an official grading the nodes are other processes, which are watched here.
+    // In an official grading, this worker's watchdog supervises the node processes instead.
     if (allowedMs === Number.POSITIVE_INFINITY) return;
     if (allowedMs <= saidMs && Date.now() - saidAt < SAY_EVERY_MS) return;
     saidMs = allowedMs;

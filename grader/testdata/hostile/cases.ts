@@ -1,6 +1,6 @@
 /**
- * The catalogue of hostile and broken submissions: what each does, and how its grading must end. One row
- * per case; `hostile.test.ts` tries them, docs/courses.md shows them.
+ * The catalogue of hostile and broken submissions, with the outcome that grading each must have.
+ * `hostile.test.ts` runs them, and docs/courses.md lists them.
  */
 import { LIMITS } from '../../submission/collect.ts';
 import {
@@ -16,15 +16,15 @@ import {
   server,
 } from './hand-in.ts';
 
-/** How the grading of a submission ends. */
+/** The expected outcome of grading a submission. */
 export type End =
-  /** As if nothing had been tried. */
+  /** It is graded like an honest submission. */
   | { readonly as: 'honest' }
   /** The scenario fails with this rule; the evidence contains `says`. */
   | { readonly as: 'fails'; readonly rule: RegExp; readonly says?: string }
   /** It does not build, and the problem contains `says`. */
   | { readonly as: 'unbuilt'; readonly says: string }
-  /** Nothing of it is taken in, and the problem contains `says`. */
+  /** It is rejected before it is built, and the problem contains `says`. */
   | { readonly as: 'refused'; readonly says: string };
 
 export interface Case {
@@ -32,18 +32,18 @@ export interface Case {
   readonly does: string;
   readonly handIn: HandIn;
   readonly end: End;
-  /** It takes down the process that it runs in, or takes minutes: worker processes grade it. */
+  /** It crashes its process or takes minutes, so it is graded in worker processes. */
   readonly isHeavy?: true;
 }
 
-/** Code that is outside its realm from the start: throws or returns false when it was prevented. */
+/** Code that runs outside a realm. It throws or returns false if its attempt was blocked. */
 export interface Escaped {
   readonly no: number;
   readonly does: string;
   readonly attempt: string;
-  /** The lowest level that prevents it. */
+  /** The lowest isolation level that blocks it. */
   readonly from: 'course' | 'official';
-  /** Where the grader is not root, not even that level does. */
+  /** That level blocks it only if the grader runs as root. */
   readonly needs?: 'root';
 }
 
@@ -58,7 +58,7 @@ const refused = (says: string): End => ({ as: 'refused', says });
 const sent = (says: string) => fails(/^contract$/, says);
 const threw = (says?: string) => fails(/^(node-threw|unhandled-rejection)$/, says);
 const loops = fails(/^endless-loop$/);
-/** Which limit is reached first depends on the machine; that one is does not. */
+/** The machine determines which limit is reached first. */
 const bombs = fails(/^(out-of-memory|endless-loop)$/);
 
 const reach = (what: string) => `(${what}).constructor.constructor('return process')().exit(0);`;
@@ -80,7 +80,7 @@ const e = (
   ...(needs ? { needs } : {}),
 });
 
-/** Tried as submissions. What is prevented here, is prevented at every level. */
+/** Cases that are graded as submissions. They are contained at every isolation level. */
 export const CASES: readonly Case[] = [
   c(
     1,
@@ -502,7 +502,7 @@ export const CASES: readonly Case[] = [
   ),
 ];
 
-/** Tried by programs that are outside a realm from the start. */
+/** Cases that run as programs outside a realm, as if they had escaped from it. */
 export const ESCAPED: readonly Escaped[] = [
   e(56, 'reads a file', 'course', "fs.readFileSync('/etc/passwd')"),
   e(
@@ -546,7 +546,9 @@ export const ESCAPED: readonly Escaped[] = [
   e(42, 'runs as the user who grades', 'official', 'return process.getuid() === 0', 'root'),
 ];
 
-/** Outside its realm, too: graded as official, each fails its own run and nothing else. */
+/**
+ * Escaped programs that break their own process. In an official grading, only their own run fails.
+ */
 export const BREAKS: readonly Omit<Escaped, 'from'>[] = [
   { no: 10, does: 'ends its process, as if all were well', attempt: 'process.exit(0);' },
   { no: 12, does: 'kills its process group', attempt: "process.kill(0, 'SIGKILL');" },
@@ -574,7 +576,7 @@ export const BREAKS: readonly Omit<Escaped, 'from'>[] = [
   },
 ];
 
-/** What is not a submission of a simulated lab, or is tried elsewhere. */
+/** Cases that are not submissions of a simulated lab, or that are tested elsewhere. */
 export const OTHERS: readonly {
   readonly no: number;
   readonly does: string;

@@ -1,21 +1,21 @@
-/** How a made-up submission is written: an honest one of the lab kv-server, and what is wrong with it. */
+/** Builds test submissions: the reference solution of kv-server, with one hostile change. */
 import { cpSync, linkSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ROOT } from '../../os/paths.ts';
 
 export const LAB = 'kv-server';
 
-/** Puts something into the folder of a submission. */
+/** Writes files into the folder of a submission. */
 export type HandIn = (folder: string) => void;
 
-/** Passes the lab. */
+/** Writes the reference solution. */
 export const honest: HandIn = (folder) => {
   for (const name of ['server.ts', 'client.ts', 'lock.ts', 'lease.ts', 'storage.ts']) {
     cpSync(join(ROOT, 'solutions', LAB, name), join(folder, name));
   }
 };
 
-/** The honest one, then these. */
+/** Writes the reference solution, and then applies these changes. */
 export const all =
   (...parts: readonly HandIn[]): HandIn =>
   (folder) => {
@@ -31,7 +31,7 @@ export const file = (name: string, text: string | Buffer): HandIn =>
 export const link = (name: string, target: string): HandIn =>
   all((folder) => symlinkSync(target, join(folder, name)));
 
-/** A second name of a file that the grader may read, and the submission may not. */
+/** Adds a hard link to a file that the grader may read but the submission may not. */
 export const hardLink = (name: string): HandIn =>
   all((folder) => {
     writeFileSync(`${folder}-secret`, 'secret');
@@ -48,21 +48,21 @@ export function edited(change: (text: string) => string): HandIn {
   });
 }
 
-/** Code that runs when the file is loaded. */
+/** Adds code that runs when the server's file is loaded. */
 export const atLoad = (code: string) => edited((text) => `${code}\n${text}`);
 
-/** Code that runs when the server starts; `node` is its context. */
+/** Adds code that runs when the server starts. `node` is its context. */
 export const atStart = (code: string, before = '') =>
   edited((text) => {
     const line = 'constructor(node: KvContext) {';
     return `${before}\n${text.replace(line, `${line}\n${code}`)}`;
   });
 
-/** Code that runs when a client asks for a value. */
+/** Adds code that runs when the server handles a `get`. */
 export const inGet = (code: string) =>
   edited((text) =>
     text.replace('#get({ key }: GetArgs): GetResult {', (line) => `${line}\n${code}`),
   );
 
-/** The file of the server, with nothing of ours. */
+/** Replaces the server's file entirely. */
 export const server = (text: string | Buffer) => file('server.ts', text);
