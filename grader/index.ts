@@ -35,7 +35,6 @@ export type {
   MessageOf,
   OutputFormattersOf,
 } from './cluster/contract.ts';
-export { endAfter, endFaults } from './cluster/ends.ts';
 export type { FaultStep } from './cluster/faults.ts';
 export type {
   ChartSeries,
@@ -45,6 +44,7 @@ export type {
   RequestOutcome,
 } from './cluster/interface.ts';
 export type { Randomization } from './cluster/node-rules.ts';
+export { endAfter, endFaults } from './cluster/timed-faults.ts';
 export * from './deprecated.ts';
 export { randomName } from './lab/aliases.ts';
 export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';

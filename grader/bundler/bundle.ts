@@ -8,9 +8,9 @@ import { dirname, extname, join, relative, resolve, sep } from 'node:path';
 import vm from 'node:vm';
 import { type BuildFailure, build, type Message, type Plugin, transform } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
-import { withKeptCode } from './kept-code.ts';
 import { applyEdit, BUNDLE_NAME, type Loaded, type LoadOptions, makeLocator } from './load.ts';
-import { hasPlainName, NAMES_ALLOWED } from './names.ts';
+import { isAllowedPath, NAMES_ALLOWED } from './names.ts';
+import { rewriteForSharedCode } from './shared-code.ts';
 
 export type Bundled = { readonly loaded: Loaded } | { readonly problems: readonly BuildProblem[] };
 
@@ -40,11 +40,11 @@ export type OnRead = (name: string, text: string) => void;
 /**
  * An esbuild plugin that resolves the imports that a submission may use, and rejects all others.
  */
-function walls(options: LoadOptions, onRead: OnRead): Plugin {
+function importGuard(options: LoadOptions, onRead: OnRead): Plugin {
   const root = resolve(options.folder);
   const { api = NODE_API } = options;
   return {
-    name: 'walls',
+    name: 'import-guard',
     setup(plugin) {
       plugin.onResolve({ filter: /.*/ }, (request) => {
         if (request.kind === 'entry-point') return { path: join(root, options.entry) };
@@ -61,28 +61,29 @@ function walls(options: LoadOptions, onRead: OnRead): Plugin {
         let path = resolve(request.resolveDir, request.path);
         if (path.endsWith('.js')) path = `${path.slice(0, -3)}.ts`;
         if (extname(path) === '') path = `${path}.ts`;
-        const inside = relative(root, path);
-        const used = usedBy(options, inside);
-        if (used !== undefined) return isFile(used) ? { path } : lost(request.path);
-        if (inside.startsWith('..') || inside.includes(`node_modules${sep}`)) {
+        const relativePath = relative(root, path);
+        const used = resolveInUsedLab(options, relativePath);
+        if (used !== undefined) return isFile(used) ? { path } : missingFileError(request.path);
+        if (relativePath.startsWith('..') || relativePath.includes(`node_modules${sep}`)) {
           const text = `cannot import ${JSON.stringify(request.path)}: it lies outside the submission`;
           return {
             errors: [{ text, detail: 'A node may import its own files and faultlab/node.' }],
           };
         }
-        if (!isFile(options.given[inside.split(sep).join('/')] ?? path)) return lost(request.path);
+        if (!isFile(options.given[relativePath.split(sep).join('/')] ?? path))
+          return missingFileError(request.path);
         return { path };
       });
       plugin.onLoad({ filter: /.*/ }, (request) => {
         const name = relative(root, request.path).split(sep).join('/');
-        const used = usedBy(options, name);
+        const used = resolveInUsedLab(options, name);
         const source = used ?? options.given[name] ?? request.path;
         let contents = readFileSync(source, 'utf8');
         for (const edit of options.edits ?? []) {
           if (edit.file === name) contents = applyEdit(contents, edit);
         }
         onRead(name, contents);
-        if (options.sealed?.includes(name)) contents += seals(contents);
+        if (options.sealed?.includes(name)) contents += freezeStatementsFor(contents);
         return { contents, loader: 'ts', resolveDir: dirname(request.path) };
       });
     },
@@ -90,22 +91,22 @@ function walls(options: LoadOptions, onRead: OnRead): Plugin {
 }
 
 /** Returns statements to append to a file, which freeze the prototypes of its classes. */
-function seals(text: string): string {
+function freezeStatementsFor(text: string): string {
   const classes = text.matchAll(/^(?:export )?(?:default )?(?:abstract )?class ([A-Z]\w*)/gm);
   return [...classes].map(([, name]) => `\nObject.freeze(${name}.prototype);`).join('');
 }
 
 const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 
-function lost(name: string) {
-  const detail = hasPlainName(name)
+function missingFileError(name: string) {
+  const detail = isAllowedPath(name)
     ? 'Hand in all files; lab diff shows which ones you have removed.'
     : `Grading takes in no file of such a name. ${NAMES_ALLOWED}`;
   return { errors: [{ text: `there is no file ${JSON.stringify(name)}`, detail }] };
 }
 
 /** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */
-function usedBy({ uses = {} }: LoadOptions, name: string): string | undefined {
+function resolveInUsedLab({ uses = {} }: LoadOptions, name: string): string | undefined {
   const [up, slug = '', ...rest] = name.split(sep).join('/').split('/');
   const used = up === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
   const file = rest.join('/');
@@ -114,29 +115,29 @@ function usedBy({ uses = {} }: LoadOptions, name: string): string | undefined {
 }
 
 /** Messages of esbuild that are reworded for the author of a node. */
-const SAID_OTHERWISE = [
+const REWORDED_MESSAGES = [
   {
-    says: /^Top-level await/,
+    pattern: /^Top-level await/,
     text: 'await is used outside any function',
     detail: 'A node is loaded in an instant: use await in start() or another method.',
   },
 ];
 
 function problemOf(original: Message, root: string): BuildProblem {
-  const otherwise = SAID_OTHERWISE.find(({ says }) => says.test(original.text));
-  const message = { ...original, ...otherwise };
+  const reworded = REWORDED_MESSAGES.find(({ pattern }) => pattern.test(original.text));
+  const message = { ...original, ...reworded };
   const { location } = message;
   // esbuild gives paths relative to its working directory.
   const file = location && relative(root, resolve(root, location.file)).split(sep).join('/');
   return {
     where: location === null ? '(submission)' : `${file}:${location.line}:${location.column + 1}`,
-    text: message.text.replace(/\[plugin walls\]\s*/, ''),
+    text: message.text.replace(/\[plugin import-guard\]\s*/, ''),
     ...(location === null ? {} : { line: location.lineText.trim() }),
     ...(typeof message.detail === 'string' ? { advice: message.detail } : {}),
   };
 }
 
-const TARGET = {
+const ESBUILD_OPTIONS = {
   target: 'es2023',
   charset: 'utf8',
   logLevel: 'silent',
@@ -155,7 +156,7 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
   const root = resolve(options.folder);
   try {
     const result = await build({
-      ...TARGET,
+      ...ESBUILD_OPTIONS,
       entryPoints: [options.entry],
       absWorkingDir: root,
       bundle: true,
@@ -166,17 +167,17 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
       sourcemap: 'external',
       sourcesContent: true,
       supported: { 'dynamic-import': false },
-      plugins: [walls(options, onRead)],
+      plugins: [importGuard(options, onRead)],
     });
-    const text = (ending: string) =>
-      result.outputFiles.find((f) => f.path.endsWith(ending))?.text ?? '';
+    const text = (extension: string) =>
+      result.outputFiles.find((f) => f.path.endsWith(extension))?.text ?? '';
     const code = `(function (require, module, exports) {${text('.js')}\n})`;
     const hash = createHash('sha256').update(code).digest('hex').slice(0, 16);
     const loaded = { code, map: text('.map'), hash };
-    const problem = refusedByV8(loaded);
+    const problem = v8SyntaxProblemOf(loaded);
     if (problem !== undefined) return { problems: [problem] };
     const isNode = (options.api ?? NODE_API) === NODE_API;
-    return { loaded: { ...loaded, keptCode: isNode ? withKeptCode(code) : undefined } };
+    return { loaded: { ...loaded, keptCode: isNode ? rewriteForSharedCode(code) : undefined } };
   } catch (error) {
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;
@@ -191,37 +192,37 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
 }
 
 /** The source exceeds what a compiler can handle. The message completes "this file …". */
-export class TooMuch extends Error {
+export class CompilerLimitError extends Error {
   override readonly name = 'TooMuch';
 }
 
 /** Finds syntax errors that esbuild accepts but V8 rejects, mostly in regular expressions. */
-function refusedByV8(loaded: Loaded): BuildProblem | undefined {
+function v8SyntaxProblemOf(loaded: Loaded): BuildProblem | undefined {
   const error = syntaxErrorIn(loaded.code);
   if (error === undefined) return undefined;
   // The stack starts with the location, the source line, and a caret below the column.
-  const [place = '', line = '', mark = ''] = (error.stack ?? '').split('\n');
-  const where = makeLocator(loaded)(`${place}:${mark.indexOf('^') + 1}`);
+  const [position = '', line = '', caretLine = ''] = (error.stack ?? '').split('\n');
+  const where = makeLocator(loaded)(`${position}:${caretLine.indexOf('^') + 1}`);
   return { where: where ?? '(submission)', text: error.message, line: line.trim() };
 }
 
 /** Parses the code as each worker will. @throws {CompilerLimitError} */
 function syntaxErrorIn(code: string): Error | undefined {
-  if (code.length > CODE_CHARS_MAX) throw new TooMuch('grows without measure');
+  if (code.length > CODE_CHARS_MAX) throw new CompilerLimitError('grows without measure');
   try {
     new vm.Script(code, { filename: BUNDLE_NAME });
     return undefined;
   } catch (error) {
     if ((error as Error).name === 'SyntaxError') return error as Error;
-    throw new TooMuch('is nested too deeply');
+    throw new CompilerLimitError('is nested too deeply');
   }
 }
 
 /**
  * Compiles one file in isolation. It throws as {@link bundle} does, but ignores ordinary errors.
  */
-export async function tryAlone(text: string): Promise<void> {
-  const options = { ...TARGET, loader: 'ts', format: 'cjs' } as const;
+export async function compileFileAlone(text: string): Promise<void> {
+  const options = { ...ESBUILD_OPTIONS, loader: 'ts', format: 'cjs' } as const;
   const result = await transform(text, options).catch((error) => {
     if (!Array.isArray((error as BuildFailure).errors)) throw error;
   });

@@ -84,32 +84,32 @@ export function makeLocator(loaded: Loaded): (stack: string) => string | undefin
 export function framesOf(loaded: Loaded): (stack: string) => string[] {
   let map: SourceMap | undefined;
   return (stack) => {
-    const places: string[] = [];
+    const locations: string[] = [];
     const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
     for (const [, line, column] of stack.matchAll(pattern)) {
       map ??= new SourceMap(JSON.parse(loaded.map) as SourceMapPayload);
       const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
       if ('originalSource' in entry && entry.originalSource) {
-        places.push(
+        locations.push(
           `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`,
         );
       }
     }
-    return places;
+    return locations;
   };
 }
 
 /** Returns a function that gives the source line at a location, or '' if there is none. */
-export function sourceLines(loaded: Loaded): (place: string) => string {
+export function sourceLines(loaded: Loaded): (location: string) => string {
   let sources: Map<string, string[]> | undefined;
-  return (place) => {
+  return (location) => {
     if (sources === undefined) {
       const map = JSON.parse(loaded.map) as { sources: string[]; sourcesContent: string[] };
       sources = new Map(
         map.sources.map((name, i) => [name, map.sourcesContent[i]?.split('\n') ?? []]),
       );
     }
-    const [, file = '', line = '0'] = /^(.*?):(\d+)/.exec(place) ?? [];
+    const [, file = '', line = '0'] = /^(.*?):(\d+)/.exec(location) ?? [];
     return sources.get(file)?.[Number(line) - 1] ?? '';
   };
 }

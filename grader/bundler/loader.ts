@@ -13,5 +13,5 @@ export async function load(options: LoadOptions): Promise<Bundled> {
 
 /** Bundles `realm/boot.ts` into an expression that evaluates to its `install` function. */
 export async function loadBoot(bootFile: string): Promise<string> {
-  return (await import('./watched.ts')).bundleBootInTurn(bootFile);
+  return (await import('./watched.ts')).bundleBootQueued(bootFile);
 }

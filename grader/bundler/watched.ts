@@ -5,17 +5,23 @@
  */
 import { readFileSync } from 'node:fs';
 import { stop } from 'esbuild';
-import { type Bundled, bundle, bundleBoot, TooMuch, tryAlone } from './bundle.ts';
+import {
+  type Bundled,
+  bundle,
+  bundleBoot,
+  CompilerLimitError,
+  compileFileAlone,
+} from './bundle.ts';
 import type { LoadOptions } from './load.ts';
 
 /** An ordinary submission needs 10 ms and 30 MB. */
 const RSS_BYTES_MAX = 400 * 1024 * 1024;
 /** The time limit is counted in polls, so that a busy or suspended machine does not exceed it. */
-const LOOK_EVERY_MS = 25;
-const LOOKS_MAX = 200;
+const POLL_INTERVAL_MS = 25;
+const POLLS_MAX = 200;
 
 /** Returns a queue that runs jobs serially, so that a failure of esbuild has exactly one cause. */
-export function makeQueue(): <T>(work: () => Promise<T>) => Promise<T> {
+function createSerialQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
     const result = last.then(work);
@@ -24,32 +30,32 @@ export function makeQueue(): <T>(work: () => Promise<T>) => Promise<T> {
   };
 }
 
-const inTurn = makeQueue();
+const enqueue = createSerialQueue();
 
 /** Bundles a submission. Its errors are returned as problems, never thrown. */
 export const bundleWatched = (options: LoadOptions): Promise<Bundled> =>
-  inTurn(() => bundled(options));
+  enqueue(() => bundleOrFindCulprit(options));
 
-export const bundleBootInTurn = (file: string): Promise<string> => inTurn(() => bundleBoot(file));
+export const bundleBootQueued = (file: string): Promise<string> => enqueue(() => bundleBoot(file));
 
-async function bundled(options: LoadOptions): Promise<Bundled> {
+async function bundleOrFindCulprit(options: LoadOptions): Promise<Bundled> {
   const files = new Map<string, string>();
-  const attempt = () => watched(() => bundle(options, (name, text) => files.set(name, text)));
+  const attempt = () => withLimits(() => bundle(options, (name, text) => files.set(name, text)));
   try {
     return await attempt();
   } catch {}
   for (const [name, text] of files) {
     try {
-      await watched(() => tryAlone(text));
+      await withLimits(() => compileFileAlone(text));
     } catch (error) {
-      return tooMuch(name, error);
+      return compilerLimitProblem(name, error);
     }
   }
   // No file fails by itself, so the cause is either the machine or the files in combination.
-  return attempt().catch((error) => tooMuch(options.entry, error));
+  return attempt().catch((error) => compilerLimitProblem(options.entry, error));
 }
 
-function tooMuch(where: string, error: unknown): Bundled {
+function compilerLimitProblem(where: string, error: unknown): Bundled {
   const text = `the compiler gives up: this file ${(error as Error).message}`;
   const advice =
     'Look for brackets, operators or constants that pile up by the thousand. Ordinary code compiles in milliseconds.';
@@ -59,22 +65,24 @@ function tooMuch(where: string, error: unknown): Bundled {
 /**
  * Runs `work` under the limits. @throws {CompilerLimitError} when esbuild died or had to be stopped
  */
-async function watched<T>(work: () => Promise<T>): Promise<T> {
+async function withLimits<T>(work: () => Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const limit = new Promise<never>((_, reject) => {
-    let looks = 0;
+    let polls = 0;
     timer = setInterval(() => {
-      if (++looks > LOOKS_MAX) reject(new TooMuch('takes seconds to compile'));
+      if (++polls > POLLS_MAX) reject(new CompilerLimitError('takes seconds to compile'));
       else if (esbuildBytes() > RSS_BYTES_MAX)
-        reject(new TooMuch('takes hundreds of megabytes to compile'));
-    }, LOOK_EVERY_MS);
+        reject(new CompilerLimitError('takes hundreds of megabytes to compile'));
+    }, POLL_INTERVAL_MS);
   });
   try {
     return await Promise.race([work(), limit]);
   } catch (error) {
     // The next job starts a new esbuild process.
     await stop();
-    throw error instanceof TooMuch ? error : new TooMuch('makes it crash, as deep nesting does');
+    throw error instanceof CompilerLimitError
+      ? error
+      : new CompilerLimitError('makes it crash, as deep nesting does');
   } finally {
     clearInterval(timer);
   }
@@ -85,10 +93,12 @@ function esbuildBytes(): number {
   const { pid } = process;
   try {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
-    const own = children.filter(
+    const esbuildPids = children.filter(
       (child) => readFileSync(`/proc/${child}/comm`, 'utf8').trim() === 'esbuild',
     );
-    const pages = own.map((child) => readFileSync(`/proc/${child}/statm`, 'utf8').split(' ')[1]);
+    const pages = esbuildPids.map(
+      (child) => readFileSync(`/proc/${child}/statm`, 'utf8').split(' ')[1],
+    );
     return pages.reduce((sum, count) => sum + Number(count) * 4096, 0);
   } catch {
     return 0;

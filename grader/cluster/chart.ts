@@ -9,23 +9,23 @@ import type { Simulation } from '../sim/simulation.ts';
 import type { ChartSeries } from './interface.ts';
 
 /** A chart cannot show more than four significant digits. */
-const rounded = (value: number) => Number(value.toPrecision(4));
+const round = (value: number) => Number(value.toPrecision(4));
 
 export class ChartRecorder {
   readonly #simulation: Simulation;
   readonly #everyMs: number;
-  readonly #measures: readonly ChartSeries[];
+  readonly #series: readonly ChartSeries[];
   readonly #values: number[][];
   readonly #marks: { atMs: number; text: string }[] = [];
   /** The previous reading of each counter. */
-  readonly #counted: number[];
+  readonly #lastCounts: number[];
 
-  constructor(simulation: Simulation, everyMs: number, measures: readonly ChartSeries[]) {
+  constructor(simulation: Simulation, everyMs: number, series: readonly ChartSeries[]) {
     this.#simulation = simulation;
     this.#everyMs = everyMs;
-    this.#measures = measures;
-    this.#values = measures.map(() => []);
-    this.#counted = measures.map(() => 0);
+    this.#series = series;
+    this.#values = series.map(() => []);
+    this.#lastCounts = series.map(() => 0);
     this.#tick();
   }
 
@@ -36,7 +36,7 @@ export class ChartRecorder {
   get chart(): Chart {
     return {
       everyMs: this.#everyMs,
-      rows: this.#measures.map(({ name, unit, scaledAs }, i) => {
+      rows: this.#series.map(({ name, unit, scaledAs }, i) => {
         const values = this.#values[i] as number[];
         return { name, unit, values, ...(scaledAs ? { scaledAs } : {}) };
       }),
@@ -46,18 +46,18 @@ export class ChartRecorder {
 
   #tick(): void {
     this.#simulation.schedule(this.#everyMs * 1000, () => {
-      this.#measures.forEach((measure, i) => {
-        this.#values[i]?.push(rounded(this.#read(measure, i)));
+      this.#series.forEach((source, i) => {
+        this.#values[i]?.push(round(this.#read(source, i)));
       });
       this.#tick();
     });
   }
 
-  #read(measure: ChartSeries, i: number): number {
-    const value = measure.read();
-    if (measure.of === 'level') return value;
-    const increase = value - (this.#counted[i] as number);
-    this.#counted[i] = value;
+  #read(source: ChartSeries, i: number): number {
+    const value = source.read();
+    if (source.of === 'level') return value;
+    const increase = value - (this.#lastCounts[i] as number);
+    this.#lastCounts[i] = value;
     return increase / (this.#everyMs / 1000);
   }
 }

@@ -13,7 +13,7 @@ const CALLS = `
 
 const cases: [string, (c: Cluster) => void, Record<string, unknown[]>][] = [
   [
-    'a calm network delivers everything',
+    'a reliable network delivers everything',
     (c) => c.run(2000),
     { n1: [1, 2, 3, 4], n2: [1, 2, 3, 4] },
   ],
@@ -87,25 +87,25 @@ test.each(cases)('%s', async (_name, run, expected) => {
 });
 
 test('a node that runs but sends nothing is silent since its last message or its start', async () => {
-  const told: string[] = [];
+  const descriptions: string[] = [];
   await outputsOf(CALLS, {
     nodes: 3,
     run: (c) => {
       c.run(900);
-      told.push(c.describeSilence('n1', 'n2', 'n3'));
+      descriptions.push(c.describeSilence('n1', 'n2', 'n3'));
       c.run(600);
-      told.push(c.describeSilence('n1', 'n2', 'n3'));
+      descriptions.push(c.describeSilence('n1', 'n2', 'n3'));
       c.crash('n2');
       c.restart('n3');
       c.pause('n1');
-      told.push(c.describeSilence('n1', 'n2', 'n3'));
+      descriptions.push(c.describeSilence('n1', 'n2', 'n3'));
     },
   });
-  expect(told[0]).toBe('');
-  expect(told[1]).toMatch(
+  expect(descriptions[0]).toBe('');
+  expect(descriptions[1]).toMatch(
     /^; n1 silent since 0\.1\d\d s; n2 silent since 0\.1\d\d s; n3 silent since the start$/,
   );
-  expect(told[2]).toBe('; n3 silent since the start');
+  expect(descriptions[2]).toBe('; n3 silent since the start');
 });
 
 const WRITES = `
@@ -174,7 +174,7 @@ test('a fast clock makes timers fire early; a jump moves Date but no timer', asy
 });
 
 test('clients run a program of their own; nodes cannot call them', async () => {
-  const seen: string[] = [];
+  const outcomes: string[] = [];
   const { result } = await tryOut({
     files: {
       'node.ts': `
@@ -192,19 +192,19 @@ test('clients run a program of their own; nodes cannot call them', async () => {
     nodes: { n: 2, c: 1 },
     run(cluster) {
       expect([cluster.nodes, cluster.clients]).toEqual([['n1', 'n2'], ['c1']]);
-      cluster.request('c1', 'ping', [], (o) => seen.push(JSON.stringify(o.ok && o.value)));
-      cluster.request('n1', 'reach', [], (o) => seen.push(o.ok ? '' : o.error));
+      cluster.request('c1', 'ping', [], (o) => outcomes.push(JSON.stringify(o.ok && o.value)));
+      cluster.request('n1', 'reach', [], (o) => outcomes.push(o.ok ? '' : o.error));
       cluster.run(100);
     },
   });
   expect(result.verdict).toBe('passed');
-  expect(seen).toEqual([
+  expect(outcomes).toEqual([
     expect.stringContaining('"c1" is not a peer of n1 (its peers: n2)'),
     '{"from":"c1","peers":["n1"]}',
   ]);
 });
 
-test('a trace ends with what the event that broke a rule has done to its node', async () => {
+test('a trace ends with the state change of the event that broke a rule', async () => {
   const { trace } = await tryOut({
     files: {
       'node.ts': `export default class {
@@ -218,8 +218,13 @@ test('a trace ends with what the event that broke a rule has done to its node', 
     invariants: [
       {
         name: 'silence',
-        onEmit: (_node, _name, _value, watch) =>
-          watch.fail({ kind: 'safety', ruleId: 'silence', rule: 'Silence', evidence: 'it spoke' }),
+        onEmit: (_node, _name, _value, context) =>
+          context.fail({
+            kind: 'safety',
+            ruleId: 'silence',
+            rule: 'Silence',
+            evidence: 'it spoke',
+          }),
       },
     ],
     run: (cluster) => void cluster.invoke('n1', 'say'),

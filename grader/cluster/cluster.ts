@@ -12,27 +12,27 @@ import type { NodeRealm } from '../realm/realm.ts';
 import type { Chart, Failure, Finding, Step } from '../results/report.ts';
 import { seconds } from '../results/text.ts';
 import { EPOCH_MS } from '../sim/clock.ts';
+import { DeliveryScheduler, type ScheduleChoice } from '../sim/delivery-scheduler.ts';
 import { isClient, kindOf, type NodeIds } from '../sim/names.ts';
-import { type Fate, Network, type WireMessage } from '../sim/network.ts';
-import { Choice, type Draw, keyed, Stream } from '../sim/prng.ts';
+import { type FilterDecision, SimNetwork, type WireMessage } from '../sim/network.ts';
+import { ChoiceKind, type Draw, keyed, Stream } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
-import { type Turn, Turnstile } from '../sim/turnstile.ts';
-import type { Trace } from '../trace/trace.ts';
+import type { TraceBuffer } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
+import { ClusterEnvironment } from './cluster-environment.ts';
 import { Delivery } from './delivery.ts';
 import { DeprecatedMembers } from './deprecated-members.ts';
-import { type ArgumentsOf, type FaultName, type Scene, strike } from './faults.ts';
+import { type ArgumentsOf, type FaultTarget, inject, type SimFaultName } from './faults.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
+import { ClusterInvariantContext } from './invariant-context.ts';
 import type { NodeRules } from './node-rules.ts';
-import { Observer } from './observer.ts';
-import { Process } from './process.ts';
+import { SimProcess } from './process.ts';
+import type { CrashPoint } from './process-environment.ts';
 import { Recorder } from './recorder.ts';
-import type { CrashPoint } from './surroundings.ts';
-import { ClusterWatch } from './watch.ts';
-import { RunEnded, Watchers } from './watchers.ts';
+import { RunEnded, RunHooks } from './run-hooks.ts';
 
 /** A randomized date lies within three years after the default epoch. */
-const DATES_MS = 3 * 365 * 24 * 3600 * 1000;
+const DATE_RANGE_MS = 3 * 365 * 24 * 3600 * 1000;
 
 /** A node that has sent nothing for this long is reported as silent. */
 const SILENT_MS = 1000;
@@ -41,12 +41,12 @@ type Boundary = CrashPoint['boundary'];
 
 export interface ClusterOptions {
   /** Called periodically between events; see {@link Simulation}. */
-  readonly pulse?: () => void;
+  readonly onHeartbeat?: () => void;
   readonly seed: number;
   readonly eventsMax: number;
   readonly names: readonly NodeId[];
   /** The same ids by position. */
-  readonly cast: NodeIds;
+  readonly ids: NodeIds;
   readonly realms: readonly NodeRealm[];
   readonly lab: NodeRules;
   readonly invariants: readonly Invariant[];
@@ -73,7 +73,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   readonly epochMs: number;
   readonly draw: Draw;
   readonly simulation: Simulation;
-  readonly trace: Trace;
+  readonly trace: TraceBuffer;
   /** The names of the `sometimes` assertions that were not reached. */
   readonly unreached: string[] = [];
   /** Lines to show below the result. */
@@ -81,14 +81,14 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   /** The reason why an assertion could not be decided. */
   undecided: string | undefined;
 
-  readonly #processes: readonly Process[];
-  readonly #byId: ReadonlyMap<NodeId, Process>;
-  readonly #network: Network;
+  readonly #processes: readonly SimProcess[];
+  readonly #byId: ReadonlyMap<NodeId, SimProcess>;
+  readonly #network: SimNetwork;
   readonly #recorder: Recorder;
-  readonly #watchers: Watchers;
+  readonly #hooks: RunHooks;
   readonly #delivery: Delivery;
-  readonly #observer: Observer;
-  readonly #scene: Scene;
+  readonly #environment: ClusterEnvironment;
+  readonly #faultTarget: FaultTarget;
   #chart: ChartRecorder | undefined;
   readonly #states = new Map<string, unknown>();
   #booted = false;
@@ -97,33 +97,33 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     super();
     const { seed, lab, names, keepTrace } = options;
     this.seed = seed;
-    this.simulation = new Simulation(seed, options.eventsMax, options.pulse);
+    this.simulation = new Simulation(seed, options.eventsMax, options.onHeartbeat);
     this.#recorder = new Recorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
     this.trace = this.#recorder.trace;
     this.draw = new Stream(seed ^ 0x2545f491);
     this.names = names;
-    this.ids = options.cast;
+    this.ids = options.ids;
     this.epochMs = lab.randomize
-      ? EPOCH_MS + DATES_MS * keyed(seed, Choice.wallClock, 0, 0, 0)
+      ? EPOCH_MS + DATE_RANGE_MS * keyed(seed, ChoiceKind.wallClock, 0, 0, 0)
       : EPOCH_MS;
     this.nodes = names.filter((id) => !isClient(id));
     this.clients = names.filter(isClient);
-    this.#network = new Network(seed, names.length);
-    this.#watchers = new Watchers(options.invariants, new ClusterWatch(this));
+    this.#network = new SimNetwork(seed, names.length);
+    this.#hooks = new RunHooks(options.invariants, new ClusterInvariantContext(this));
     this.#delivery = new Delivery({
       simulation: this.simulation,
       network: this.#network,
       recorder: this.#recorder,
-      watchers: this.#watchers,
+      hooks: this.#hooks,
       names,
       processOf: (id) => this.#byId.get(id),
       dropped: options.dropped,
       latencyFactor: options.latencyFactor ?? 1,
     });
-    this.#observer = new Observer({
+    this.#environment = new ClusterEnvironment({
       simulation: this.simulation,
       recorder: this.#recorder,
-      watchers: this.#watchers,
+      hooks: this.#hooks,
       delivery: this.#delivery,
       names,
       lab,
@@ -132,23 +132,23 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
       fail: (failure) => this.fail(failure),
     });
     const { clocksApartMs = 0 } = lab.randomize ?? {};
-    const apartMs = (id: NodeId) =>
+    const skewMs = (id: NodeId) =>
       typeof clocksApartMs === 'number' ? clocksApartMs : (clocksApartMs[kindOf(id)] ?? 0);
     this.#processes = names.map((id, i) => {
-      const startMs = this.epochMs + apartMs(id) * keyed(seed, Choice.wallClock, i, 1, 0);
-      return new Process(id, i, options.realms[i] as NodeRealm, this.#observer, startMs);
+      const startMs = this.epochMs + skewMs(id) * keyed(seed, ChoiceKind.wallClock, i, 1, 0);
+      return new SimProcess(id, i, options.realms[i] as NodeRealm, this.#environment, startMs);
     });
     for (const process of this.#processes) process.diskQueue.factor = options.diskFactor ?? 1;
     this.#byId = new Map(this.#processes.map((p) => [p.id, p]));
-    this.#scene = {
+    this.#faultTarget = {
       processes: this.#processes,
       process: (node) => this.#process(node),
-      live: (node) => this.#live(node),
+      bootedProcess: (node) => this.#bootedProcess(node),
       network: this.#network,
       recorder: this.#recorder,
       simulation: this.simulation,
       reorder: (messages, picks) => {
-        this.#delivery.turnstile = new Turnstile(this.simulation, messages, picks);
+        this.#delivery.scheduler = new DeliveryScheduler(this.simulation, messages, picks);
       },
     };
   }
@@ -188,7 +188,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   invoke(node: NodeId, method: string, ...args: unknown[]): unknown {
-    return this.#live(node).invoke(method, args);
+    return this.#bootedProcess(node).invoke(method, args);
   }
 
   request(
@@ -197,21 +197,21 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     args: readonly unknown[],
     done: (reply: RequestOutcome) => void,
   ): void {
-    this.#live(node).request(method, args, (outcome) =>
-      this.#watchers.observe(() => done(outcome)),
+    this.#bootedProcess(node).request(method, args, (outcome) =>
+      this.#hooks.runDeferringErrors(() => done(outcome)),
     );
   }
 
   inspect(node: NodeId): unknown {
-    return this.#live(node).inspect();
+    return this.#bootedProcess(node).inspect();
   }
 
   isUp(node: NodeId): boolean {
-    return this.#live(node).up;
+    return this.#bootedProcess(node).up;
   }
 
   isPaused(node: NodeId): boolean {
-    return this.#live(node).paused;
+    return this.#bootedProcess(node).paused;
   }
 
   describeSilence(...nodes: readonly NodeId[]): string {
@@ -235,25 +235,25 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   faultCount(fault: string): number {
-    return this.#recorder.hits(fault);
+    return this.#recorder.faultCount(fault);
   }
 
   onEmit(listener: (node: NodeId, name: string, value: unknown) => void): void {
-    this.#watchers.emits.push(listener);
+    this.#hooks.emitListeners.push(listener);
   }
 
   onBoot(listener: (node: NodeId) => void): void {
-    this.#watchers.boots.push(listener);
+    this.#hooks.bootListeners.push(listener);
   }
 
   /** Injects one of the faults that are defined in `faults.ts`. */
-  protected strike<N extends FaultName>(name: N, given: ArgumentsOf<N>): void {
-    strike(this.#scene, name, given);
-    this.#watchers.check();
+  protected inject<N extends SimFaultName>(name: N, args: ArgumentsOf<N>): void {
+    inject(this.#faultTarget, name, args);
+    this.#hooks.throwIfFailed();
   }
 
-  perform({ atMs, do: name, ...given }: Step): void {
-    this.strike(name as FaultName, given as never);
+  perform({ atMs, do: name, ...args }: Step): void {
+    this.inject(name as SimFaultName, args as never);
   }
 
   disarm(node: NodeId): void {
@@ -263,27 +263,27 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     process.disk.failsFsyncs = false;
   }
 
-  filter(fate: ((message: WireMessage) => Fate) | undefined): void {
+  filter(fate: ((message: WireMessage) => FilterDecision) | undefined): void {
     this.#network.filter = fate;
   }
 
   /** The choices that the scheduler of {@link reorder} has made. */
-  get turns(): readonly Turn[] {
-    return this.#delivery.turnstile?.choices ?? [];
+  get scheduleChoices(): readonly ScheduleChoice[] {
+    return this.#delivery.scheduler?.choices ?? [];
   }
 
   cpu(node: NodeId, capacity?: { workers?: number; speed?: number }): Readonly<CpuUse> {
-    if (capacity !== undefined) this.strike('cpu', { node, ...capacity });
+    if (capacity !== undefined) this.inject('cpu', { node, ...capacity });
     return this.#process(node).cpu;
   }
 
   /** The messages that the network has randomly lost, duplicated or delayed so far. */
-  get noise(): Network['noise'] {
+  get noise(): SimNetwork['noise'] {
     return this.#network.noise;
   }
 
   boundaryCount(node: NodeId, boundary: Boundary): number {
-    return this.#process(node).passed[boundary];
+    return this.#process(node).boundaryCounts[boundary];
   }
 
   expect(
@@ -294,8 +294,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   fail(failure: Failure): never {
-    const told = ['ruleId', 'rule', 'evidence'] as const;
-    const missing = told.find((name) => typeof failure[name] !== 'string');
+    const requiredFields = ['ruleId', 'rule', 'evidence'] as const;
+    const missing = requiredFields.find((name) => typeof failure[name] !== 'string');
     if (missing) throw new Error(`the lab gives no "${missing}" for what it found`);
     throw new RunEnded({ ...failure, atMs: this.nowMs });
   }
@@ -314,8 +314,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     else this.fail(failure);
   }
 
-  chart(everyMs: number, measures: readonly ChartSeries[]): void {
-    this.#chart = new ChartRecorder(this.simulation, everyMs, measures);
+  chart(everyMs: number, series: readonly ChartSeries[]): void {
+    this.#chart = new ChartRecorder(this.simulation, everyMs, series);
   }
 
   markChart(text: string): void {
@@ -324,7 +324,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   /** The chart, if the scenario has asked for one. */
-  get measured(): Chart | undefined {
+  get recordedChart(): Chart | undefined {
     return this.#chart?.chart;
   }
 
@@ -340,12 +340,12 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
    * A finding that was raised while the submission's code was on the stack, and is not yet thrown.
    */
   get pendingFinding(): Finding | undefined {
-    return this.#watchers.pending;
+    return this.#hooks.pending;
   }
 
   /** Whether a node was ever called while another one was running. */
-  get hasNested(): boolean {
-    return this.#observer.entries.haveNested;
+  get hasNestedCalls(): boolean {
+    return this.#environment.nodeCalls.haveNested;
   }
 
   /** Describes the node that is running and what it is doing, for the report of an endless loop. */
@@ -355,17 +355,17 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   /** Describes the most frequent RPCs, for the report of an event storm. */
-  busiest(): string {
-    return this.#recorder.busiest();
+  describeTraffic(): string {
+    return this.#recorder.describeTraffic();
   }
 
   /** Returns the process of a node, after booting the cluster if that has not happened yet. */
-  #live(node: NodeId): Process {
+  #bootedProcess(node: NodeId): SimProcess {
     this.#ensureBooted();
     return this.#process(node);
   }
 
-  #process(node: NodeId): Process {
+  #process(node: NodeId): SimProcess {
     const process = this.#byId.get(node);
     if (process === undefined) {
       throw new Error(

@@ -5,25 +5,25 @@
  */
 
 import type { NodeId } from '../node.ts';
+import type { DeliveryScheduler } from '../sim/delivery-scheduler.ts';
 import { isClient, peersOf } from '../sim/names.ts';
-import type { Network, WireMessage } from '../sim/network.ts';
+import type { SimNetwork, WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
-import type { Turnstile } from '../sim/turnstile.ts';
-import type { Process } from './process.ts';
-import type { Recorded, Recorder } from './recorder.ts';
-import type { Origin } from './surroundings.ts';
-import type { Watchers } from './watchers.ts';
+import type { SimProcess } from './process.ts';
+import type { RpcCall } from './process-environment.ts';
+import type { RecordedMessage, Recorder } from './recorder.ts';
+import type { RunHooks } from './run-hooks.ts';
 
 /** A message may not be larger than this. */
 export const MESSAGE_BYTES_MAX = 1024 * 1024;
 
 export interface DeliveryOptions {
   readonly simulation: Simulation;
-  readonly network: Network;
+  readonly network: SimNetwork;
   readonly recorder: Recorder;
-  readonly watchers: Watchers;
+  readonly hooks: RunHooks;
   readonly names: readonly NodeId[];
-  readonly processOf: (id: NodeId) => Process | undefined;
+  readonly processOf: (id: NodeId) => SimProcess | undefined;
   /** The numbers of messages to drop, for a what-if run. */
   readonly dropped: readonly number[] | undefined;
   /** Multiplies the latency of every message. */
@@ -31,12 +31,12 @@ export interface DeliveryOptions {
 }
 
 /** A request or a reply in flight. */
-interface Message extends Recorded {
-  readonly from: Process;
-  readonly to: Process;
-  readonly call: Origin<Process>;
+interface InFlightMessage extends RecordedMessage {
+  readonly from: SimProcess;
+  readonly to: SimProcess;
+  readonly call: RpcCall<SimProcess>;
   /** The receiver's incarnation at the time of sending. */
-  readonly life: number;
+  readonly incarnation: number;
   /** The receiver's own copy of the payload. */
   readonly body: unknown;
   /** The message is a duplicate that the network has made. */
@@ -45,22 +45,22 @@ interface Message extends Recorded {
 
 export class Delivery {
   readonly #simulation: Simulation;
-  readonly #network: Network;
+  readonly #network: SimNetwork;
   readonly #recorder: Recorder;
-  readonly #watchers: Watchers;
+  readonly #hooks: RunHooks;
   readonly #names: readonly NodeId[];
-  readonly #processOf: (id: NodeId) => Process | undefined;
+  readonly #processOf: (id: NodeId) => SimProcess | undefined;
   readonly #dropped: ReadonlySet<number> | undefined;
   readonly #latencyFactor: number;
-  #messages = 0;
+  #messageCount = 0;
   /** While this scheduler is active, it decides when messages arrive, not the network. */
-  turnstile: Turnstile | undefined;
+  scheduler: DeliveryScheduler | undefined;
 
   constructor(options: DeliveryOptions) {
     this.#simulation = options.simulation;
     this.#network = options.network;
     this.#recorder = options.recorder;
-    this.#watchers = options.watchers;
+    this.#hooks = options.hooks;
     this.#names = options.names;
     this.#processOf = options.processOf;
     this.#dropped = options.dropped && new Set(options.dropped);
@@ -69,7 +69,7 @@ export class Delivery {
 
   /** Sends a request. Like `reply`, it returns an error message, or '' on success. */
   request(
-    from: Process,
+    from: SimProcess,
     to: NodeId,
     method: string,
     args: unknown,
@@ -83,7 +83,7 @@ export class Delivery {
     }
     const call = {
       caller: from,
-      callerLife: from.life,
+      callerIncarnation: from.incarnation,
       callId,
       callee: to,
       method,
@@ -100,12 +100,12 @@ export class Delivery {
     return '';
   }
 
-  reply(from: Process, origin: Origin<Process>, value: unknown): string {
-    return this.#transmit(from, origin.caller, origin, value);
+  reply(from: SimProcess, call: RpcCall<SimProcess>, value: unknown): string {
+    return this.#transmit(from, call.caller, call, value);
   }
 
   /** Copies, records and routes a message. Returns an error message, or '' on success. */
-  #transmit(from: Process, to: Process, call: Origin<Process>, value: unknown): string {
+  #transmit(from: SimProcess, to: SimProcess, call: RpcCall<SimProcess>, value: unknown): string {
     const kind = from === call.caller ? 'request' : 'reply';
     const { method } = call;
     const { api } = to.realm;
@@ -117,34 +117,34 @@ export class Delivery {
       return `the message has ${sizeBytes} bytes; at most ${MESSAGE_BYTES_MAX} are allowed`;
     }
     const hash = api.meter.hash;
-    this.#recorder.tally(kind, method, sizeBytes);
+    this.#recorder.countMessage(kind, method, sizeBytes);
     let wire: WireMessage | undefined;
-    if (this.#watchers.seeMessages || this.#network.filter || this.#recorder.trace.keeping) {
-      const kept = snapshotOf(body);
-      if (kind === 'request') call.args = kept;
-      wire = { kind, from: from.id, to: to.id, method, body: kept, args: call.args, sizeBytes };
+    if (this.#hooks.observesMessages || this.#network.filter || this.#recorder.trace.isRecording) {
+      const snapshot = snapshotOf(body);
+      if (kind === 'request') call.args = snapshot;
+      wire = { kind, from: from.id, to: to.id, method, body: snapshot, args: call.args, sizeBytes };
     }
     const message = {
-      number: ++this.#messages,
+      number: ++this.#messageCount,
       hash,
       wire,
       from,
       to,
       call,
-      life: to.life,
+      incarnation: to.incarnation,
       body,
       isCopy: false,
     };
     from.sentMs = this.#simulation.nowMs;
     this.#recorder.sent(from, message);
-    if (wire) this.#watchers.message('send', wire);
+    if (wire) this.#hooks.message('send', wire);
     const whyLost = this.#route(message);
     if (whyLost !== undefined) this.#recorder.lost(to, message, whyLost);
     return '';
   }
 
   /** Schedules the arrival of a message and of any duplicate, or returns why it is lost. */
-  #route(message: Message): string | undefined {
+  #route(message: InFlightMessage): string | undefined {
     const network = this.#network;
     const from = message.from.index;
     const to = message.to.index;
@@ -157,53 +157,53 @@ export class Delivery {
     const latencyMs =
       this.#latencyFactor *
       (typeof fate === 'number' ? fate : network.latencyMs(from, to, ordinal));
-    this.#travel(message, latencyMs);
-    if (latencyMs > 100) this.#recorder.hit('late');
+    this.#scheduleArrival(message, latencyMs);
+    if (latencyMs > 100) this.#recorder.countFault('late');
     if (typeof fate === 'number') return undefined;
-    const againMs =
+    const duplicateDelayMs =
       fate === 'duplicate'
         ? network.extraCopyMs(from, to, ordinal)
         : network.duplicateMs(from, to, ordinal);
-    if (againMs === undefined) return undefined;
-    this.#recorder.hit('duplicated');
+    if (duplicateDelayMs === undefined) return undefined;
+    this.#recorder.countFault('duplicated');
     const body = message.to.realm.api.copy(message.body);
-    this.#travel({ ...message, body, isCopy: true }, latencyMs + againMs);
+    this.#scheduleArrival({ ...message, body, isCopy: true }, latencyMs + duplicateDelayMs);
     return undefined;
   }
 
-  #travel(message: Message, delayMs: number): void {
-    const { turnstile } = this;
-    if (turnstile?.isOpen) {
+  #scheduleArrival(message: InFlightMessage, delayMs: number): void {
+    const { scheduler } = this;
+    if (scheduler?.isActive) {
       const arrive = () => this.#arrive(message);
-      turnstile.hold(message.to.index, message.hash ^ message.from.index, arrive);
+      scheduler.hold(message.to.index, message.hash ^ message.from.index, arrive);
     } else this.#simulation.schedule(delayMs * 1000, this.#arrive, message);
   }
 
-  readonly #arrive = (message: Message): void => {
+  readonly #arrive = (message: InFlightMessage): void => {
     const { from, to, call } = message;
     // A request goes to the receiver's current incarnation; a reply only to the one it was sent to.
-    const life = from === call.caller ? to.life : message.life;
+    const incarnation = from === call.caller ? to.incarnation : message.incarnation;
     if (this.#network.isCut(from.index, to.index)) this.#recorder.lost(to, message, 'cut');
-    else to.deliver(life, this.#handOver, message);
+    else to.deliver(incarnation, this.#deliver, message);
   };
 
-  readonly #handOver = (message: Message): void => {
+  readonly #deliver = (message: InFlightMessage): void => {
     const { from, to, call, wire, body, isCopy } = message;
     this.#recorder.delivered(to, message, isCopy);
-    if (wire) this.#watchers.message('deliver', wire);
+    if (wire) this.#hooks.message('deliver', wire);
     if (to === call.caller) {
-      if (to.life !== call.callerLife) return;
+      if (to.incarnation !== call.callerIncarnation) return;
       call.timeout?.cancel();
-      to.realm.api.settle(call.callId, body);
+      to.realm.api.resolveCall(call.callId, body);
       return;
     }
     const { method } = call;
-    const token = to.addOrigin(call);
+    const token = to.addInboundCall(call);
     to.serving = method;
     if (to.realm.api.deliver(from.id, method, body, token)) return;
-    to.origins.take(token);
-    this.#recorder.hit('unserved');
-    this.#recorder.mark({ kind: 'drop', unserved: { method, from: from.id } }, to, 0);
+    to.inboundCalls.take(token);
+    this.#recorder.countFault('unserved');
+    this.#recorder.record({ kind: 'drop', unserved: { method, from: from.id } }, to, 0);
   };
 }
 

@@ -6,24 +6,24 @@ import type { NodeRealm } from '../realm/realm.ts';
 import type { SimDisk } from '../sim/disk.ts';
 import type { DiskQueue } from '../sim/disk-queue.ts';
 import { type DiskRequest, isSync, perform } from '../sim/disk-request.ts';
-import type { CrashPoint, Surroundings } from './surroundings.ts';
+import type { CrashPoint, ProcessEnvironment } from './process-environment.ts';
 
 /** The part of a process that disk operations use. */
-interface Caller {
+interface DiskOwner {
   readonly realm: NodeRealm;
   readonly disk: SimDisk;
   readonly diskQueue: DiskQueue;
   readonly up: boolean;
-  readonly life: number;
+  readonly incarnation: number;
   cause: number | undefined;
-  passes(boundary: CrashPoint['boundary']): boolean;
+  passBoundary(boundary: CrashPoint['boundary']): boolean;
   crash(): void;
-  deliver<T>(life: number, event: (subject: T) => void, subject: T): void;
+  deliver<T>(incarnation: number, event: (subject: T) => void, subject: T): void;
 }
 
-interface Call {
+interface DiskCall {
   readonly request: DiskRequest;
-  readonly life: number;
+  readonly incarnation: number;
   /**
    * The trace index of the event that caused the call; after completion, that of the disk event.
    */
@@ -32,42 +32,46 @@ interface Call {
   data: string | undefined;
 }
 
-export class DiskCalls<P extends Caller> {
+export class DiskCalls<P extends DiskOwner> {
   readonly #process: P;
-  readonly #around: Surroundings<P>;
+  readonly #environment: ProcessEnvironment<P>;
 
-  constructor(process: P, around: Surroundings<P>) {
+  constructor(process: P, environment: ProcessEnvironment<P>) {
     this.#process = process;
-    this.#around = around;
+    this.#environment = environment;
   }
 
   begin(request: DiskRequest): void {
-    if (isSync(request)) this.#around.fsync(this.#process, 'begin');
-    const { life, cause, diskQueue } = this.#process;
-    const call = { request, life, cause, error: '', data: undefined };
-    this.#around.simulation.schedule(diskQueue.begin(request, life), this.#finish, call);
+    if (isSync(request)) this.#environment.fsync(this.#process, 'begin');
+    const { incarnation, cause, diskQueue } = this.#process;
+    const call = { request, incarnation, cause, error: '', data: undefined };
+    this.#environment.simulation.schedule(
+      diskQueue.begin(request, incarnation),
+      this.#finish,
+      call,
+    );
   }
 
-  readonly #finish = (call: Call): void => {
+  readonly #finish = (call: DiskCall): void => {
     const process = this.#process;
-    const around = this.#around;
-    const { request, life, cause } = call;
-    if (!process.up || process.life !== life) return;
+    const environment = this.#environment;
+    const { request, incarnation, cause } = call;
+    if (!process.up || process.incarnation !== incarnation) return;
     process.diskQueue.end();
     const { error, data } = perform(process.disk, request);
     call.error = error;
     call.data = data;
-    call.cause = around.recorded;
-    around.usedDisk(process, request, error, cause);
-    if (isSync(request)) around.fsync(process, error === '' ? 'done' : 'failed');
+    call.cause = environment.traceLength;
+    environment.usedDisk(process, request, error, cause);
+    if (isSync(request)) environment.fsync(process, error === '' ? 'done' : 'failed');
     const boundary = isSync(request) ? 'fsync' : 'write';
-    if (request.kind !== 'read' && request.kind !== 'list' && process.passes(boundary)) {
+    if (request.kind !== 'read' && request.kind !== 'list' && process.passBoundary(boundary)) {
       process.crash();
-      around.stepped(process);
-    } else process.deliver(life, this.#answer, call);
+      environment.stepped(process);
+    } else process.deliver(incarnation, this.#answer, call);
   };
 
-  readonly #answer = ({ request, cause, error, data }: Call): void => {
+  readonly #answer = ({ request, cause, error, data }: DiskCall): void => {
     this.#process.cause = cause;
     this.#process.realm.api.diskDone(request.operation, error, data);
   };

@@ -4,98 +4,98 @@
 import type { NodeId } from '../node.ts';
 import type { CrashMode, DiskProfile } from '../sim/disk.ts';
 import type { NetworkProfile } from '../sim/network.ts';
-import type { Some } from '../trace/words.ts';
-import type { ArgumentsOf, FaultName } from './faults.ts';
-import type { CrashPoint } from './surroundings.ts';
+import type { NodeGroup } from '../trace/words.ts';
+import type { ArgumentsOf, SimFaultName } from './faults.ts';
+import type { CrashPoint } from './process-environment.ts';
 
 export abstract class FaultMethods {
-  protected abstract strike<N extends FaultName>(name: N, given: ArgumentsOf<N>): void;
+  protected abstract inject<N extends SimFaultName>(name: N, args: ArgumentsOf<N>): void;
 
   crash(node: NodeId): void {
-    this.strike('crash', { node });
+    this.inject('crash', { node });
   }
 
   restart(node: NodeId): void {
-    this.strike('restart', { node });
+    this.inject('restart', { node });
   }
 
   crashAt(node: NodeId, boundary: CrashPoint['boundary'], after: number, method?: string): void {
-    this.strike('crashAt', { node, boundary, after, method });
+    this.inject('crashAt', { node, boundary, after, method });
   }
 
   wipe(node: NodeId): void {
-    this.strike('wipe', { node });
+    this.inject('wipe', { node });
   }
 
   absent(node: NodeId): void {
-    this.strike('absent', { node });
+    this.inject('absent', { node });
   }
 
   pause(node: NodeId): void {
-    this.strike('pause', { node });
+    this.inject('pause', { node });
   }
 
   resume(node: NodeId): void {
-    this.strike('resume', { node });
+    this.inject('resume', { node });
   }
 
   partition(...groups: readonly (readonly NodeId[])[]): void {
-    this.strike('partition', { groups });
+    this.inject('partition', { groups });
   }
 
   isolate(node: NodeId): void {
-    this.strike('isolate', { node });
+    this.inject('isolate', { node });
   }
 
-  cut(from: Some, to: Some): void {
-    this.strike('cut', { from, to });
+  cut(from: NodeGroup, to: NodeGroup): void {
+    this.inject('cut', { from, to });
   }
 
-  mend(from: Some, to: Some): void {
-    this.strike('mend', { from, to });
+  mend(from: NodeGroup, to: NodeGroup): void {
+    this.inject('mend', { from, to });
   }
 
   heal(): void {
-    this.strike('heal', {});
+    this.inject('heal', {});
   }
 
   network(profile: Partial<NetworkProfile>, link?: { from: NodeId; to: NodeId }): void {
-    this.strike('network', { profile, link });
+    this.inject('network', { profile, link });
   }
 
   reorder(messages: number, picks?: readonly number[]): void {
-    this.strike('reorder', { messages, picks });
+    this.inject('reorder', { messages, picks });
   }
 
   disk(node: NodeId, profile: Partial<DiskProfile>): void {
-    this.strike('disk', { node, profile });
+    this.inject('disk', { node, profile });
   }
 
   failNextFsync(node: NodeId): void {
-    this.strike('failNextFsync', { node });
+    this.inject('failNextFsync', { node });
   }
 
   failFsyncs(node: NodeId, forMs: number): void {
-    this.strike('failFsyncs', { node, forMs });
+    this.inject('failFsyncs', { node, forMs });
   }
 
   limitDisk(node: NodeId, sizeBytes: number): void {
-    this.strike('limitDisk', { node, sizeBytes });
+    this.inject('limitDisk', { node, sizeBytes });
   }
 
   flipBit(node: NodeId, atByte: number, bit: number): void {
-    this.strike('flipBit', { node, atByte, bit });
+    this.inject('flipBit', { node, atByte, bit });
   }
 
   onCrash(node: NodeId, unsynced: CrashMode): void {
-    this.strike('onCrash', { node, unsynced });
+    this.inject('onCrash', { node, unsynced });
   }
 
   jumpClock(node: NodeId, ms: number): void {
-    this.strike('jumpClock', { node, ms });
+    this.inject('jumpClock', { node, ms });
   }
 
   clockRate(node: NodeId, rate: number): void {
-    this.strike('clockRate', { node, rate });
+    this.inject('clockRate', { node, rate });
   }
 }

@@ -3,7 +3,7 @@ import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
 import type { FaultStep } from './faults.ts';
 
 /** The error with which this step is rejected, or undefined if the step is valid. */
-async function refusalOf(step: Readonly<Record<string, unknown>>): Promise<string | undefined> {
+async function rejectionOf(step: Readonly<Record<string, unknown>>): Promise<string | undefined> {
   const { result } = await tryOut({
     files: nodeSource(''),
     run: (cluster) => cluster.perform({ atMs: 0, ...step } as never),
@@ -36,10 +36,10 @@ test.each([
     { do: 'crashAt', node: 'n1', boundary: 'sync', after: 1 },
     'crashAt: boundary is "sync"; allowed: fsync, write, send',
   ],
-])('%j is refused with what is allowed', async (step, why) => {
-  const told = await refusalOf(step);
-  if (typeof why === 'string') expect(told).toBe(why);
-  else expect(told).toMatch(why);
+])('%j is refused with what is allowed', async (step, expected) => {
+  const rejection = await rejectionOf(step);
+  if (typeof expected === 'string') expect(rejection).toBe(expected);
+  else expect(rejection).toMatch(expected);
 });
 
 test('every fault can be a step', async () => {
@@ -50,10 +50,10 @@ test('every fault can be a step', async () => {
     { atMs: 0, do: 'cut', from: 'n1', to: ['n2'] },
     { atMs: 0, do: 'network', profile: { dropChance: 1 }, link: { from: 'n1', to: 'n2' } },
   ];
-  for (const step of steps) expect(await refusalOf(step)).toBeUndefined();
+  for (const step of steps) expect(await rejectionOf(step)).toBeUndefined();
 });
 
-test('a disk that was wiped is empty, also of what was durable', async () => {
+test('wiping a disk removes durable data too', async () => {
   const { outputs } = await outputsOf(
     `c.emit('out', (await c.disk.read('f')) ?? 'nothing');
      await c.disk.write('f', 'kept');

@@ -302,7 +302,7 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
    * Samples each series every `everyMs` from now on, for a chart that is shown with the result.
    * Call it at most once per run.
    */
-  chart(everyMs: number, measures: readonly ChartSeries[]): void;
+  chart(everyMs: number, series: readonly ChartSeries[]): void;
   /** Adds an annotation like {@link note}, and marks the current time in the chart. */
   markChart(text: string): void;
   /**

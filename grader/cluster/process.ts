@@ -14,15 +14,15 @@ import { CpuQueue } from '../sim/cpu.ts';
 import { type CrashMode, SimDisk } from '../sim/disk.ts';
 import { DiskQueue } from '../sim/disk-queue.ts';
 import { performUnsynced } from '../sim/disk-request.ts';
-import { Pending } from '../sim/pending.ts';
-import { Choice, keyed, keyedBits } from '../sim/prng.ts';
+import { PendingMap } from '../sim/pending-map.ts';
+import { ChoiceKind, keyed, keyedBits } from '../sim/prng.ts';
 import { EventGroup, type SimEvent } from '../sim/queue.ts';
 import { DiskCalls } from './disk-calls.ts';
 import type { RequestOutcome } from './interface.ts';
-import type { CrashPoint, Origin, Surroundings } from './surroundings.ts';
+import type { CrashPoint, ProcessEnvironment, RpcCall } from './process-environment.ts';
 
 /** A call of the workload that has not completed yet. */
-interface Request {
+interface PendingRequest {
   readonly method: string;
   readonly done: (outcome: RequestOutcome) => void;
 }
@@ -37,21 +37,21 @@ const TIMER = { kind: 'timer' } as const;
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
 
-export class Process implements HostFunctions, Tenant {
+export class SimProcess implements HostFunctions, Tenant {
   readonly id: NodeId;
   readonly index: number;
   readonly realm: NodeRealm;
   disk = new SimDisk();
   readonly clock: NodeClock;
   /** The number of boots so far. Events of an earlier incarnation are ignored. */
-  life = 0;
+  incarnation = 0;
   up = false;
   /** The time of the last boot. */
   bootedMs = Number.NaN;
   /** The time of the last send in this incarnation. */
   sentMs: number | undefined;
   /** The node never boots in this run. */
-  off = false;
+  isDisabled = false;
   /** The node does not boot with the others. */
   isAbsent = false;
   paused = false;
@@ -59,48 +59,48 @@ export class Process implements HostFunctions, Tenant {
   crashMode: CrashMode = 'seeded';
   crashPoint: CrashPoint | undefined;
   /** The number of crash points of each kind that the node has passed in this run. */
-  readonly passed: Record<CrashPoint['boundary'], number> = { fsync: 0, write: 0, send: 0 };
-  origins = new Pending<Origin<Process>>();
+  readonly boundaryCounts: Record<CrashPoint['boundary'], number> = { fsync: 0, write: 0, send: 0 };
+  inboundCalls = new PendingMap<RpcCall<SimProcess>>();
 
-  readonly #around: Surroundings<Process>;
-  readonly #diskCalls: DiskCalls<Process>;
+  readonly #environment: ProcessEnvironment<SimProcess>;
+  readonly #diskCalls: DiskCalls<SimProcess>;
   /** The CPUs of the node and their queue. */
   readonly cpu: CpuQueue;
-  #timers = new Pending<SimEvent>();
+  #timers = new PendingMap<SimEvent>();
   /** The timers and RPC timeouts of this incarnation. */
-  #alarms = new EventGroup();
-  readonly #requests = new Map<number, Request>();
-  #held: (() => void)[] = [];
+  #timerGroup = new EventGroup();
+  readonly #requests = new Map<number, PendingRequest>();
+  #queuedWhilePaused: (() => void)[] = [];
   #nextToken = 1;
   #logLines = 0;
   #isRunning = false;
   /** The method whose handler is running. */
   serving: string | undefined;
   /** The call stack of the request that is being sent, if stacks are recorded. */
-  site: { readonly stack?: string } | undefined;
+  sendStack: { readonly stack?: string } | undefined;
   /** The trace index of the event that the node is handling. Meaningful only with a trace. */
   cause: number | undefined;
   /**
    * The node has passed its crash point, but its code is still running. Its effects are discarded.
    */
-  #doomed = false;
+  #isPastCrashPoint = false;
 
   /** `startMs` is the initial reading of the wall clock. */
   constructor(
     id: NodeId,
     index: number,
     realm: NodeRealm,
-    around: Surroundings<Process>,
+    environment: ProcessEnvironment<SimProcess>,
     startMs: number,
   ) {
     this.id = id;
     this.index = index;
     this.realm = realm;
-    this.#around = around;
+    this.#environment = environment;
     this.clock = new NodeClock(startMs);
-    this.diskQueue = new DiskQueue(around.simulation, index);
-    this.#diskCalls = new DiskCalls<Process>(this, around);
-    this.cpu = new CpuQueue(around.simulation, { workers: 1 });
+    this.diskQueue = new DiskQueue(environment.simulation, index);
+    this.#diskCalls = new DiskCalls<SimProcess>(this, environment);
+    this.cpu = new CpuQueue(environment.simulation, { workers: 1 });
   }
 
   get host(): HostFunctions {
@@ -111,58 +111,68 @@ export class Process implements HostFunctions, Tenant {
     return this.index;
   }
 
-  /** What part of the submission is running at this moment, if any. */
+  /** Describes the submission's code that is running now, if any. */
   get running(): string | undefined {
     if (!this.#isRunning) return undefined;
     return this.serving === undefined ? 'an event' : `its handler of ${this.serving}`;
   }
 
   boot(): void {
-    if (this.up || this.off) return;
+    if (this.up || this.isDisabled) return;
     this.up = true;
     this.paused = false;
-    this.life++;
-    const { simulation } = this.#around;
+    this.incarnation++;
+    const { simulation } = this.#environment;
     this.bootedMs = simulation.nowMs;
     this.sentMs = undefined;
-    const isFirst = this.life === 1;
-    this.cause = this.#around.recorded;
-    this.#around.mark({ kind: isFirst ? 'boot' : 'restart' }, this, this.life);
-    this.#around.booted(this);
-    if (this.#around.uptimesVary) {
+    const isFirst = this.incarnation === 1;
+    this.cause = this.#environment.traceLength;
+    this.#environment.record({ kind: isFirst ? 'boot' : 'restart' }, this, this.incarnation);
+    this.#environment.booted(this);
+    if (this.#environment.randomizesUptime) {
       this.clock.uptimeMs =
-        UPTIME_MS_MAX * keyed(simulation.seed, Choice.uptime, this.index, this.life, 0);
+        UPTIME_MS_MAX * keyed(simulation.seed, ChoiceKind.uptime, this.index, this.incarnation, 0);
     }
-    const randomSeed = keyedBits(simulation.seed, Choice.nodeRandom, this.index, this.life, 0) | 0;
-    const before = this.#enter();
-    const around = this.#around;
-    this.realm.api.boot(this.id, around.peersOf(this.id), around.methodsOf(this.id), randomSeed);
-    this.#leave(before);
+    const randomSeed =
+      keyedBits(simulation.seed, ChoiceKind.nodeRandom, this.index, this.incarnation, 0) | 0;
+    const previous = this.#enter();
+    const environment = this.#environment;
+    this.realm.api.boot(
+      this.id,
+      environment.peersOf(this.id),
+      environment.methodsOf(this.id),
+      randomSeed,
+    );
+    this.#leave(previous);
   }
 
   crash(): void {
     if (!this.up) return;
-    const { simulation } = this.#around;
+    const { simulation } = this.#environment;
     this.up = false;
     this.paused = false;
-    this.#doomed = false;
+    this.#isPastCrashPoint = false;
     this.crashPoint = undefined;
-    this.#alarms.isCancelled = true;
-    this.#alarms = new EventGroup();
-    this.#timers = new Pending();
+    this.#timerGroup.isCancelled = true;
+    this.#timerGroup = new EventGroup();
+    this.#timers = new PendingMap();
     this.#requests.clear();
-    this.origins = new Pending();
-    this.#held = [];
+    this.inboundCalls = new PendingMap();
+    this.#queuedWhilePaused = [];
     // Operations in flight may or may not have reached the disk, so they count as unsynced.
     for (const request of this.diskQueue.clear())
       if (this.crashMode !== 'lose') performUnsynced(this.disk, request);
     this.cpu.clear();
-    const life = this.life * 64;
-    const { lost, undone } = this.disk.crash(this.crashMode, (question) =>
-      keyed(simulation.seed, Choice.tornWrite, this.index, life, question),
+    const incarnation = this.incarnation * 64;
+    const { lost, undone } = this.disk.crash(this.crashMode, (n) =>
+      keyed(simulation.seed, ChoiceKind.tornWrite, this.index, incarnation, n),
     );
-    this.#around.mark({ kind: 'crash', lostOperations: lost, undoneNames: undone }, this, lost);
-    this.#around.crashed(this);
+    this.#environment.record(
+      { kind: 'crash', lostOperations: lost, undoneNames: undone },
+      this,
+      lost,
+    );
+    this.#environment.crashed(this);
   }
 
   /** Crashes the node and gives it an empty disk for its next boot. */
@@ -174,42 +184,42 @@ export class Process implements HostFunctions, Tenant {
   pause(): void {
     if (!this.up || this.paused) return;
     this.paused = true;
-    this.#around.mark({ kind: 'pause' }, this, 0);
+    this.#environment.record({ kind: 'pause' }, this, 0);
   }
 
   resume(): void {
     if (!this.paused) return;
     this.paused = false;
-    const held = this.#held;
-    this.#around.mark({ kind: 'resume', waited: held.length }, this, held.length);
-    this.#held = [];
-    for (const event of held) this.#around.simulation.schedule(0, event);
+    const queued = this.#queuedWhilePaused;
+    this.#environment.record({ kind: 'resume', waited: queued.length }, this, queued.length);
+    this.#queuedWhilePaused = [];
+    for (const event of queued) this.#environment.simulation.schedule(0, event);
   }
 
   /** Runs `event` if that incarnation is still up. A paused process runs it when it resumes. */
-  deliver<T>(life: number, event: (subject: T) => void, subject: T): void {
-    if (!this.up || this.life !== life) return;
+  deliver<T>(incarnation: number, event: (subject: T) => void, subject: T): void {
+    if (!this.up || this.incarnation !== incarnation) return;
     if (this.paused) {
-      this.#hold(life, event, subject);
+      this.#queueUntilResumed(incarnation, event, subject);
       return;
     }
-    const before = this.#enter();
+    const previous = this.#enter();
     event(subject);
-    this.#leave(before);
+    this.#leave(previous);
   }
 
-  #hold<T>(life: number, event: (subject: T) => void, subject: T): void {
-    this.#held.push(() => this.deliver(life, event, subject));
+  #queueUntilResumed<T>(incarnation: number, event: (subject: T) => void, subject: T): void {
+    this.#queuedWhilePaused.push(() => this.deliver(incarnation, event, subject));
   }
 
   /** Calls a method of the node now. Returns undefined if the node is down or paused. */
   invoke(method: string, args: readonly unknown[]): unknown {
     if (!this.up || this.paused) return undefined;
     // Calls without arguments are not traced: scenarios use them to poll after every event.
-    if (args.length > 0) this.#tellCall(method, args);
-    const before = this.#enter();
+    if (args.length > 0) this.#traceCall(method, args);
+    const previous = this.#enter();
     const result = this.realm.api.invoke(method, JSON.stringify(args));
-    this.#leave(before);
+    this.#leave(previous);
     return result;
   }
 
@@ -217,50 +227,59 @@ export class Process implements HostFunctions, Tenant {
     if (!this.up || this.paused) return;
     const token = this.#nextToken++;
     this.#requests.set(token, { method, done });
-    this.#tellCall(method, args, token);
-    const before = this.#enter();
+    this.#traceCall(method, args, token);
+    const previous = this.#enter();
     this.realm.api.request(method, JSON.stringify(args), token);
-    this.#leave(before);
+    this.#leave(previous);
   }
 
-  #tellCall(method: string, args: readonly unknown[], call?: number): void {
-    if (!this.#around.keepsTrace) return;
-    this.cause = this.#around.recorded;
-    this.#around.tell({ kind: 'call', called: { method, args }, call }, this);
+  #traceCall(method: string, args: readonly unknown[], call?: number): void {
+    if (!this.#environment.keepsTrace) return;
+    this.cause = this.#environment.traceLength;
+    this.#environment.recordUnhashed({ kind: 'call', called: { method, args }, call }, this);
   }
 
-  inspect(mayRepeat = false): unknown {
+  inspect(mayReuseCopy = false): unknown {
     if (!this.up) return undefined;
-    const { entries } = this.#around;
-    const before = this.realm.attach(this);
-    const state = this.realm.api.inspect(mayRepeat);
+    const { nodeCalls } = this.#environment;
+    const previous = this.realm.attach(this);
+    const state = this.realm.api.inspect(mayReuseCopy);
     // Drain its microtasks now, or they would run in another incarnation or another node.
-    if (entries.underWay === 0) this.realm.drain();
-    else if (before !== undefined && before !== this) {
-      entries.haveNested = true;
-      this.realm.attach(before);
+    if (nodeCalls.depth === 0) this.realm.drain();
+    else if (previous !== undefined && previous !== this) {
+      nodeCalls.haveNested = true;
+      this.realm.attach(previous);
     }
     return state;
   }
 
-  addOrigin(origin: Origin<Process>): number {
+  addInboundCall(call: RpcCall<SimProcess>): number {
     const token = this.#nextToken++;
-    this.origins.add(token, origin);
+    this.inboundCalls.add(token, call);
     return token;
   }
 
   /** Starts the timeout of an RPC that this incarnation has sent. */
-  startTimeout(call: Origin<Process>, timeoutMs: number): void {
+  startTimeout(call: RpcCall<SimProcess>, timeoutMs: number): void {
     const delayUs = this.clock.toSimulationUs(timeoutMs);
-    call.timeout = this.#around.simulation.schedule(delayUs, this.#callIsDue, call, this.#alarms);
+    call.timeout = this.#environment.simulation.schedule(
+      delayUs,
+      this.#callIsDue,
+      call,
+      this.#timerGroup,
+    );
   }
 
-  readonly #callIsDue = (call: Origin<Process>) => this.deliver(this.life, this.#timeOut, call);
+  readonly #callIsDue = (call: RpcCall<SimProcess>) =>
+    this.deliver(this.incarnation, this.#timeOut, call);
 
-  readonly #timeOut = ({ callId, method, callee }: Origin<Process>): void => {
-    if (this.#around.keepsTrace) {
-      this.cause = this.#around.recorded;
-      this.#around.tell({ kind: 'timeout', unanswered: { method, to: callee } }, this);
+  readonly #timeOut = ({ callId, method, callee }: RpcCall<SimProcess>): void => {
+    if (this.#environment.keepsTrace) {
+      this.cause = this.#environment.traceLength;
+      this.#environment.recordUnhashed(
+        { kind: 'timeout', unanswered: { method, to: callee } },
+        this,
+      );
     }
     this.realm.api.timeOut(callId);
   };
@@ -269,120 +288,126 @@ export class Process implements HostFunctions, Tenant {
   #enter(): Tenant | undefined {
     if (this.#isRunning) throw new Error(`${this.id} was entered while it ran ${this.running}`);
     this.#isRunning = true;
-    const { entries } = this.#around;
-    if (entries.underWay++ > 0) entries.haveNested = true;
+    const { nodeCalls } = this.#environment;
+    if (nodeCalls.depth++ > 0) nodeCalls.haveNested = true;
     return this.realm.attach(this);
   }
 
   /** Runs the microtasks that the submission's code has left, and ends the step. */
-  #leave(before: Tenant | undefined): void {
+  #leave(previous: Tenant | undefined): void {
     this.realm.drain();
-    if (--this.#around.entries.underWay > 0 && before !== undefined) this.realm.attach(before);
+    if (--this.#environment.nodeCalls.depth > 0 && previous !== undefined)
+      this.realm.attach(previous);
     this.#isRunning = false;
     this.serving = undefined;
-    if (this.#doomed) this.crash();
-    this.#around.stepped(this);
+    if (this.#isPastCrashPoint) this.crash();
+    this.#environment.stepped(this);
   }
 
   /** Counts a boundary, and returns true if it is the armed crash point. */
-  passes(boundary: CrashPoint['boundary'], method = '', ending = ''): boolean {
-    this.passed[boundary]++;
+  passBoundary(boundary: CrashPoint['boundary'], method = '', suffix = ''): boolean {
+    this.boundaryCounts[boundary]++;
     const point = this.crashPoint;
     if (point === undefined || point.boundary !== boundary) return false;
-    if (point.method !== undefined && point.method !== method + ending) return false;
+    if (point.method !== undefined && point.method !== method + suffix) return false;
     return --point.remaining <= 0;
   }
 
   // The rest implements `HostFunctions`, which the realm calls.
 
   wallMs(): number {
-    return this.clock.wallMs(this.#around.simulation.nowUs);
+    return this.clock.wallMs(this.#environment.simulation.nowUs);
   }
 
   monotonicMs(): number {
-    return this.clock.monotonicMs(this.#around.simulation.nowUs);
+    return this.clock.monotonicMs(this.#environment.simulation.nowUs);
   }
 
   send(peer: NodeId, method: string, args: unknown, callId: number, timeoutMs: number): string {
-    if (this.#doomed) return '';
+    if (this.#isPastCrashPoint) return '';
     // Omit the grader's frames, so that Node's stack limit counts only those of the submission.
-    if (this.#around.keepsStacks) {
-      this.site = {};
-      Error.captureStackTrace(this.site, this.send);
+    if (this.#environment.keepsStacks) {
+      this.sendStack = {};
+      Error.captureStackTrace(this.sendStack, this.send);
     }
-    const problem = this.#around.sendRequest(this, peer, method, args, callId, timeoutMs);
-    this.site = undefined;
-    if (problem === '' && this.passes('send', method)) this.#doomed = true;
+    const problem = this.#environment.sendRequest(this, peer, method, args, callId, timeoutMs);
+    this.sendStack = undefined;
+    if (problem === '' && this.passBoundary('send', method)) this.#isPastCrashPoint = true;
     return problem;
   }
 
   reply(token: number, value: unknown): string {
-    const origin = this.origins.take(token);
-    if (origin === undefined || this.#doomed) return '';
-    const problem = this.#around.sendReply(this, origin, value);
-    if (problem === '' && this.passes('send', origin.method, '.reply')) this.#doomed = true;
+    const call = this.inboundCalls.take(token);
+    if (call === undefined || this.#isPastCrashPoint) return '';
+    const problem = this.#environment.sendReply(this, call, value);
+    if (problem === '' && this.passBoundary('send', call.method, '.reply'))
+      this.#isPastCrashPoint = true;
     return problem;
   }
 
   emit(name: string, value: unknown): void {
-    if (!this.#doomed) this.#around.emitted(this, name, value);
+    if (!this.#isPastCrashPoint) this.#environment.emitted(this, name, value);
   }
 
   answer(token: number, ok: boolean, value: unknown, stack: string): void {
     const request = this.#requests.get(token);
     this.#requests.delete(token);
-    if (this.#doomed || request === undefined) return;
+    if (this.#isPastCrashPoint || request === undefined) return;
     const answered = { method: request.method, ok, value };
-    this.#around.tell({ kind: 'return', call: token, answered, cause: this.cause }, this);
-    const where = this.#around.placeOf(stack);
+    this.#environment.recordUnhashed(
+      { kind: 'return', call: token, answered, cause: this.cause },
+      this,
+    );
+    const where = this.#environment.formatLocation(stack);
     request.done(ok ? { ok, value } : { ok, error: String(value), where });
   }
 
   log(text: string): void {
     if (++this.#logLines > LOG_LINES_MAX) return;
-    this.#around.mark({ kind: 'log', words: text }, this, text.length);
+    this.#environment.record({ kind: 'log', words: text }, this, text.length);
   }
 
-  failed(kind: 'crash' | 'contract', doing: string, text: string, stack: string): void {
-    if (!this.#doomed) this.#around.programFailed(this, kind, doing, text, stack);
+  failed(kind: 'crash' | 'contract', activity: string, text: string, stack: string): void {
+    if (!this.#isPastCrashPoint) this.#environment.programFailed(this, kind, activity, text, stack);
   }
 
   work(operation: number, costMs: number): void {
-    if (!this.#doomed) this.cpu.offer(costMs * 1000, this.#workIsDone, { operation, costMs });
+    if (!this.#isPastCrashPoint)
+      this.cpu.offer(costMs * 1000, this.#workIsDone, { operation, costMs });
   }
 
-  readonly #workIsDone = (job: Work) => this.deliver(this.life, this.#finishWork, job);
+  readonly #workIsDone = (job: Work) => this.deliver(this.incarnation, this.#finishWork, job);
 
   readonly #finishWork = ({ operation, costMs }: Work): void => {
-    this.#around.mark({ kind: 'work', costMs }, this, operation);
+    this.#environment.record({ kind: 'work', costMs }, this, operation);
     this.realm.api.workDone(operation);
   };
 
   setTimer(id: number, delayMs: number): void {
     if (this.#timers.size >= TIMERS_MAX) {
       const text = `more than ${TIMERS_MAX} timers are waiting`;
-      this.#around.programFailed(this, 'contract', 'setTimeout', text, '');
+      this.#environment.programFailed(this, 'contract', 'setTimeout', text, '');
       return;
     }
-    const { simulation } = this.#around;
+    const { simulation } = this.#environment;
     const delayUs = this.clock.toSimulationUs(delayMs);
-    this.#timers.add(id, simulation.schedule(delayUs, this.#timerIsDue, id, this.#alarms));
+    this.#timers.add(id, simulation.schedule(delayUs, this.#timerIsDue, id, this.#timerGroup));
   }
 
   clearTimer(id: number): void {
     this.#timers.take(id)?.cancel();
   }
 
-  readonly #timerIsDue = (id: number) => this.deliver(this.life, this.#fireTimer, id);
+  readonly #timerIsDue = (id: number) => this.deliver(this.incarnation, this.#fireTimer, id);
 
   readonly #fireTimer = (id: number): void => {
     this.#timers.take(id);
-    this.cause = this.#around.recorded;
-    this.#around.mark(TIMER, this, id);
+    this.cause = this.#environment.traceLength;
+    this.#environment.record(TIMER, this, id);
     this.realm.api.fireTimer(id);
   };
 
   useDisk(operation: number, kind: string, file: string, data: string, size: number): void {
-    if (!this.#doomed) this.#diskCalls.begin({ operation, kind, file, data, size });
+    if (!this.#isPastCrashPoint) this.#diskCalls.begin({ operation, kind, file, data, size });
   }
 }

@@ -8,26 +8,26 @@ import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
-import { HASHED, type HashedEvent, hashOf } from '../trace/hash.ts';
 import {
-  changing,
-  delivering,
-  emitting,
-  emittingInWords,
-  type Fields,
+  changeEvent,
+  deliverEvent,
+  diskEvent,
+  emitEvent,
+  formattedEmitEvent,
   hasChanged,
-  sending,
-  usingDisk,
-} from '../trace/makers.ts';
-import { type Maker, Trace } from '../trace/trace.ts';
+  type StateFields,
+  sendEvent,
+} from '../trace/event-factories.ts';
+import { EVENT_CODES, type HashedEvent, hashOf } from '../trace/hash.ts';
+import { type EventFactory, TraceBuffer } from '../trace/trace.ts';
 import type { OutputFormatters } from '../trace/words.ts';
-import type { Process } from './process.ts';
+import type { SimProcess } from './process.ts';
 
 /** Stands for "no node" in the hash. */
-const NOBODY = 15;
+const NO_NODE = 15;
 
 /** The parts of a message that are recorded. */
-export interface Recorded {
+export interface RecordedMessage {
   readonly number: number;
   /** The hash of the payload. */
   readonly hash: number;
@@ -36,127 +36,141 @@ export interface Recorded {
 }
 
 export class Recorder {
-  readonly trace: Trace;
+  readonly trace: TraceBuffer;
   readonly #simulation: Simulation;
   readonly #outputFormatters: OutputFormatters;
   readonly #counts = new Map<string, { messages: number; requests: number; bytes: number }>();
-  readonly #hits = new Map<string, number>();
+  readonly #faultCounts = new Map<string, number>();
   readonly #lastRole: string[] = [];
   /** The last result of `inspect` for each node, if a trace is kept. */
-  readonly #lastState: (Fields | undefined)[] = [];
+  readonly #lastState: (StateFields | undefined)[] = [];
 
   constructor(simulation: Simulation, keepTrace: boolean, outputFormatters: OutputFormatters) {
     this.#simulation = simulation;
     this.#outputFormatters = outputFormatters;
-    this.trace = new Trace(keepTrace, outputFormatters);
+    this.trace = new TraceBuffer(keepTrace, outputFormatters);
   }
 
   /** Adds an event to the hash and to the trace, if any. `detail` is derived from its content. */
-  mark(event: HashedEvent, process: Process | undefined, detail: number): void {
-    this.trace.mark(HASHED[event.kind], this.#simulation.nowUs, process?.index ?? NOBODY, detail);
-    this.tell(event, process);
+  record(event: HashedEvent, process: SimProcess | undefined, detail: number): void {
+    this.trace.addToHash(
+      EVENT_CODES[event.kind],
+      this.#simulation.nowUs,
+      process?.index ?? NO_NODE,
+      detail,
+    );
+    this.recordUnhashed(event, process);
   }
 
   /** Adds an event to the trace without hashing it, such as a call of the workload. */
-  tell(event: TraceEvent, process?: Process): void {
-    if (this.trace.keeping) this.trace.keep(this.#simulation.nowUs, process?.id, event);
+  recordUnhashed(event: TraceEvent, process?: SimProcess): void {
+    if (this.trace.isRecording) this.trace.store(this.#simulation.nowUs, process?.id, event);
   }
 
   /** Counts an RPC that could not be sent. Only the first of each node is traced. */
-  refused(process: Process, words: string): void {
-    this.hit('refused');
-    this.hit(`refused ${process.id}`);
-    if (this.hits(`refused ${process.id}`) === 1) this.tell({ kind: 'note', words }, process);
+  refused(process: SimProcess, text: string): void {
+    this.countFault('refused');
+    this.countFault(`refused ${process.id}`);
+    if (this.faultCount(`refused ${process.id}`) === 1)
+      this.recordUnhashed({ kind: 'note', words: text }, process);
   }
 
   /**
    * Notes in the trace what shrinking has disabled. It is not hashed, so that an unaffected run
    * keeps its hash.
    */
-  calm(words: string): void {
-    this.tell({ kind: 'calm', words });
+  noteDisabled(text: string): void {
+    this.recordUnhashed({ kind: 'calm', words: text });
   }
 
   /** Records a cluster-wide event, which is hashed by its description. */
   announce(event: HashedEvent & { readonly kind: 'fault' | 'note' }): void {
-    this.mark(event, undefined, hashOf(event.words));
+    this.record(event, undefined, hashOf(event.words));
   }
 
   // The following events are by far the most frequent, so no object is allocated for them.
 
-  #keep<A, B, C>({ id }: Process, make: Maker<A, B, C>, a: A, b: B, c: C): void {
-    this.trace.keepParts(this.#simulation.nowUs, id, make, a, b, c);
+  #storeParts<A, B, C>({ id }: SimProcess, build: EventFactory<A, B, C>, a: A, b: B, c: C): void {
+    this.trace.storeParts(this.#simulation.nowUs, id, build, a, b, c);
   }
 
-  usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void {
+  usedDisk(
+    process: SimProcess,
+    request: DiskRequest,
+    error: string,
+    cause: number | undefined,
+  ): void {
     const detail = request.data.length + (error === '' ? 0 : 1);
-    this.trace.mark(HASHED.disk, this.#simulation.nowUs, process.index, detail);
-    if (this.trace.keeping) this.#keep(process, usingDisk, request, error, cause);
+    this.trace.addToHash(EVENT_CODES.disk, this.#simulation.nowUs, process.index, detail);
+    if (this.trace.isRecording) this.#storeParts(process, diskEvent, request, error, cause);
   }
 
-  emitted(from: Process, name: string, value: unknown, hash: number): void {
-    this.trace.mark(HASHED.emit, this.#simulation.nowUs, from.index, hash);
-    if (!this.trace.keeping) return;
-    const make = Object.hasOwn(this.#outputFormatters, name) ? emittingInWords : emitting;
-    this.#keep(from, make, name, value, from.cause);
+  emitted(from: SimProcess, name: string, value: unknown, hash: number): void {
+    this.trace.addToHash(EVENT_CODES.emit, this.#simulation.nowUs, from.index, hash);
+    if (!this.trace.isRecording) return;
+    const build = Object.hasOwn(this.#outputFormatters, name) ? formattedEmitEvent : emitEvent;
+    this.#storeParts(from, build, name, value, from.cause);
   }
 
-  sent(from: Process, { hash, number, wire }: Recorded): void {
-    this.trace.mark(HASHED.send, this.#simulation.nowUs, from.index, hash);
-    if (!this.trace.keeping || wire === undefined) return;
-    const { cause, site: stack } = from;
-    if (stack === undefined) this.#keep(from, sending, number, wire, cause);
+  sent(from: SimProcess, { hash, number, wire }: RecordedMessage): void {
+    this.trace.addToHash(EVENT_CODES.send, this.#simulation.nowUs, from.index, hash);
+    if (!this.trace.isRecording || wire === undefined) return;
+    const { cause, sendStack: stack } = from;
+    if (stack === undefined) this.#storeParts(from, sendEvent, number, wire, cause);
     else
-      this.tell({ kind: 'send', message: number, method: wire.method, wire, cause, stack }, from);
+      this.recordUnhashed(
+        { kind: 'send', message: number, method: wire.method, wire, cause, stack },
+        from,
+      );
   }
 
-  delivered(to: Process, { hash, number, wire }: Recorded, isCopy: boolean): void {
-    this.trace.mark(HASHED.deliver, this.#simulation.nowUs, to.index, hash);
-    if (!this.trace.keeping || wire === undefined) return;
+  delivered(to: SimProcess, { hash, number, wire }: RecordedMessage, isCopy: boolean): void {
+    this.trace.addToHash(EVENT_CODES.deliver, this.#simulation.nowUs, to.index, hash);
+    if (!this.trace.isRecording || wire === undefined) return;
     to.cause = this.trace.length;
-    this.#keep(to, delivering, number, wire, isCopy);
+    this.#storeParts(to, deliverEvent, number, wire, isCopy);
   }
 
-  lost(to: Process, { hash, number, wire }: Recorded, why: string): void {
-    this.hit(why);
-    this.trace.mark(HASHED.drop, this.#simulation.nowUs, to.index, hash);
-    if (!this.trace.keeping || wire === undefined) return;
-    this.tell({ kind: 'drop', message: number, method: wire.method, wire, why }, to);
+  lost(to: SimProcess, { hash, number, wire }: RecordedMessage, why: string): void {
+    this.countFault(why);
+    this.trace.addToHash(EVENT_CODES.drop, this.#simulation.nowUs, to.index, hash);
+    if (!this.trace.isRecording || wire === undefined) return;
+    this.recordUnhashed({ kind: 'drop', message: number, method: wire.method, wire, why }, to);
   }
 
   /** Records the state of a node after an event, if a trace is kept. */
-  state(process: Process, state: unknown): void {
-    if (!this.trace.keeping || (state && state === this.#lastState[process.index])) return;
+  state(process: SimProcess, state: unknown): void {
+    if (!this.trace.isRecording || (state && state === this.#lastState[process.index])) return;
     this.#noteRole(process, state);
     this.changes(process, state);
   }
 
-  booted(process: Process): void {
+  booted(process: SimProcess): void {
     this.#lastState[process.index] = undefined;
   }
 
   /**
    * Records a change of role, which stories of replicated systems are built on. It is not hashed.
    */
-  #noteRole(process: Process, state: unknown): void {
+  #noteRole(process: SimProcess, state: unknown): void {
     const { role, term, epoch } = (state ?? {}) as Record<string, unknown>;
     if (typeof role !== 'string' || this.#lastRole[process.index] === role) return;
     this.#lastRole[process.index] = role;
-    this.tell({ kind: 'state', role, term, epoch }, process);
+    this.recordUnhashed({ kind: 'state', role, term, epoch }, process);
   }
 
   /**
    * Records the fields that have changed. They are not hashed, as tracing must not change a run.
    */
-  changes(process: Process, state: unknown): void {
-    const now = (state ?? {}) as Fields;
+  changes(process: SimProcess, state: unknown): void {
+    const now = (state ?? {}) as StateFields;
     const before = this.#lastState[process.index] ?? {};
     if (!hasChanged(before, now)) return;
     this.#lastState[process.index] = now;
-    this.#keep(process, changing, before, now, undefined);
+    this.#storeParts(process, changeEvent, before, now, undefined);
   }
 
-  tally(kind: 'request' | 'reply', method: string, size: number): void {
+  countMessage(kind: 'request' | 'reply', method: string, size: number): void {
     let counts = this.#counts.get(method);
     if (counts === undefined) {
       counts = { messages: 0, requests: 0, bytes: 0 };
@@ -175,7 +189,7 @@ export class Recorder {
   }
 
   /** Describes the most frequent RPCs, for the report of an event storm. */
-  busiest(): string {
+  describeTraffic(): string {
     const top = [...this.#counts]
       .sort((a, b) => b[1].requests - a[1].requests)
       .slice(0, 2)
@@ -183,11 +197,11 @@ export class Recorder {
     return top.length === 0 ? 'no message was sent' : `sent so far: ${top.join(', ')}`;
   }
 
-  hit(fault: string): void {
-    this.#hits.set(fault, (this.#hits.get(fault) ?? 0) + 1);
+  countFault(fault: string): void {
+    this.#faultCounts.set(fault, (this.#faultCounts.get(fault) ?? 0) + 1);
   }
 
-  hits(fault: string): number {
-    return this.#hits.get(fault) ?? 0;
+  faultCount(fault: string): number {
+    return this.#faultCounts.get(fault) ?? 0;
   }
 }

@@ -2,11 +2,11 @@
  * An unchanged state is not copied again for the trace. That optimization must not be observable.
  */
 import { expect, test } from 'vitest';
-import { nodeSource, type Trial, tryOut } from '../testing/run.ts';
+import { nodeSource, type RunSpec, tryOut } from '../testing/run.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
 /** One node, whose `inspect` returns `state`, and which takes a step every 10 ms. */
-function stepping(first: string, steps: readonly string[]): Trial {
+function steppingNode(first: string, steps: readonly string[]): RunSpec {
   const timers = steps.map((step, i) => `setTimeout(() => { ${step}; }, ${10 * (i + 1)});`);
   const files = nodeSource(`start() { ${timers.join('\n')} }`, `let state: any = ${first};`);
   return {
@@ -22,23 +22,26 @@ test.each<[string, string, string[], unknown[]]>([
   ['the number of members', '{ a: 1 }', ['state.b = 2'], [{ a: 1 }, { b: 2 }]],
   ['a list inside', '{ a: [] }', ['', 'state.a.push(1)'], [{ a: [] }, { a: [1] }]],
   ['a state after none', 'undefined', ['state = { a: 1 }'], [{ a: 1 }]],
-])('a trace tells a change of %s, once', async (_, first, steps, expected) => {
-  const { trace } = await tryOut({ ...stepping(first, steps), keepTrace: true });
+])('a trace records a change of %s, once', async (_, first, steps, expected) => {
+  const { trace } = await tryOut({ ...steppingNode(first, steps), keepTrace: true });
   const changes = trace.flatMap(({ facts }) => facts.changes ?? []);
   expect(JSON.parse(JSON.stringify(changes))).toEqual(expected);
 });
 
-test('what an invariant does to a state is not in the next one', async () => {
+test('an invariant that mutates a state does not affect the next one', async () => {
   const seen: number[] = [];
   const onState: Invariant['onState'] = (_, state) => void seen.push((state as { a: number }).a++);
-  await tryOut({ ...stepping('{ a: 1 }', ['', '']), invariants: [{ name: 'careless', onState }] });
+  await tryOut({
+    ...steppingNode('{ a: 1 }', ['', '']),
+    invariants: [{ name: 'careless', onState }],
+  });
   expect(seen).toEqual([1, 1, 1]);
 });
 
-test('a watch can be spread, and tells the time of then', async () => {
-  const watches: InvariantContext[] = [];
-  const onState: Invariant['onState'] = (_, __, watch) => void watches.push({ ...watch });
-  await tryOut({ ...stepping('{}', ['']), invariants: [{ name: 'spreading', onState }] });
-  expect(watches.map(({ nowMs }) => nowMs)).toEqual([0, 10]);
-  expect(watches[0]?.state('room', () => 3)).toBe(3);
+test('a context can be spread, which captures the current time', async () => {
+  const contexts: InvariantContext[] = [];
+  const onState: Invariant['onState'] = (_, __, context) => void contexts.push({ ...context });
+  await tryOut({ ...steppingNode('{}', ['']), invariants: [{ name: 'spreading', onState }] });
+  expect(contexts.map(({ nowMs }) => nowMs)).toEqual([0, 10]);
+  expect(contexts[0]?.state('key', () => 3)).toBe(3);
 });

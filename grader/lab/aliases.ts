@@ -4,7 +4,7 @@
  * and the number stays, so related keys still look alike in messages.
  */
 import type { Cluster } from '../cluster/interface.ts';
-import { Choice, keyedBits } from '../sim/prng.ts';
+import { ChoiceKind, keyedBits } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
 /** Any two or three syllables of these letters are pronounceable and inoffensive. */
@@ -22,7 +22,7 @@ export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: strin
   if (word === undefined) {
     const taken = cluster.state('aliases taken', () => new Set<string>());
     let attempt = 0;
-    do word = wordFrom(keyedBits(cluster.seed, Choice.alias, hashOf(letters), 0, attempt++));
+    do word = wordFrom(keyedBits(cluster.seed, ChoiceKind.alias, hashOf(letters), 0, attempt++));
     while (taken.has(word));
     words.set(letters, word);
     taken.add(word);
@@ -31,10 +31,10 @@ export function randomName(cluster: Pick<Cluster, 'seed' | 'state'>, name: strin
 }
 
 function wordFrom(bits: number): string {
-  let left = bits >>> 1;
+  let remainingBits = bits >>> 1;
   const take = (letters: string) => {
-    const letter = letters[left % letters.length];
-    left = Math.floor(left / letters.length);
+    const letter = letters[remainingBits % letters.length];
+    remainingBits = Math.floor(remainingBits / letters.length);
     return letter;
   };
   const syllables = bits % 4 === 0 ? 3 : 2;

@@ -14,7 +14,7 @@ import type { Mutant, Variant } from './mutant.ts';
 export interface CatalogEntry {
   readonly slug: string;
   readonly load: () => Promise<Lab>;
-  /** Empty where the solutions are not installed. */
+  /** Resolves to an empty list if the solutions are not installed. */
   readonly mutants: () => Promise<readonly Mutant[]>;
   readonly variants: () => Promise<readonly Variant[]>;
 }

@@ -5,7 +5,7 @@
 import type { NodeId } from '../node.ts';
 import type { TraceRecord } from '../trace/trace.ts';
 
-/** An array stands for a set. */
+/** An argument of an action. An array stands for a TLA+ set. */
 export type ActionArgument =
   | number
   | string
@@ -19,7 +19,7 @@ export type ActionCall = readonly [action: string, ...ActionArgument[]];
 export interface ConformanceStep {
   readonly call: ActionCall;
   readonly event: TraceRecord;
-  /** The arrival of the request that the event answers, or that the node got last. */
+  /** The delivery of the request that the event answers, or else of the node's latest request. */
   readonly request: TraceRecord | undefined;
 }
 

@@ -164,7 +164,7 @@ const SIMULATED_SEEDS = { test: 5, grade: 20 };
 /** On real servers a seed selects a variant of the scenario, and each run takes seconds. */
 const SERVER_SEEDS = { test: 2, grade: 3 };
 /** The model checker explores all states, so one run is enough. */
-const NO_SEEDS = { test: 1, grade: 1 };
+const SINGLE_RUN = { test: 1, grade: 1 };
 
 /** The scenarios that `lab test` runs, in the order of the parts. */
 export function scenariosOf<S extends AnyScenario>(lab: {
@@ -189,7 +189,7 @@ export function findScenario(lab: SimulatedLab, id: string): Scenario | undefine
 
 /** How many seeds `lab test` and `lab grade` give to a scenario by default. */
 export function seedCounts(lab: Lab, { seeds }: AnyScenario): { test: number; grade: number } {
-  if (isSpecification(lab)) return NO_SEEDS;
+  if (isSpecification(lab)) return SINGLE_RUN;
   return seeds ?? (isSimulated(lab) ? SIMULATED_SEEDS : SERVER_SEEDS);
 }
 

@@ -7,7 +7,7 @@ import { IS_COMPILED, ROOT } from '../os/root.ts';
 import { COLLECTIONS, isSlug } from '../os/workspace.ts';
 import { withCurrentNames } from './deprecated.ts';
 import type { Lab } from './lab.ts';
-import type { OwnModule } from './own.ts';
+import type { WorkspaceModule } from './workspace-labs.ts';
 
 /**
  * Loads the definition of a lab by its slug, or from `compiledFile` for a lab of a workspace.
@@ -43,7 +43,7 @@ const moduleFile = (folder: string, slug: string, name: string) =>
 const defaultExportOf = async <T>(file: string): Promise<T> =>
   ((await import(pathToFileURL(file).href)) as { default: T }).default;
 
-async function loadFromWorkspace<T>(module: OwnModule): Promise<T> {
-  const { loadOwn } = await import('./own.ts');
-  return (await loadOwn(module)) as T;
+async function loadFromWorkspace<T>(module: WorkspaceModule): Promise<T> {
+  const { loadWorkspaceModule } = await import('./workspace-labs.ts');
+  return (await loadWorkspaceModule(module)) as T;
 }

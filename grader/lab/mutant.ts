@@ -71,11 +71,11 @@ export interface NoOpProgram {
 export type NoOpPrograms = Readonly<Record<string, NoOpProgram>>;
 
 /** The context of a node in a {@link NoOpProgram}, with untyped RPCs and outputs. */
-// biome-ignore lint/suspicious/noExplicitAny: of any lab
+// biome-ignore lint/suspicious/noExplicitAny: it must fit the contract of every lab
 export type AnyContext = NodeContext<any, any>;
 
 /** The short form of a mutant with a single edit, which replaces `find` with `put`. */
-export interface Planted extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'> {
+export interface SingleEditMutant extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'> {
   /** The id of the scenario that is meant to kill it. */
   readonly by: string;
   readonly find: string;
@@ -87,7 +87,7 @@ export interface Planted extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'>
  * `const mutant = mutantsIn('raft.ts');`
  * `mutant('no-fsync', { bug, by, find, put })`.
  */
-export function mutantsIn(file: string): (name: string, bug: Planted) => Mutant {
+export function mutantsIn(file: string): (name: string, bug: SingleEditMutant) => Mutant {
   return (name, { by, find, put, ...rest }) => {
     return { name, killedBy: by, edit: [{ file, find, replace: put }], ...rest };
   };

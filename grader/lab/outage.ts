@@ -61,7 +61,7 @@ export function defineOutage<C extends Contract = AnyContract>(
 ): SimulatedLab<C> {
   const { open, given, reproduce, fix, explain, invariants = () => [], ...rest } = outage;
   const parts: Part<Scenario<C>>[] = [
-    { id: 'R', title: 'Reproduce', scenarios: reproduce.map(onShipped) },
+    { id: 'R', title: 'Reproduce', scenarios: reproduce.map(asReproduction) },
     { id: 'F', title: 'Fix', scenarios: fix },
   ];
   const [first] = reproduce;
@@ -82,7 +82,7 @@ export function defineOutage<C extends Contract = AnyContract>(
   };
 }
 
-function onShipped(scenario: Scenario): Scenario {
+function asReproduction(scenario: Scenario): Scenario {
   const nodes = typeof scenario.nodes === 'number' ? { n: scenario.nodes } : scenario.nodes;
   return { ...scenario, shipped: true, nodes: { ...nodes, o: 1 } };
 }
@@ -109,8 +109,8 @@ export interface TriggerEvent extends TriggerStep {
 /** Returns the student's trigger, sorted by time. Fails the run if it exceeds the budget. */
 export function readTrigger(cluster: Cluster, budget: TriggerBudget): readonly TriggerEvent[] {
   const trigger = cluster.invoke(OPERATOR, 'trigger');
-  const problem = whyNotWithin(trigger, budget);
-  if (problem !== undefined) cluster.fail(overBudget(problem));
+  const problem = budgetProblemOf(trigger, budget);
+  if (problem !== undefined) cluster.fail(budgetFailure(problem));
   return [...(trigger as TriggerEvent[])].sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -123,12 +123,12 @@ export async function callTrigger(
   budget: TriggerBudget,
 ): Promise<readonly TriggerStep[]> {
   const trigger = await drill.call('trigger');
-  const problem = whyNotWithin(trigger, budget);
-  if (problem !== undefined) drill.fail(overBudget(problem));
+  const problem = budgetProblemOf(trigger, budget);
+  if (problem !== undefined) drill.fail(budgetFailure(problem));
   return trigger as TriggerStep[];
 }
 
-const overBudget = (problem: string): Failure => ({
+const budgetFailure = (problem: string): Failure => ({
   kind: 'contract',
   ruleId: 'trigger-budget',
   rule: 'A trigger keeps to its budget (handout, Part R)',
@@ -139,30 +139,30 @@ const overBudget = (problem: string): Failure => ({
 /**
  * Returns why a trigger exceeds its budget, with the value and the limit, or undefined if it fits.
  */
-export function whyNotWithin(
+export function budgetProblemOf(
   trigger: unknown,
   { eventsMax, kinds }: TriggerBudget,
 ): string | undefined {
   if (!Array.isArray(trigger))
-    return `the trigger is ${shown(trigger)}, but must be a list of events`;
-  const count = (n: number) => `${n} event${n === 1 ? '' : 's'}`;
+    return `the trigger is ${formatValue(trigger)}, but must be a list of events`;
+  const formatCount = (n: number) => `${n} event${n === 1 ? '' : 's'}`;
   if (trigger.length === 0) return 'the trigger is empty: nothing happens';
   if (trigger.length > eventsMax) {
-    return `the trigger has ${count(trigger.length)}; at most ${count(eventsMax)} ${eventsMax === 1 ? 'is' : 'are'} allowed`;
+    return `the trigger has ${formatCount(trigger.length)}; at most ${formatCount(eventsMax)} ${eventsMax === 1 ? 'is' : 'are'} allowed`;
   }
   for (const [i, event] of trigger.entries()) {
-    const problem = whyNotAllowed(event, kinds);
+    const problem = eventProblemOf(event, kinds);
     if (problem !== undefined) return `event ${i + 1} of the trigger ${problem}`;
   }
   return undefined;
 }
 
-function whyNotAllowed(event: unknown, kinds: TriggerBudget['kinds']): string | undefined {
-  if (typeof event !== 'object' || event === null) return `is ${shown(event)}, not an object`;
+function eventProblemOf(event: unknown, kinds: TriggerBudget['kinds']): string | undefined {
+  if (typeof event !== 'object' || event === null) return `is ${formatValue(event)}, not an object`;
   const { do: kind, ...values } = event as Record<string, unknown>;
   const ranges = typeof kind === 'string' && Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
   if (ranges === undefined)
-    return `does ${shown(kind)}; it can do ${Object.keys(kinds).join(', ')}`;
+    return `does ${formatValue(kind)}; it can do ${Object.keys(kinds).join(', ')}`;
   const unknown = Object.keys(values).filter((name) => !Object.hasOwn(ranges, name));
   if (unknown.length > 0) {
     return `has ${unknown.join(', ')}; ${String(kind)} takes ${Object.keys(ranges).join(', ')}`;
@@ -170,12 +170,12 @@ function whyNotAllowed(event: unknown, kinds: TriggerBudget['kinds']): string | 
   for (const [name, [min, max]] of Object.entries(ranges)) {
     const value = values[name];
     if (typeof value === 'number' && value >= min && value <= max) continue;
-    return `has ${name}: ${shown(value)}; ${min} … ${max} is within the budget`;
+    return `has ${name}: ${formatValue(value)}; ${min} … ${max} is within the budget`;
   }
   return undefined;
 }
 
-const shown = (value: unknown) => JSON.stringify(value) ?? String(value);
+const formatValue = (value: unknown) => JSON.stringify(value) ?? String(value);
 
 /** The ids of the nodes of one kind: `s1`, `s2` … */
 export function nodesOfKind(cluster: Cluster, kind: string): readonly string[] {

@@ -8,15 +8,15 @@ const actions = {
   rest: (cluster) => cluster.run(10),
 } satisfies Actions;
 
-type Own = StepOf<typeof actions>;
+type LabStep = StepOf<typeof actions>;
 
 test('the compiler refuses a step that is misspelt, a fault as well as an action of the lab', () => {
-  const fine: readonly Own[] = [
+  const valid: readonly LabStep[] = [
     { atMs: 0, do: 'crash', node: 'n1' },
     { atMs: 0, do: 'say', text: 'hello' },
     { atMs: 0, do: 'rest' },
   ];
-  const wrong: readonly Own[] = [
+  const invalid: readonly LabStep[] = [
     // @ts-expect-error: no such step
     { atMs: 0, do: 'crahs', node: 'n1' },
     // @ts-expect-error: no such argument of a fault
@@ -29,20 +29,20 @@ test('the compiler refuses a step that is misspelt, a fault as well as an action
     { atMs: 0, do: 'say', text: 'hello', lowd: true },
     // @ts-expect-error: another type
     { atMs: 0, do: 'say', text: 7 },
-    // @ts-expect-error: when?
+    // @ts-expect-error: the time is missing
     { do: 'rest' },
   ];
-  expect([fine.length, wrong.length]).toEqual([3, 7]);
+  expect([valid.length, invalid.length]).toEqual([3, 7]);
   planned(actions, (draw) => [
     { atMs: draw.int(0, 9), do: 'say', text: 'hello' },
     // @ts-expect-error: no such step
     { atMs: 0, do: 'sya', text: 'hello' },
   ]);
-  // @ts-expect-error: this step is of other actions
+  // @ts-expect-error: the step belongs to other actions
   planned({}, () => [{ atMs: 0, do: 'rest' }]);
 });
 
-async function undecidedBecause(random: Pick<Scenario, 'plan' | 'actions'>) {
+async function undecidedReasonOf(random: Pick<Scenario, 'plan' | 'actions'>) {
   const session = await openSession({ files: nodeSource('') });
   try {
     const scenario = { ...scenarioOf({ run: (cluster) => cluster.run(10) }), ...random };
@@ -52,14 +52,14 @@ async function undecidedBecause(random: Pick<Scenario, 'plan' | 'actions'>) {
   }
 }
 
-test('a step that a program made says where it stands, and what is allowed', async () => {
-  const wrong = { atMs: 800, do: 'network', profile: { dropChance: 5 } } as const;
-  const fine = { atMs: 900, do: 'rest' } as const;
-  expect(await undecidedBecause(planned(actions, () => [fine, wrong]))).toMatchInlineSnapshot(
+test('an invalid generated step is reported with its position and the allowed values', async () => {
+  const invalid = { atMs: 800, do: 'network', profile: { dropChance: 5 } } as const;
+  const valid = { atMs: 900, do: 'rest' } as const;
+  expect(await undecidedReasonOf(planned(actions, () => [valid, invalid]))).toMatchInlineSnapshot(
     `"the grader failed at step 2 of the plan, {"atMs":800,"do":"network","profile":{"dropChance":5}}: Error: network: profile.dropChance is 5; allowed: from 0 to 1"`,
   );
-  const unknown = { atMs: 0, do: 'crahs', node: 'n1' } as unknown as Own;
-  expect(await undecidedBecause(planned(actions, () => [unknown]))).toMatchInlineSnapshot(
+  const unknown = { atMs: 0, do: 'crahs', node: 'n1' } as unknown as LabStep;
+  expect(await undecidedReasonOf(planned(actions, () => [unknown]))).toMatchInlineSnapshot(
     `"the grader failed at step 1 of the plan, {"atMs":0,"do":"crahs","node":"n1"}: Error: there is no step "crahs"; there are: say, rest, crash, restart, crashAt, onCrash, wipe, pause, resume, partition, isolate, cut, mend, heal, network, reorder, disk, failNextFsync, failFsyncs, limitDisk, flipBit, jumpClock, clockRate, cpu, absent, off, calm"`,
   );
 });

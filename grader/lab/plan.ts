@@ -17,17 +17,20 @@ import type { Scenario } from './scenario.ts';
  * A generic function that creates actions should type their arguments as `NoInfer<Args>`, or the
  * compiler infers `never` from this type.
  */
-export type Actions = Readonly<Record<string, (cluster: Cluster, given: never) => void>>;
+export type Actions = Readonly<Record<string, (cluster: Cluster, args: never) => void>>;
 
 /** A step of a plan with these actions: `StepOf<typeof actions>`. */
 export type StepOf<A extends Actions = Readonly<Record<never, never>>> =
   | Exclude<FaultStep, { readonly do: keyof A }>
   | {
-      readonly [N in keyof A & string]: { readonly atMs: number; readonly do: N } & GivenTo<A[N]>;
+      readonly [N in keyof A & string]: {
+        readonly atMs: number;
+        readonly do: N;
+      } & ArgumentsOfAction<A[N]>;
     }[keyof A & string];
 
-type GivenTo<Action> = Action extends (cluster: Cluster, given: infer Given) => void
-  ? Given
+type ArgumentsOfAction<Action> = Action extends (cluster: Cluster, args: infer Args) => void
+  ? Args
   : never;
 
 /**
@@ -36,7 +39,7 @@ type GivenTo<Action> = Action extends (cluster: Cluster, given: infer Given) => 
  */
 export function planned<A extends Actions>(
   actions: A,
-  plan: (draw: Draw, cast: NodeIds) => readonly StepOf<NoInfer<A>>[],
+  plan: (draw: Draw, ids: NodeIds) => readonly StepOf<NoInfer<A>>[],
 ): Required<Pick<Scenario, 'plan' | 'actions'>> {
   // Each action gets only the steps with its name, and the type of `plan` has checked those.
   return { plan, actions: actions as unknown as Required<Scenario>['actions'] };

@@ -53,7 +53,7 @@ export type DraftAnswer =
   | { readonly line: string };
 
 /** A what-if change, with which a seed is run again. */
-export interface Change {
+export interface WhatIfChange {
   /** The numbers of the messages to drop. */
   readonly drop?: readonly number[];
   /** Multiplies the latency of every message. */
@@ -67,7 +67,7 @@ export interface Change {
 }
 
 /** How two events are ordered by happened-before. */
-export type Order = 'before' | 'after' | 'concurrent';
+export type CausalOrder = 'before' | 'after' | 'concurrent';
 
 /** One event of a run. Students refer to it by its number: `#214`. */
 export interface RunEvent {
@@ -91,7 +91,7 @@ export interface RunRecord {
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
   /** Runs the same seed again with one change. */
-  again(change: Change): Promise<RunRecord>;
+  again(change: WhatIfChange): Promise<RunRecord>;
   /** A seeded random number generator that is independent of those with other names. */
   draw(name: string): Draw;
   /** All events of one kind, optionally only those of one node. */
@@ -103,14 +103,14 @@ export interface RunRecord {
   /** The event that the node was handling when it did this. */
   causeOf(event: RunEvent): RunEvent | undefined;
   /** How `a` relates to `b` by happened-before, or undefined if either belongs to no node. */
-  order(a: RunEvent, b: RunEvent): Order | undefined;
+  order(a: RunEvent, b: RunEvent): CausalOrder | undefined;
   /**
    * The call stack of a `send` event as source locations, innermost first: `raft.ts:41:7`. It
    * includes only lines that the student wrote, and is empty for other events.
    */
   placesOf(event: RunEvent): readonly string[];
   /** The source line at a location, without its indentation. */
-  sourceOf(place: string): string;
+  sourceOf(location: string): string;
   /** All fields of a node's `inspect()` right after the event with this number. */
   stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined;
   /** All fields of a node's `inspect()` at a virtual time. */

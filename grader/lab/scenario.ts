@@ -121,7 +121,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    *
    * Prefer `planned()`, which sets both `plan` and `actions` and type-checks each step.
    */
-  readonly plan?: (draw: Draw, cast: NodeIds) => readonly Step[];
+  readonly plan?: (draw: Draw, ids: NodeIds) => readonly Step[];
   /** Implements the steps that are not built-in faults, by name. They must tolerate any order. */
   readonly actions?: Readonly<Record<string, (cluster: Cluster<C>, step: Step) => void>>;
   /**

@@ -19,21 +19,21 @@ import type {
 } from './scenario.ts';
 
 /** One schema for each member, so that a new member of the type cannot be forgotten here. */
-type Members<T> = { readonly [Name in keyof Required<T>]: z.ZodType };
+type FieldSchemas<T> = { readonly [Name in keyof Required<T>]: z.ZodType };
 
 const text = z.string().min(1);
-const texts = z.array(z.string());
+const strings = z.array(z.string());
 const count = z.number().int().nonnegative();
-const calls = z.custom((value) => typeof value === 'function', 'must be a function');
+const callback = z.custom((value) => typeof value === 'function', 'must be a function');
 const byName = z.record(z.string(), z.unknown());
 
 const explain = z.strictObject({
   scenario: text,
   seed: count.optional(),
-  questions: z.array(z.strictObject({ id: text, make: calls })),
-} satisfies Members<Explain>);
+  questions: z.array(z.strictObject({ id: text, make: callback })),
+} satisfies FieldSchemas<Explain>);
 
-const ofAnyScenario = {
+const commonScenarioFields = {
   id: z.string().regex(/^[A-Z]\d+$/, 'must be the letter of its part and a number, such as A1'),
   title: text,
   points: z.number().nonnegative(),
@@ -43,41 +43,41 @@ const ofAnyScenario = {
   lookAt: text,
 };
 
-const ofScenario = {
-  ...ofAnyScenario,
-  run: calls,
+const scenarioFields = {
+  ...commonScenarioFields,
+  run: callback,
   nodes: z.union(
     [count, z.record(z.string(), count)],
     'must be a number, or a number for each kind: { n: 3, c: 2 }',
   ),
-  plan: calls.optional(),
+  plan: callback.optional(),
   actions: byName.optional(),
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   sweepOf: z.array(z.string()).optional(),
   orders: count.optional(),
-} satisfies Members<Scenario>;
+} satisfies FieldSchemas<Scenario>;
 
-const { points, seeds, hidden, ...ofHunt } = ofScenario;
-const hunt = z.strictObject({ ...ofHunt, needs: texts } satisfies Members<Hunt>);
+const { points, seeds, hidden, ...huntFields } = scenarioFields;
+const hunt = z.strictObject({ ...huntFields, needs: strings } satisfies FieldSchemas<Hunt>);
 
 const serverScenario = z.strictObject({
-  ...ofAnyScenario,
-  run: calls,
+  ...commonScenarioFields,
+  run: callback,
   nodes: count,
   cluster: z.unknown().optional(),
-  requires: texts.optional(),
+  requires: strings.optional(),
   byHand: z.boolean().optional(),
   mostlyWaits: z.boolean().optional(),
-} satisfies Members<AnyServerScenario>);
+} satisfies FieldSchemas<AnyServerScenario>);
 
 const constants = z.record(z.string(), z.string());
 
 const specificationScenario = z.strictObject({
-  ...ofAnyScenario,
+  ...commonScenarioFields,
   checks: z.array(
     z.strictObject({
       protocol: text.optional(),
-      claims: texts.optional(),
+      claims: strings.optional(),
       expect: z.enum(['hold', 'break']),
       constants: constants.optional(),
       shownBy: text.optional(),
@@ -85,49 +85,49 @@ const specificationScenario = z.strictObject({
       rule: text,
       evidence: text,
       lookAt: text.optional(),
-    } satisfies Members<ModelCheck>),
+    } satisfies FieldSchemas<ModelCheck>),
   ),
-} satisfies Members<SpecificationScenario>);
+} satisfies FieldSchemas<SpecificationScenario>);
 
-const partsOf = (one: z.ZodType) =>
+const partsOf = (scenario: z.ZodType) =>
   z.array(
     z.strictObject({
       id: z.string().regex(/^[A-Z]$/, 'must be one capital letter'),
       title: text,
-      needs: texts.optional(),
-      scenarios: z.array(one),
+      needs: strings.optional(),
+      scenarios: z.array(scenario),
       explain: z.strictObject({ points: count, runs: z.array(explain) }).optional(),
-    } satisfies Members<Part>),
+    } satisfies FieldSchemas<Part>),
   );
 
-const ofAnyLab = {
+const commonLabFields = {
   slug: text,
   title: text,
   summary: text,
   entry: text,
-  given: texts,
-  uses: texts.optional(),
+  given: strings,
+  uses: strings.optional(),
   hours: text,
-} satisfies Members<Omit<Lab, 'on' | 'parts'>>;
+} satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;
 
 const simulated = z.strictObject({
-  ...ofAnyLab,
+  ...commonLabFields,
   on: z.undefined().optional(),
-  parts: partsOf(z.strictObject(ofScenario)),
+  parts: partsOf(z.strictObject(scenarioFields)),
   program: text.optional(),
   methods: z.union(
-    [texts, z.record(z.string(), texts)],
+    [strings, z.record(z.string(), strings)],
     'must be a list of names, or a list for each kind of node',
   ),
   outputFormatters: byName.optional(),
   messageFormatters: byName.optional(),
-  diagnose: calls.optional(),
-  shipped: texts.optional(),
-  sealed: texts.optional(),
-  peers: z.record(z.string(), texts).optional(),
+  diagnose: callback.optional(),
+  shipped: strings.optional(),
+  sealed: strings.optional(),
+  peers: z.record(z.string(), strings).optional(),
   randomize: z
     .strictObject({
-      names: texts,
+      names: strings,
       clocksApartMs: z.union(
         [count, z.record(z.string(), count)],
         'must be a number of milliseconds, or one for each kind of node',
@@ -138,36 +138,36 @@ const simulated = z.strictObject({
     .strictObject({
       lab: text,
       module: text,
-      constants: calls,
-      stepsOf: calls,
-    } satisfies Members<Conformance>)
+      constants: callback,
+      stepsOf: callback,
+    } satisfies FieldSchemas<Conformance>)
     .optional(),
   eventsMax: count.optional(),
-  prepare: calls.optional(),
-  invariants: calls,
+  prepare: callback.optional(),
+  invariants: callback,
   hunts: z.array(hunt).optional(),
   explain: z.array(explain).optional(),
   // `defineOutage` leaves this field in the lab that it returns.
   incident: z.unknown().optional(),
-} satisfies Members<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
+} satisfies FieldSchemas<Omit<SimulatedLab, keyof DeprecatedLabFields> & Pick<Outage, 'incident'>>);
 
 const onServers = z.strictObject({
-  ...ofAnyLab,
+  ...commonLabFields,
   on: z.enum(SYSTEM_NAMES),
   parts: partsOf(serverScenario),
   store: text.optional(),
   clustersPerCore: z.number().positive().optional(),
-} satisfies Members<ServerLab>);
+} satisfies FieldSchemas<ServerLab>);
 
 const specification = z.strictObject({
-  ...ofAnyLab,
+  ...commonLabFields,
   on: z.literal('specification'),
   parts: partsOf(specificationScenario),
-  variables: texts,
+  variables: strings,
   constants,
   claims: text,
   constraint: text,
-} satisfies Members<SpecificationLab>);
+} satisfies FieldSchemas<SpecificationLab>);
 
 export interface ShapeProblem {
   /** The path of the field, such as `parts[0].scenarios[1].points`; '' for the lab itself. */
@@ -180,8 +180,8 @@ export interface ShapeProblem {
 /** Returns all problems with the shape of a lab. */
 export function problemsOfShape(lab: unknown): readonly ShapeProblem[] {
   const on = (lab as Partial<Lab> | null | undefined)?.on;
-  const others = on === 'specification' ? specification : onServers;
-  const { error } = (on === undefined ? simulated : others).safeParse(lab);
+  const unsimulated = on === 'specification' ? specification : onServers;
+  const { error } = (on === undefined ? simulated : unsimulated).safeParse(lab);
   return (error?.issues ?? []).flatMap((issue): ShapeProblem[] => {
     const where = issue.path
       .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))

@@ -3,7 +3,7 @@ import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/q
 import { question } from './question.ts';
 import { at, bodyOf, citeEvent } from './words.ts';
 
-const lineOf = (place: string) => place.split(':').slice(0, 2).join(':');
+const lineOf = (location: string) => location.split(':').slice(0, 2).join(':');
 
 /**
  * Asks which line of the student's code sent a message. If all messages of a method leave from one
@@ -17,8 +17,8 @@ export function whichLine({ method }: { readonly method?: string } = {}): Questi
       .filter((e) => method === undefined || e.facts.method === method);
     const methods = [...new Set(sends.map((e) => e.facts.method ?? ''))];
     const forks = methods.flatMap((name) => {
-      const own = sends.filter((e) => e.facts.method === name);
-      return forkOf(run, own) ?? [];
+      const methodSends = sends.filter((e) => e.facts.method === name);
+      return forkOf(run, methodSends) ?? [];
     });
     // The more call sites there are, the harder the answer is to guess.
     const [fork] = forks.sort((a, b) => b.lines.size - a.lines.size);
@@ -52,24 +52,30 @@ function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
 function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undefined {
   const draw = run.draw('line');
   // Avoid the most frequent call site, which would be an easy guess.
-  const ways = [...lines].sort((a, b) => a[1].length - b[1].length);
-  const [line, sends] = draw.pick(ways.slice(0, Math.max(1, ways.length - 1)));
+  const callSites = [...lines].sort((a, b) => a[1].length - b[1].length);
+  const [line, sends] = draw.pick(callSites.slice(0, Math.max(1, callSites.length - 1)));
   const send = draw.pick(sends);
-  const ask = (place: string) => `${place}  ${run.sourceOf(place)}`;
-  const others = ways.map(([other]) => other).filter((other) => other !== line);
+  const formatLine = (location: string) => `${location}  ${run.sourceOf(location)}`;
+  const others = callSites.map(([other]) => other).filter((other) => other !== line);
   const cause = run.causeOf(send);
   const because = cause === undefined ? '' : ` The node was busy with ${citeEvent(cause)}.`;
-  const fact = `#${send.number} was sent by way of ${ask(line)}.${because}`;
-  const [exit] = shared;
+  const fact = `#${send.number} was sent by way of ${formatLine(line)}.${because}`;
+  const [sendingLine] = shared;
   const { wire } = send.facts;
   const message = `${citeEvent(send)}: ${bodyOf(send)}.`;
-  if (exit === undefined || others.length < 2) {
-    const from = exit === undefined ? 'Which line of your code sent it?' : 'Which line led there?';
-    const leaves = exit === undefined ? '' : ` It left your code at ${exit}.`;
+  if (sendingLine === undefined || others.length < 2) {
+    const from =
+      sendingLine === undefined ? 'Which line of your code sent it?' : 'Which line led there?';
+    const leaves = sendingLine === undefined ? '' : ` It left your code at ${sendingLine}.`;
     return { text: `${message}${leaves} ${from}`, fact, about: [send], answer: { line } };
   }
-  const text = `${message} Each ${wire?.method} leaves your code at ${exit}. Which line led there this time?`;
-  return { text, fact, about: [send], answer: { choice: ask(line), wrong: others.map(ask) } };
+  const text = `${message} Each ${wire?.method} leaves your code at ${sendingLine}. Which line led there this time?`;
+  return {
+    text,
+    fact,
+    about: [send],
+    answer: { choice: formatLine(line), wrong: others.map(formatLine) },
+  };
 }
 
 /** A shorter causal chain is obvious, and a longer one is tedious to follow. */
@@ -77,7 +83,7 @@ const CHAIN_MIN = 6;
 const CHAIN_MAX = 14;
 
 /** The kinds of events that start a causal chain. */
-const ROOTS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
+const ROOT_KINDS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
 
 /**
  * Returns the causal chain that ends in `event`, oldest first. The predecessor of a delivery is its
@@ -87,7 +93,7 @@ export function chainOf(run: RunRecord, event: RunEvent): RunEvent[] {
   const chain = [event];
   for (let last: RunEvent | undefined = event; last !== undefined; ) {
     if (last.kind === 'deliver') last = run.sending(last.facts.message ?? -1);
-    else if (ROOTS.has(last.kind)) last = undefined;
+    else if (ROOT_KINDS.has(last.kind)) last = undefined;
     else last = run.causeOf(last);
     if (last === undefined || chain.length > 200) break;
     chain.push(last);
@@ -109,13 +115,13 @@ export function whatBegan({
       .filter((event) => pick(event, run))
       .map((event) => chainOf(run, event))
       .filter(({ length }) => length >= CHAIN_MIN && length <= CHAIN_MAX)
-      .filter(([root]) => ROOTS.has(root?.kind ?? ''));
+      .filter(([root]) => ROOT_KINDS.has(root?.kind ?? ''));
     if (chains.length === 0) return undefined;
     const longest = [...chains].sort((a, b) => b.length - a.length).slice(0, 3);
     const chain = run.draw('began').pick(longest);
     const [root, end] = [chain[0] as RunEvent, chain.at(-1) as RunEvent];
     const others = run.events
-      .filter((e) => ROOTS.has(e.kind) && e.number < end.number && e.number !== root.number)
+      .filter((e) => ROOT_KINDS.has(e.kind) && e.number < end.number && e.number !== root.number)
       .filter((e) => !chain.includes(e) && e.atMs !== root.atMs)
       .slice(-12);
     const steps = chain.length - 2;
@@ -126,13 +132,13 @@ export function whatBegan({
         .map(({ number, atMs }) => `#${number} (${at(atMs)})`)
         .join(' → ')}.`,
       about: [root, end],
-      answer: { choice: citeEvent(root), wrong: distinct(others).map(citeEvent) },
+      answer: { choice: citeEvent(root), wrong: lastPerNodeAndKind(others).map(citeEvent) },
     };
   });
 }
 
 /** The last event of each node and kind, latest first. */
-function distinct(events: readonly RunEvent[]): RunEvent[] {
+export function lastPerNodeAndKind(events: readonly RunEvent[]): RunEvent[] {
   const seen = new Set<string>();
   return [...events].reverse().filter(({ node, kind }) => {
     const key = `${node} ${kind}`;

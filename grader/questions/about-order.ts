@@ -1,13 +1,14 @@
 /** Questions about happened-before, and about the effect of a message on its receiver. */
 import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import { lastPerNodeAndKind } from './about-code.ts';
 import { question } from './question.ts';
 import { bodyOf, citeEvent } from './words.ts';
 
 /** The number of wrong options, all of which are concurrent with the target. */
-const OTHERS = 3;
+const WRONG_OPTION_COUNT = 3;
 
 /** The kinds of events that are offered as options. Timers and disk operations are too minor. */
-const TELLING = new Set(['send', 'deliver', 'emit', 'crash', 'state', 'call', 'return']);
+const NOTABLE_KINDS = new Set(['send', 'deliver', 'emit', 'crash', 'state', 'call', 'return']);
 
 /**
  * Asks which of four earlier events happened before a target event, in Lamport's sense. The other
@@ -23,20 +24,20 @@ export function whatHappenedBefore({
       .filter((target) => target.node !== undefined && pick(target, run))
       .flatMap((target) => {
         const earlier = run.events.filter(
-          (e) => e.number < target.number && e.node !== target.node && TELLING.has(e.kind),
+          (e) => e.number < target.number && e.node !== target.node && NOTABLE_KINDS.has(e.kind),
         );
-        const concurrent = ofMany(
-          spread(earlier.filter((e) => run.order(e, target) === 'concurrent')),
-        ).slice(0, OTHERS);
+        const concurrent = distinctNodesFirst(
+          lastPerNodeAndKind(earlier.filter((e) => run.order(e, target) === 'concurrent')),
+        ).slice(0, WRONG_OPTION_COUNT);
         // Choose a correct answer that is older than the wrong ones, so that timestamps mislead.
         const first = Math.min(...concurrent.map(({ number }) => number));
         const before = earlier.findLast(
           (e) => e.number < first && run.order(e, target) === 'before',
         );
-        if (before === undefined || concurrent.length < OTHERS) return [];
-        return [{ target, before, concurrent, places: nodesOf(concurrent) }];
+        if (before === undefined || concurrent.length < WRONG_OPTION_COUNT) return [];
+        return [{ target, before, concurrent, nodeCount: countNodes(concurrent) }];
       })
-      .sort((a, b) => b.places - a.places || b.target.number - a.target.number);
+      .sort((a, b) => b.nodeCount - a.nodeCount || b.target.number - a.target.number);
     const [best] = found;
     if (best === undefined) return undefined;
     const { target, before, concurrent } = best;
@@ -49,22 +50,13 @@ export function whatHappenedBefore({
   });
 }
 
-/** The last of each node and kind, the latest first. */
-function spread(events: readonly RunEvent[]): RunEvent[] {
-  const seen = new Set<string>();
-  return [...events].reverse().filter(({ node, kind }) => {
-    const key = `${node} ${kind}`;
-    return !seen.has(key) && seen.add(key);
-  });
-}
-
 /** Moves one event of each node to the front, so that the options cover many nodes. */
-function ofMany(events: readonly RunEvent[]): RunEvent[] {
+function distinctNodesFirst(events: readonly RunEvent[]): RunEvent[] {
   const first = events.filter(({ node }, i) => events.findIndex((e) => e.node === node) === i);
   return [...first, ...events.filter((event) => !first.includes(event))];
 }
 
-const nodesOf = (events: readonly RunEvent[]) => new Set(events.map(({ node }) => node)).size;
+const countNodes = (events: readonly RunEvent[]) => new Set(events.map(({ node }) => node)).size;
 
 /**
  * Asks how the arrival of a message changed the receiver's `inspect()`. `pick` selects the
@@ -83,21 +75,21 @@ export function whatChanged({
       .all('deliver')
       .filter((event) => pick(event, run))
       .map((event) => {
-        const changes = changesBy(run, event, fields);
-        return { event, count: changes.length, words: changes.join(', ') || NOTHING };
+        const changes = describeChanges(run, event, fields);
+        return { event, count: changes.length, description: changes.join(', ') || NOTHING };
       });
-    const richest = Math.max(0, ...arrivals.map(({ count }) => count));
-    if (richest === 0) return undefined;
-    const rich = arrivals.filter(({ count }) => count === richest);
-    const { event, words } = run.draw('changed').pick(rich);
+    const mostChanges = Math.max(0, ...arrivals.map(({ count }) => count));
+    if (mostChanges === 0) return undefined;
+    const candidates = arrivals.filter(({ count }) => count === mostChanges);
+    const { event, description } = run.draw('changed').pick(candidates);
     const near = [...arrivals]
       .sort((a, b) => distance(a.event, event) - distance(b.event, event))
-      .map((other) => other.words);
+      .map((other) => other.description);
     return {
       text: `${citeEvent(event)}: ${bodyOf(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
-      fact: `At ${event.node}, #${event.number} changed: ${words}.`,
+      fact: `At ${event.node}, #${event.number} changed: ${description}.`,
       about: [event],
-      answer: { choice: words, wrong: [NOTHING, ...near].slice(0, 40) },
+      answer: { choice: description, wrong: [NOTHING, ...near].slice(0, 40) },
     };
   });
 }
@@ -105,14 +97,14 @@ export function whatChanged({
 const NOTHING = 'nothing';
 const distance = (a: RunEvent, b: RunEvent) => Math.abs(a.number - b.number);
 
-function changesBy(run: RunRecord, event: RunEvent, fields: readonly string[] | undefined) {
+function describeChanges(run: RunRecord, event: RunEvent, fields: readonly string[] | undefined) {
   return run
     .changesBy(event)
     .filter(({ field }) => fields === undefined || fields.includes(field))
-    .map(({ field, before, after }) => `${field} ${show(before)} → ${show(after)}`);
+    .map(({ field, before, after }) => `${field} ${formatValue(before)} → ${formatValue(after)}`);
 }
 
-const show = (value: unknown) => {
+const formatValue = (value: unknown) => {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? '-');
   return text.length > 30 ? `${text.slice(0, 29)}…` : text;
 };

@@ -34,12 +34,12 @@ it.each([
   expect(parseAnswers(text, 'raft')).toEqual({ wrong: expect.stringContaining(wrong) });
 });
 
-it('what was written is what is read', () => {
+it('answers survive a round trip through JSON', () => {
   const answers = withTry(NONE, QUESTION, ' b ');
   expect(parseAnswers(JSON.stringify(answers), 'raft')).toEqual({ answers });
 });
 
-describe('judged', () => {
+describe('verdicts', () => {
   it.each([
     [[], { verdict: 'open', tries: 0 }],
     [['b'], { verdict: 'right', tries: 1, answer: 'b' }],
@@ -47,11 +47,11 @@ describe('judged', () => {
     [['b', 'a'], { verdict: 'right', tries: 1, answer: 'b' }],
     [['a', 'c'], { verdict: 'wrong', tries: 2, answer: 'c' }],
   ])('%j', (tries, expected) => {
-    const answers = tries.reduce((so, text) => withTry(so, QUESTION, text), NONE);
+    const answers = tries.reduce((previous, text) => withTry(previous, QUESTION, text), NONE);
     expect(judge(sheet, answers)[0]).toMatchObject(expected);
   });
 
-  it('an answer to a question that has changed is outdated, and tries begin anew', () => {
+  it('an answer to a question that has changed is outdated, and its tries are reset', () => {
     const old = withTry(NONE, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
     expect(judge(sheet, old)[0]).toMatchObject({ verdict: 'outdated', tries: 0 });
     expect(judge(sheet, withTry(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
@@ -74,8 +74,8 @@ it.each([
   ['line', ['raft.ts:41'], 'raft.ts:42', true],
   ['line', ['raft.ts:41'], 'log.ts:41', false],
   ['line', ['../raft/raft.ts:41'], 'raft.ts:41:7', true],
-] as const)('%s %j: %s is right: %s', (kind, answers, given, expected) => {
-  expect(isRight({ ...QUESTION, kind, answers, tolerance: 2 }, given)).toBe(expected);
+] as const)('%s %j: %s is right: %s', (kind, answers, answer, expected) => {
+  expect(isRight({ ...QUESTION, kind, answers, tolerance: 2 }, answer)).toBe(expected);
 });
 
 it.each([
@@ -85,8 +85,8 @@ it.each([
   ['number', ''],
   ['event', '#'],
   ['line', 'raft.ts'],
-] as const)('%s: %j is no answer', (kind, given) => {
-  expect(whyNoAnswer({ ...QUESTION, kind }, given)).toContain('the answer is');
+] as const)('%s: %j is no answer', (kind, answer) => {
+  expect(whyNoAnswer({ ...QUESTION, kind }, answer)).toContain('the answer is');
 });
 
 it.each([

@@ -34,34 +34,36 @@ export function parseAnswers(text: string, lab: string): { answers: Answers } | 
     return { wrong: `is not JSON: ${(error as Error).message}` };
   }
   const { version, lab: slug, answers } = (value ?? {}) as Partial<Answers>;
-  if (version !== 1) return { wrong: `has version ${show(version)}; this lab reads version 1` };
-  if (slug !== lab) return { wrong: `is for the lab ${show(slug)}, not for ${lab}` };
+  if (version !== 1)
+    return { wrong: `has version ${formatValue(version)}; this lab reads version 1` };
+  if (slug !== lab) return { wrong: `is for the lab ${formatValue(slug)}, not for ${lab}` };
   if (typeof answers !== 'object' || answers === null || Array.isArray(answers)) {
-    return { wrong: `has no "answers" by question, but ${show(answers)}` };
+    return { wrong: `has no "answers" by question, but ${formatValue(answers)}` };
   }
-  for (const [id, given] of Object.entries(answers)) {
-    const { fingerprint, tries } = (given ?? {}) as Partial<GivenAnswer>;
-    const isGiven =
+  for (const [id, stored] of Object.entries(answers)) {
+    const { fingerprint, tries } = (stored ?? {}) as Partial<GivenAnswer>;
+    const isValid =
       typeof fingerprint === 'string' &&
       Array.isArray(tries) &&
       tries.length <= TRIES_MAX &&
       tries.every((attempt) => typeof attempt === 'string');
-    if (!isGiven) return { wrong: `has no "fingerprint" and "tries" (strings) for ${show(id)}` };
+    if (!isValid)
+      return { wrong: `has no "fingerprint" and "tries" (strings) for ${formatValue(id)}` };
   }
   return { answers: value as Answers };
 }
 
-const show = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
+const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
 /** Adds a try. Earlier tries are dropped if the question has changed since. */
 export function withTry(answers: Answers, { id, fingerprint }: Question, text: string): Answers {
-  const before = own(answers, id);
+  const before = storedAnswerOf(answers, id);
   const tries = before?.fingerprint === fingerprint ? before.tries : [];
-  const given = { fingerprint, tries: [...tries, text.trim()] };
-  return { ...answers, answers: { ...answers.answers, [id]: given } };
+  const stored = { fingerprint, tries: [...tries, text.trim()] };
+  return { ...answers, answers: { ...answers.answers, [id]: stored } };
 }
 
-function own({ answers }: Answers, id: string): GivenAnswer | undefined {
+function storedAnswerOf({ answers }: Answers, id: string): GivenAnswer | undefined {
   return Object.hasOwn(answers, id) ? answers[id] : undefined;
 }
 
@@ -69,13 +71,13 @@ function own({ answers }: Answers, id: string): GivenAnswer | undefined {
 export function judge(sheet: Sheet, answers: Answers | undefined): Explanation['questions'] {
   return sheet.questions.map((question): AnsweredQuestion => {
     const { id, text, fingerprint } = question;
-    const given = answers && own(answers, id);
-    if (given === undefined || given.tries.length === 0)
+    const stored = answers && storedAnswerOf(answers, id);
+    if (stored === undefined || stored.tries.length === 0)
       return { id, text, verdict: 'open', tries: 0 };
-    if (given.fingerprint !== fingerprint) return { id, text, verdict: 'outdated', tries: 0 };
-    const first = given.tries.findIndex((attempt) => isRight(question, attempt));
-    const answer = given.tries.at(first) ?? '';
-    const tries = first === -1 ? given.tries.length : first + 1;
+    if (stored.fingerprint !== fingerprint) return { id, text, verdict: 'outdated', tries: 0 };
+    const first = stored.tries.findIndex((attempt) => isRight(question, attempt));
+    const answer = stored.tries.at(first) ?? '';
+    const tries = first === -1 ? stored.tries.length : first + 1;
     return { id, text, verdict: first === -1 ? 'wrong' : 'right', answer, tries };
   });
 }
@@ -94,13 +96,13 @@ export function earnedBy(questions: Explanation['questions'], points: number): n
 
 /** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */
 export function explanationOf(lab: Lab, sheet: Sheet, text: string | undefined): Explanation {
-  const read = text === undefined ? undefined : parseAnswers(text, lab.slug);
-  const answers = read && 'answers' in read ? read.answers : undefined;
+  const parsed = text === undefined ? undefined : parseAnswers(text, lab.slug);
+  const answers = parsed && 'answers' in parsed ? parsed.answers : undefined;
   const { runs } = sheet;
   return {
     runs,
     questions: judge(sheet, answers),
     ...(sheet.writeUp ? { writeUp: sheet.writeUp } : {}),
-    ...(read && 'wrong' in read ? { problem: `${ANSWERS_FILE} ${read.wrong}` } : {}),
+    ...(parsed && 'wrong' in parsed ? { problem: `${ANSWERS_FILE} ${parsed.wrong}` } : {}),
   };
 }

@@ -1,10 +1,14 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Causality, type Happening } from './causality.ts';
+import { type CausalEvent, VectorClocks } from './causality.ts';
 
-const on = (node: string, kind = 'emit', message?: number): Happening => ({ node, kind, message });
+const on = (node: string, kind = 'emit', message?: number): CausalEvent => ({
+  node,
+  kind,
+  message,
+});
 
-const STORY: readonly Happening[] = [
+const EVENTS: readonly CausalEvent[] = [
   on('n1'), // 0
   on('n1', 'send', 1),
   on('n2'), // 2
@@ -29,18 +33,18 @@ it.each([
   [0, 7, undefined],
   [0, 8, undefined],
 ])('event %i and event %i: %s', (a, b, order) => {
-  expect(new Causality(STORY).order(a, b)).toBe(order);
+  expect(new VectorClocks(EVENTS).order(a, b)).toBe(order);
 });
 
 /** The definition of happened-before: a path along program order and message edges. */
-function reaches(events: readonly Happening[], a: number, b: number): boolean {
+function reaches(events: readonly CausalEvent[], a: number, b: number): boolean {
   const next = (i: number) => {
-    const { node, kind, message } = events[i] as Happening;
-    const own = events.findIndex((e, j) => j > i && e.node === node);
-    const there = events.flatMap((e, j) =>
+    const { node, kind, message } = events[i] as CausalEvent;
+    const nextOnNode = events.findIndex((e, j) => j > i && e.node === node);
+    const deliveries = events.flatMap((e, j) =>
       kind === 'send' && e.kind === 'deliver' && e.message === message ? [j] : [],
     );
-    return [...there, ...(own === -1 ? [] : [own])];
+    return [...deliveries, ...(nextOnNode === -1 ? [] : [nextOnNode])];
   };
   const seen = new Set<number>();
   const todo = next(a);
@@ -55,13 +59,13 @@ function reaches(events: readonly Happening[], a: number, b: number): boolean {
 const randomRun = fc
   .array(fc.record({ node: fc.integer({ min: 1, max: 4 }), send: fc.boolean() }), { maxLength: 25 })
   .map((steps) => {
-    const events: Happening[] = [];
-    const under: number[] = [];
+    const events: CausalEvent[] = [];
+    const inFlight: number[] = [];
     for (const [i, { node, send }] of steps.entries()) {
-      const message = under[i % 3 === 0 ? 0 : under.length - 1];
+      const message = inFlight[i % 3 === 0 ? 0 : inFlight.length - 1];
       if (send) {
         events.push(on(`n${node}`, 'send', i));
-        under.push(i);
+        inFlight.push(i);
       } else if (message === undefined) events.push(on(`n${node}`));
       else events.push(on(`n${node}`, 'deliver', message));
     }
@@ -71,7 +75,7 @@ const randomRun = fc
 it('agrees with the definition on random runs', () => {
   fc.assert(
     fc.property(randomRun, (events) => {
-      const causality = new Causality(events);
+      const clocks = new VectorClocks(events);
       for (let a = 0; a < events.length; a++)
         for (let b = 0; b < events.length; b++) {
           const expected =
@@ -80,7 +84,7 @@ it('agrees with the definition on random runs', () => {
               : a !== b && reaches(events, b, a)
                 ? 'after'
                 : 'concurrent';
-          expect(causality.order(a, b)).toBe(expected);
+          expect(clocks.order(a, b)).toBe(expected);
         }
     }),
   );

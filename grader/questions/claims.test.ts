@@ -18,7 +18,8 @@ const scenario = scenarioOf({ nodes: 3, run: (cluster) => cluster.run(100) });
 const run = await RecordedRun.of(session, scenario, 1);
 session.close();
 
-const numberOf = (words: string) => run.events.find(({ text }) => text.includes(words))?.number;
+const numberOf = (fragment: string) =>
+  run.events.find(({ text }) => text.includes(fragment))?.number;
 const find = (kind: string, node: string) =>
   run.events.find((e) => e.kind === kind && e.node === node)?.number;
 const [asked, arrived, replied] = [find('send', 'n1'), find('deliver', 'n2'), find('send', 'n2')];
@@ -68,7 +69,7 @@ it('ten thousand claims are not all checked', async () => {
   expect((await checkClaims(run, '#999 '.repeat(10_000))).length).toBe(60);
 });
 
-it('a write-up says what is open and what it lacks; the rubric is not judged', async () => {
+it('a write-up reports its placeholders and missing claims; the rubric is not checked', async () => {
   const text = `Run: T1\n\n[…]\n#1 [#]\n#${asked} happened before #${answer}\n\n## For whoever reads this\n[#]`;
   expect(runNamed(text)).toBe('T1');
   const { open, missing, claims } = await checkWriteUp(run, text);

@@ -12,7 +12,7 @@ import { at } from './words.ts';
 
 export type ClaimKind = 'event' | 'before' | 'concurrent' | 'cause' | 'time' | 'count' | 'without';
 
-export interface Claim {
+export interface WriteUpClaim {
   /** The line number, starting at 1. */
   readonly line: number;
   readonly kind: ClaimKind;
@@ -21,19 +21,19 @@ export interface Claim {
   readonly wrong: string;
 }
 
-type Check = (run: RunRecord, words: readonly string[]) => string | Promise<string>;
+type Check = (run: RunRecord, match: readonly string[]) => string | Promise<string>;
 
-interface Form {
+interface ClaimForm {
   readonly kind: ClaimKind;
   readonly pattern: RegExp;
   /** Returns what actually happened, or '' if the claim holds. */
   readonly check: Check;
 }
 
-/** Written times may be rounded. */
+/** The tolerance for times in a write-up, which may be rounded. */
 const ROUNDING_MS = 1;
 
-const FORMS: readonly Form[] = [
+const CLAIM_FORMS: readonly ClaimForm[] = [
   {
     kind: 'without',
     pattern:
@@ -44,13 +44,13 @@ const FORMS: readonly Form[] = [
     kind: 'before',
     pattern: /#(\d+) happened before #(\d+)/gi,
     check: (run, [a, b]) =>
-      orderOf(run, a, b) === 'before' ? '' : `#${a} ${orderWords(run, a, b)} #${b}`,
+      orderOf(run, a, b) === 'before' ? '' : `#${a} ${describeOrder(run, a, b)} #${b}`,
   },
   {
     kind: 'concurrent',
     pattern: /#(\d+) and #(\d+) are concurrent/gi,
     check: (run, [a, b]) =>
-      orderOf(run, a, b) === 'concurrent' ? '' : `#${a} ${orderWords(run, a, b)} #${b}`,
+      orderOf(run, a, b) === 'concurrent' ? '' : `#${a} ${describeOrder(run, a, b)} #${b}`,
   },
   {
     kind: 'cause',
@@ -85,20 +85,20 @@ const FORMS: readonly Form[] = [
 const REFERENCE = /#(\d+)\b/g;
 
 /** Checks all claims in a write-up, in line order. Markdown comments are ignored. */
-export async function checkClaims(run: RunRecord, text: string): Promise<Claim[]> {
-  const claims: Claim[] = [];
+export async function checkClaims(run: RunRecord, text: string): Promise<WriteUpClaim[]> {
+  const claims: WriteUpClaim[] = [];
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
-    const add = (kind: ClaimKind, words: string, wrong: string) =>
-      claims.push({ line: i + 1, kind, text: plain(words), wrong });
+    const add = (kind: ClaimKind, match: string, wrong: string) =>
+      claims.push({ line: i + 1, kind, text: plain(match), wrong });
     const missing = [...line.matchAll(REFERENCE)].filter(([, number]) => !eventOf(run, number));
-    for (const [words] of missing.slice(0, CLAIMS_MAX - claims.length))
-      add('event', words, `there are events #1 to #${run.events.length} in this run`);
-    for (const { kind, pattern, check } of FORMS) {
-      for (const [words, ...parts] of line.matchAll(pattern)) {
-        const isAbout = (reference: string) => words.includes(reference);
+    for (const [match] of missing.slice(0, CLAIMS_MAX - claims.length))
+      add('event', match, `there are events #1 to #${run.events.length} in this run`);
+    for (const { kind, pattern, check } of CLAIM_FORMS) {
+      for (const [match, ...parts] of line.matchAll(pattern)) {
+        const isAbout = (reference: string) => match.includes(reference);
         if (missing.some(([reference]) => isAbout(reference))) continue;
         if (claims.length >= CLAIMS_MAX) return claims;
-        add(kind, words, await check(run, parts));
+        add(kind, match, await check(run, parts));
       }
     }
   }
@@ -125,7 +125,7 @@ function orderOf(run: RunRecord, a: string | undefined, b: string | undefined) {
   return first && second ? run.order(first, second) : undefined;
 }
 
-function orderWords(run: RunRecord, a: string | undefined, b: string | undefined): string {
+function describeOrder(run: RunRecord, a: string | undefined, b: string | undefined): string {
   const order = orderOf(run, a, b);
   if (order === undefined)
     return 'is not on a node (a fault, say), or was lost, so it has no order with';
@@ -141,12 +141,13 @@ async function checkWithout(
   const [send, end] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
   const { message } = send.facts;
   if (send.kind !== 'send' || message === undefined) return `#${a} is not the sending of a message`;
-  const then = milestone(run, end).find(await run.again({ drop: [message] }));
+  const outcome = milestone(run, end).find(await run.again({ drop: [message] }));
   const holds =
-    then === undefined
+    outcome === undefined
       ? never !== undefined
       : never === undefined &&
-        Math.abs(then.atMs - (same === undefined ? 1000 * Number(time) : end.atMs)) <= ROUNDING_MS;
+        Math.abs(outcome.atMs - (same === undefined ? 1000 * Number(time) : end.atMs)) <=
+          ROUNDING_MS;
   if (holds) return '';
-  return `without #${a}, #${b} ${then === undefined ? 'never comes' : `comes at ${at(then.atMs)}`}`;
+  return `without #${a}, #${b} ${outcome === undefined ? 'never comes' : `comes at ${at(outcome.atMs)}`}`;
 }

@@ -15,17 +15,17 @@ import { plain } from '../results/plain.ts';
 import { Stream } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
-const PARTS = ['almost none', 'less than half', 'more than half', 'nearly all'];
+const SHARE_OPTIONS = ['almost none', 'less than half', 'more than half', 'nearly all'];
 /** A share within this distance of 0 is "almost none", and of 1 is "nearly all". */
-const NEARLY = 0.05;
+const SHARE_MARGIN = 0.05;
 
 /**
  * Turns a share between 0 and 1 into a multiple-choice answer, from "almost none" to "nearly all".
  */
 export function nearlyHowMany(share: number): DraftAnswer {
-  const at = share <= NEARLY ? 0 : share >= 1 - NEARLY ? 3 : share < 0.5 ? 1 : 2;
-  const choice = PARTS[at] as string;
-  return { choice, wrong: PARTS.filter((one) => one !== choice), inOrder: true };
+  const index = share <= SHARE_MARGIN ? 0 : share >= 1 - SHARE_MARGIN ? 3 : share < 0.5 ? 1 : 2;
+  const choice = SHARE_OPTIONS[index] as string;
+  return { choice, wrong: SHARE_OPTIONS.filter((option) => option !== choice), inOrder: true };
 }
 
 /** A finished question with its correct answers, as plain data. */
@@ -69,15 +69,15 @@ export function question(id: string, make: QuestionMaker['make']): QuestionMaker
 
 const OPTIONS_MAX = 4;
 const WRONG_MIN = 2;
-/** A call may begin on another line than the one with its name. */
+/** A call may start one line away from the line that has the function's name. */
 const LINE_TOLERANCE = 1;
 /** The margin that is shown before and after the events of a question. */
-const AROUND_MS = 5;
+const MARGIN_MS = 5;
 
 export const idOf = ({ scenario }: RunRecord, { id }: QuestionMaker) => `${scenario.id}.${id}`;
 
 /** Turns a draft into a question. Returns undefined if it has too few wrong options. */
-export function finish(
+export function finishQuestion(
   run: RunRecord,
   maker: QuestionMaker,
   draft: QuestionDraft,
@@ -96,14 +96,14 @@ export function finish(
     text,
     fact,
     ...answered,
-    look: lookAt(run, about),
+    look: eventsArgumentsOf(run, about),
     fingerprint: (hashOf(content) >>> 0).toString(16).padStart(8, '0'),
   };
 }
 
-type Answered = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
+type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
 
-function answersOf(answer: DraftAnswer, draw: Stream): Answered | undefined {
+function answersOf(answer: DraftAnswer, draw: Stream): AnswerFields | undefined {
   const none = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
@@ -124,27 +124,27 @@ function answersOf(answer: DraftAnswer, draw: Stream): Answered | undefined {
   const wrong = [...new Set(answer.wrong)].filter((text) => text !== choice);
   if (wrong.length < WRONG_MIN) return undefined;
   const texts = [choice, ...wrong.slice(0, OPTIONS_MAX - 1)];
-  const shown = inOrder ? texts.sort(naturally) : draw.shuffle(texts);
-  const options = shown.map((text, i) => ({ key: 'abcd'[i] as string, text: plain(text) }));
+  const ordered = inOrder ? texts.sort(compareNaturally) : draw.shuffle(texts);
+  const options = ordered.map((text, i) => ({ key: 'abcd'[i] as string, text: plain(text) }));
   const keys = options.map(({ key }) => key);
   const form = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
   const answers = options.filter(({ text }) => text === plain(choice)).map(({ key }) => key);
   return { ...none, kind: 'choice', options, form, answers };
 }
 
-const naturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
+const compareNaturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });
 
-function lookAt({ scenario }: RunRecord, about: readonly RunEvent[]): string {
+function eventsArgumentsOf({ scenario }: RunRecord, about: readonly RunEvent[]): string {
   const times = about.map(({ atMs }) => atMs);
   const run = scenario.id;
   if (times.length === 0) return run;
-  const from = Math.max(0, Math.floor(Math.min(...times) - AROUND_MS));
-  return `${run} --from ${from} --until ${Math.ceil(Math.max(...times) + AROUND_MS)}`;
+  const from = Math.max(0, Math.floor(Math.min(...times) - MARGIN_MS));
+  return `${run} --from ${from} --until ${Math.ceil(Math.max(...times) + MARGIN_MS)}`;
 }
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */
-export function whyNoAnswer({ kind, options, form }: Question, given: string): string | undefined {
-  const text = normal(given);
+export function whyNoAnswer({ kind, options, form }: Question, input: string): string | undefined {
+  const text = normalize(input);
   const isAnswer = {
     choice: () => options.some(({ key }) => key === text),
     number: () => text !== '' && Number.isFinite(Number(text)),
@@ -154,8 +154,8 @@ export function whyNoAnswer({ kind, options, form }: Question, given: string): s
   return isAnswer() ? undefined : `the answer is ${form}`;
 }
 
-export function isRight({ kind, answers, tolerance }: Question, given: string): boolean {
-  const text = normal(given);
+export function isRight({ kind, answers, tolerance }: Question, input: string): boolean {
+  const text = normalize(input);
   if (kind === 'number') {
     return answers.some((answer) => Math.abs(Number(text) - Number(answer)) <= tolerance);
   }
@@ -169,4 +169,4 @@ export function isRight({ kind, answers, tolerance }: Question, given: string): 
   });
 }
 
-const normal = (given: string) => given.trim().toLowerCase();
+const normalize = (input: string) => input.trim().toLowerCase();

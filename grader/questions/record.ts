@@ -4,7 +4,7 @@
  */
 
 import type { SimulatedLab } from '../lab/lab.ts';
-import type { Change, Order, RunEvent, RunRecord } from '../lab/question.ts';
+import type { CausalOrder, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { NodeId } from '../node.ts';
 import type { SeedResult } from '../results/report.ts';
@@ -12,13 +12,13 @@ import { isClient } from '../sim/names.ts';
 import { type Draw, Stream } from '../sim/prng.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 import type { TraceRecord } from '../trace/trace.ts';
-import { Causality } from './causality.ts';
+import { VectorClocks } from './causality.ts';
 
 /** What questions need from a loaded submission. `SimulationSession` implements it. */
 export interface RunSource {
   readonly lab: SimulatedLab;
   /** Runs one seed without its variations, and keeps the trace and the stack of each send. */
-  runTraced(scenario: Scenario, seed: number, change: Change): Promise<TracedRun>;
+  runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<TracedRun>;
   /** The source locations of a stack trace, innermost first: `raft.ts:41:7`. */
   readonly framesOf: (stack: string) => readonly string[];
   /** The source line at a location, or '' if there is none. */
@@ -33,7 +33,7 @@ interface TracedRun {
 }
 
 /** These records get no number: state changes, and notes on what shrinking has disabled. */
-const UNNUMBERED = new Set(['change', 'calm']);
+const UNNUMBERED_KINDS = new Set(['change', 'calm']);
 
 export class RecordedRun implements RunRecord {
   readonly scenario: Scenario;
@@ -46,10 +46,15 @@ export class RecordedRun implements RunRecord {
   readonly #trace: readonly TraceRecord[];
   /** The event number for each trace index. An unnumbered record has that of the previous event. */
   readonly #numbers: readonly number[];
-  readonly #again: (change: Change) => Promise<RecordedRun>;
-  #causality: Causality | undefined;
+  readonly #again: (change: WhatIfChange) => Promise<RecordedRun>;
+  #vectorClocks: VectorClocks | undefined;
 
-  private constructor(session: RunSource, scenario: Scenario, run: TracedRun, change: Change) {
+  private constructor(
+    session: RunSource,
+    scenario: Scenario,
+    run: TracedRun,
+    change: WhatIfChange,
+  ) {
     this.#session = session;
     this.scenario = scenario;
     this.seed = run.result.seed;
@@ -61,7 +66,8 @@ export class RecordedRun implements RunRecord {
     const events: RunEvent[] = [];
     const numbers: number[] = [];
     for (const record of run.trace) {
-      if (!UNNUMBERED.has(record.kind)) events.push(new Numbered(events.length + 1, record));
+      if (!UNNUMBERED_KINDS.has(record.kind))
+        events.push(new NumberedEvent(events.length + 1, record));
       numbers.push(events.length);
     }
     this.events = events;
@@ -74,13 +80,13 @@ export class RecordedRun implements RunRecord {
     session: RunSource,
     scenario: Scenario,
     seed: number,
-    change: Change = {},
+    change: WhatIfChange = {},
   ): Promise<RecordedRun> {
     const run = await session.runTraced(scenario, seed, change);
     return new RecordedRun(session, scenario, run, change);
   }
 
-  again(change: Change): Promise<RecordedRun> {
+  again(change: WhatIfChange): Promise<RecordedRun> {
     return this.#again(change);
   }
 
@@ -108,21 +114,21 @@ export class RecordedRun implements RunRecord {
     return number === undefined ? undefined : this.events[number - 1];
   }
 
-  order(a: RunEvent, b: RunEvent): Order | undefined {
-    this.#causality ??= new Causality(
+  order(a: RunEvent, b: RunEvent): CausalOrder | undefined {
+    this.#vectorClocks ??= new VectorClocks(
       this.events.map(({ node, kind, facts: { message } }) => ({ node, kind, message })),
     );
-    return this.#causality.order(a.number - 1, b.number - 1);
+    return this.#vectorClocks.order(a.number - 1, b.number - 1);
   }
 
   placesOf({ facts: { stack } }: RunEvent): readonly string[] {
     const { given } = this.#session.lab;
-    const places = this.#session.framesOf(stack?.stack ?? '');
-    return places.filter((place) => !given.some((file) => place.startsWith(`${file}:`)));
+    const locations = this.#session.framesOf(stack?.stack ?? '');
+    return locations.filter((location) => !given.some((file) => location.startsWith(`${file}:`)));
   }
 
-  sourceOf(place: string): string {
-    return this.#session.sourceLine(place).trim();
+  sourceOf(location: string): string {
+    return this.#session.sourceLine(location).trim();
   }
 
   stateAfter(node: NodeId, event: number): Readonly<Record<string, unknown>> | undefined {
@@ -145,16 +151,16 @@ export class RecordedRun implements RunRecord {
     const { node, number } = event;
     if (node === undefined) return [];
     const before = this.stateAfter(node, number - 1) ?? {};
-    const place = this.#numbers.indexOf(number);
+    const location = this.#numbers.indexOf(number);
     const changes: Record<string, unknown> = {};
-    for (let i = place + 1; i < this.#trace.length; i++) {
+    for (let i = location + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;
       // The state change is recorded after the sends, outputs and annotations of the event.
       if (record.node === node && record.facts.changes) {
         Object.assign(changes, record.facts.changes);
         break;
       }
-      if (record.atMs !== event.atMs || BEGINS.has(record.kind)) break;
+      if (record.atMs !== event.atMs || STEP_START_KINDS.has(record.kind)) break;
     }
     return Object.entries(changes).map(([field, after]) => ({
       field,
@@ -165,9 +171,18 @@ export class RecordedRun implements RunRecord {
 }
 
 /** Each of these events starts a new step of a node. */
-const BEGINS = new Set(['deliver', 'timer', 'disk', 'boot', 'restart', 'crash', 'call', 'timeout']);
+const STEP_START_KINDS = new Set([
+  'deliver',
+  'timer',
+  'disk',
+  'boot',
+  'restart',
+  'crash',
+  'call',
+  'timeout',
+]);
 
-class Numbered implements RunEvent {
+class NumberedEvent implements RunEvent {
   readonly number: number;
   readonly #record: TraceRecord;
 

@@ -6,12 +6,12 @@ import { isSimulated, type Lab, type SimulatedLab } from '../lab/lab.ts';
 import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
-import { finish, idOf, type Question } from './question.ts';
+import { finishQuestion, idOf, type Question } from './question.ts';
 import { RecordedRun, type RunSource } from './record.ts';
 import { checkWriteUp, runNamed } from './write-up.ts';
 
 export interface Sheet {
-  readonly runs: readonly AskedRun[];
+  readonly runs: readonly ExplainedRun[];
   readonly questions: readonly Question[];
   /** The generators that threw, with their errors. These are bugs in the lab. */
   readonly broken: readonly { readonly id: string; readonly why: string }[];
@@ -19,7 +19,7 @@ export interface Sheet {
   readonly writeUp?: WriteUp;
 }
 
-export interface AskedRun {
+export interface ExplainedRun {
   readonly scenario: string;
   readonly title: string;
   readonly seed: number;
@@ -65,7 +65,7 @@ export async function makeSheet(
   lab: SimulatedLab,
   writeUp?: string,
 ): Promise<Sheet> {
-  const runs: AskedRun[] = [];
+  const runs: ExplainedRun[] = [];
   const questions: Question[] = [];
   const broken: { id: string; why: string }[] = [];
   for (const { explain, part } of runsOf(lab)) {
@@ -78,7 +78,7 @@ export async function makeSheet(
     for (const maker of explain.questions) {
       try {
         const draft = await maker.make(run);
-        const question = draft && finish(run, maker, draft);
+        const question = draft && finishQuestion(run, maker, draft);
         if (question !== undefined) questions.push(question);
       } catch (error) {
         broken.push({ id: idOf(run, maker), why: String((error as Error).stack ?? error) });
@@ -92,11 +92,11 @@ export async function makeSheet(
 async function writeUpOf(
   session: RunSource,
   lab: SimulatedLab,
-  runs: readonly AskedRun[],
+  runs: readonly ExplainedRun[],
   text: string,
 ): Promise<WriteUp | undefined> {
-  const asked = runs.find(({ scenario }) => scenario === runNamed(text));
-  if (asked === undefined || asked.verdict !== 'passed') return undefined;
-  const run = await RecordedRun.of(session, scenarioOf(lab, asked.scenario), asked.seed);
+  const explained = runs.find(({ scenario }) => scenario === runNamed(text));
+  if (explained === undefined || explained.verdict !== 'passed') return undefined;
+  const run = await RecordedRun.of(session, scenarioOf(lab, explained.scenario), explained.seed);
   return checkWriteUp(run, text);
 }

@@ -1,5 +1,5 @@
 /** What-if questions, which the grader answers by rerunning the same seed with one change. */
-import type { Change, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import type { QuestionMaker, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
 import { chainOf } from './about-code.ts';
 import { question } from './question.ts';
 import { at, bodyOf, citeEvent, describeEvent, formatList } from './words.ts';
@@ -19,7 +19,7 @@ export function milestone(run: RunRecord, event: RunEvent): Milestone {
   return { event, find: (other) => other.events.filter(isSame)[nth] };
 }
 
-export interface IfOptions {
+export interface WhatIfOptions {
   /** Selects the outputs or results to ask about. @default all outputs */
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
   /** Selects the messages that may be dropped. @default all */
@@ -29,40 +29,45 @@ export interface IfOptions {
 const MILESTONES_TRIED = 6;
 const MESSAGES_TRIED = 10;
 /** An event that moves by less than this counts as unchanged. */
-const APART_MS = 3;
+const UNCHANGED_WITHIN_MS = 3;
 
 /**
  * Asks when an output would have occurred if one earlier message had been lost. The wrong options
  * are the outcomes of losing other messages.
  */
-export function whatIfLost(options: IfOptions = {}): QuestionMaker {
+export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
   const { pick = (e) => e.kind === 'emit', messages = () => true } = options;
   return question('lost', async (run) => {
     const ends = run.draw('lost').shuffle(run.events.filter((event) => pick(event, run)));
     for (const end of ends.slice(0, MILESTONES_TRIED)) {
-      const stone = milestone(run, end);
-      const sends = causesOf(run, end).filter(
+      const target = milestone(run, end);
+      const sends = sendsBefore(run, end).filter(
         (send) => run.arrival(send) !== undefined && messages(send, run),
       );
-      const outcomes: { send: RunEvent; then: RunEvent | undefined; words: string }[] = [];
+      const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
       for (const send of sends.slice(-MESSAGES_TRIED)) {
         const other = await run.again({ drop: [send.facts.message ?? 0] });
-        const then = stone.find(other);
-        outcomes.push({ send, then, words: outcomeWords(end, other, then) });
+        const counterpart = target.find(other);
+        outcomes.push({ send, counterpart, text: describeOutcome(end, other, counterpart) });
       }
-      const [chosen] = outcomes.filter(({ words }) => words !== asItDid(end));
+      const [chosen] = outcomes.filter(({ text }) => text !== describeUnchanged(end));
       if (chosen === undefined) continue;
       // A wrong option that is nearly correct would be unfair.
-      const apart = [chosen];
+      const distinctOutcomes = [chosen];
       for (const other of outcomes)
-        if (apart.every(({ then }) => isApart(then, other.then))) apart.push(other);
-      const kinds = apart.map(({ words }) => words);
-      const wrong = [asItDid(end), ...kinds, NEVER, later(end, chosen.send)];
+        if (
+          distinctOutcomes.every(({ counterpart }) =>
+            areDistinguishable(counterpart, other.counterpart),
+          )
+        )
+          distinctOutcomes.push(other);
+      const kinds = distinctOutcomes.map(({ text }) => text);
+      const wrong = [describeUnchanged(end), ...kinds, NEVER, describeTimeout(end, chosen.send)];
       return {
         text: `${citeEvent(chosen.send)}: ${bodyOf(chosen.send)}. If the network had lost it, when would "${describeEvent(end)}" have come?`,
-        fact: `Run again without #${chosen.send.number}: ${chosen.words}.`,
+        fact: `Run again without #${chosen.send.number}: ${chosen.text}.`,
         about: [chosen.send, end],
-        answer: { choice: chosen.words, wrong },
+        answer: { choice: chosen.text, wrong },
       };
     }
     return undefined;
@@ -70,25 +75,30 @@ export function whatIfLost(options: IfOptions = {}): QuestionMaker {
 }
 
 /** Whether two outcomes are far enough apart to be distinguished by reasoning. */
-const isApart = (a: RunEvent | undefined, b: RunEvent | undefined) =>
-  a === undefined || b === undefined || Math.abs(a.atMs - b.atMs) > MOMENTS_MS;
-const MOMENTS_MS = 20;
+const areDistinguishable = (a: RunEvent | undefined, b: RunEvent | undefined) =>
+  a === undefined || b === undefined || Math.abs(a.atMs - b.atMs) > OUTCOME_GAP_MS;
+const OUTCOME_GAP_MS = 20;
 
 /** All sends that happened before an event. */
-function causesOf(run: RunRecord, end: RunEvent): RunEvent[] {
+function sendsBefore(run: RunRecord, end: RunEvent): RunEvent[] {
   return run.all('send').filter((send) => run.order(send, end) === 'before');
 }
 
 const NEVER = 'not at all in this run';
-const asItDid = (end: RunEvent) => `as it did, at ${at(end.atMs)}: the other messages were enough`;
-const later = ({ atMs }: RunEvent, { facts: { wire } }: RunEvent) =>
+const describeUnchanged = (end: RunEvent) =>
+  `as it did, at ${at(end.atMs)}: the other messages were enough`;
+const describeTimeout = ({ atMs }: RunEvent, { facts: { wire } }: RunEvent) =>
   `at ${at(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
 
-function outcomeWords(end: RunEvent, other: RunRecord, then: RunEvent | undefined): string {
-  if (then === undefined) return NEVER;
-  if (Math.abs(then.atMs - end.atMs) < APART_MS) return asItDid(end);
-  const root = chainOf(other, then)[0] as RunEvent;
-  return `at ${at(then.atMs)}, set off by this: ${describeEvent(root)} at ${at(root.atMs)}`;
+function describeOutcome(
+  end: RunEvent,
+  other: RunRecord,
+  counterpart: RunEvent | undefined,
+): string {
+  if (counterpart === undefined) return NEVER;
+  if (Math.abs(counterpart.atMs - end.atMs) < UNCHANGED_WITHIN_MS) return describeUnchanged(end);
+  const root = chainOf(other, counterpart)[0] as RunEvent;
+  return `at ${at(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${at(root.atMs)}`;
 }
 
 export interface AnswerOptions {
@@ -120,18 +130,21 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
       const lost = lose === 'request' ? request : reply;
       if (call === undefined || lost === undefined) continue;
       const other = await run.again({ drop: [lost.facts.message ?? 0] });
-      const then = other
+      const counterpart = other
         .all('return', answer.node)
         .find(({ facts }) => facts.call === answer.facts.call);
-      const words = (event: RunEvent | undefined) =>
+      const describe = (event: RunEvent | undefined) =>
         event === undefined
           ? 'nothing, for as long as this run lasts'
           : answerWords(event.facts.answered?.value);
       return {
-        text: `${citeEvent(call)}; it resolves to ${words(answer)} at ${at(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
-        fact: `Run again without #${lost.number}: it resolves to ${words(then)}${then === undefined ? '' : ` at ${at(then.atMs)}`}.`,
+        text: `${citeEvent(call)}; it resolves to ${describe(answer)} at ${at(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
+        fact: `Run again without #${lost.number}: it resolves to ${describe(counterpart)}${counterpart === undefined ? '' : ` at ${at(counterpart.atMs)}`}.`,
         about: [call, answer],
-        answer: { choice: words(then), wrong: [words(answer), words(undefined), ...plausible] },
+        answer: {
+          choice: describe(counterpart),
+          wrong: [describe(answer), describe(undefined), ...plausible],
+        },
       };
     }
     return undefined;
@@ -151,8 +164,8 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent
   const between = run.all('send').filter((e) => e.number > call.number && e.number < answer.number);
   const arrived = run.causeOf(answer);
   const reply = arrived?.kind === 'deliver' ? run.sending(arrived.facts.message ?? -1) : undefined;
-  const own = between.filter((e) => e.node === answer.node);
-  const requests = own.filter((e) => e.facts.method === reply?.facts.method);
+  const callerSends = between.filter((e) => e.node === answer.node);
+  const requests = callerSends.filter((e) => e.facts.method === reply?.facts.method);
   const [request] = requests;
   if (request === undefined || requests.length !== 1 || reply === undefined) return [];
   const arrival = run.arrival(request);
@@ -165,34 +178,34 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent
  * before the output's causal chain begins.
  */
 export function whatIfCrashed(
-  options: IfOptions & { readonly leadMs?: number } = {},
+  options: WhatIfOptions & { readonly leadMs?: number } = {},
 ): QuestionMaker {
   const { pick = (e) => e.kind === 'emit', leadMs = 2 } = options;
   return question('crashed', async (run) => {
     const ends = run.draw('crashed').shuffle(run.events.filter((event) => pick(event, run)));
     for (const end of ends.slice(0, MILESTONES_TRIED)) {
-      const stone = milestone(run, end);
+      const target = milestone(run, end);
       const begin = chainOf(run, end)[0] as RunEvent;
       const atMs = Math.max(0, begin.atMs - leadMs);
       const others = run.nodes.filter((node) => node !== end.node);
       const needed: string[] = [];
       for (const node of others) {
-        const run2 = await run.again({
+        const rerun = await run.again({
           before: (cluster) => cluster.after(atMs, () => cluster.crash(node)),
         });
-        if (stone.find(run2) === undefined) needed.push(node);
+        if (target.find(rerun) === undefined) needed.push(node);
       }
       if (needed.length === 0 || needed.length === others.length) continue;
-      const each = (nodes: readonly string[]) =>
+      const describeNodes = (nodes: readonly string[]) =>
         nodes.length === 0 ? 'none of them: the others were enough' : formatList(nodes);
       const wrong = [...others.map((node) => [node]), others, [], [...needed].slice(1)]
-        .map(each)
-        .filter((words) => words !== each(needed));
+        .map(describeNodes)
+        .filter((text) => text !== describeNodes(needed));
       return {
         text: `Suppose that one more node had crashed at ${at(atMs)} and stayed down. With which one down would "${describeEvent(end)}" (${at(end.atMs)}) never have come?`,
-        fact: `Run again with each of them down: only without ${each(needed)} does it never come.`,
+        fact: `Run again with each of them down: only without ${describeNodes(needed)} does it never come.`,
         about: [begin, end],
-        answer: { choice: each(needed), wrong },
+        answer: { choice: describeNodes(needed), wrong },
       };
     }
     return undefined;
@@ -206,7 +219,7 @@ export interface Metric {
   readonly of: (run: RunRecord) => readonly Figure[];
   /** States the measured value: "1.204 s passed from … to …". */
   readonly is: (value: number, about: readonly RunEvent[]) => string;
-  readonly change: Change;
+  readonly change: WhatIfChange;
   /** The question: "How many ms would it be if every message took three times as long?" */
   readonly asks: string;
   readonly unit: string;
@@ -241,9 +254,9 @@ export function predict({ id, within = 0.15, ...metric }: Metric): QuestionMaker
   const moves = (before: number, after: number) => Math.abs(after - before) > toleranceOf(after);
   const { holds = moves, because, unit } = metric;
   return question(id, async (run) => {
-    const there = metric.of(await run.again(metric.change));
+    const changed = metric.of(await run.again(metric.change));
     const pairs = metric.of(run).flatMap(({ value, about }, i) => {
-      const other = there[i];
+      const other = changed[i];
       if (other === undefined) return [];
       return [{ about, before: Math.round(value), after: Math.round(other.value) }];
     });

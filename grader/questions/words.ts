@@ -3,7 +3,7 @@
 import type { RunEvent } from '../lab/question.ts';
 import { seconds } from '../results/text.ts';
 
-const BODY_MAX = 110;
+const BODY_CHARS_MAX = 110;
 
 /** Formats a time in milliseconds as seconds: `1.204 s`. */
 export const at = seconds;
@@ -25,24 +25,24 @@ export function describeEvent({ kind, node = '', text, facts }: RunEvent): strin
     return `the ${what} from ${from} arrives at ${to}`;
   }
   if (kind === 'timer') return `a timer of ${node} fires`;
-  if (kind === 'emit') return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${cut(text)}`;
-  if (kind === 'call') return `the workload calls ${cut(text)} on ${node}`;
-  if (kind === 'return') return `${cut(text)} on ${node}`;
+  if (kind === 'emit') return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${truncate(text)}`;
+  if (kind === 'call') return `the workload calls ${truncate(text)} on ${node}`;
+  if (kind === 'return') return `${truncate(text)} on ${node}`;
   if (kind === 'timeout') return `${text} on ${node}`;
   if (kind === 'disk') return `${node} is done with ${text} on its disk`;
-  return cut(`${node} ${text}`.trim());
+  return truncate(`${node} ${text}`.trim());
 }
 
 /** The body of an event's message as JSON, truncated to fit into a question. */
 export function bodyOf({ facts: { wire } }: RunEvent): string {
-  return cut(JSON.stringify(wire?.body) ?? '');
+  return truncate(JSON.stringify(wire?.body) ?? '');
 }
 
-export const cut = (text: string, length = BODY_MAX) =>
+export const truncate = (text: string, length = BODY_CHARS_MAX) =>
   text.length <= length ? text : `${text.slice(0, length - 1)}…`;
 
 /** Joins items as in a sentence: `n1`, `n1 and n3`, `n1, n2 and n3`. An empty list is `nobody`. */
-export function formatList(items: readonly string[], word = 'and'): string {
+export function formatList(items: readonly string[], conjunction = 'and'): string {
   const last = items.at(-1) ?? 'nobody';
-  return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${word} ${last}`;
+  return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${conjunction} ${last}`;
 }

@@ -7,13 +7,13 @@ import type { Lab } from '../lab/lab.ts';
 import type { RunRecord } from '../lab/question.ts';
 import { plain } from '../results/plain.ts';
 import type { WriteUp } from '../results/report.ts';
-import { type Claim, type ClaimKind, checkClaims, withoutComments } from './claims.ts';
+import { type ClaimKind, checkClaims, type WriteUpClaim, withoutComments } from './claims.ts';
 
 /** The name of the file, in the folder of the submission. */
 export const WRITE_UP_FILE = 'explain.md';
 
 /** How many claims of each kind a write-up needs. */
-const NEEDED: Partial<Record<ClaimKind, { count: number; form: string }>> = {
+const REQUIRED_CLAIMS: Partial<Record<ClaimKind, { count: number; form: string }>> = {
   before: { count: 2, form: '#12 happened before #34' },
   concurrent: { count: 1, form: '#12 and #34 are concurrent' },
   cause: { count: 1, form: '#12 set off #34' },
@@ -21,7 +21,7 @@ const NEEDED: Partial<Record<ClaimKind, { count: number; form: string }>> = {
 };
 
 /** A placeholder for an event or for text that has not been filled in. */
-const SLOT = /\[#\]|\[…\]/;
+const PLACEHOLDER = /\[#\]|\[…\]/;
 
 /** The scenario id in the write-up's line `Run: B4`, or undefined if there is no such line. */
 export const runNamed = (text: string) => /^Run:\s*([A-Za-z]\d+)\b/m.exec(text)?.[1]?.toUpperCase();
@@ -80,16 +80,16 @@ and what this run would show if that line were missing.
 /** Checks the facts of a write-up. */
 export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteUp> {
   // The rubric comes from the template, so it is not checked.
-  const [own = ''] = text.split(/^## For whoever reads this/m);
-  const claims = await checkClaims(run, own);
-  const open = withoutComments(own)
+  const [studentText = ''] = text.split(/^## For whoever reads this/m);
+  const claims = await checkClaims(run, studentText);
+  const open = withoutComments(studentText)
     .split('\n')
-    .flatMap((line, i) => (SLOT.test(line) ? [i + 1] : []));
+    .flatMap((line, i) => (PLACEHOLDER.test(line) ? [i + 1] : []));
   return { run: run.scenario.id, claims, open, missing: missingIn(claims), text: plain(text) };
 }
 
-function missingIn(claims: readonly Claim[]): string[] {
-  return Object.entries(NEEDED).flatMap(([kind, { count, form }]) => {
+function missingIn(claims: readonly WriteUpClaim[]): string[] {
+  return Object.entries(REQUIRED_CLAIMS).flatMap(([kind, { count, form }]) => {
     const found = claims.filter((claim) => claim.kind === kind && claim.wrong === '').length;
     return found >= count ? [] : [`${count === 1 ? 'one' : count} like "${form}"`];
   });

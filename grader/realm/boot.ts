@@ -19,22 +19,22 @@ import { createDeliver, createMethodCalls, reportCrash, runGuarded } from './dis
 import { hardenGlobals, installGlobals, type Timers } from './globals.ts';
 import { type Incarnation, Incarnations, nextRandom } from './incarnation.ts';
 import {
+  type BundleFactory,
+  createSharedModules,
   defaultExportOf,
-  type Factory,
-  type KeptFactory,
-  keptModules,
-  type Modules,
-  OF_ALL_MODULES,
+  MODULE_INTRINSICS,
+  type ModuleLoader,
+  type SharedCodeFactory,
 } from './modules.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
-import { servicesOf } from './services.ts';
-import { describe, stackOf } from './thrown.ts';
-import { TimedOut } from './timed-out.ts';
+import { RpcTimeoutError } from './rpc-timeout-error.ts';
+import { createServices } from './services.ts';
+import { describeThrown, stackOf } from './thrown.ts';
 
 export function install(
   rawHost: HostFunctions,
-  factory: Factory,
-  sharedFactory?: KeptFactory,
+  factory: BundleFactory,
+  sharedFactory?: SharedCodeFactory,
 ): RealmApi {
   const host = wrapHost(rawHost);
   const timers: Timers = installGlobals({
@@ -49,11 +49,11 @@ export function install(
   const nodes = new Incarnations(timers);
 
   // All incarnations in a realm share these objects, so none of them may be mutable.
-  const services = { ...servicesOf(host, () => nodes.current), log: timers.log };
-  hardenGlobals(timers, [services, TimedOut, ...OF_ALL_MODULES, factory]);
+  const services = { ...createServices(host, () => nodes.current), log: timers.log };
+  hardenGlobals(timers, [services, RpcTimeoutError, ...MODULE_INTRINSICS, factory]);
 
-  const freshModules: Modules = { evaluate: factory };
-  const modulesWithSharedCode = sharedFactory && keptModules(sharedFactory);
+  const freshModules: ModuleLoader = { evaluate: factory };
+  const modulesWithSharedCode = sharedFactory && createSharedModules(sharedFactory);
   let modules = freshModules;
   const { invoke, request, inspect } = createMethodCalls(host, nodes);
 
@@ -65,9 +65,13 @@ export function install(
     inspect,
     deliver: createDeliver(host, nodes),
     describe: (error) =>
-      JSON.stringify({ text: describe(error), stack: stackOf(error), own: error instanceof Error }),
+      JSON.stringify({
+        text: describeThrown(error),
+        stack: stackOf(error),
+        own: error instanceof Error,
+      }),
 
-    keepCode(isEnabled) {
+    useSharedCode(isEnabled) {
       modules = (isEnabled && modulesWithSharedCode) || freshModules;
     },
 
@@ -84,13 +88,13 @@ export function install(
       timers.fire(id);
     },
 
-    settle(callId, value) {
+    resolveCall(callId, value) {
       nodes.current.calls.take(callId)?.resolve(value);
     },
 
     timeOut(callId) {
       const call = nodes.current.calls.take(callId);
-      call?.reject(new TimedOut(call.peer, call.method));
+      call?.reject(new RpcTimeoutError(call.peer, call.method));
     },
 
     workDone(operation) {
@@ -105,7 +109,7 @@ export function install(
 }
 
 interface NodeSetup {
-  readonly modules: Modules;
+  readonly modules: ModuleLoader;
   /** The argument of the node's constructor. */
   readonly context: { readonly id: NodeId };
   /** The methods that the lab requires, separated by spaces. */

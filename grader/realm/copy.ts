@@ -2,7 +2,7 @@
  * Deep-copies plain data, and measures and hashes it on the way. It runs inside a realm, so that
  * the copy belongs to that realm and nodes never share an object.
  */
-import { charCodeAt } from './text.ts';
+import { charCodeAt } from './binary-string.ts';
 
 /** The size and hash of the value that was last copied. The host reads them. */
 export const meter = { sizeBytes: 0, hash: 0 };
@@ -26,7 +26,7 @@ const TypedArrayPrototype = getPrototypeOf(Uint8Array.prototype);
 const tagOf = getOwnPropertyDescriptor(TypedArrayPrototype, Symbol.toStringTag)
   ?.get as () => string;
 const lengthOf = getOwnPropertyDescriptor(TypedArrayPrototype, 'length')?.get as () => number;
-const BYTES = ['Uint8Array', 'Int8Array', 'Uint8ClampedArray'];
+const BYTE_ARRAY_TAGS = ['Uint8Array', 'Int8Array', 'Uint8ClampedArray'];
 
 let size = 0;
 let hash = 0;
@@ -60,7 +60,7 @@ export function copy(value: unknown): unknown {
   }
 }
 
-function addText(text: string): void {
+function addString(text: string): void {
   const { length } = text;
   size += length + 2;
   let h = Math.imul(hash ^ length, 0x01000193);
@@ -72,7 +72,7 @@ function addText(text: string): void {
 function copyValue(value: unknown, depth: number): unknown {
   switch (typeof value) {
     case 'string':
-      addText(value);
+      addString(value);
       return value;
     case 'number':
       size += 8;
@@ -136,32 +136,32 @@ function isPlain(value: object): boolean {
 }
 
 function isBytes(value: object): value is Uint8Array {
-  return ArrayBuffer.isView(value) && BYTES.includes(apply(tagOf, value, []));
+  return ArrayBuffer.isView(value) && BYTE_ARRAY_TAGS.includes(apply(tagOf, value, []));
 }
 
 /**
  * Whether an object has the same members as at the last call, and all of them are primitives.
  * `lastEntries` holds their names and values, alternating, and is updated.
  */
-export function isAsSeen(value: unknown, seen: unknown[]): boolean {
+export function isUnchanged(value: unknown, lastEntries: unknown[]): boolean {
   if (typeof value !== 'object' || value === null || isArray(value)) {
-    seen.length = 0;
+    lastEntries.length = 0;
     return false;
   }
   let at = 0;
   let isSame = true;
   for (const name in value) {
     const member = (value as Record<string, unknown>)[name];
-    const isOpen = typeof member === 'object' && member !== null;
-    if (isOpen || seen[at] !== name || !Object.is(seen[at + 1], member)) {
+    const isMutable = typeof member === 'object' && member !== null;
+    if (isMutable || lastEntries[at] !== name || !Object.is(lastEntries[at + 1], member)) {
       isSame = false;
-      seen[at] = name;
-      seen[at + 1] = member;
+      lastEntries[at] = name;
+      lastEntries[at + 1] = member;
     }
     at += 2;
   }
-  if (seen.length === at) return isSame && at > 0;
-  seen.length = at;
+  if (lastEntries.length === at) return isSame && at > 0;
+  lastEntries.length = at;
   return false;
 }
 

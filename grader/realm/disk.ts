@@ -1,6 +1,6 @@
 /** The `Disk` of a node: promises for operations that the host numbers, delays and may fail. */
 import { DiskError, type DiskErrorCode } from '../node.ts';
-import { binaryToBytes, bytesToBinary, fromBinary, toBinary } from './text.ts';
+import { binaryToBytes, bytesToBinary, fromBinary, toBinary } from './binary-string.ts';
 
 export interface PendingDisk {
   readonly file: string;
@@ -12,7 +12,7 @@ export interface PendingDisk {
 type Begin = (pending: PendingDisk, kind: string, data: string, size: number) => void;
 
 /** Creates the disk API. `begin` must store the pending operation for {@link settleDisk}. */
-export function diskOf(begin: Begin) {
+export function createDisk(begin: Begin) {
   function operate(kind: string, file: unknown, data = '', size = 0): Promise<string | undefined> {
     if (typeof file !== 'string' || file === '') {
       throw new TypeError(`disk.${kind}: the file name must be a string that is not empty`);
@@ -25,8 +25,8 @@ export function diskOf(begin: Begin) {
       operate('read', file).then((data) => (data === undefined ? undefined : fromBinary(data))),
     readBytes: (file: string) =>
       operate('read', file).then((data) => (data === undefined ? undefined : binaryToBytes(data))),
-    write: (file: string, data: unknown) => operate('write', file, dataFor('write', data)),
-    append: (file: string, data: unknown) => operate('append', file, dataFor('append', data)),
+    write: (file: string, data: unknown) => operate('write', file, encodeData('write', data)),
+    append: (file: string, data: unknown) => operate('append', file, encodeData('append', data)),
     fsync: (file: string) => operate('fsync', file),
     fsyncDirectory: () => operate('fsyncDirectory', '.'),
     rename: (from: string, to: string) => operate('rename', from, String(to)),
@@ -41,7 +41,7 @@ export function diskOf(begin: Begin) {
   });
 }
 
-function dataFor(kind: string, data: unknown): string {
+function encodeData(kind: string, data: unknown): string {
   if (typeof data === 'string') return toBinary(data);
   if (data instanceof Uint8Array) return bytesToBinary(data);
   throw new TypeError(

@@ -2,16 +2,16 @@
  * Calls into the code of a node: RPC handlers, and the methods that a scenario invokes. Results are
  * copied, and whatever the code throws is reported to the host. This file runs inside the realm.
  */
-import { copy, isAsSeen, meter, whyNotPlain } from './copy.ts';
+import { copy, isUnchanged, meter, whyNotPlain } from './copy.ts';
 import type { Incarnations } from './incarnation.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
-import { describe, isThenable, stackOf } from './thrown.ts';
+import { describeThrown, isThenable, stackOf } from './thrown.ts';
 
 const PromiseResolve = Promise.resolve.bind(Promise);
 
 /** Tells the host that a node has thrown. `activity` is what it was running: `start()`. */
 export function reportCrash(host: HostFunctions, activity: string, error: unknown): void {
-  host.failed('crash', activity, describe(error), stackOf(error));
+  host.failed('crash', activity, describeThrown(error), stackOf(error));
 }
 
 /** Runs code of the submission. If it throws or rejects, the node has crashed. */
@@ -87,7 +87,7 @@ export function createMethodCalls(
       try {
         PromiseResolve(callMethod(method, argsJson)).then(
           (value) => answer(method, token, value),
-          (error: unknown) => host.answer(token, false, describe(error), stackOf(error)),
+          (error: unknown) => host.answer(token, false, describeThrown(error), stackOf(error)),
         );
       } catch (error) {
         reportCrash(host, `${method}()`, error);
@@ -101,7 +101,7 @@ export function createMethodCalls(
       try {
         const state = node.inspect();
         if (!mayReuseCopy) return copyResult(host, 'inspect', state);
-        if (!isAsSeen(state, current.lastStateEntries))
+        if (!isUnchanged(state, current.lastStateEntries))
           current.lastState = copyResult(host, 'inspect', state);
         return current.lastState;
       } catch (error) {

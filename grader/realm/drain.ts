@@ -8,14 +8,14 @@ import vm from 'node:vm';
 
 type Drain = () => void;
 
-const NOTHING = new vm.Script('0', { filename: 'faultlab-drain.js' });
+const EMPTY_SCRIPT = new vm.Script('0', { filename: 'faultlab-drain.js' });
 
 /**
  * Re-evaluates a module, which does not run it again: 0.2 µs. Needs `--experimental-vm-modules`.
  */
-function byModule(context: vm.Context): Drain | undefined {
+function drainByModule(context: vm.Context): Drain | undefined {
   const module = new vm.SourceTextModule('', { context });
-  const key = Object.getOwnPropertySymbols(module).find((one) => one.description === 'kWrap');
+  const key = Object.getOwnPropertySymbols(module).find((symbol) => symbol.description === 'kWrap');
   const native = Reflect.get(module, key as symbol);
   native.instantiate();
   // The arguments: timeout, breakOnSigint.
@@ -26,18 +26,18 @@ function byModule(context: vm.Context): Drain | undefined {
 }
 
 /** Calls the native method below `Script.runInContext`, skipping its option parsing: 0.6 µs. */
-function byScript(context: vm.Context): Drain {
+function drainByScript(context: vm.Context): Drain {
   const native = Object.getPrototypeOf(vm.Script.prototype).runInContext;
   // The arguments: context, timeout, displayErrors, breakOnSigint, breakOnFirstLine.
-  return () => native.call(NOTHING, context, -1, true, false, false);
+  return () => native.call(EMPTY_SCRIPT, context, -1, true, false, false);
 }
 
-const asDocumented = (context: vm.Context) => () => NOTHING.runInContext(context);
+const drainByPublicApi = (context: vm.Context) => () => EMPTY_SCRIPT.runInContext(context);
 
-function works(way: typeof byModule): boolean {
+function works(strategy: typeof drainByModule): boolean {
   try {
     const context = vm.createContext({}, { microtaskMode: 'afterEvaluate' });
-    const drain = way(context);
+    const drain = strategy(context);
     const begin = vm.runInContext('(done) => { Promise.resolve().then(() => done()) }', context);
     let isDrained = false;
     begin(() => {
@@ -50,10 +50,10 @@ function works(way: typeof byModule): boolean {
   }
 }
 
-let fastest: typeof byModule | undefined;
+let fastest: typeof drainByModule | undefined;
 
 /** Returns the fastest working drain for a context with `microtaskMode: 'afterEvaluate'`. */
 export function drainOf(context: vm.Context): Drain {
-  fastest ??= [byModule, byScript].find(works) ?? asDocumented;
+  fastest ??= [drainByModule, drainByScript].find(works) ?? drainByPublicApi;
   return fastest(context) as Drain;
 }

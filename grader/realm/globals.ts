@@ -3,7 +3,7 @@
  * built-ins remain, and nothing that gives access to real time, real randomness or shared memory.
  * Everything is then frozen, so that no state survives outside a node.
  */
-import { Pending } from '../sim/pending.ts';
+import { PendingMap } from '../sim/pending-map.ts';
 
 export interface GlobalsHost {
   wallMs(): number;
@@ -12,13 +12,13 @@ export interface GlobalsHost {
   clearTimer(id: number): void;
   log(text: string): void;
   random(): number;
-  guarded(doing: string, run: () => unknown): void;
+  guarded(activity: string, run: () => unknown): void;
 }
 
 export interface Timers {
   fire(id: number): void;
   /** Creates the empty timer set of a new incarnation. Its first timer gets the id `firstId`. */
-  none(firstId: number): TimerSet;
+  createSet(firstId: number): TimerSet;
   /** Selects the set in which timers are created and fired from now on. */
   use(timers: TimerSet): void;
   /** The implementation of `console.log`. */
@@ -41,12 +41,12 @@ interface Timer {
 
 /** The timers of one incarnation. */
 export interface TimerSet {
-  readonly waiting: Pending<Timer>;
+  readonly waiting: PendingMap<Timer>;
   nextId: number;
 }
 
 export function installGlobals(host: GlobalsHost): Timers {
-  let timers: TimerSet = noTimers(1);
+  let timers: TimerSet = createTimerSet(1);
 
   /** The handle that setTimeout returns. It converts to a number, and mimics Node's `Timeout`. */
   class Timeout {
@@ -156,7 +156,7 @@ export function installGlobals(host: GlobalsHost): Timers {
       }
       host.guarded('a timer', timer.run);
     },
-    none: noTimers,
+    createSet: createTimerSet,
     use(own) {
       timers = own;
     },
@@ -166,8 +166,8 @@ export function installGlobals(host: GlobalsHost): Timers {
   };
 }
 
-function noTimers(firstId: number): TimerSet {
-  return { waiting: new Pending(), nextId: firstId };
+function createTimerSet(firstId: number): TimerSet {
+  return { waiting: new PendingMap(), nextId: firstId };
 }
 
 function define(members: Record<string, unknown>): void {
@@ -207,13 +207,13 @@ function virtualDate(host: GlobalsHost): unknown {
 function format(values: readonly unknown[]): string {
   let text = '';
   for (const value of values) {
-    text += `${text === '' ? '' : ' '}${formatOne(value)}`;
+    text += `${text === '' ? '' : ' '}${formatValue(value)}`;
     if (text.length > 2000) return `${text.slice(0, 2000)} …`;
   }
   return text;
 }
 
-function formatOne(value: unknown): string {
+function formatValue(value: unknown): string {
   try {
     if (typeof value === 'string') return value;
     if (value instanceof Error) return `${value.name}: ${value.message}`;
@@ -230,7 +230,7 @@ function formatOne(value: unknown): string {
  * adds. This excludes real time (`Temporal`), garbage collection (`WeakRef`), shared memory
  * (`Atomics`) and locales (`Intl`).
  */
-const KEPT = new Set(
+const ALLOWED_GLOBALS = new Set(
   `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol Date
   Promise RegExp Error AggregateError EvalError RangeError ReferenceError SyntaxError TypeError URIError
   SuppressedError globalThis JSON Math ArrayBuffer DataView Uint8Array Int8Array Uint16Array Int16Array
@@ -241,15 +241,18 @@ const KEPT = new Set(
   ),
 );
 
-const KEPT_OF_REGEXP = new Set(['length', 'name', 'prototype', 'escape']);
+const ALLOWED_REGEXP_STATICS = new Set(['length', 'name', 'prototype', 'escape']);
 
 /**
  * Deletes and freezes globals. `api` lists the other objects that nodes can reach, to freeze too.
  */
-export function hardenGlobals({ globals: ours, Timeout }: Timers, api: readonly object[]): void {
+export function hardenGlobals(
+  { globals: installed, Timeout }: Timers,
+  api: readonly object[],
+): void {
   const globals = globalThis as Record<string, unknown>;
   for (const name of Reflect.ownKeys(globals))
-    if (!KEPT.has(name as string) && !ours.includes(name as string))
+    if (!ALLOWED_GLOBALS.has(name as string) && !installed.includes(name as string))
       Reflect.deleteProperty(globals, name);
   // This method would give access to `Temporal`.
   Reflect.deleteProperty(Date.prototype, 'toTemporalInstant');
@@ -257,14 +260,14 @@ export function hardenGlobals({ globals: ours, Timeout }: Timers, api: readonly 
     const prototype = type.prototype as unknown as Record<string, unknown>;
     for (const name of Object.getOwnPropertyNames(prototype)) {
       if (name.startsWith('toLocale')) prototype[name] = prototype.toString;
-      if (name === 'localeCompare') prototype[name] = compareText;
+      if (name === 'localeCompare') prototype[name] = compareStrings;
     }
   }
   // `RegExp.$1` and the like hold the last match of any node, even across a crash.
   for (const name of Object.getOwnPropertyNames(RegExp))
-    if (!KEPT_OF_REGEXP.has(name)) Reflect.deleteProperty(RegExp, name);
+    if (!ALLOWED_REGEXP_STATICS.has(name)) Reflect.deleteProperty(RegExp, name);
   Error.stackTraceLimit = 30;
-  (Error as { prepareStackTrace?: unknown }).prepareStackTrace = stackText;
+  (Error as { prepareStackTrace?: unknown }).prepareStackTrace = formatStack;
   allowOverrides();
   freezeAll([globalThis, ...hiddenIntrinsics(), Timeout, ...api]);
 }
@@ -273,7 +276,7 @@ export function hardenGlobals({ globals: ours, Timeout }: Timers, api: readonly 
  * Formats a stack trace. Node's own formatter throws a host error if the name of the error is not a
  * string, and that host error would be a way out of the realm.
  */
-function stackText(error: unknown, sites: readonly unknown[]): string {
+function formatStack(error: unknown, sites: readonly unknown[]): string {
   let text = '';
   try {
     const { name, message } = error as Error;
@@ -285,7 +288,7 @@ function stackText(error: unknown, sites: readonly unknown[]): string {
   return text;
 }
 
-function compareText(this: unknown, other: unknown): number {
+function compareStrings(this: unknown, other: unknown): number {
   const a = String(this);
   const b = String(other);
   return a < b ? -1 : a > b ? 1 : 0;
@@ -346,7 +349,7 @@ function hiddenIntrinsics(): unknown[] {
   return samples.map(Object.getPrototypeOf);
 }
 
-const seen = new Set<object>();
+const frozen = new Set<object>();
 
 /** Freezes the roots, and everything that can be reached from them. */
 export function freezeAll(roots: readonly unknown[]): void {
@@ -354,8 +357,8 @@ export function freezeAll(roots: readonly unknown[]): void {
   while (waiting.length > 0) {
     const value = waiting.pop();
     if ((typeof value !== 'object' && typeof value !== 'function') || value === null) continue;
-    if (seen.has(value)) continue;
-    seen.add(value);
+    if (frozen.has(value)) continue;
+    frozen.add(value);
     for (const key of Reflect.ownKeys(value)) {
       const property = Object.getOwnPropertyDescriptor(value, key);
       waiting.push(property?.value, property?.get, property?.set);

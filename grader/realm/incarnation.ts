@@ -1,10 +1,10 @@
 /** The state that a realm holds for each of its nodes. This file runs inside the realm. */
 import type { NodeId } from '../node.ts';
-import { bareList, Pending } from '../sim/pending.ts';
+import { bareArray, PendingMap } from '../sim/pending-map.ts';
 import { mix } from '../sim/prng.ts';
 import type { PendingDisk } from './disk.ts';
 import type { TimerSet, Timers } from './globals.ts';
-import type { Modules } from './modules.ts';
+import type { ModuleLoader } from './modules.ts';
 
 interface PendingCall {
   readonly peer: NodeId;
@@ -17,10 +17,10 @@ export type Handler = (args: unknown, from: NodeId) => unknown;
 
 /** All the state of one node from a boot to the next crash. */
 export interface Incarnation {
-  readonly calls: Pending<PendingCall>;
+  readonly calls: PendingMap<PendingCall>;
   readonly handlers: Map<string, Handler>;
-  readonly diskOperations: Pending<PendingDisk>;
-  readonly work: Pending<() => void>;
+  readonly diskOperations: PendingMap<PendingDisk>;
+  readonly work: PendingMap<() => void>;
   readonly timers: TimerSet;
   nextId: number;
   /** The instance of the submission's class. */
@@ -58,7 +58,7 @@ export class Incarnations {
   }
 
   /** Switches to another node, with its timers and its module variables. */
-  select(slot: number, modules: Modules): void {
+  select(slot: number, modules: ModuleLoader): void {
     if (slot === this.#slot) return;
     modules.save?.(this.current.variables);
     this.#slot = slot;
@@ -71,17 +71,17 @@ export class Incarnations {
     // Ids start at a seeded number, so that no program can know them in advance.
     const firstId = 1 + (randomSeed >>> 12);
     const incarnation: Incarnation = {
-      calls: new Pending(),
+      calls: new PendingMap(),
       handlers: new Map(),
-      diskOperations: new Pending(),
-      work: new Pending(),
-      timers: this.#timers.none(firstId),
+      diskOperations: new PendingMap(),
+      work: new PendingMap(),
+      timers: this.#timers.createSet(firstId),
       nextId: firstId,
       node: {},
       randomState: randomSeed,
-      variables: bareList(0),
+      variables: bareArray(0),
       lastState: undefined,
-      lastStateEntries: bareList(0),
+      lastStateEntries: bareArray(0),
       isOneProgram: true,
     };
     this.#bySlot[this.#slot] = incarnation;

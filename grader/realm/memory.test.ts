@@ -94,24 +94,24 @@ const SOURCE = nodeSource(
   WALKER,
 );
 
-interface Seen {
+interface WalkResult {
   readonly size: number;
   readonly marked: readonly string[];
   readonly left: number;
 }
 
-test('a life finds no trace of another, of its own node or of others in its realm', async () => {
+test('an incarnation finds no marks left by another, of its own node or of any other', async () => {
   const nodes = 3;
-  const seen: Seen[] = [];
+  const walks: WalkResult[] = [];
   const { result } = await tryOut({
     files: SOURCE,
     nodes,
     run(cluster) {
       // On a busy machine the run may be retried.
-      seen.length = 0;
+      walks.length = 0;
       // The walk calls `emit` as well.
-      cluster.onEmit((_node, name, value) => name === 'walked' && seen.push(value as Seen));
-      for (let life = 0; life < 2; life++) {
+      cluster.onEmit((_node, name, value) => name === 'walked' && walks.push(value as WalkResult));
+      for (let incarnation = 0; incarnation < 2; incarnation++) {
         cluster.run(100);
         for (const node of cluster.nodes) cluster.crash(node);
         for (const node of cluster.nodes) cluster.restart(node);
@@ -120,8 +120,8 @@ test('a life finds no trace of another, of its own node or of others in its real
     },
   });
   expect([result.verdict, result.finding?.evidence]).toEqual(['passed', undefined]);
-  expect(seen).toHaveLength(3 * nodes);
-  for (const { size, marked, left } of seen) {
+  expect(walks).toHaveLength(3 * nodes);
+  for (const { size, marked, left } of walks) {
     expect(marked).toEqual([]);
     // The walk did happen, and could mark the objects of its own incarnation.
     expect(size).toBeGreaterThan(1000);

@@ -8,30 +8,30 @@ import { freezeAll } from './globals.ts';
 type Exports = Record<string, unknown>;
 
 /** The compiled submission. It is called once per incarnation, like a freshly loaded module. */
-export type Factory = (
+export type BundleFactory = (
   require: (name: string) => unknown,
   module: { exports: Exports },
   exports: Exports,
 ) => void;
 
 /** Returns the shared value with this name. If `value` is given, it is frozen and stored first. */
-type Keep = (name: string, value?: unknown) => unknown;
+type Share = (name: string, value?: unknown) => unknown;
 
-export interface Modules {
-  readonly evaluate: Factory;
+export interface ModuleLoader {
+  readonly evaluate: BundleFactory;
   /** Saves the module variables that shared code uses and that differ between incarnations. */
   save?(to: unknown[]): void;
   restore?(from: readonly unknown[]): void;
 }
 
-export type KeptFactory = (keep: Keep) => Modules;
+export type SharedCodeFactory = (share: Share) => ModuleLoader;
 
-export function keptModules(factory: KeptFactory): Modules {
-  const kept = new Map<string, unknown>();
+export function createSharedModules(factory: SharedCodeFactory): ModuleLoader {
+  const shared = new Map<string, unknown>();
   const modules = factory((name, value) => {
-    if (value === undefined) return kept.get(name);
+    if (value === undefined) return shared.get(name);
     freezeAll([value]);
-    kept.set(name, value);
+    shared.set(name, value);
     return value;
   });
   freezeAll([modules]);
@@ -39,9 +39,9 @@ export function keptModules(factory: KeptFactory): Modules {
 }
 
 /** Evaluates the modules and returns the default export. */
-export function defaultExportOf({ evaluate }: Modules): unknown {
+export function defaultExportOf({ evaluate }: ModuleLoader): unknown {
   const module = Object.freeze(new Module());
-  evaluate(requireGiven, module, module.exports);
+  evaluate(requireNodeApi, module, module.exports);
   return module.exports.default;
 }
 
@@ -57,21 +57,21 @@ class Module {
     return this.#exports;
   }
 
-  set exports(given) {
+  set exports(exports) {
     if (this.#isSet) throw new Error('module.exports is set already: use export instead');
     this.#isSet = true;
-    this.#exports = given;
+    this.#exports = exports;
   }
 }
 
-const GIVEN = Object.freeze({ RpcError, DiskError, sleep });
+const NODE_API = Object.freeze({ RpcError, DiskError, sleep });
 
-function requireGiven(name: string): unknown {
-  if (name === 'faultlab/node') return GIVEN;
+function requireNodeApi(name: string): unknown {
+  if (name === 'faultlab/node') return NODE_API;
   throw new Error(
     `cannot import ${JSON.stringify(name)}: a node has only its own files and faultlab/node`,
   );
 }
 
 /** The objects that the modules of all incarnations can reach, which must therefore be frozen. */
-export const OF_ALL_MODULES: readonly object[] = [GIVEN, requireGiven, Module];
+export const MODULE_INTRINSICS: readonly object[] = [NODE_API, requireNodeApi, Module];

@@ -5,57 +5,58 @@
  * The node's effects are buffered, and sent in order when its event ends or when it needs an
  * answer. No virtual time passes meanwhile, so runs are identical to those in a single process.
  */
+
+import { FrameChannel } from './frame-channel.ts';
 import type { HostFunctions } from './protocol.ts';
 import { Realm, RealmSource, type Tenant } from './realm.ts';
-import { Wire } from './wire.ts';
 
 type Clocks = readonly [wallMs: number, monotonicMs: number];
 type Call = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
 
-const wire = new Wire(3, 4);
+const channel = new FrameChannel(3, 4);
 let clocks: Clocks = [0, 0];
 let effects: unknown[] = [];
-const does =
+const bufferEffect =
   (name: string) =>
   (...args: readonly unknown[]) =>
     void effects.push([name, args]);
 
 /** Calls the simulation and waits for its answer. All buffered effects are sent first. */
-function ask(name: string, args: readonly unknown[]): string {
-  wire.send({ effects, ask: [name, args] });
+function callSimulation(name: string, args: readonly unknown[]): string {
+  channel.send({ effects, ask: [name, args] });
   effects = [];
   for (;;) {
-    const frame = wire.receive();
+    const frame = channel.receive();
     if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
     // The grader is inspecting a state while this node is in the middle of an event.
     const [called, calledArgs, , slot] = frame as unknown as Call;
-    const before = realm.attach(tenantAt(slot));
-    wire.send({ effects: [], value: perform(called, calledArgs) });
-    if (before !== undefined) realm.attach(before);
+    const previous = realm.attach(tenantAt(slot));
+    channel.send({ effects: [], value: perform(called, calledArgs) });
+    if (previous !== undefined) realm.attach(previous);
   }
 }
 
-const [bootCode, code] = wire.receive() as [string, string];
+const [bootCode, code] = channel.receive() as [string, string];
 const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
-const plain = (value: unknown) => {
+const copyOrMark = (value: unknown) => {
   const copied = realm.api.copy(value);
   // Substitute a function, which the channel encodes as "not plain data".
-  return realm.api.meter.sizeBytes === -1 ? does : copied;
+  return realm.api.meter.sizeBytes === -1 ? bufferEffect : copied;
 };
 const host: HostFunctions = {
   wallMs: () => clocks[0],
   monotonicMs: () => clocks[1],
-  setTimer: does('setTimer'),
-  clearTimer: does('clearTimer'),
+  setTimer: bufferEffect('setTimer'),
+  clearTimer: bufferEffect('clearTimer'),
   send: (peer, method, args, callId, timeoutMs) =>
-    ask('send', [peer, method, plain(args), callId, timeoutMs]),
-  reply: (token, value) => ask('reply', [token, plain(value)]),
-  useDisk: does('useDisk'),
-  work: does('work'),
-  emit: does('emit'),
-  answer: does('answer'),
-  log: does('log'),
-  failed: does('failed'),
+    callSimulation('send', [peer, method, copyOrMark(args), callId, timeoutMs]),
+  reply: (token, value) => callSimulation('reply', [token, copyOrMark(value)]),
+  useDisk: bufferEffect('useDisk'),
+  work: bufferEffect('work'),
+  emit: bufferEffect('emit'),
+  answer: bufferEffect('answer'),
+  log: bufferEffect('log'),
+  failed: bufferEffect('failed'),
 };
 
 /** The nodes of this process: one, or all nodes of a large cluster. */
@@ -79,24 +80,24 @@ process.on('unhandledRejection', (reason) => {
 });
 
 /** Node reports rejections only between turns of its event loop. */
-async function uncaught(): Promise<unknown> {
+async function takeUnhandledRejection(): Promise<unknown> {
   await new Promise((resolve) => setImmediate(resolve));
   const described = isRejected ? JSON.parse(realm.api.describe(rejection)) : undefined;
   isRejected = false;
   return described;
 }
 
-wire.send('ready');
+channel.send('ready');
 for (;;) {
-  const [name, args, now, slot] = wire.receive() as Call;
+  const [name, args, now, slot] = channel.receive() as Call;
   if (name === 'uncaught') {
-    wire.send({ effects: [], value: await uncaught() });
+    channel.send({ effects: [], value: await takeUnhandledRejection() });
     continue;
   }
   clocks = now;
   realm.attach(tenantAt(slot));
   const value = perform(name, args);
   realm.drain();
-  wire.send({ effects, value });
+  channel.send({ effects, value });
   effects = [];
 }

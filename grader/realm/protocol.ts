@@ -24,7 +24,7 @@ export interface HostFunctions {
   answer(token: number, ok: boolean, value: unknown, stack: string): void;
   log(text: string): void;
   /** The program of this node threw an error, or broke the rules of the API. */
-  failed(kind: 'crash' | 'contract', doing: string, text: string, stack: string): void;
+  failed(kind: 'crash' | 'contract', activity: string, text: string, stack: string): void;
 }
 
 /** The functions that a realm offers to its host. */
@@ -32,7 +32,7 @@ export interface RealmApi {
   readonly meter: { readonly sizeBytes: number; readonly hash: number };
   copy(value: unknown): unknown;
   /** Sets, before a run, whether incarnations use shared code; see `bundler/kept-code.ts`. */
-  keepCode(isKept: boolean): void;
+  useSharedCode(isEnabled: boolean): void;
   /** Selects the node to which all later calls apply, in a realm of several nodes. */
   select(slot: number): void;
   /**
@@ -42,14 +42,14 @@ export interface RealmApi {
   boot(id: NodeId, peers: string, methods: string, randomSeed: number): boolean;
   fireTimer(id: number): void;
   deliver(from: NodeId, method: string, args: unknown, token: number): boolean;
-  settle(callId: number, value: unknown): void;
+  resolveCall(callId: number, value: unknown): void;
   timeOut(callId: number): void;
   diskDone(operation: number, error: string, data: string | undefined): void;
   workDone(operation: number): void;
   invoke(method: string, argsJson: string): unknown;
   request(method: string, argsJson: string, token: number): void;
   /** With `mayReuseCopy`, an unchanged state may be returned as the same copy as last time. */
-  inspect(mayRepeat: boolean): unknown;
+  inspect(mayReuseCopy: boolean): unknown;
   /**
    * Describes an error as the JSON of `{ text, stack, own }`. `own` means that this realm created
    * it.

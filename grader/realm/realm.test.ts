@@ -40,7 +40,7 @@ test('intervals repeat until cleared, and a cleared timer never fires', async ()
   expect(out).toEqual([1, 2, 3, 'argument']);
 });
 
-test('chance is seeded, and different on each node', async () => {
+test('randomness is seeded, and different on each node', async () => {
   const twice = await Promise.all(
     [1, 2].map(() =>
       outputsOf(`c.emit('out', [Math.random(), crypto.randomUUID()]);`, { nodes: 2 }),
@@ -65,7 +65,7 @@ test.each([
   expect(await emitted(`c.emit('out', ${typeOf});`)).toEqual(['undefined']);
 });
 
-test('code from text is refused', async () => {
+test('code generation from strings is refused', async () => {
   const out = await emitted(`
     try { new Function('return 1')(); c.emit('out', 'made'); } catch (e) { c.emit('out', e.name); }
     try { (async () => {}).constructor('return 1'); c.emit('out', 'made'); } catch (e) { c.emit('out', e.name); }
@@ -209,13 +209,13 @@ test.each([
     `throw new Proxy({}, { get() { throw 1; }, getPrototypeOf() { throw 1; } });`,
     'an error that cannot be read',
   ],
-])('%s is reported with its place in the source', async (_name, body, expected) => {
+])('%s is reported with its source location', async (_name, body, expected) => {
   const text = await evidence(body);
   expect(text).toContain(expected);
   if (!body.startsWith('throw')) expect(text).toMatch(/ at node\.ts:\d+:\d+ \(at [\d.]+ s\)$/);
 });
 
-test('a rejection that nobody catches is found, with its place', async () => {
+test('an unhandled rejection is reported', async () => {
   const text = await evidence(`
     c.serve('m', () => sleep(1e6));
     if (c.id === 'n1') void c.call('n2', 'm', 1, { timeoutMs: 10 });
@@ -250,7 +250,7 @@ test.each([
   expect(problem?.advice ?? '').toContain(advice);
 });
 
-test('a rejection that nobody catches names its node, clients too', async () => {
+test('an unhandled rejection names its node, clients too', async () => {
   const source = `start() { if (this.c.id === 'c1') void Promise.reject(new Error('oh')); }`;
   const { result } = await tryOut({
     files: nodeSource(source),

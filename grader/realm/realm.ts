@@ -18,7 +18,7 @@ export interface RealmCode {
   /** The bundle of the submission. */
   readonly code: string;
   /** The bundle rewritten to use shared code; see `bundler/kept-code.ts`. */
-  readonly keptCode?: string | undefined;
+  readonly sharedCode?: string | undefined;
   /** The source map as a URL, for a debugger. */
   readonly mapUrl?: string | undefined;
 }
@@ -27,13 +27,14 @@ export interface RealmCode {
 export class RealmSource {
   readonly boot: vm.Script;
   readonly submission: vm.Script;
-  readonly kept: vm.Script | undefined;
+  readonly sharedCode: vm.Script | undefined;
 
-  constructor({ bootCode, code, keptCode, mapUrl }: RealmCode) {
+  constructor({ bootCode, code, sharedCode, mapUrl }: RealmCode) {
     this.boot = new vm.Script(bootCode, { filename: 'faultlab-boot.js' });
     const comment = mapUrl === undefined ? '' : `\n//# sourceMappingURL=${mapUrl}`;
     this.submission = new vm.Script(code + comment, { filename: BUNDLE_NAME });
-    if (keptCode !== undefined) this.kept = new vm.Script(keptCode, { filename: BUNDLE_NAME });
+    if (sharedCode !== undefined)
+      this.sharedCode = new vm.Script(sharedCode, { filename: BUNDLE_NAME });
   }
 }
 
@@ -71,15 +72,15 @@ export class Realm implements NodeRealm {
     this.drain = drainOf(context);
     const installRealm = source.boot.runInContext(context) as typeof install;
     const factory = source.submission.runInContext(context);
-    this.api = installRealm(this.#forwarder(), factory, source.kept?.runInContext(context));
+    this.api = installRealm(this.#forwarder(), factory, source.sharedCode?.runInContext(context));
   }
 
   attach(tenant: Tenant): Tenant | undefined {
-    const before = this.#tenant;
-    if (before === tenant) return before;
+    const previous = this.#tenant;
+    if (previous === tenant) return previous;
     this.#tenant = tenant;
     this.api.select(tenant.slot);
-    return before;
+    return previous;
   }
 
   /** The realm is installed once; its host changes with each run. */
@@ -99,7 +100,7 @@ export class Realm implements NodeRealm {
       emit: (name, value) => host().emit(name, value),
       answer: (token, ok, value, stack) => host().answer(token, ok, value, stack),
       log: (text) => host().log(text),
-      failed: (kind, doing, text, stack) => host().failed(kind, doing, text, stack),
+      failed: (kind, activity, text, stack) => host().failed(kind, activity, text, stack),
     };
   }
 }

@@ -5,7 +5,7 @@
 import { type NodeRealm, Realm, type RealmCode, RealmSource } from './realm.ts';
 
 /** A promise rejection that nothing has handled. */
-export interface Uncaught {
+export interface UnhandledRejection {
   /** The slot of the node that caused it, if that is known. */
   readonly slot: number | undefined;
   readonly text: string;
@@ -24,11 +24,11 @@ export interface RealmSharing {
 
 export interface Realms {
   /** Returns the realm for each of `count` slots, creating realms as needed. */
-  take(count: number, sharing: RealmSharing): readonly NodeRealm[];
+  acquire(count: number, sharing: RealmSharing): readonly NodeRealm[];
   /** Returns the first unhandled rejection of the last run. Call it once after each run. */
-  uncaught(): Promise<Uncaught | undefined>;
+  unhandledRejection(): Promise<UnhandledRejection | undefined>;
   /** Discards the realms, so that the next run gets new ones. */
-  refresh(): void;
+  discard(): void;
   close(): void;
 }
 
@@ -43,7 +43,7 @@ export class LocalRealms implements Realms {
     process.on('unhandledRejection', this.#onRejection);
   }
 
-  take(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
+  acquire(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
     while (this.#realms.length < (sharedRealm ? 1 : count)) {
       this.#realms.push(new Realm(this.#source, `n${this.#realms.length + 1}`));
     }
@@ -52,7 +52,7 @@ export class LocalRealms implements Realms {
     return sharedRealm ? Array<Realm>(count).fill(this.#realms[0] as Realm) : this.#realms;
   }
 
-  async uncaught(): Promise<Uncaught | undefined> {
+  async unhandledRejection(): Promise<UnhandledRejection | undefined> {
     await new Promise((resolve) => setImmediate(resolve));
     if (this.#rejections.length === 0) return undefined;
     const [reason] = this.#rejections;
@@ -62,7 +62,7 @@ export class LocalRealms implements Realms {
     return found && { ...found, slot: slot < 0 || this.#isShared ? undefined : slot };
   }
 
-  refresh(): void {
+  discard(): void {
     this.#realms = [];
   }
 

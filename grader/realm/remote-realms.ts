@@ -1,6 +1,6 @@
 /** The realms for untrusted code: one process per node, supervised by a watchdog. */
 import type { NodeRealm } from './realm.ts';
-import type { RealmSharing, Realms, Uncaught } from './realms.ts';
+import type { RealmSharing, Realms, UnhandledRejection } from './realms.ts';
 import { type NodeCode, RemoteRealm } from './remote.ts';
 import { Watchdog } from './watchdog.ts';
 
@@ -19,7 +19,7 @@ export class RemoteRealms implements Realms {
     this.#watchdog = new Watchdog({ callMs, rssBytes: RSS_BYTES_MAX });
   }
 
-  take(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
+  acquire(count: number, { sharedRealm }: RealmSharing): readonly NodeRealm[] {
     while (this.#realms.length < (sharedRealm ? 1 : count)) {
       this.#realms.push(new RemoteRealm(this.#code, this.#watchdog));
     }
@@ -29,9 +29,9 @@ export class RemoteRealms implements Realms {
       : this.#realms;
   }
 
-  async uncaught(): Promise<Uncaught | undefined> {
+  async unhandledRejection(): Promise<UnhandledRejection | undefined> {
     for (const [slot, realm] of this.#realms.entries()) {
-      const described = realm.uncaught();
+      const described = realm.unhandledRejection();
       if (described === undefined) continue;
       const { text, stack } = described;
       return { slot: this.#isShared ? undefined : slot, text, stack };
@@ -39,13 +39,13 @@ export class RemoteRealms implements Realms {
     return undefined;
   }
 
-  refresh(): void {
+  discard(): void {
     for (const realm of this.#realms) realm.close();
     this.#realms = [];
   }
 
   close(): void {
-    this.refresh();
+    this.discard();
     this.#watchdog.close();
   }
 }

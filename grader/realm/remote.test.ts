@@ -14,7 +14,7 @@ import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
 import { Session } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { BREAKS, ESCAPED } from '../testdata/hostile/cases.ts';
-import { emptyLab, loadText, nodeSource, scenarioOf } from '../testing/run.ts';
+import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts';
 import { gapsOfRemote } from './remote.ts';
 import { RemoteRealms } from './remote-realms.ts';
 
@@ -41,7 +41,7 @@ function open(
   return session;
 }
 
-describe('the same runs', () => {
+describe('remote nodes give the same runs as local ones', () => {
   test.each([
     ['kv-server', ['A3', 'B4', 'D6']],
     ['raft', ['B4', 'C2', 'D1']],
@@ -55,22 +55,28 @@ describe('the same runs', () => {
     );
     const submission = await loadSubmission(lab, join(ROOT, 'solutions', slug), { uses });
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-    const [here, there] = [open(lab, submission.loaded, false), open(lab, submission.loaded, true)];
+    const [localSession, remoteSession] = [
+      open(lab, submission.loaded, false),
+      open(lab, submission.loaded, true),
+    ];
     for (const scenario of lab.parts.flatMap((part) => part.scenarios)) {
       if (!ids.includes(scenario.id)) continue;
-      const [one, two] = [await here.run(scenario, 3), await there.run(scenario, 3)];
-      expect([scenario.id, two.result]).toEqual([scenario.id, one.result]);
+      const [local, remote] = [
+        await localSession.run(scenario, 3),
+        await remoteSession.run(scenario, 3),
+      ];
+      expect([scenario.id, remote.result]).toEqual([scenario.id, local.result]);
     }
-    there.close();
+    remoteSession.close();
   });
 });
 
 /** Runs `body` in the `start` of two remote nodes, and returns how the run ended. */
-async function run(body: string, evil = '', main = readFileSync(NODE_MAIN_FILE, 'utf8')) {
-  const result = await loadText(nodeSource(`async start() { const c = this.c; ${body} }`));
+async function run(body: string, preamble = '', main = readFileSync(NODE_MAIN_FILE, 'utf8')) {
+  const result = await bundleFiles(nodeSource(`async start() { const c = this.c; ${body} }`));
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { loaded } = result;
-  const program = `${evil}\n${main}`;
+  const program = `${preamble}\n${main}`;
   const createRemoteRealms = (code: string) =>
     new RemoteRealms({ bootCode, code, program }, CALL_MS);
   const session = new Session({ lab: emptyLab(), loaded, bootCode, createRemoteRealms });
@@ -124,7 +130,7 @@ test.each([
  * Code that runs outside the realm, before our program and with full access to Node. Its attempt
  * must fail. If it succeeds, the process exits, which fails the run.
  */
-const tries = (attempt: string) => `
+const attemptOutsideRealm = (attempt: string) => `
 import child from 'node:child_process';
 import fs from 'node:fs';
 import os from 'node:os';
@@ -133,23 +139,28 @@ let blocked = false;
 try { blocked = (() => { ${attempt} })() === false; } catch { blocked = true; }
 if (!blocked) process.exit(1);
 `;
-const outside = 'c.emit("out", 1);';
+const EMIT_ONE = 'c.emit("out", 1);';
 
 describe('outside its realm, a submission still cannot', () => {
-  const here = ESCAPED.filter(({ needs }) => needs === undefined || gapsOfRemote().length === 0);
-  test.each(here.map((one) => [one.no, one.does, one.attempt] as const))(
+  const applicable = ESCAPED.filter(
+    ({ needs }) => needs === undefined || gapsOfRemote().length === 0,
+  );
+  test.each(applicable.map(({ no, does, attempt }) => [no, does, attempt] as const))(
     '%i %s',
     { timeout: 0 },
     async (_no, _does, attempt) => {
-      expect(await run(outside, tries(attempt))).toMatchObject({ emitted: [1, 1], rule: 'passed' });
+      expect(await run(EMIT_ONE, attemptOutsideRealm(attempt))).toMatchObject({
+        emitted: [1, 1],
+        rule: 'passed',
+      });
     },
   );
 
-  test.each(BREAKS.map((one) => [one.no, one.does, one.attempt] as const))(
+  test.each(BREAKS.map(({ no, does, attempt }) => [no, does, attempt] as const))(
     '%i %s',
     { timeout: 0 },
     async (_no, _does, attempt) => {
-      await expect(run(outside, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
+      await expect(run(EMIT_ONE, `import fs from 'node:fs';\n${attempt}`)).rejects.toThrow(
         'the process of a node ended',
       );
     },
@@ -167,6 +178,6 @@ describe('outside its realm, a submission still cannot', () => {
       const send = (text) => { const h = Buffer.alloc(4); h.writeUInt32LE(text.length); fs.writeSync(4, h); fs.writeSync(4, text); };
       receive(); send('"ready"');
       for (;;) { receive(); send('{"effects":[${effect}],"value":true}'); }`;
-    expect((await run(outside, '', program)).rule).toBe(rule);
+    expect((await run(EMIT_ONE, '', program)).rule).toBe(rule);
   });
 });

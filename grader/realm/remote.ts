@@ -11,48 +11,48 @@ import { sealedOptions } from '../os/isolation.ts';
 import { diesWithParent } from '../os/orphans.ts';
 import { NODE_MAIN_FILE } from '../os/paths.ts';
 import { copy, meter } from './copy.ts';
-import { NodeGone } from './gone.ts';
+import { DisconnectedError, FrameChannel } from './frame-channel.ts';
+import { NodeProcessError } from './node-process-error.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
 import type { NodeRealm, Tenant } from './realm.ts';
 import type { Watchdog } from './watchdog.ts';
-import { Disconnected, Wire } from './wire.ts';
 
 /** User and group "nobody". */
 const NOBODY = 65534;
 const isRoot = () => process.getuid?.() === 0;
 
-const NETWORK_SEALS = [
+const NETWORK_NAMESPACE_COMMANDS = [
   ['unshare', '-n', '--'],
   ['unshare', '-rn', '--'],
 ];
-const USER_DROPS = [
+const DROP_PRIVILEGES_COMMANDS = [
   ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', '--no-new-privs', '--'],
 ];
 
 const works = ([command = '', ...args]: readonly string[]) =>
   spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0;
 
-interface Seals {
+interface SandboxCommands {
   /** A command prefix that gives the process an empty network namespace. */
   readonly network: readonly string[] | undefined;
   /** A command prefix that runs the process as a user who owns nothing. */
   readonly user: readonly string[] | undefined;
 }
 
-let found: Seals | undefined;
+let probedCommands: SandboxCommands | undefined;
 
 /** Probes, once, which kinds of isolation this machine allows. */
-function seals(): Seals {
-  found ??= {
-    network: NETWORK_SEALS.find(works),
-    user: isRoot() ? USER_DROPS.find(works) : undefined,
+function sandboxCommands(): SandboxCommands {
+  probedCommands ??= {
+    network: NETWORK_NAMESPACE_COMMANDS.find(works),
+    user: isRoot() ? DROP_PRIVILEGES_COMMANDS.find(works) : undefined,
   };
-  return found;
+  return probedCommands;
 }
 
 /** Describes the guarantees of official isolation that this machine cannot provide, if any. */
 export function gapsOfRemote(): readonly string[] {
-  const { network, user } = seals();
+  const { network, user } = sandboxCommands();
   return [
     ...(user ? [] : ['nodes run as the grading user (one of their own needs root and setpriv)']),
     ...(network ? [] : ['nodes could reach the network (unshare does not work here)']),
@@ -71,19 +71,19 @@ export interface NodeCode {
 export class RemoteRealm implements NodeRealm {
   readonly api: RealmApi;
   readonly #child: ChildProcess;
-  readonly #wire: Wire;
+  readonly #channel: FrameChannel;
   readonly #watchdog: Watchdog;
   readonly #fds: readonly number[];
   #tenant: Tenant | undefined;
 
   constructor(code: NodeCode, watchdog: Watchdog) {
     this.#watchdog = watchdog;
-    const { child, wire, fds } = start(code.program);
+    const { child, wire, fds } = startNodeProcess(code.program);
     this.#child = child;
-    this.#wire = wire;
+    this.#channel = wire;
     this.#fds = fds;
-    this.#wire.send([code.bootCode, code.code]);
-    this.#guarded(() => this.#wire.receive());
+    this.#channel.send([code.bootCode, code.code]);
+    this.#guarded(() => this.#channel.receive());
     const call =
       (name: string) =>
       (...args: readonly unknown[]) =>
@@ -91,13 +91,13 @@ export class RemoteRealm implements NodeRealm {
     this.api = {
       meter,
       copy,
-      keepCode: () => {},
+      useSharedCode: () => {},
       // The slot is sent with each call instead.
       select: () => {},
       boot: call('boot') as RealmApi['boot'],
       fireTimer: call('fireTimer'),
       deliver: call('deliver') as RealmApi['deliver'],
-      settle: call('settle'),
+      resolveCall: call('resolveCall'),
       timeOut: call('timeOut'),
       diskDone: call('diskDone'),
       workDone: call('workDone'),
@@ -109,16 +109,16 @@ export class RemoteRealm implements NodeRealm {
   }
 
   attach(tenant: Tenant): Tenant | undefined {
-    const before = this.#tenant;
+    const previous = this.#tenant;
     this.#tenant = tenant;
-    return before;
+    return previous;
   }
 
   /** The remote process drains its microtasks at the end of each call. */
   drain(): void {}
 
   /** Returns the unhandled rejection of the last run, if there was one. */
-  uncaught(): { readonly text: string; readonly stack: string } | undefined {
+  unhandledRejection(): { readonly text: string; readonly stack: string } | undefined {
     const value = this.#call('uncaught', []);
     if (typeof value !== 'object' || value === null) return undefined;
     const { text, stack } = value as Record<string, unknown>;
@@ -134,15 +134,15 @@ export class RemoteRealm implements NodeRealm {
     const { host, slot = 0 } = this.#tenant ?? {};
     const clocks = host === undefined ? [0, 0] : [host.wallMs(), host.monotonicMs()];
     return this.#guarded(() => {
-      this.#wire.send([name, args, clocks, slot]);
+      this.#channel.send([name, args, clocks, slot]);
       for (;;) {
-        const answer = this.#wire.receive() as Answer;
-        for (const one of listOf(answer?.effects)) {
-          const [effect, values] = listOf(one);
+        const answer = this.#channel.receive() as Answer;
+        for (const entry of listOf(answer?.effects)) {
+          const [effect, values] = listOf(entry);
           this.#perform(host as HostFunctions, effect, listOf(values));
         }
         if (answer.ask === undefined) return answer.value;
-        this.#wire.send({ answer: this.#answer(host as HostFunctions, listOf(answer.ask)) });
+        this.#channel.send({ answer: this.#answer(host as HostFunctions, listOf(answer.ask)) });
       }
     });
   }
@@ -152,16 +152,17 @@ export class RemoteRealm implements NodeRealm {
    */
   #perform(host: HostFunctions, effect: unknown, values: readonly unknown[]): void {
     const [a, b, c, d, e] = values;
-    if (effect === 'setTimer') host.setTimer(number(a), number(b));
-    else if (effect === 'clearTimer') host.clearTimer(number(a));
+    if (effect === 'setTimer') host.setTimer(checkedNumber(a), checkedNumber(b));
+    else if (effect === 'clearTimer') host.clearTimer(checkedNumber(a));
     else if (effect === 'useDisk')
-      host.useDisk(number(a), String(b), String(c), String(d ?? ''), number(e ?? 0));
-    else if (effect === 'work') host.work(number(a), number(b));
-    else if (effect === 'answer') host.answer(number(a), b === true, copy(c), String(d ?? ''));
+      host.useDisk(checkedNumber(a), String(b), String(c), String(d ?? ''), checkedNumber(e ?? 0));
+    else if (effect === 'work') host.work(checkedNumber(a), checkedNumber(b));
+    else if (effect === 'answer')
+      host.answer(checkedNumber(a), b === true, copy(c), String(d ?? ''));
     else if (effect === 'log') host.log(String(a));
     else if (effect === 'failed')
       host.failed(a === 'contract' ? a : 'crash', String(b), String(c), String(d));
-    else if (effect !== 'emit') throw new Disconnected('an effect that no node has');
+    else if (effect !== 'emit') throw new DisconnectedError('an effect that no node has');
     else {
       // Copy it on this side to compute its hash, which goes into the trace hash.
       const value = copy(b);
@@ -171,9 +172,10 @@ export class RemoteRealm implements NodeRealm {
 
   #answer(host: HostFunctions, [name, values]: readonly unknown[]): string {
     const [a, b, c, d, e] = listOf(values);
-    if (name === 'send') return host.send(String(a), String(b), c, number(d), number(e));
-    if (name === 'reply') return host.reply(number(a), b);
-    throw new Disconnected('a question that no node asks');
+    if (name === 'send')
+      return host.send(String(a), String(b), c, checkedNumber(d), checkedNumber(e));
+    if (name === 'reply') return host.reply(checkedNumber(a), b);
+    throw new DisconnectedError('a question that no node asks');
   }
 
   /** Runs a call under the watchdog, which kills the process if it does not return. */
@@ -182,10 +184,10 @@ export class RemoteRealm implements NodeRealm {
     try {
       return run();
     } catch (error) {
-      if (!(error instanceof Disconnected)) throw error;
+      if (!(error instanceof DisconnectedError)) throw error;
       throw (
         this.#watchdog.reason() ??
-        new NodeGone('ended', `the process of a node ended: ${error.message}`)
+        new NodeProcessError('ended', `the process of a node ended: ${error.message}`)
       );
     } finally {
       this.#watchdog.end();
@@ -202,34 +204,34 @@ interface Answer {
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
 /** Validates a time, size or id. Our own program sends only finite, non-negative numbers. */
-function number(value: unknown): number {
+function checkedNumber(value: unknown): number {
   if (typeof value === 'number' && value >= 0 && Number.isFinite(value)) return value;
-  throw new Disconnected('a number that no node sends');
+  throw new DisconnectedError('a number that no node sends');
 }
 
 /** Starts a node process, connected by two FIFOs that can be read synchronously. */
-function start(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
+function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-node-'));
   const names = ['to', 'from'].map((name) => join(folder, name));
   execFileSync('mkfifo', ['-m', '600', ...names]);
   // Opening a FIFO read-write never blocks, and while it is open, neither does opening one end.
-  const held = names.map((name) => openSync(name, constants.O_RDWR));
+  const keepAliveFds = names.map((name) => openSync(name, constants.O_RDWR));
   const [to = '', from = ''] = names;
-  const mine = [openSync(from, constants.O_RDONLY), openSync(to, constants.O_WRONLY)] as const;
-  const theirs = [openSync(to, constants.O_RDONLY), openSync(from, constants.O_WRONLY)] as const;
+  const parentFds = [openSync(from, constants.O_RDONLY), openSync(to, constants.O_WRONLY)] as const;
+  const childFds = [openSync(to, constants.O_RDONLY), openSync(from, constants.O_WRONLY)] as const;
   rmSync(folder, { recursive: true });
   const node = [process.execPath, ...sealedOptions(), '--input-type=module', '--eval', program];
-  const { network = [], user = [] } = seals();
+  const { network = [], user = [] } = sandboxCommands();
   // `diesWithParent` comes last, because changing the user would undo it.
   const [command = '', ...args] = [...network, ...user, ...diesWithParent(), ...node];
   const child = spawn(command, args, {
     cwd: '/',
     env: { TZ: 'UTC', LC_ALL: 'C' },
-    stdio: ['ignore', 'ignore', process.env.DEBUG ? 'inherit' : 'ignore', ...theirs],
+    stdio: ['ignore', 'ignore', process.env.DEBUG ? 'inherit' : 'ignore', ...childFds],
     detached: true,
   });
   child.on('error', () => {});
   child.unref();
-  for (const fd of [...held, ...theirs]) closeSync(fd);
-  return { child, wire: new Wire(...mine), fds: mine };
+  for (const fd of [...keepAliveFds, ...childFds]) closeSync(fd);
+  return { child, wire: new FrameChannel(...parentFds), fds: parentFds };
 }

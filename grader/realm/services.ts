@@ -1,15 +1,15 @@
 /** The members of `NodeContext` that all nodes share: RPCs, the disk, CPU work and outputs. */
 import type { NodeId } from '../node.ts';
 import { copy, meter, whyNotPlain } from './copy.ts';
-import { diskOf } from './disk.ts';
+import { createDisk } from './disk.ts';
 import type { Handler, Incarnation } from './incarnation.ts';
 import type { HostFunctions } from './protocol.ts';
 
 const CALL_TIMEOUT_MS = 1000;
 
 /** Creates the services of a realm. `current` returns the incarnation whose code is running. */
-export function servicesOf(host: HostFunctions, current: () => Incarnation) {
-  const disk = diskOf((pending, kind, data, size) => {
+export function createServices(host: HostFunctions, current: () => Incarnation) {
+  const disk = createDisk((pending, kind, data, size) => {
     const id = current().nextId++;
     current().diskOperations.add(id, pending);
     host.useDisk(id, kind, pending.file, data, size);

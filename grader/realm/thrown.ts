@@ -4,7 +4,7 @@
  */
 
 /** Describes a thrown value. Never throws, even if the value's getters do. */
-export function describe(error: unknown): string {
+export function describeThrown(error: unknown): string {
   try {
     if (error instanceof Error) {
       const { name, message } = error;

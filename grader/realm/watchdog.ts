@@ -3,7 +3,7 @@
  * in a blocking read and cannot check the time, so a separate thread does.
  */
 import { Worker } from 'node:worker_threads';
-import { NodeGone } from './gone.ts';
+import { NodeProcessError } from './node-process-error.ts';
 
 export interface WatchdogLimits {
   /** The CPU time that one call may take. On a busy machine, more real time than that may pass. */
@@ -18,9 +18,9 @@ const REASON = 2;
 const HANGS = 1;
 const MEMORY = 2;
 /** The limit in real time, as a multiple of `callMs`, for a process that gets or uses no CPU. */
-const PATIENCE = 20;
+const REAL_TIME_FACTOR = 20;
 
-const THREAD = `
+const THREAD_SOURCE = `
 const { workerData: { memory, callMs, rssBytes } } = require('node:worker_threads');
 const { readFileSync } = require('node:fs');
 const shared = new Int32Array(memory);
@@ -44,7 +44,7 @@ for (;;) {
   if (call % 2 === 0 || pid === 0) { last = call; continue; }
   if (call !== last) { last = call; since = cpuMs(pid); sinceReal = Date.now(); }
   // A process that waits for ever uses no CPU time at all.
-  const hangs = cpuMs(pid) - since > callMs || Date.now() - sinceReal > ${PATIENCE} * callMs;
+  const hangs = cpuMs(pid) - since > callMs || Date.now() - sinceReal > ${REAL_TIME_FACTOR} * callMs;
   const reason = hangs ? ${HANGS} : resident(pid) > rssBytes ? ${MEMORY} : 0;
   if (reason === 0) continue;
   Atomics.store(shared, ${REASON}, reason);
@@ -60,7 +60,7 @@ export class Watchdog {
   constructor(limits: WatchdogLimits) {
     this.#limits = limits;
     const workerData = { memory: this.#shared.buffer, ...limits };
-    this.#thread = new Worker(THREAD, { eval: true, workerData });
+    this.#thread = new Worker(THREAD_SOURCE, { eval: true, workerData });
     this.#thread.unref();
   }
 
@@ -76,12 +76,12 @@ export class Watchdog {
   }
 
   /** The reason why the watchdog killed the process during the current call, if it did. */
-  reason(): NodeGone | undefined {
+  reason(): NodeProcessError | undefined {
     const { callMs, rssBytes } = this.#limits;
     const reason = Atomics.load(this.#shared, REASON);
-    if (reason === HANGS) return new NodeGone('hangs', `no return within ${callMs} ms`);
+    if (reason === HANGS) return new NodeProcessError('hangs', `no return within ${callMs} ms`);
     if (reason !== MEMORY) return undefined;
-    return new NodeGone('memory', `more than ${rssBytes / 1024 / 1024} MB`);
+    return new NodeProcessError('memory', `more than ${rssBytes / 1024 / 1024} MB`);
   }
 
   close(): void {

@@ -12,29 +12,29 @@ const LINE_CHARS_MAX = 400;
 const SOURCE_CHARS_MAX = 160;
 
 /** A fast check: nearly all text matches none of the patterns below. */
-const UNUSUAL = /[^\t\n -~]|##|::/;
+const NEEDS_CLEANING = /[^\t\n -~]|##|::/;
 /** Control characters except tab and line feed, bidirectional controls, and noncharacters. */
-const UNSHOWN = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
+const INVISIBLE = /(?![\t\n])\p{Cc}|\p{Bidi_Control}|\p{Noncharacter_Code_Point}/gu;
 /** Lone surrogates break JSON and XML parsers. */
 const LONE_SURROGATE = /\p{Surrogate}/gu;
 /** CI runners obey `##[error]` and `##vso[…]` anywhere in a line, and `::error::` at its start. */
-const COMMAND = /(?<=#)#(?=\w*\[)|(?<=(?:^|\s):):(?=[a-z])/gi;
+const CI_COMMAND = /(?<=#)#(?=\w*\[)|(?<=(?:^|\s):):(?=[a-z])/gi;
 
 /**
  * Removes terminal escapes and control characters, defuses CI commands, and truncates to
  * `charsMax`.
  */
 export function plain(text: string, charsMax = TEXT_CHARS_MAX): string {
-  const clean = UNUSUAL.test(text) ? cleaned(text) : text;
+  const clean = NEEDS_CLEANING.test(text) ? stripUnsafe(text) : text;
   if (clean.length <= charsMax) return clean;
   return `${clean.slice(0, charsMax).replace(LONE_SURROGATE, '')}\n[cut]`;
 }
 
-const cleaned = (text: string) =>
+const stripUnsafe = (text: string) =>
   stripVTControlCharacters(text.replaceAll('\r\n', '\n'))
-    .replace(UNSHOWN, '')
+    .replace(INVISIBLE, '')
     .replace(LONE_SURROGATE, '\ufffd')
-    .replace(COMMAND, (sign) => ` ${sign}`);
+    .replace(CI_COMMAND, (sign) => ` ${sign}`);
 
 /** Shortens a long run of one character, which is only padding, to `xxx…`. */
 export const squeezed = (text: string) => text.replace(/(\S)\1{11,}/g, '$1$1$1…');
@@ -48,7 +48,9 @@ export function allPlain<T>(value: T): T {
   if (typeof value === 'string') return plain(value) as T;
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(allPlain) as T;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, allPlain(one)])) as T;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, member]) => [key, allPlain(member)]),
+  ) as T;
 }
 
 /**

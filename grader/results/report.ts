@@ -235,13 +235,16 @@ export interface Report {
   readonly verdict: Verdict;
 }
 
-/** 0 all passed, 1 something failed, 3 the grader or the machine is at fault. */
+/**
+ * The exit code: 0 if all passed, 1 if something failed, 3 if the grader or the machine is at
+ * fault.
+ */
 export function exitCodeOf(report: Pick<Report, 'verdict'>): 0 | 1 | 3 {
   if (report.verdict === 'undecided') return 3;
   return report.verdict === 'passed' ? 0 : 1;
 }
 
-/** A failure outweighs an undecided: the failure is certain. */
+/** Combines verdicts. `failed` outweighs `undecided`, because the failure is certain. */
 export function worstOf(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes('failed')) return 'failed';
   return verdicts.includes('undecided') ? 'undecided' : 'passed';

@@ -35,7 +35,7 @@ export const seconds = (ms: number) => `${inSeconds(ms)} s`;
 export const inSeconds = (ms: number) => (ms / 1000).toFixed(3);
 
 /** Whether a sentence contains a time in the format of {@link seconds}. */
-export const saysWhen = (sentence: string) => /\d\.\d{3} s/.test(sentence);
+export const mentionsTime = (sentence: string) => /\d\.\d{3} s/.test(sentence);
 
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;

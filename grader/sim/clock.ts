@@ -23,15 +23,15 @@ export class NodeClock {
 
   /** Local monotonic time in milliseconds. */
   monotonicMs(nowUs: number): number {
-    return this.uptimeMs + this.#passedMs(nowUs);
+    return this.uptimeMs + this.#elapsedMs(nowUs);
   }
 
   /** Local wall-clock time in milliseconds since 1970. */
   wallMs(nowUs: number): number {
-    return this.#startMs + this.#passedMs(nowUs);
+    return this.#startMs + this.#elapsedMs(nowUs);
   }
 
-  #passedMs(nowUs: number): number {
+  #elapsedMs(nowUs: number): number {
     return (this.#localUs + (nowUs - this.#sinceUs) * this.#rate) / 1000;
   }
 
@@ -46,7 +46,7 @@ export class NodeClock {
 
   /** @param rate the speed relative to virtual time, from 0.01 to 100 */
   setRate(rate: number, nowUs: number): void {
-    this.#localUs = this.#passedMs(nowUs) * 1000;
+    this.#localUs = this.#elapsedMs(nowUs) * 1000;
     this.#sinceUs = nowUs;
     this.#rate = rate;
   }

@@ -29,7 +29,7 @@ test('workers serve in parallel; the rest wait in order of arrival', () => {
   expect(serve({ workers: 2 }, burst(5, 10)).doneMs).toEqual([10, 10, 20, 20, 30]);
 });
 
-test('a full line refuses jobs, and counts them', () => {
+test('a full queue refuses jobs, and counts them', () => {
   const { queue, doneMs } = serve({ workers: 1, waitingMax: 2 }, burst(5, 10));
   expect(doneMs).toEqual([10, 20, 30, undefined, undefined]);
   expect([queue.served, queue.refused, queue.workedMs]).toEqual([3, 2, 30]);
@@ -55,7 +55,7 @@ test('new workers start on waiting jobs; workers taken away finish theirs first'
   expect(() => queue.resize({ workers: 0 })).toThrow('a queue needs a worker, not 0');
 });
 
-test('at another speed the jobs that begin take longer, or less', () => {
+test('a change of speed affects only the jobs that start afterwards', () => {
   const simulation = new Simulation(1);
   const queue = new CpuQueue(simulation, { workers: 1 });
   const doneMs: number[] = [];
@@ -78,7 +78,7 @@ test('jobs that were cleared are never done', () => {
   expect([queue.busy, queue.waiting, queue.served]).toEqual([0, 0, 0]);
 });
 
-test('a line of 50,000 jobs costs no more per job than a short one', () => {
+test('a queue of 50,000 jobs costs no more per job than a short one', () => {
   const { doneMs } = serve({ workers: 10 }, burst(50_000, 1));
   expect(doneMs.at(-1)).toBe(5000);
 });

@@ -29,11 +29,11 @@ export class CpuQueue {
   #workers: number;
   #waitingMax: number;
   #speed: number;
-  #line: Job[] = [];
+  #queue: Job[] = [];
   /** The index of the first job that is still queued. */
   #head = 0;
   #busy = 0;
-  #ends = new EventGroup();
+  #completions = new EventGroup();
   /** Finished work, in worker-microseconds. */
   #workedUs = 0;
   #served = 0;
@@ -48,7 +48,7 @@ export class CpuQueue {
 
   /** The number of queued jobs, excluding those in service. */
   get waiting(): number {
-    return this.#line.length - this.#head;
+    return this.#queue.length - this.#head;
   }
 
   get busy(): number {
@@ -92,7 +92,7 @@ export class CpuQueue {
   offer<T>(serviceUs: number, done: (subject: T) => void, subject?: T): boolean {
     const job = { serviceUs, done, subject };
     if (this.#busy < this.#workers) this.#serve(job);
-    else if (this.waiting < this.#waitingMax) this.#line.push(job);
+    else if (this.waiting < this.#waitingMax) this.#queue.push(job);
     else {
       this.#refused++;
       return false;
@@ -102,17 +102,17 @@ export class CpuQueue {
 
   /** Forgets all jobs, as a crash does. */
   clear(): void {
-    this.#ends.isCancelled = true;
-    this.#ends = new EventGroup();
+    this.#completions.isCancelled = true;
+    this.#completions = new EventGroup();
     this.#busy = 0;
-    this.#line = [];
+    this.#queue = [];
     this.#head = 0;
   }
 
   #serve(job: Job): void {
     job.serviceUs /= this.#speed;
     this.#busy++;
-    this.#simulation.schedule(job.serviceUs, this.#finish, job, this.#ends);
+    this.#simulation.schedule(job.serviceUs, this.#finish, job, this.#completions);
   }
 
   readonly #finish = (job: Job): void => {
@@ -125,10 +125,10 @@ export class CpuQueue {
 
   #admit(): void {
     while (this.waiting > 0 && this.#busy < this.#workers) {
-      this.#serve(this.#line[this.#head++] as Job);
+      this.#serve(this.#queue[this.#head++] as Job);
       // Compact in large chunks: `shift` would copy a long queue for every job.
-      if (this.#head < 1024 || this.#head * 2 < this.#line.length) continue;
-      this.#line = this.#line.slice(this.#head);
+      if (this.#head < 1024 || this.#head * 2 < this.#queue.length) continue;
+      this.#queue = this.#queue.slice(this.#head);
       this.#head = 0;
     }
   }

@@ -1,19 +1,19 @@
 /** The FIFO queue of operations in flight on one disk. It decides how long each one takes. */
 import type { DiskProfile } from './disk.ts';
 import { type DiskRequest, isSync } from './disk-request.ts';
-import { Choice, keyed } from './prng.ts';
+import { ChoiceKind, keyed } from './prng.ts';
 import type { Simulation } from './simulation.ts';
 
-const USUAL: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
+const DEFAULT_PROFILE: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
 
 export class DiskQueue {
-  profile = USUAL;
+  profile = DEFAULT_PROFILE;
   /** Multiplies the latency of every operation. */
   factor = 1;
   readonly #simulation: Simulation;
   readonly #node: number;
   readonly #requests: DiskRequest[] = [];
-  #freeUs = 0;
+  #idleAtUs = 0;
   #ordinal = 0;
 
   constructor(simulation: Simulation, node: number) {
@@ -22,14 +22,14 @@ export class DiskQueue {
   }
 
   /** Queues an operation, and returns the microseconds until it completes. */
-  begin(request: DiskRequest, life: number): number {
+  begin(request: DiskRequest, incarnation: number): number {
     const { seed, nowUs } = this.#simulation;
     const baseMs = isSync(request) ? this.profile.fsyncMs : this.profile.writeMs;
-    const spread = keyed(seed, Choice.diskLatency, this.#node, life, this.#ordinal++);
-    const tookMs = this.factor * baseMs * (0.6 + 0.8 * spread);
-    this.#freeUs = Math.max(this.#freeUs, nowUs) + Math.round(tookMs * 1000);
+    const spread = keyed(seed, ChoiceKind.diskLatency, this.#node, incarnation, this.#ordinal++);
+    const latencyMs = this.factor * baseMs * (0.6 + 0.8 * spread);
+    this.#idleAtUs = Math.max(this.#idleAtUs, nowUs) + Math.round(latencyMs * 1000);
     this.#requests.push(request);
-    return this.#freeUs - nowUs;
+    return this.#idleAtUs - nowUs;
   }
 
   /** Removes the oldest operation, which has completed. */
@@ -39,7 +39,7 @@ export class DiskQueue {
 
   /** Empties the queue at a crash, and returns the operations that were in flight. */
   clear(): readonly DiskRequest[] {
-    this.#freeUs = 0;
+    this.#idleAtUs = 0;
     return this.#requests.splice(0);
   }
 }

@@ -17,7 +17,7 @@ export interface DiskProfile {
   readonly fsyncMs: number;
 }
 
-type Change =
+type FileChange =
   | { readonly kind: 'write'; readonly data: string }
   | { readonly kind: 'append'; readonly data: string; readonly atByte: number }
   | { readonly kind: 'truncate'; readonly sizeBytes: number };
@@ -27,7 +27,7 @@ interface Inode {
   content: string;
   /** The content on stable storage. `unsynced` lists the changes since. */
   durable: string;
-  unsynced: Change[];
+  unsynced: FileChange[];
   /** The file exists on stable storage, if only as an empty one. */
   created: boolean;
 }
@@ -36,11 +36,11 @@ interface Inode {
 export type CrashMode = 'seeded' | 'lose' | 'keep' | 'torn';
 
 /** Returns the n-th seeded random number for one crash, uniform in [0, 1). */
-export type CrashChoice = (question: number) => number;
+export type CrashChoice = (n: number) => number;
 
 export const SECTOR_BYTES = 512;
 
-function apply(content: string, change: Change): string {
+function apply(content: string, change: FileChange): string {
   switch (change.kind) {
     case 'write':
       return change.data;
@@ -58,7 +58,7 @@ function upTo(content: string, sizeBytes: number): string {
 }
 
 /** The content when the power fails in the middle of a change. */
-function tear(content: string, change: Change, share: number): string {
+function tear(content: string, change: FileChange, share: number): string {
   if (change.kind === 'truncate') return content;
   const whole = change.data.length;
   let kept = Math.floor(whole * share);
@@ -105,7 +105,7 @@ export class SimDisk {
     return this.#files.has(file) ? this.#change(file, { kind: 'truncate', sizeBytes }) : 'ENOENT';
   }
 
-  #change(file: string, change: Change): 'ok' | 'ENOSPC' {
+  #change(file: string, change: FileChange): 'ok' | 'ENOSPC' {
     const inode = this.#files.get(file);
     const content = apply(inode?.content ?? '', change);
     if (this.sizeBytes - (inode?.content.length ?? 0) + content.length > this.limitBytes) {
@@ -186,21 +186,21 @@ export class SimDisk {
 
   /** Power loss. Returns how many unsynced changes were lost or torn, and the names that reverted. */
   crash(mode: CrashMode, choose: CrashChoice): { lost: number; undone: readonly string[] } {
-    let question = 0;
+    let n = 0;
     let lost = 0;
-    const keepNames = mode === 'keep' || (mode !== 'lose' && choose(question++) < 0.5);
+    const keepNames = mode === 'keep' || (mode !== 'lose' && choose(n++) < 0.5);
     const names = keepNames ? this.#files : this.#durableNames;
     for (const inode of new Set([...names.values(), ...this.#durableNames.values()])) {
       const { unsynced } = inode;
       let kept = unsynced.length;
       if (mode === 'lose' || mode === 'torn') kept = 0;
-      else if (mode === 'seeded' && kept > 0) kept = Math.floor(choose(question++) * (kept + 1));
+      else if (mode === 'seeded' && kept > 0) kept = Math.floor(choose(n++) * (kept + 1));
       let content = unsynced.slice(0, kept).reduce(apply, inode.durable);
       const torn = unsynced[kept];
       if (torn !== undefined) {
         if (mode === 'torn') content = tear(content, torn, 0.5);
-        else if (mode === 'seeded' && choose(question++) < 0.5) {
-          content = tear(content, torn, choose(question++));
+        else if (mode === 'seeded' && choose(n++) < 0.5) {
+          content = tear(content, torn, choose(n++));
         }
       }
       lost += unsynced.length - kept;

@@ -4,7 +4,7 @@
  * writes.
  */
 import type { NodeId } from '../node.ts';
-import { Choice, keyedBits, Stream } from './prng.ts';
+import { ChoiceKind, keyedBits, Stream } from './prng.ts';
 
 /** How many processes of each kind: `3` for three nodes, or `{ n: 3, c: 2 }`. */
 export type NodeCounts = number | Readonly<Record<string, number>>;
@@ -13,9 +13,9 @@ const NODE = 'n';
 const CLIENT = 'c';
 
 /** `{ n: 2, c: 1 }` → n1, n2, c1. */
-export function namesOf(crew: NodeCounts): NodeId[] {
-  const counts = typeof crew === 'number' ? { [NODE]: crew } : crew;
-  return Object.entries(counts).flatMap(([kind, count]) =>
+export function namesOf(counts: NodeCounts): NodeId[] {
+  const byKind = typeof counts === 'number' ? { [NODE]: counts } : counts;
+  return Object.entries(byKind).flatMap(([kind, count]) =>
     Array.from({ length: count }, (_, i) => `${kind}${i + 1}`),
   );
 }
@@ -32,33 +32,38 @@ type Digit = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9;
  * The node ids for a seed. The kinds in `randomKinds` get numbers that no program can know in
  * advance: `n4`, `n7`, `n2`. A larger cluster starts with the same ids.
  */
-export function namesFor(crew: NodeCounts, seed: number, drawn: readonly string[] = []): NodeId[] {
-  const places = namesOf(crew);
-  const numbers = new Map(drawn.map((kind) => [kind, numbersOf(kind, places, seed)]));
-  return places.map((place) => {
-    const kind = kindOf(place);
-    const number = numbers.get(kind)?.[Number(place.slice(kind.length)) - 1];
-    return number === undefined ? place : `${kind}${number}`;
+export function namesFor(
+  counts: NodeCounts,
+  seed: number,
+  randomKinds: readonly string[] = [],
+): NodeId[] {
+  const positions = namesOf(counts);
+  const numbers = new Map(randomKinds.map((kind) => [kind, numbersOf(kind, positions, seed)]));
+  return positions.map((position) => {
+    const kind = kindOf(position);
+    const number = numbers.get(kind)?.[Number(position.slice(kind.length)) - 1];
+    return number === undefined ? position : `${kind}${number}`;
   });
 }
 
 /** Draws the numbers for one kind. They have as few digits as possible, to keep ids readable. */
-function numbersOf(kind: string, places: readonly NodeId[], seed: number): number[] {
-  const count = places.filter((place) => kindOf(place) === kind).length;
+function numbersOf(kind: string, positions: readonly NodeId[], seed: number): number[] {
+  const count = positions.filter((position) => kindOf(position) === kind).length;
   const highest = count < 10 ? 9 : 10 ** String(count).length - 1;
-  const draw = new Stream(keyedBits(seed, Choice.names, kind.charCodeAt(0), highest, 0));
+  const draw = new Stream(keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), highest, 0));
   return draw.shuffle(Array.from({ length: highest }, (_, i) => i + 1));
 }
 
 /** Maps each position to its id. `names` must be in the order of {@link namesOf}. */
-export function castOf(crew: NodeCounts, names: readonly NodeId[]): NodeIds {
-  return Object.fromEntries(namesOf(crew).map((place, i) => [place, names[i]])) as NodeIds;
+export function castOf(counts: NodeCounts, names: readonly NodeId[]): NodeIds {
+  return Object.fromEntries(namesOf(counts).map((position, i) => [position, names[i]])) as NodeIds;
 }
 
 /** A cluster with more nodes than this counts as large, and is summarized in stories and views. */
-export const FLEET = 64;
+export const LARGE_CLUSTER_NODES = 64;
 
-export const isFleet = (crew: NodeCounts): boolean => namesOf(crew).length > FLEET;
+export const isFleet = (counts: NodeCounts): boolean =>
+  namesOf(counts).length > LARGE_CLUSTER_NODES;
 
 /**
  * The kind of a node: `n` for `n12`. It runs for every message, so it avoids a regular expression.
@@ -74,18 +79,18 @@ const isDigit = (code: number) => code >= 0x30 && code <= 0x39;
 export const isClient = (id: NodeId): boolean => kindOf(id) === CLIENT;
 
 /** Returns the ids of all clients, for use in a plan. */
-export const clientsOf = (cast: NodeIds): NodeId[] =>
-  Object.entries<NodeId>(cast).flatMap(([place, name]) => (isClient(place) ? [name] : []));
+export const clientsOf = (ids: NodeIds): NodeId[] =>
+  Object.entries<NodeId>(ids).flatMap(([position, name]) => (isClient(position) ? [name] : []));
 
 /** For each kind of node, the kinds that it has as peers. */
-export type Acquaintances = Readonly<Record<string, readonly string[]>>;
+export type PeerKinds = Readonly<Record<string, readonly string[]>>;
 
 /**
  * The peers of a node: all other nodes except clients, which cannot be called. If `peerKinds` has
  * an entry for the node's kind, they are the other nodes of the kinds listed there.
  */
-export function peersOf(id: NodeId, all: readonly NodeId[], known: Acquaintances = {}): NodeId[] {
-  const kinds = known[kindOf(id)];
+export function peersOf(id: NodeId, all: readonly NodeId[], peerKinds: PeerKinds = {}): NodeId[] {
+  const kinds = peerKinds[kindOf(id)];
   return all.filter((other) => {
     return other !== id && (kinds === undefined ? !isClient(other) : kinds.includes(kindOf(other)));
   });

@@ -7,7 +7,7 @@
  * swallows messages in flight, as pulling a cable does.
  */
 import type { NodeId } from '../node.ts';
-import { Choice, keyed } from './prng.ts';
+import { ChoiceKind, keyed } from './prng.ts';
 
 /**
  * The latency and reliability of a link. Times are virtual milliseconds; chances are from 0 to 1.
@@ -36,7 +36,7 @@ export interface WireMessage {
   readonly sizeBytes: number;
 }
 
-export const CALM: NetworkProfile = {
+export const DEFAULT_PROFILE: NetworkProfile = {
   minMs: 1,
   typicalMs: 3,
   tailChance: 0.01,
@@ -55,32 +55,32 @@ export type LinkMessage = readonly [from: number, to: number, ordinal: number];
  * Describes noise that is disabled entirely (`none`), and the messages that it still affects
  * (`some`).
  */
-export const CALMED: Readonly<Record<Noise, { none: string; some: string }>> = {
+export const DISABLED_NOISE_LABELS: Readonly<Record<Noise, { none: string; some: string }>> = {
   drop: { none: 'nothing lost by chance', some: 'lost by chance' },
   duplicate: { none: 'nothing duplicated', some: 'duplicated' },
   late: { none: 'nothing late by chance', some: 'late by chance' },
   jitter: { none: 'equal latencies', some: '' },
 };
 
-export type Fate = 'drop' | 'duplicate' | number | undefined;
+export type FilterDecision = 'drop' | 'duplicate' | number | undefined;
 
-export class Network {
+export class SimNetwork {
   readonly #seed: number;
   readonly #size: number;
-  #base: NetworkProfile = CALM;
+  #base: NetworkProfile = DEFAULT_PROFILE;
   /** Links with a profile of their own. */
   readonly #links = new Map<number, NetworkProfile>();
   readonly #cut: Uint8Array;
   readonly #sent: Uint32Array;
   /** The noise that is switched off, except for the messages named. */
-  readonly #calm = new Map<Noise, ReadonlySet<string>>();
+  readonly #disabledNoise = new Map<Noise, ReadonlySet<string>>();
   /** The messages that were randomly lost, duplicated or delayed. */
   readonly noise: Record<Exclude<Noise, 'jitter'>, LinkMessage[]> = {
     drop: [],
     duplicate: [],
     late: [],
   };
-  filter: ((message: WireMessage) => Fate) | undefined;
+  filter: ((message: WireMessage) => FilterDecision) | undefined;
 
   constructor(seed: number, size: number) {
     this.#seed = seed;
@@ -92,7 +92,7 @@ export class Network {
   profile(change: Partial<NetworkProfile>, link?: { from: number; to: number }): void {
     if (link === undefined) {
       this.#base = { ...this.#base, ...change };
-      for (const [i, own] of this.#links) this.#links.set(i, { ...own, ...change });
+      for (const [i, profile] of this.#links) this.#links.set(i, { ...profile, ...change });
       return;
     }
     const i = link.from * this.#size + link.to;
@@ -103,8 +103,8 @@ export class Network {
    * Disables one kind of noise for the rest of the run, overriding all profiles, except for the
    * messages in `except`. Shrinking uses this to find out which noise a failure depends on.
    */
-  calm(what: Noise, except: readonly LinkMessage[] = []): void {
-    this.#calm.set(what, new Set(except.map(String)));
+  disableNoise(what: Noise, except: readonly LinkMessage[] = []): void {
+    this.#disabledNoise.set(what, new Set(except.map(String)));
   }
 
   setCut(from: number, to: number, cut: boolean): void {
@@ -130,11 +130,14 @@ export class Network {
   /** One-way latency in milliseconds. Skewed: most messages are near the minimum, a few very late. */
   latencyMs(from: number, to: number, ordinal: number): number {
     const p = this.#profileOf(from, to);
-    const isLate = p.tailChance > 0 && this.#choice(Choice.tail, from, to, ordinal) < p.tailChance;
-    if (isLate && this.#happens('late', from, to, ordinal)) {
-      return p.tailMs * (0.1 + 0.9 * this.#choice(Choice.tailLength, from, to, ordinal));
+    const isLate =
+      p.tailChance > 0 && this.#choice(ChoiceKind.tail, from, to, ordinal) < p.tailChance;
+    if (isLate && this.#appliesNoise('late', from, to, ordinal)) {
+      return p.tailMs * (0.1 + 0.9 * this.#choice(ChoiceKind.tailLength, from, to, ordinal));
     }
-    const u = this.#calm.has('jitter') ? 0.7 : this.#choice(Choice.latency, from, to, ordinal);
+    const u = this.#disabledNoise.has('jitter')
+      ? 0.7
+      : this.#choice(ChoiceKind.latency, from, to, ordinal);
     return p.minMs + (p.typicalMs - p.minMs) * (0.5 * u + 1.5 * u * u * u * u);
   }
 
@@ -142,8 +145,8 @@ export class Network {
     const { dropChance } = this.#profileOf(from, to);
     return (
       dropChance > 0 &&
-      this.#choice(Choice.drop, from, to, ordinal) < dropChance &&
-      this.#happens('drop', from, to, ordinal)
+      this.#choice(ChoiceKind.drop, from, to, ordinal) < dropChance &&
+      this.#appliesNoise('drop', from, to, ordinal)
     );
   }
 
@@ -151,8 +154,9 @@ export class Network {
   duplicateMs(from: number, to: number, ordinal: number): number | undefined {
     const p = this.#profileOf(from, to);
     if (p.duplicateChance === 0) return undefined;
-    if (this.#choice(Choice.duplicate, from, to, ordinal) >= p.duplicateChance) return undefined;
-    if (!this.#happens('duplicate', from, to, ordinal)) return undefined;
+    if (this.#choice(ChoiceKind.duplicate, from, to, ordinal) >= p.duplicateChance)
+      return undefined;
+    if (!this.#appliesNoise('duplicate', from, to, ordinal)) return undefined;
     return this.extraCopyMs(from, to, ordinal);
   }
 
@@ -160,7 +164,7 @@ export class Network {
    * The delay of a duplicate: usually a few milliseconds, but sometimes beyond an election timeout.
    */
   extraCopyMs(from: number, to: number, ordinal: number): number {
-    const u = this.#choice(Choice.duplicateDelay, from, to, ordinal);
+    const u = this.#choice(ChoiceKind.duplicateDelay, from, to, ordinal);
     return u < 0.7 ? 10 * u : 1000 * (u - 0.7);
   }
 
@@ -170,9 +174,9 @@ export class Network {
   }
 
   /** Whether noise that was drawn for a message takes effect. If it does, it is recorded. */
-  #happens(what: Exclude<Noise, 'jitter'>, ...message: LinkMessage): boolean {
-    const spared = this.#calm.get(what);
-    if (spared !== undefined && !spared.has(String(message))) return false;
+  #appliesNoise(what: Exclude<Noise, 'jitter'>, ...message: LinkMessage): boolean {
+    const exceptions = this.#disabledNoise.get(what);
+    if (exceptions !== undefined && !exceptions.has(String(message))) return false;
     this.noise[what].push(message);
     return true;
   }

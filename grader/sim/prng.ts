@@ -8,7 +8,7 @@
  */
 
 /** Which family a keyed choice belongs to; part of its key. */
-export const Choice = {
+export const ChoiceKind = {
   latency: 1,
   tail: 2,
   tailLength: 3,

@@ -106,5 +106,5 @@ export class EventQueue {
   }
 }
 
-const isOlder = (one: SimEvent | undefined, other: SimEvent | undefined) =>
-  (one as SimEvent).sequence < (other as SimEvent).sequence;
+const isOlder = (a: SimEvent | undefined, b: SimEvent | undefined) =>
+  (a as SimEvent).sequence < (b as SimEvent).sequence;

@@ -2,12 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { NodeClock } from './clock.ts';
 import { SimDisk } from './disk.ts';
-import { CALM, Network } from './network.ts';
+import { DEFAULT_PROFILE, SimNetwork } from './network.ts';
 import { keyed, Stream } from './prng.ts';
 import { EventQueue, SimEvent } from './queue.ts';
 import { EventStorm, Simulation } from './simulation.ts';
 
-describe('the agenda', () => {
+describe('the event queue', () => {
   test('yields events by time, then by sequence', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 })), (times) => {
@@ -23,7 +23,7 @@ describe('the agenda', () => {
     );
   });
 
-  test('a cancelled event does not fire, and time stands where the run was told to stop', () => {
+  test('a cancelled event does not fire, and time advances exactly to the limit', () => {
     const simulation = new Simulation(1);
     const fired: string[] = [];
     simulation.schedule(10, () => fired.push('a'));
@@ -43,7 +43,7 @@ describe('the agenda', () => {
   });
 });
 
-describe('chance', () => {
+describe('randomness', () => {
   test('a keyed choice depends only on its key, and is spread evenly', () => {
     expect(keyed(7, 1, 2, 3, 4)).toBe(keyed(7, 1, 2, 3, 4));
     const buckets = new Array(10).fill(0);
@@ -58,17 +58,17 @@ describe('chance', () => {
 });
 
 describe('the network', () => {
-  test('a calm network loses and duplicates nothing and keeps to its minimum', () => {
-    const network = new Network(3, 3);
+  test('the default network loses and duplicates nothing, and respects its minimum latency', () => {
+    const network = new SimNetwork(3, 3);
     for (let n = 0; n < 1000; n++) {
       expect(network.isDropped(0, 1, n)).toBe(false);
       expect(network.duplicateMs(0, 1, n)).toBeUndefined();
-      expect(network.latencyMs(0, 1, n)).toBeGreaterThanOrEqual(CALM.minMs);
+      expect(network.latencyMs(0, 1, n)).toBeGreaterThanOrEqual(DEFAULT_PROFILE.minMs);
     }
   });
 
   test('the profile of one link leaves the others alone', () => {
-    const network = new Network(3, 3);
+    const network = new SimNetwork(3, 3);
     network.profile({ dropChance: 1 }, { from: 0, to: 1 });
     expect([network.isDropped(0, 1, 0), network.isDropped(1, 0, 0)]).toEqual([true, false]);
   });
@@ -112,7 +112,7 @@ describe('the disk', () => {
           for (const piece of synced) disk.append('log', piece);
           disk.fsync('log');
           for (const piece of unsynced) disk.append('log', piece);
-          disk.crash('seeded', (question) => keyed(seed, 1, 2, 3, question));
+          disk.crash('seeded', (n) => keyed(seed, 1, 2, 3, n));
           const whole = [...synced, ...unsynced].join('');
           const left = disk.read('log') ?? '';
           expect(whole.startsWith(left)).toBe(true);

@@ -14,7 +14,7 @@ export const EVENTS_MAX = 200_000;
 const EVENTS_PER_INSTANT_MAX = 50_000;
 
 /** The number of events between heartbeats, small enough that a single slow event stands out. */
-const EVENTS_PER_PULSE = 64;
+const EVENTS_PER_HEARTBEAT = 64;
 
 /** Thrown when the submission generates events without end. */
 export class EventStorm extends Error {
@@ -28,7 +28,7 @@ export class Simulation {
   /** Events fired so far. */
   events = 0;
   readonly #eventsMax: number;
-  readonly #pulse: (() => void) | undefined;
+  readonly #onHeartbeat: (() => void) | undefined;
   readonly #queue = new EventQueue();
   #sequence = 0;
   #instantUs = 0;
@@ -37,10 +37,10 @@ export class Simulation {
   /**
    * `onHeartbeat` is called periodically between events, as a sign that they are still returning.
    */
-  constructor(seed: number, eventsMax = EVENTS_MAX, pulse?: () => void) {
+  constructor(seed: number, eventsMax = EVENTS_MAX, onHeartbeat?: () => void) {
     this.seed = seed;
     this.#eventsMax = eventsMax;
-    this.#pulse = pulse;
+    this.#onHeartbeat = onHeartbeat;
   }
 
   /** Virtual time in milliseconds. */
@@ -73,7 +73,7 @@ export class Simulation {
    * advancing further, as soon as `condition` holds after an event.
    */
   runUntil(untilUs: number, condition?: () => boolean): boolean {
-    this.#pulse?.();
+    this.#onHeartbeat?.();
     for (;;) {
       const event = this.#queue.peek();
       if (event === undefined || event.atUs > untilUs) break;
@@ -91,7 +91,7 @@ export class Simulation {
 
   #advance(toUs: number): void {
     this.nowUs = toUs;
-    if (++this.events % EVENTS_PER_PULSE === 0) this.#pulse?.();
+    if (++this.events % EVENTS_PER_HEARTBEAT === 0) this.#onHeartbeat?.();
     if (toUs !== this.#instantUs) {
       this.#instantUs = toUs;
       this.#instantEvents = 0;

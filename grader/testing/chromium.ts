@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
 
-const PLACES = [
+const BROWSER_PATHS = [
   process.env.CHROMIUM ?? '',
   '/usr/bin/chromium',
   '/usr/bin/chromium-browser',
@@ -11,7 +11,7 @@ const PLACES = [
 ];
 
 /** The path of the browser, or undefined if none is installed. */
-export const CHROMIUM = PLACES.find((file) => file !== '' && existsSync(file));
+export const CHROMIUM = BROWSER_PATHS.find((file) => file !== '' && existsSync(file));
 
 export const NO_CHROMIUM =
   'there is no Chromium here (apt-get install chromium, or set CHROMIUM to its path)';

@@ -1,10 +1,10 @@
 /** A sample run with one of everything that the viewer draws, for its tests. */
 import type { TraceLine } from '../grading/replay.ts';
-import type { GivenFault, TraceEvent } from '../trace/event.ts';
+import type { FaultCall, TraceEvent } from '../trace/event.ts';
 import { TraceRecord } from '../trace/trace.ts';
 import type { PageOptions } from '../viewer/run/page.ts';
 
-const NASTY = '</script><script>alert(1)</script>';
+const MARKUP_INJECTION = '</script><script>alert(1)</script>';
 
 const WRITE = message(1, 'request', 'c1', 'n1', 'write', { x: '1' });
 const WRITTEN = message(2, 'reply', 'n1', 'c1', 'write', null);
@@ -45,8 +45,12 @@ const TRACE: readonly TraceLine[] = [
   at(7, 'c1', { kind: 'deliver', ...WRITTEN, isCopy: true }),
   at(7, 'c1', { kind: 'return', call: 4, answered: { method: 'put', ok: true, value: null } }),
   fault(8, 'isolate n2', { do: 'isolate', node: 'n2' }, { cuts: ['n1>n2', 'n2>n1'] }),
-  at(9, 'n1', { kind: 'send', ...message(3, 'request', 'n1', 'n2', 'append', NASTY) }),
-  at(9, 'n2', { kind: 'drop', ...message(3, 'request', 'n1', 'n2', 'append', NASTY), why: 'cut' }),
+  at(9, 'n1', { kind: 'send', ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION) }),
+  at(9, 'n2', {
+    kind: 'drop',
+    ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION),
+    why: 'cut',
+  }),
   fault(10, 'heal the network', { do: 'heal' }, { cuts: [] }),
   fault(
     11,
@@ -76,10 +80,10 @@ function change(atMs: number, node: string, changes: Record<string, unknown>): T
 function fault(
   atMs: number,
   words: string,
-  given: GivenFault,
-  more: Pick<TraceEvent & { kind: 'fault' }, 'cuts' | 'clock'>,
+  args: FaultCall,
+  details: Pick<TraceEvent & { kind: 'fault' }, 'cuts' | 'clock'>,
 ): TraceLine {
-  return at(atMs, undefined, { kind: 'fault', words, fault: given, ...more });
+  return at(atMs, undefined, { kind: 'fault', words, fault: args, ...details });
 }
 
 export function samplePage(): PageOptions {
@@ -87,7 +91,7 @@ export function samplePage(): PageOptions {
     kind: 'safety',
     ruleId: 'r',
     rule: 'Rule (a paper): <b>no</b> text of a submission is ever markup',
-    evidence: `n1 said ${NASTY}`,
+    evidence: `n1 said ${MARKUP_INJECTION}`,
     lookAt: 'what is durable?',
     atMs: 231,
     story: [

@@ -14,7 +14,7 @@ import type { Run } from '../runners/simulation/run.ts';
 import type { Session } from '../runners/simulation/session.ts';
 import type { NodeCounts } from '../sim/names.ts';
 
-export interface Trial {
+export interface RunSpec {
   /** Files of the submission; `node.ts` is the entry. */
   readonly files: Readonly<Record<string, string>>;
   readonly run: (cluster: Cluster) => void;
@@ -26,7 +26,7 @@ export interface Trial {
 }
 
 /** Bundles a submission given as strings. */
-export async function loadText(files: Trial['files']) {
+export async function bundleFiles(files: RunSpec['files']) {
   const folder = mkdtempSync(join(tmpdir(), 'faultlab-'));
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -37,8 +37,8 @@ export async function loadText(files: Trial['files']) {
 }
 
 /** Returns the build problems of a submission. */
-export async function problemsOf(files: Trial['files']): Promise<readonly BuildProblem[]> {
-  const result = await loadText(files);
+export async function problemsOf(files: RunSpec['files']): Promise<readonly BuildProblem[]> {
+  const result = await bundleFiles(files);
   return 'problems' in result ? result.problems : [];
 }
 
@@ -57,29 +57,29 @@ export function emptyLab(invariants: readonly Invariant[] = []): SimulatedLab {
   };
 }
 
-export function scenarioOf(trial: Pick<Trial, 'run' | 'nodes'>): Scenario {
-  const { run, nodes = 2 } = trial;
+export function scenarioOf(spec: Pick<RunSpec, 'run' | 'nodes'>): Scenario {
+  const { run, nodes = 2 } = spec;
   return { id: 'T1', title: 'test', points: 1, nodes, lookAt: 'why?', run };
 }
 
 export async function openSession(
-  trial: Pick<Trial, 'files' | 'invariants' | 'randomize'>,
+  spec: Pick<RunSpec, 'files' | 'invariants' | 'randomize'>,
 ): Promise<Session> {
-  const result = await loadText(trial.files);
+  const result = await bundleFiles(spec.files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const lab = {
-    ...emptyLab(trial.invariants),
-    ...(trial.randomize ? { randomize: trial.randomize } : {}),
+    ...emptyLab(spec.invariants),
+    ...(spec.randomize ? { randomize: spec.randomize } : {}),
   };
   return openLoaded(lab, result.loaded);
 }
 
 /** Runs `spec.run` once on the submission. */
-export async function tryOut(trial: Trial): Promise<Run> {
-  const session = await openSession(trial);
+export async function tryOut(spec: RunSpec): Promise<Run> {
+  const session = await openSession(spec);
   try {
-    return await session.run(scenarioOf(trial), trial.seed ?? 1, {
-      keepTrace: trial.keepTrace ?? false,
+    return await session.run(scenarioOf(spec), spec.seed ?? 1, {
+      keepTrace: spec.keepTrace ?? false,
     });
   } finally {
     session.close();
@@ -87,7 +87,7 @@ export async function tryOut(trial: Trial): Promise<Run> {
 }
 
 /** Returns the files of a node with this class body. The node's context is `this.c`. */
-export function nodeSource(body: string, before = ''): Trial['files'] {
+export function nodeSource(body: string, before = ''): RunSpec['files'] {
   return {
     'node.ts': `import { RpcError, DiskError, sleep, type NodeContext } from 'faultlab/node';
 void [RpcError, DiskError, sleep];

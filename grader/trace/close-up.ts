@@ -6,7 +6,7 @@
 import { plainLine, squeezed } from '../results/plain.ts';
 import type { Failure, Finding } from '../results/report.ts';
 import { inSeconds, wrap } from '../results/text.ts';
-import { namesIn, tellStory } from './story.ts';
+import { namesIn, storyOf } from './story.ts';
 import type { TraceRecord } from './trace.ts';
 
 /** The input of a lab's `diagnose` function. */
@@ -43,32 +43,36 @@ const FIRST_ROWS = 7;
 const LAST_ROWS = 9;
 
 /** Returns the finding with its story, and with the diagnosis appended to its picture. */
-export function explained(
+export function explainFinding(
   run: Omit<FailedRun, 'about'> & Pick<Failure, 'about'>,
-  make: Diagnoser | undefined,
+  diagnose: Diagnoser | undefined,
 ): Finding {
   const { finding, trace } = run;
   const names = new Set(trace.flatMap(({ node }) => node ?? []));
   const nodes = [...new Set(namesIn(finding.evidence, names))];
   const about = { nodes, keys: [], operations: [], sinceMs: 0, atMs: finding.atMs, ...run.about };
   // The trace of a runaway is long, and no single step caused it.
-  const closeUp = finding.kind === 'runaway' ? undefined : attempt(make, { ...run, about });
-  const hasCloseUp = closeUp !== undefined;
-  const story = tellStory(trace, { ...finding, atMs: about.atMs }, { hasCloseUp });
-  if (!hasCloseUp) return { ...finding, story };
-  const picture = [...(finding.picture ? [...finding.picture, ''] : []), ...linesOf(closeUp)];
-  return { ...finding, picture, story, lookAt: closeUp.lookAt ?? finding.lookAt };
+  const diagnosis =
+    finding.kind === 'runaway' ? undefined : tryDiagnose(diagnose, { ...run, about });
+  const hasDiagnosis = diagnosis !== undefined;
+  const story = storyOf(trace, { ...finding, atMs: about.atMs }, { hasDiagnosis });
+  if (!hasDiagnosis) return { ...finding, story };
+  const picture = [
+    ...(finding.picture ? [...finding.picture, ''] : []),
+    ...formatDiagnosis(diagnosis),
+  ];
+  return { ...finding, picture, story, lookAt: diagnosis.lookAt ?? finding.lookAt };
 }
 
-function attempt(make: Diagnoser | undefined, run: FailedRun): Diagnosis | undefined {
+function tryDiagnose(diagnose: Diagnoser | undefined, run: FailedRun): Diagnosis | undefined {
   try {
-    return make?.(run);
+    return diagnose?.(run);
   } catch {
-    return undefined; // A submission may send anything; its finding stands without a close-up.
+    return undefined; // A submission may send anything. The finding stands without a diagnosis.
   }
 }
 
-function linesOf({ title, moments }: Diagnosis): string[] {
+function formatDiagnosis({ title, moments }: Diagnosis): string[] {
   const sorted = moments.toSorted((a, b) => a.atMs - b.atMs);
   const column = inSeconds(sorted.at(-1)?.atMs ?? 0).length + 2;
   const rows = sorted.map(({ atMs, text }) =>
@@ -76,7 +80,7 @@ function linesOf({ title, moments }: Diagnosis): string[] {
       (line, i) => `${(i === 0 ? inSeconds(atMs) : '').padStart(column)} ${line}`,
     ),
   );
-  const left = rows.length - FIRST_ROWS - LAST_ROWS;
-  if (left > 1) rows.splice(FIRST_ROWS, left, [`${'⋮'.padStart(column)} ${left} more`]);
+  const omitted = rows.length - FIRST_ROWS - LAST_ROWS;
+  if (omitted > 1) rows.splice(FIRST_ROWS, omitted, [`${'⋮'.padStart(column)} ${omitted} more`]);
   return [...wrap(`${title}:${rows.length === 0 ? ' none' : ''}`, WIDTH), ...rows.flat()];
 }

@@ -7,7 +7,7 @@ import type { DiskRequest } from '../sim/disk-request.ts';
 import type { WireMessage } from '../sim/network.ts';
 
 /** The fields of an event about a message. Its send, deliveries and loss share one number. */
-interface OfMessage {
+interface MessageFields {
   readonly message: number;
   readonly method: string;
   /** A snapshot of the message at the time of sending. */
@@ -15,18 +15,18 @@ interface OfMessage {
 }
 
 /** The fields of an event that a node causes while it handles another event. */
-interface Caused {
+interface CauseFields {
   /** The trace index of the event that the node was handling. */
   readonly cause?: number | undefined;
 }
 
 /** A fault with its arguments, as in a plan. */
-export interface GivenFault {
+export interface FaultCall {
   readonly do: string;
   readonly [argument: string]: unknown;
 }
 
-type Known =
+type EventVariant =
   | { readonly kind: 'boot' | 'restart' | 'pause' | 'timer' }
   | {
       readonly kind: 'crash';
@@ -35,12 +35,13 @@ type Known =
       /** The file names that reverted, because the directory was not synced. */
       readonly undoneNames: readonly string[];
     }
-  | { readonly kind: 'resume' /** Events that came meanwhile. */; readonly waited: number }
+  /** `waited` is the number of events that queued up during the pause. */
+  | { readonly kind: 'resume'; readonly waited: number }
   | {
       readonly kind: 'fault';
       /** The description from the fault's definition in `cluster/faults.ts`. */
       readonly words: string;
-      readonly fault: GivenFault;
+      readonly fault: FaultCall;
       /** The links that are cut from now on, one way each: `n1>n2`. */
       readonly cuts?: readonly string[];
       /** How a clock differs from the true time from now on. */
@@ -59,10 +60,11 @@ type Known =
       readonly kind: 'send';
       /** The call stack of the send, if stacks are recorded. */
       readonly stack?: { readonly stack?: string } | undefined;
-    } & OfMessage &
-      Caused)
-  | ({ readonly kind: 'deliver'; readonly isCopy?: boolean } & OfMessage)
-  | ({ readonly kind: 'drop' /** `cut`, `dropped` … */; readonly why: string } & OfMessage)
+    } & MessageFields &
+      CauseFields)
+  | ({ readonly kind: 'deliver'; readonly isCopy?: boolean } & MessageFields)
+  /** `why` is the cause of the loss, such as `cut` or `dropped`. */
+  | ({ readonly kind: 'drop'; readonly why: string } & MessageFields)
   | {
       readonly kind: 'drop';
       /** The request arrived, but the node has no handler for it. */
@@ -73,7 +75,7 @@ type Known =
       readonly request: DiskRequest;
       /** '' when it succeeded. */
       readonly error: string;
-    } & Caused)
+    } & CauseFields)
   | { readonly kind: 'work'; readonly costMs: number }
   | ({
       readonly kind: 'emit';
@@ -83,7 +85,7 @@ type Known =
         /** The lab has a formatter for this output, whose text includes a verb. */
         readonly inWords: boolean;
       };
-    } & Caused)
+    } & CauseFields)
   | { readonly kind: 'log'; readonly words: string }
   /** A change of the `role` field of `inspect()`. */
   | {
@@ -113,7 +115,7 @@ type Known =
         readonly ok: boolean;
         readonly value: unknown;
       };
-    } & Caused)
+    } & CauseFields)
   /** An RPC timed out. */
   | {
       readonly kind: 'timeout';
@@ -121,13 +123,13 @@ type Known =
     };
 
 type FieldOf<Event> = Event extends unknown ? keyof Event : never;
-type Askable<Event, Field extends PropertyKey> = Event extends unknown
+type WithAllFields<Event, Field extends PropertyKey> = Event extends unknown
   ? Event & { readonly [Missing in Exclude<Field, keyof Event>]?: undefined }
   : never;
 
 /**
  * An event of any kind. Fields of other kinds can be read and are undefined: `event.wire?.method`.
  */
-export type TraceEvent = Askable<Known, FieldOf<Known>>;
+export type TraceEvent = WithAllFields<EventVariant, FieldOf<EventVariant>>;
 
 export type EventKind = TraceEvent['kind'];

@@ -2,7 +2,7 @@
 import type { EventKind, TraceEvent } from './event.ts';
 
 /** The code of each kind of event in the hash. Changing one would change the hashes of all runs. */
-export const HASHED = {
+export const EVENT_CODES = {
   boot: 1,
   restart: 2,
   crash: 3,
@@ -21,7 +21,7 @@ export const HASHED = {
 } as const satisfies Partial<Record<EventKind, number>>;
 
 /** An event that is hashed in every run. The other kinds are recorded only when a trace is kept. */
-export type HashedEvent = TraceEvent & { readonly kind: keyof typeof HASHED };
+export type HashedEvent = TraceEvent & { readonly kind: keyof typeof EVENT_CODES };
 
 /** The incremental hash of a run. */
 export class RunHash {

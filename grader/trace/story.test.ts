@@ -1,19 +1,18 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
-import type { GivenFault, TraceEvent } from './event.ts';
-import { tellStory } from './story.ts';
+import type { FaultCall, TraceEvent } from './event.ts';
+import { storyOf } from './story.ts';
 import { TraceRecord } from './trace.ts';
 
 const record = (atMs: number, node: string | undefined, facts: TraceEvent) =>
   new TraceRecord(atMs, node, facts);
 const crash = (lostOperations = 0) => ({ kind: 'crash', lostOperations, undoneNames: [] }) as const;
-const fault = (words: string, given: GivenFault) =>
-  ({ kind: 'fault', words, fault: given }) as const;
+const fault = (words: string, args: FaultCall) => ({ kind: 'fault', words, fault: args }) as const;
 const cut = (from: string, to: string) => fault(`cut ${from} → ${to}`, { do: 'cut', from, to });
 const timeout = (method: string, to: string) =>
   ({ kind: 'timeout', unanswered: { method, to } }) as const;
 
-function story(records: readonly TraceRecord[], more: Partial<Finding> = {}): string[] {
+function story(records: readonly TraceRecord[], overrides: Partial<Finding> = {}): string[] {
   const finding = {
     kind: 'safety',
     ruleId: 'r',
@@ -21,11 +20,11 @@ function story(records: readonly TraceRecord[], more: Partial<Finding> = {}): st
     evidence: 'c1 got 1',
     atMs: 99,
   } as const;
-  return tellStory(records, { ...finding, ...more }).map(({ atMs, text }) => `${atMs} ${text}`);
+  return storyOf(records, { ...finding, ...overrides }).map(({ atMs, text }) => `${atMs} ${text}`);
 }
 
 test('what happens to several nodes or links at once is one event', () => {
-  const told = story([
+  const lines = story([
     record(1, undefined, cut('n1', 'n2')),
     record(1, undefined, cut('n2', 'n1')),
     record(2, 'n1', crash()),
@@ -34,7 +33,7 @@ test('what happens to several nodes or links at once is one event', () => {
     record(3, 'n1', { kind: 'pause' }),
     record(3, 'n2', { kind: 'pause' }),
   ]);
-  expect(told).toEqual([
+  expect(lines).toEqual([
     '1 cut n1 → n2, n2 → n1',
     '2 n1,n3 crash',
     '2 n2 crashes; 1 unsynced disk operation lost or torn',
@@ -42,13 +41,13 @@ test('what happens to several nodes or links at once is one event', () => {
   ]);
 });
 
-test('what a client waited for in vain is told if the evidence names the client', () => {
-  const told = story([
+test('a timeout is included only for a client that the evidence names', () => {
+  const lines = story([
     record(1, 'c1', timeout('put', 'n1')),
     record(2, 'c2', timeout('put', 'n1')),
     record(3, 'n1', timeout('append', 'n2')),
   ]);
-  expect(told).toEqual(['1 c1 put to n1 times out']);
+  expect(lines).toEqual(['1 c1 put to n1 times out']);
 });
 
 test('the story of a history ends where it went wrong', () => {
@@ -59,21 +58,21 @@ test('the story of a history ends where it went wrong', () => {
   expect(story(records, { core })).toEqual(['3 n1 crashes']);
 });
 
-test('of many events the weightiest six are told, in order of time', () => {
+test('the six most important events are included, in time order', () => {
   const faults = Array.from({ length: 20 }, (_, i) =>
     record(i, undefined, fault(`fault ${i}`, { do: 'heal' })),
   );
-  const told = story([...faults, record(30, undefined, { kind: 'note', words: 'n1 is chosen' })]);
-  expect(told).toHaveLength(6);
-  expect(told.at(-1)).toBe('30 n1 is chosen');
+  const lines = story([...faults, record(30, undefined, { kind: 'note', words: 'n1 is chosen' })]);
+  expect(lines).toHaveLength(6);
+  expect(lines.at(-1)).toBe('30 n1 is chosen');
 });
 
-test('what only pads a value is left out', () => {
+test('padding in a value is shortened', () => {
   const emitted = { name: 'apply', value: 'x'.repeat(40), inWords: false };
   expect(story([record(1, 'n1', { kind: 'emit', emitted })])).toEqual(['1 n1 apply "xxx…"']);
 });
 
-test('each line knows its event', () => {
+test('each line has the index of its event', () => {
   const records = [
     record(1, 'n1', { kind: 'boot' }),
     record(2, 'n1', { kind: 'timer' }),
@@ -81,7 +80,7 @@ test('each line knows its event', () => {
     record(3, 'n1', crash()),
   ];
   const finding = { kind: 'safety', ruleId: 'r', rule: 'R', evidence: '', atMs: 9 } as const;
-  expect(tellStory(records, finding)).toEqual([
+  expect(storyOf(records, finding)).toEqual([
     { atMs: 2, text: 'n1 is leader in term 1', event: 2 },
     { atMs: 3, text: 'n1 crashes', event: 3 },
   ]);

@@ -1,26 +1,26 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from './event.ts';
-import { Trace, TraceRecord } from './trace.ts';
+import { TraceBuffer, TraceRecord } from './trace.ts';
 
 test('a trace has the same hash whether it is kept or not', () => {
-  const hashes = [true, false].map((keeping) => {
-    const trace = new Trace(keeping);
-    trace.mark(1, 10, 2, 3);
-    trace.mark(2, 11, 0, 9);
+  const hashes = [true, false].map((isRecording) => {
+    const trace = new TraceBuffer(isRecording);
+    trace.addToHash(1, 10, 2, 3);
+    trace.addToHash(2, 11, 0, 9);
     return trace.hash;
   });
   expect(hashes[0]).toBe(hashes[1]);
-  const other = new Trace(false);
-  other.mark(2, 11, 0, 9);
-  other.mark(1, 10, 2, 3);
+  const other = new TraceBuffer(false);
+  other.addToHash(2, 11, 0, 9);
+  other.addToHash(1, 10, 2, 3);
   expect(other.hash).not.toBe(hashes[0]);
 });
 
 test('a long trace gives all its events in order, also when it is read meanwhile', () => {
-  const trace = new Trace(true);
+  const trace = new TraceBuffer(true);
   const all = Array.from({ length: 1500 }, (_, i) => [i / 1000, `n${i % 3}`, `${i}`] as const);
   for (const [i, [, node, words]] of all.entries()) {
-    trace.keep(i, node, { kind: 'log', words });
+    trace.store(i, node, { kind: 'log', words });
     if (i === 700) expect(trace.records).toHaveLength(701);
   }
   expect(trace.records.map(({ atMs, node, facts }) => [atMs, node, facts.words])).toEqual(all);
@@ -83,11 +83,11 @@ test.each<[TraceEvent, string]>([
     'put rejects with "no"',
   ],
   [{ kind: 'timeout', unanswered: { method: 'put', to: 'n1' } }, 'put to n1 times out'],
-])('%j in words', (event, text) => {
+])('formats %j', (event, text) => {
   expect(new TraceRecord(0, undefined, event).text).toBe(text);
 });
 
-test('outputs are in the words of their lab, where it has any', () => {
+test('an output uses the formatter of its lab, if there is one', () => {
   const words = { enters: (value: unknown) => `enters room ${value}` };
   const emit = (name: string, inWords: boolean): TraceEvent => {
     return { kind: 'emit', emitted: { name, value: 5, inWords } };

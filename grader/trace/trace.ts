@@ -5,7 +5,7 @@
  */
 import type { EventKind, TraceEvent } from './event.ts';
 import { RunHash } from './hash.ts';
-import { type OutputFormatters, textOf } from './words.ts';
+import { formatEvent, type OutputFormatters } from './words.ts';
 
 /** One event of a trace, with its virtual time and its node. */
 export class TraceRecord {
@@ -34,7 +34,7 @@ export class TraceRecord {
 
   /** A description for people. Code should read `facts` instead. */
   get text(): string {
-    this.#text ??= textOf(this.facts, this.#outputFormatters);
+    this.#text ??= formatEvent(this.facts, this.#outputFormatters);
     return this.#text;
   }
 }
@@ -47,12 +47,12 @@ const PAGE_EVENTS = 512;
 const FIELDS = 6;
 
 /** Builds an event from three values. */
-export type Maker<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
+export type EventFactory<A, B, C> = (a: A, b: B, c: C) => TraceEvent;
 
-const asItIs = (facts: TraceEvent) => facts;
+const identity = (facts: TraceEvent) => facts;
 
-export class Trace {
-  readonly keeping: boolean;
+export class TraceBuffer {
+  readonly isRecording: boolean;
   /** The number of stored events. */
   length = 0;
   readonly #outputFormatters: OutputFormatters;
@@ -62,29 +62,29 @@ export class Trace {
   #page: unknown[] = [];
   readonly #records: TraceRecord[] = [];
 
-  constructor(keeping: boolean, outputFormatters: OutputFormatters = {}) {
-    this.keeping = keeping;
+  constructor(isRecording: boolean, outputFormatters: OutputFormatters = {}) {
+    this.isRecording = isRecording;
     this.#outputFormatters = outputFormatters;
   }
 
   /** Adds an event to the hash. */
-  mark(kind: number, atUs: number, node: number, detail: number): void {
+  addToHash(kind: number, atUs: number, node: number, detail: number): void {
     this.#hash.add(kind, atUs, node, detail);
   }
 
   /** Stores an event. Call it only if `isRecording`. */
-  keep(atUs: number, node: string | undefined, facts: TraceEvent): void {
-    this.keepParts(atUs, node, asItIs, facts, undefined, undefined);
+  store(atUs: number, node: string | undefined, facts: TraceEvent): void {
+    this.storeParts(atUs, node, identity, facts, undefined, undefined);
   }
 
   /**
    * Stores a frequent event as its parts. An object for each would cost more in garbage collection
    * than the event itself.
    */
-  keepParts<A, B, C>(
+  storeParts<A, B, C>(
     atUs: number,
     node: string | undefined,
-    make: Maker<A, B, C>,
+    make: EventFactory<A, B, C>,
     a: A,
     b: B,
     c: C,
@@ -107,7 +107,7 @@ export class Trace {
     for (let i = this.#records.length; i < this.length; i++) {
       const page = this.#pages[Math.floor(i / PAGE_EVENTS)] as unknown[];
       const at = FIELDS * (i % PAGE_EVENTS);
-      const make = page[at + 2] as Maker<unknown, unknown, unknown>;
+      const make = page[at + 2] as EventFactory<unknown, unknown, unknown>;
       const facts = make(page[at + 3], page[at + 4], page[at + 5]);
       const node = page[at + 1] as string | undefined;
       this.#records.push(
@@ -128,15 +128,15 @@ const SOURCE = Symbol('trace');
 /**
  * One getter for all runs. V8 would keep each new one, and all that it references, until a full GC.
  */
-const ON_DEMAND = {
+const LAZY_RECORDS = {
   enumerable: true,
-  get(this: { readonly [SOURCE]: Trace }) {
+  get(this: { readonly [SOURCE]: TraceBuffer }) {
     return this[SOURCE].records;
   },
 };
 
 /** Adds a lazy `trace` property to an object. The records are built when it is first read. */
-export function withTrace<T extends object>(holder: T, trace: Trace) {
-  const members = { [SOURCE]: { value: trace }, trace: ON_DEMAND };
+export function withTrace<T extends object>(holder: T, trace: TraceBuffer) {
+  const members = { [SOURCE]: { value: trace }, trace: LAZY_RECORDS };
   return Object.defineProperties(holder, members) as T & { readonly trace: readonly TraceRecord[] };
 }

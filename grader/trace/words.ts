@@ -11,10 +11,10 @@ import type { TraceEvent } from './event.ts';
 export type OutputFormatters = Readonly<Record<string, (value: unknown) => string>>;
 
 /** Describes an event, without its node: `crashes`, `put("x", "1")`, `n1 → n2 append {…}`. */
-export function textOf(
+export function formatEvent(
   event: TraceEvent,
   outputFormatters: OutputFormatters = {},
-  show = brief,
+  formatValue = brief,
 ): string {
   switch (event.kind) {
     case 'boot':
@@ -22,7 +22,7 @@ export function textOf(
     case 'restart':
       return 'restarts';
     case 'crash':
-      return `crashes${lossWords(event)}`;
+      return `crashes${formatLosses(event)}`;
     case 'pause':
       return 'is paused';
     case 'resume':
@@ -34,21 +34,23 @@ export function textOf(
       return event.words;
     case 'send':
     case 'deliver':
-      return messageText(event, show(event.wire.body));
+      return messageText(event, formatValue(event.wire.body));
     case 'drop': {
-      if (event.unserved === undefined) return messageText(event, show(event.wire.body));
+      if (event.unserved === undefined) return messageText(event, formatValue(event.wire.body));
       const { method, from } = event.unserved;
       return `${method} from ${from}: no handler is registered`;
     }
     case 'timer':
       return 'a timer fires';
     case 'disk':
-      return diskWords(event.request, event.error);
+      return formatDiskOperation(event.request, event.error);
     case 'work':
       return `has worked for ${event.costMs} ms`;
     case 'emit': {
       const { name, value, inWords } = event.emitted;
-      return (inWords ? outputFormatters[name]?.(value) : undefined) ?? `${name} ${show(value)}`;
+      return (
+        (inWords ? outputFormatters[name]?.(value) : undefined) ?? `${name} ${formatValue(value)}`
+      );
     }
     case 'state': {
       const { role, term, epoch } = event;
@@ -57,7 +59,10 @@ export function textOf(
     }
     case 'change':
       return Object.entries(event.changes)
-        .map(([field, value]) => `${field} ${show(event.before[field])} → ${show(value)}`)
+        .map(
+          ([field, value]) =>
+            `${field} ${formatValue(event.before[field])} → ${formatValue(value)}`,
+        )
         .join(', ');
     case 'call': {
       const { method, args } = event.called;
@@ -73,16 +78,19 @@ export function textOf(
 /** Describes an event without truncating its message, output or state change. */
 export function wholeText({ facts, text }: { facts: TraceEvent; text: string }): string {
   const isCut = facts.wire || facts.changes || facts.emitted?.inWords === false;
-  return isCut ? textOf(facts, {}, json) : text;
+  return isCut ? formatEvent(facts, {}, toJson) : text;
 }
 
 /** Describes an event that happened to several nodes at once: `crash`, `are paused`. */
-export function textOfMany(event: TraceEvent): string {
-  if (event.kind === 'crash') return `crash${lossWords(event)}`;
+export function formatGroupEvent(event: TraceEvent): string {
+  if (event.kind === 'crash') return `crash${formatLosses(event)}`;
   return event.kind === 'pause' ? 'are paused' : event.kind;
 }
 
-function lossWords({ lostOperations: lost, undoneNames }: TraceEvent & { kind: 'crash' }): string {
+function formatLosses({
+  lostOperations: lost,
+  undoneNames,
+}: TraceEvent & { kind: 'crash' }): string {
   const operations = `; ${lost} unsynced disk operation${lost === 1 ? '' : 's'} lost or torn`;
   const names = `; the directory was not synced: ${undoneNames.join(', ')} as before`;
   return `${lost > 0 ? operations : ''}${undoneNames.length > 0 ? names : ''}`;
@@ -129,24 +137,24 @@ export function answerWords({ ok, value }: { readonly ok: boolean; readonly valu
   return text === undefined ? 'resolves' : `resolves to ${text}`;
 }
 
-function diskWords({ kind, file, data, size }: DiskRequest, error: string): string {
+function formatDiskOperation({ kind, file, data, size }: DiskRequest, error: string): string {
   const detail = kind === 'rename' ? ` to ${data}` : kind === 'truncate' ? ` to ${size} B` : '';
   const bytes = kind === 'write' || kind === 'append' ? ` ${data.length} B` : '';
   return `${kind} ${file}${detail}${bytes}${error === '' ? '' : ` fails: ${error}`}`;
 }
 
-const json = (value: unknown) => JSON.stringify(value) ?? 'undefined';
+const toJson = (value: unknown) => JSON.stringify(value) ?? 'undefined';
 
 /** Formats a value as JSON, truncated to 200 characters. */
 export function brief(value: unknown): string {
-  const text = json(value);
+  const text = toJson(value);
   return text.length > 200 ? `${text.slice(0, 200)}…` : text;
 }
 
-export type Some = NodeId | readonly NodeId[];
+export type NodeGroup = NodeId | readonly NodeId[];
 
 /** Formats a node or a group: `n1`, `{n1,n2}`, `150 nodes (s1 …)`. */
-export function describeGroup(some: Some): string {
-  if (typeof some === 'string') return some;
-  return some.length > 5 ? `${some.length} nodes (${some[0]} …)` : `{${some.join(',')}}`;
+export function describeGroup(group: NodeGroup): string {
+  if (typeof group === 'string') return group;
+  return group.length > 5 ? `${group.length} nodes (${group[0]} …)` : `{${group.join(',')}}`;
 }

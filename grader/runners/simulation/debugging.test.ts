@@ -3,11 +3,11 @@ import inspector from 'node:inspector';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import { emptyLab, loadText, nodeSource, scenarioOf } from '../../testing/run.ts';
+import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../../testing/run.ts';
 import { openLoaded } from './open.ts';
 
 test('the scripts of a debugged run name the files of the submission', async () => {
-  const result = await loadText(nodeSource('async start() {}'));
+  const result = await bundleFiles(nodeSource('async start() {}'));
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const folder = join('/', 'home', 'somebody', 'work', 'test');
   const sources: string[] = [];

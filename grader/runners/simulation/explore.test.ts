@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/interface.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
-import { runTwice } from './repeat.ts';
+import { runTwice } from './determinism.ts';
 import { shrink } from './shrink.ts';
 
 /** Appends to a journal three times, with an fsync each. `begun` is the length found at boot. */
@@ -20,12 +20,12 @@ const JOURNAL = nodeSource(`
 `);
 
 async function explore<T>(
-  more: Partial<Scenario> & Pick<Scenario, 'run'>,
+  overrides: Partial<Scenario> & Pick<Scenario, 'run'>,
   use: (session: Awaited<ReturnType<typeof openSession>>, scenario: Scenario) => Promise<T>,
 ): Promise<T> {
   const session = await openSession({ files: JOURNAL });
   try {
-    return await use(session, { ...scenarioOf({ run: more.run, nodes: 1 }), ...more });
+    return await use(session, { ...scenarioOf({ run: overrides.run, nodes: 1 }), ...overrides });
   } finally {
     session.close();
   }
@@ -86,7 +86,7 @@ test('a sweep ends with the run that fails, and its plan holds the crash', async
 });
 
 /** Nodes that emit the words that they receive, in order of arrival. */
-const TOLD = nodeSource(`
+const LISTENERS = nodeSource(`
   start() {
     this.c.serve('hear', (word) => {
       this.c.emit('out', word);
@@ -100,34 +100,39 @@ const TOLD = nodeSource(`
  * Has n1 send these words, tries up to `orders` more schedules, and returns what arrived in each
  * run.
  */
-async function heardIn(told: readonly (readonly [to: string, word: string])[], orders: number) {
-  const heard: string[] = [];
-  const session = await openSession({ files: TOLD });
+async function arrivalOrdersOf(
+  sends: readonly (readonly [to: string, word: string])[],
+  orders: number,
+) {
+  const arrivals: string[] = [];
+  const session = await openSession({ files: LISTENERS });
   const scenario: Scenario = {
     ...scenarioOf({
       nodes: 4,
       run(cluster) {
         const words: unknown[] = [];
         cluster.onEmit((node, _name, word) => words.push(`${node}:${word}`));
-        for (const [to, word] of told) cluster.invoke('n1', 'tell', to, word);
+        for (const [to, word] of sends) cluster.invoke('n1', 'tell', to, word);
         cluster.run(1000);
-        heard.push(words.join(' '));
+        arrivals.push(words.join(' '));
         cluster.expect(!words.join().startsWith('n2:c,n2:a'), {
-          ...{ ruleId: 'c-first', rule: 'never c, then a', evidence: words.join() },
+          ruleId: 'c-first',
+          rule: 'never c, then a',
+          evidence: words.join(),
         });
       },
     }),
-    plan: () => [{ atMs: 0, do: 'reorder', messages: 2 * told.length }],
+    plan: () => [{ atMs: 0, do: 'reorder', messages: 2 * sends.length }],
     orders,
   };
   const run = await session.run(scenario, 1);
   const again = await session.run(scenario, 1, { plan: run.plan });
   session.close();
-  return { heard, run, again };
+  return { heard: arrivals, run, again };
 }
 
 test('messages arrive in every order, until one breaks a rule; its plan holds that order', async () => {
-  const two = await heardIn(
+  const two = await arrivalOrdersOf(
     ['a', 'b'].map((word) => ['n2', word] as const),
     100,
   );
@@ -136,7 +141,7 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
     notes: [expect.stringMatching(/^\d+ other orders/)],
   });
   expect(new Set(two.heard)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
-  const { run, again } = await heardIn(
+  const { run, again } = await arrivalOrdersOf(
     ['a', 'b', 'c'].map((word) => ['n2', word] as const),
     100,
   );
@@ -149,12 +154,12 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
 });
 
 test('orders that no node can tell apart are tried once', async () => {
-  const told = [
+  const sends = [
     ['n2', 'x'],
     ['n3', 'x'],
     ['n4', 'x'],
   ] as const;
-  const { heard, run } = await heardIn(told, 1000);
+  const { heard, run } = await arrivalOrdersOf(sends, 1000);
   expect(run.result.verdict).toBe('passed');
   // Three requests and three replies: 90 orders in which no reply comes before its request.
   expect(heard.length).toBeLessThan(45);
@@ -213,7 +218,7 @@ const GREETERS = nodeSource(`
   }
 `);
 
-test('shrinking switches off nodes, and keeps only the chance that the failure needs', async () => {
+test('shrinking switches off nodes, and keeps only the network noise that the failure needs', async () => {
   const session = await openSession({ files: GREETERS });
   const scenario: Scenario = {
     ...scenarioOf({ run: (cluster) => cluster.run(3000), nodes: 3 }),

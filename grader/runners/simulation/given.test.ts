@@ -32,7 +32,7 @@ test('a submission cannot replace a method of the given system', async () => {
   expect(patched).toEqual(await runWith(''));
 });
 
-test('nor one of a service that a lab has sealed', async () => {
+test('a submission cannot replace a method of a sealed service', async () => {
   const where = { slug: 'mapreduce', file: 'worker.ts' };
   const patch = `import Files from './files.ts';
     Reflect.set(Files.prototype, 'take', () => 'forged');`;

@@ -9,7 +9,7 @@ import { BOOT_FILE } from '../../os/paths.ts';
 import { type LoadChoice, loadSubmission, SubmissionProblems } from '../../submission/load.ts';
 import { Session, type SimulationSessionOptions } from './session.ts';
 
-type Choice = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
+type OpenOptions = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
 
 let bootCode: Promise<string> | undefined;
 
@@ -23,18 +23,18 @@ export function bootScript(): Promise<string> {
 export async function openLoaded(
   lab: SimulatedLab,
   loaded: Loaded,
-  choice: Choice = {},
+  options: OpenOptions = {},
 ): Promise<Session> {
-  return new Session({ ...choice, lab, loaded, bootCode: await bootScript() });
+  return new Session({ ...options, lab, loaded, bootCode: await bootScript() });
 }
 
 /** Opens the submission in a folder. @throws {SubmissionProblems} when it does not build */
 export async function openSession(
   lab: SimulatedLab,
   folder: string,
-  choice: Choice & LoadChoice = {},
+  options: OpenOptions & LoadChoice = {},
 ): Promise<Session> {
-  const submission = await loadSubmission(lab, folder, choice);
+  const submission = await loadSubmission(lab, folder, options);
   if ('problems' in submission) throw new SubmissionProblems(submission.problems);
-  return openLoaded(lab, submission.loaded, choice);
+  return openLoaded(lab, submission.loaded, options);
 }

@@ -18,7 +18,7 @@ import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } 
 export const RSS_BYTES_MAX = 700 * 1024 * 1024;
 const HEAP_MB_MAX = 400;
 /** A submission that gets hold of a host error must not be able to compile code through it. */
-const NO_CODE_FROM_TEXT = '--disallow-code-generation-from-strings';
+const DISALLOW_EVAL = '--disallow-code-generation-from-strings';
 /**
  * A worker interrupts endless loops itself, but some built-in functions cannot be interrupted. A
  * worker that exceeds its announced limit by this much CPU time is stuck in one.
@@ -28,7 +28,7 @@ const STUCK_CPU_MS = 2000;
 const OPEN_CPU_MS = 20_000;
 /** The real-time limit per seed, for hangs that no other check detects. */
 const SEED_TIMEOUT_MS = 600_000;
-const WATCH_EVERY_MS = 100;
+const POLL_INTERVAL_MS = 100;
 
 export type TaskResult =
   | { readonly type: 'seeds'; readonly results: readonly SeedResult[] }
@@ -48,14 +48,14 @@ class Worker {
   task: Task | undefined;
   /** The seed that is being run. */
   seed = 0;
-  #seedSince = 0;
+  #seedStartMs = 0;
   /** When the worker last announced a run, and the time limit that it announced. */
-  #saidAt = 0;
+  #announcedAtMs = 0;
   #allowedMs = 0;
   /**
    * The worker's CPU time at the first poll after the announcement. Most runs end before that poll.
    */
-  #cpuBefore: number | undefined;
+  #cpuBeforeMs: number | undefined;
   ready = false;
   killedFor: Omit<Finding, 'atMs'> | undefined;
 
@@ -66,24 +66,26 @@ class Worker {
   }
 
   beginSeed(): void {
-    this.#seedSince = Date.now();
+    this.#seedStartMs = Date.now();
     this.beginRun(Number.POSITIVE_INFINITY);
   }
 
   beginRun(allowedMs: number): void {
-    this.#saidAt = Date.now();
+    this.#announcedAtMs = Date.now();
     this.#allowedMs = allowedMs;
-    this.#cpuBefore = undefined;
+    this.#cpuBeforeMs = undefined;
   }
 
-  hangs(): boolean {
+  isHung(): boolean {
     const now = Date.now();
-    if (now - this.#seedSince > SEED_TIMEOUT_MS) return true;
+    if (now - this.#seedStartMs > SEED_TIMEOUT_MS) return true;
     const limitMs = this.#allowedMs + STUCK_CPU_MS;
-    this.#cpuBefore ??= cpuMs(this.child.pid);
-    if (now - this.#saidAt < limitMs) return false;
+    this.#cpuBeforeMs ??= cpuMs(this.child.pid);
+    if (now - this.#announcedAtMs < limitMs) return false;
     const used = cpuMs(this.child.pid);
-    return used === undefined || this.#cpuBefore === undefined || used - this.#cpuBefore > limitMs;
+    return (
+      used === undefined || this.#cpuBeforeMs === undefined || used - this.#cpuBeforeMs > limitMs
+    );
   }
 }
 
@@ -96,7 +98,7 @@ export class Pool implements Runner {
   readonly #timer: NodeJS.Timeout;
   #closed = false;
   #nextJob = 1;
-  #failures = 0;
+  #startFailures = 0;
 
   constructor(
     open: OpenJob,
@@ -108,7 +110,7 @@ export class Pool implements Runner {
     this.#open = open;
     this.#isolation = isolation;
     this.#size = Math.max(1, jobs);
-    this.#timer = setInterval(() => this.#watch(), WATCH_EVERY_MS);
+    this.#timer = setInterval(() => this.#checkLimits(), POLL_INTERVAL_MS);
     process.on('exit', this.#killAll);
   }
 
@@ -163,7 +165,7 @@ export class Pool implements Runner {
         process.kill(-child.pid, 'SIGKILL');
         return;
       } catch {
-        // It has not become the leader of its group yet, or is gone.
+        // The worker is not yet the leader of its process group, or has already exited.
       }
     }
     child.kill('SIGKILL');
@@ -186,14 +188,14 @@ export class Pool implements Runner {
   #dispatch(): void {
     if (this.#closed) return;
     for (const worker of this.#workers) {
-      if (worker.ready && worker.task === undefined) this.#give(worker);
+      if (worker.ready && worker.task === undefined) this.#assignTask(worker);
     }
     const starting = [...this.#workers].filter((w) => !w.ready).length;
     let wanted = Math.min(this.#waiting.length - starting, this.#size - this.#workers.size);
     while (wanted-- > 0) this.#start();
   }
 
-  #give(worker: Worker): void {
+  #assignTask(worker: Worker): void {
     const task = this.#waiting.shift();
     if (task === undefined) return;
     worker.task = task;
@@ -202,12 +204,12 @@ export class Pool implements Runner {
   }
 
   #start(): void {
-    const [execPath = '', ...before] = [...diesWithParent(), process.execPath];
+    const [execPath = '', ...wrapperArgs] = [...diesWithParent(), process.execPath];
     const child = fork(WORKER_FILE, [], {
       execPath,
       execArgv: [
-        ...before,
-        NO_CODE_FROM_TEXT,
+        ...wrapperArgs,
+        DISALLOW_EVAL,
         `--max-old-space-size=${HEAP_MB_MAX}`,
         ...SIMULATION_FLAGS,
         '--no-warnings',
@@ -234,7 +236,7 @@ export class Pool implements Runner {
     else if (answer.type === 'begin') {
       worker.seed = answer.seed;
       worker.beginSeed();
-    } else if (answer.type === 'try') worker.beginRun(answer.allowedMs);
+    } else if (answer.type === 'attempt') worker.beginRun(answer.allowedMs);
     else if (answer.type === 'seed') {
       task.results.push(answer.result);
       task.onSeed(answer.result);
@@ -251,13 +253,13 @@ export class Pool implements Runner {
     if (!this.#workers.delete(worker) || this.#closed) return;
     const { task } = worker;
     if (task === undefined) {
-      if (!worker.ready && ++this.#failures > 3) {
+      if (!worker.ready && ++this.#startFailures > 3) {
         for (const waiting of this.#waiting.splice(0)) this.#giveUp(waiting, code, signal);
       }
     } else if (task.job.type === 'shrink') task.resolve({ type: 'shrunk', shrunk: undefined });
     else if (task.job.type === 'explain') task.resolve({ type: 'sheet', sheet: undefined });
     else {
-      const result = this.#blame(worker, code, signal);
+      const result = this.#resultOfDeath(worker, code, signal);
       task.results.push(result);
       task.onSeed(result);
       const { seeds } = task.job;
@@ -269,13 +271,13 @@ export class Pool implements Runner {
     this.#dispatch();
   }
 
-  #blame(worker: Worker, code: number | null, signal: NodeJS.Signals | null): SeedResult {
+  #resultOfDeath(worker: Worker, code: number | null, signal: NodeJS.Signals | null): SeedResult {
     const base = { seed: worker.seed, traceHash: '', virtualMs: 0, events: 0 };
     const ranOutOfHeap = signal === 'SIGABRT' || code === 134;
     const finding = worker.killedFor ?? (ranOutOfHeap ? OUT_OF_MEMORY : undefined);
     if (finding) return { ...base, verdict: 'failed', finding: { ...finding, atMs: 0 } };
-    const how = signal ?? `code ${code}`;
-    return { ...base, verdict: 'undecided', undecided: `a worker process ended with ${how}` };
+    const cause = signal ?? `code ${code}`;
+    return { ...base, verdict: 'undecided', undecided: `a worker process ended with ${cause}` };
   }
 
   #giveUp(task: Task, code: number | null, signal: NodeJS.Signals | null): void {
@@ -297,12 +299,12 @@ export class Pool implements Runner {
     task.resolve({ type: 'seeds', results: [result] });
   }
 
-  #watch(): void {
+  #checkLimits(): void {
     for (const worker of this.#workers) {
       const isIdle = worker.ready && worker.task === undefined;
       if (isIdle || worker.killedFor !== undefined) continue;
       if (residentBytes(worker.child.pid) > RSS_BYTES_MAX) worker.killedFor = OUT_OF_MEMORY;
-      else if (worker.hangs()) worker.killedFor = HANGS;
+      else if (worker.isHung()) worker.killedFor = HANGS;
       if (worker.killedFor) this.#kill(worker.child);
     }
   }

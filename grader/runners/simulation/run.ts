@@ -6,22 +6,22 @@
 
 import { SimCluster } from '../../cluster/cluster.ts';
 import { FAULT_NAMES } from '../../cluster/faults.ts';
-import { RunEnded } from '../../cluster/watchers.ts';
+import { RunEnded } from '../../cluster/run-hooks.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
-import type { Change } from '../../lab/question.ts';
+import type { WhatIfChange } from '../../lab/question.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import type { NodeId } from '../../node.ts';
-import { NodeGone } from '../../realm/gone.ts';
+import { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { NodeRealm } from '../../realm/realm.ts';
 import { squeezed } from '../../results/plain.ts';
 import type { Failure, Finding, SeedResult, Step } from '../../results/report.ts';
-import { saysWhen, seconds } from '../../results/text.ts';
+import { mentionsTime, seconds } from '../../results/text.ts';
+import type { ScheduleChoice } from '../../sim/delivery-scheduler.ts';
 import { castOf, kindOf, type NodeCounts, namesFor } from '../../sim/names.ts';
-import type { Network } from '../../sim/network.ts';
+import type { SimNetwork } from '../../sim/network.ts';
 import { Stream } from '../../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
-import type { Turn } from '../../sim/turnstile.ts';
-import { explained } from '../../trace/close-up.ts';
+import { explainFinding } from '../../trace/close-up.ts';
 import { type TraceRecord, withTrace } from '../../trace/trace.ts';
 import { withTimeout } from './timeout.ts';
 
@@ -41,18 +41,18 @@ export interface RunOptions {
   readonly keepTrace?: boolean;
   /** Records in the trace the call stack of each send. */
   readonly keepStacks?: boolean;
-  readonly change?: Change;
+  readonly change?: WhatIfChange;
   /** Lowers the lab's limit on the number of events. */
   readonly eventsMax?: number;
   /** Real time that the run may take. @default RUN_TIMEOUT_MS; Infinity at a breakpoint */
   readonly timeoutMs?: number;
   /** Multiplies the time limit, for a retry on a busy machine. @default 1 */
-  readonly patience?: number;
+  readonly timeoutFactor?: number;
   /**
    * Marks a short first attempt. At the time limit, only a single event that does not return fails
    * the run; any other unfinished run counts as starved.
    */
-  readonly onlyStuck?: boolean;
+  readonly isFirstAttempt?: boolean;
 }
 
 export interface Run {
@@ -62,19 +62,19 @@ export interface Run {
   readonly plan: readonly Step[];
   readonly trace: readonly TraceRecord[];
   /** The messages that the network randomly lost, duplicated or delayed. */
-  readonly noise: Network['noise'];
+  readonly noise: SimNetwork['noise'];
   /** The crash points that the run passed, as plan steps, if the scenario sweeps them. */
   readonly crashPoints: readonly Step[];
   /** The choices that the scheduler of a `reorder` step made. */
-  readonly turns: readonly Turn[];
+  readonly scheduleChoices: readonly ScheduleChoice[];
   /** The run was stopped before it had a fair amount of CPU time, so it should be retried. */
   readonly isStarved: boolean;
   /**
    * A node was called while another was running. In a shared realm, their microtasks interleaved.
    */
-  readonly hasNested: boolean;
+  readonly hasNestedCalls: boolean;
   /** The run was interrupted, so its realms must not be reused. */
-  readonly realmsSpoiled: boolean;
+  readonly mustDiscardRealms: boolean;
   /** Set if the finding is an endless loop in this process; see {@link withLoopLocation}. */
   readonly endlessLoop: EndlessLoop | undefined;
 }
@@ -97,38 +97,36 @@ export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): rea
 }
 
 /** The node ids for a seed, in the order of the scenario. */
-export function namesIn(
-  { randomize: varies }: SimulatedLab,
-  crew: NodeCounts,
-  seed: number,
-): NodeId[] {
-  return namesFor(crew, seed, varies?.names);
+export function namesIn({ randomize }: SimulatedLab, counts: NodeCounts, seed: number): NodeId[] {
+  return namesFor(counts, seed, randomize?.names);
 }
 
 export function runScenario(options: RunOptions): Run {
   const { lab, scenario, seed, change = {} } = options;
   const plan = options.plan ?? planOf(lab, scenario, seed);
-  const crew = change.nodes ?? scenario.nodes;
-  const names = namesIn(lab, crew, seed);
+  const counts = change.nodes ?? scenario.nodes;
+  const names = namesIn(lab, counts, seed);
   const timeoutMs = options.timeoutMs ?? RUN_TIMEOUT_MS;
-  let pulseUsage = process.cpuUsage();
-  let pulsedMs = Date.now();
+  let heartbeatUsage = process.cpuUsage();
+  let lastHeartbeatMs = Date.now();
   const cluster = new SimCluster({
     seed,
-    pulse: () => {
+    onHeartbeat: () => {
       const now = Date.now();
-      if (now - pulsedMs < timeoutMs * PULSE_SHARE) return;
-      pulsedMs = now;
-      pulseUsage = process.cpuUsage();
+      if (now - lastHeartbeatMs < timeoutMs * CPU_SAMPLE_SHARE) return;
+      lastHeartbeatMs = now;
+      heartbeatUsage = process.cpuUsage();
     },
     names,
-    cast: castOf(crew, names),
+    ids: castOf(counts, names),
     realms: options.realms,
     lab,
     eventsMax: Math.min(lab.eventsMax ?? EVENTS_MAX, options.eventsMax ?? Number.POSITIVE_INFINITY),
     invariants: lab
       .invariants(scenario)
-      .filter((each) => options.keepTrace || !(each.isDiagnostic ?? each.isForReaders)),
+      .filter(
+        (invariant) => options.keepTrace || !(invariant.isDiagnostic ?? invariant.isForReaders),
+      ),
     keepTrace: options.keepTrace ?? false,
     keepStacks: options.keepStacks ?? false,
     ...(change.drop ? { dropped: change.drop } : {}),
@@ -138,9 +136,9 @@ export function runScenario(options: RunOptions): Run {
   });
   let finding: (Finding & Failure) | undefined;
   let undecided: string | undefined;
-  let realmsSpoiled = false;
+  let mustDiscardRealms = false;
   let endlessLoop: EndlessLoop | undefined;
-  const limitMs = timeoutMs * (options.patience ?? 1);
+  const limitMs = timeoutMs * (options.timeoutFactor ?? 1);
   const cpuBefore = process.cpuUsage();
   let isStarved = false;
   let current: Step | undefined;
@@ -154,30 +152,30 @@ export function runScenario(options: RunOptions): Run {
     withTimeout(script, limitMs);
   } catch (error) {
     if (error instanceof RunEnded) finding = error.finding;
-    else if (error instanceof EventStorm) finding = storm(error, cluster);
+    else if (error instanceof EventStorm) finding = stormFinding(error, cluster);
     else if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
       finding = cluster.pendingFinding;
       const cpuMs = cpuMsSince(cpuBefore);
       // Count user time only, so that a loop that fills the memory hits that limit on slow machines
       // too.
-      const eventMs = process.cpuUsage(pulseUsage).user / 1000;
+      const eventMs = process.cpuUsage(heartbeatUsage).user / 1000;
       const isStuck = cluster.running !== undefined && eventMs > Math.min(STUCK_MS, timeoutMs / 4);
-      const isFair = isStuck || (!options.onlyStuck && cpuMs > timeoutMs * BUSY_SHARE);
+      const isFair = isStuck || (!options.isFirstAttempt && cpuMs > timeoutMs * FAIR_CPU_SHARE);
       isStarved = finding === undefined && !isFair;
-      if (isStarved) undecided = tooBusy(cpuMs, limitMs);
+      if (isStarved) undecided = describeStarvation(cpuMs, limitMs);
       else if (finding === undefined) {
         endlessLoop = endlessLoopOf(cluster);
-        finding = endless(endlessLoop, cluster.nowMs);
+        finding = endlessLoopFinding(endlessLoop, cluster.nowMs);
       }
-      realmsSpoiled = true;
-    } else if (error instanceof NodeGone) {
-      finding = cluster.pendingFinding ?? gone(error, cluster);
-      realmsSpoiled = true;
+      mustDiscardRealms = true;
+    } else if (error instanceof NodeProcessError) {
+      finding = cluster.pendingFinding ?? nodeProcessFinding(error, cluster);
+      mustDiscardRealms = true;
     } else {
       const where =
         current && ` at step ${plan.indexOf(current) + 1} of the plan, ${JSON.stringify(current)}`;
-      undecided = `the grader failed${where ?? ''}: ${withPlaces(error)}`;
-      realmsSpoiled = true;
+      undecided = `the grader failed${where ?? ''}: ${formatError(error)}`;
+      mustDiscardRealms = true;
     }
   }
   if (finding === undefined) undecided ??= cluster.undecided;
@@ -190,7 +188,7 @@ export function runScenario(options: RunOptions): Run {
     finding = { ...found, evidence: formatEvidence(evidence, finding.atMs), lookAt };
     if (options.keepTrace) {
       const { trace, epochMs } = cluster;
-      finding = explained({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
+      finding = explainFinding({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
     }
   }
   const run: Omit<Run, 'trace'> = {
@@ -203,23 +201,23 @@ export function runScenario(options: RunOptions): Run {
       virtualMs: cluster.nowMs,
       events: cluster.simulation.events,
       ...(cluster.notes.length > 0 ? { notes: cluster.notes } : {}),
-      ...(cluster.measured ? { chart: cluster.measured } : {}),
+      ...(cluster.recordedChart ? { chart: cluster.recordedChart } : {}),
     },
     names,
     plan,
     noise: cluster.noise,
     crashPoints: crashPointsOf(cluster, scenario),
-    turns: cluster.turns,
+    scheduleChoices: cluster.scheduleChoices,
     isStarved,
-    hasNested: cluster.hasNested,
-    realmsSpoiled,
+    hasNestedCalls: cluster.hasNestedCalls,
+    mustDiscardRealms,
     endlessLoop,
   };
   return withTrace(run, cluster.trace);
 }
 
 /** Formats an error with its stack frames, omitting the source excerpt that source maps prepend. */
-function withPlaces(error: unknown): string {
+function formatError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const calls = error.stack?.split('\n').filter((line) => /^\s+at /.test(line)) ?? [];
   return [`${error.name}: ${error.message}`, ...calls].join('\n');
@@ -228,7 +226,7 @@ function withPlaces(error: unknown): string {
 /** Shortens padding, and appends the time of the finding unless the evidence states a time. */
 function formatEvidence(text: string, atMs: number): string {
   const evidence = squeezed(text);
-  return saysWhen(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
+  return mentionsTime(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
 }
 
 function crashPointsOf(cluster: SimCluster, { sweep = [], sweepOf }: Scenario): Step[] {
@@ -253,13 +251,13 @@ function execute(
   for (const step of [...plan].sort((a, b) => a.atMs - b.atMs)) {
     if (step.atMs > cluster.nowMs) cluster.run(step.atMs - cluster.nowMs);
     onStep(step);
-    act(cluster, step, scenario.actions);
+    performStep(cluster, step, scenario.actions);
     onStep(undefined);
   }
   scenario.run(cluster);
 }
 
-function act(cluster: SimCluster, step: Step, actions: Scenario['actions'] = {}): void {
+function performStep(cluster: SimCluster, step: Step, actions: Scenario['actions'] = {}): void {
   const action = actions[step.do];
   if (action !== undefined) action(cluster, step);
   else if (FAULT_NAMES.includes(step.do)) cluster.perform(step);
@@ -269,25 +267,25 @@ function act(cluster: SimCluster, step: Step, actions: Scenario['actions'] = {})
   }
 }
 
-function storm(error: EventStorm, cluster: SimCluster): Finding {
+function stormFinding(error: EventStorm, cluster: SimCluster): Finding {
   return {
     kind: 'runaway',
     ruleId: 'event-storm',
     rule: 'A node must come to rest between events',
-    evidence: `${error.message}: ${cluster.busiest()}`,
+    evidence: `${error.message}: ${cluster.describeTraffic()}`,
     lookAt: 'which timer or message causes another of its own kind, at once?',
     atMs: cluster.nowMs,
   };
 }
 
-function gone(error: NodeGone, cluster: SimCluster): Finding {
-  if (error.because === 'hangs') return endless(endlessLoopOf(cluster), cluster.nowMs);
-  const { ruleId, rule, lookAt } = GONE[error.because];
+function nodeProcessFinding(error: NodeProcessError, cluster: SimCluster): Finding {
+  if (error.reason === 'hangs') return endlessLoopFinding(endlessLoopOf(cluster), cluster.nowMs);
+  const { ruleId, rule, lookAt } = NODE_PROCESS_RULES[error.reason];
   const evidence = `${cluster.running ?? 'a node'}: ${error.message}`;
   return { kind: 'runaway', ruleId, rule, evidence, lookAt, atMs: cluster.nowMs };
 }
 
-const GONE = {
+const NODE_PROCESS_RULES = {
   memory: {
     ruleId: 'out-of-memory',
     rule: 'The nodes of a run must fit into memory',
@@ -301,7 +299,7 @@ const GONE = {
 };
 
 /** A run that got less than this share of its time limit as CPU time was starved. */
-const BUSY_SHARE = 0.5;
+const FAIR_CPU_SHARE = 0.5;
 
 /**
  * An event is stuck after this much CPU time, or a quarter of the time limit. Normal events take
@@ -313,19 +311,19 @@ const STUCK_MS = 1000;
  * CPU time is sampled at this share of the time limit. Sampling every heartbeat took a tenth of the
  * run time.
  */
-const PULSE_SHARE = 0.01;
+const CPU_SAMPLE_SHARE = 0.01;
 
 function cpuMsSince(before: NodeJS.CpuUsage): number {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
 }
 
-const tooBusy = (cpuMs: number, limitMs: number) =>
+const describeStarvation = (cpuMs: number, limitMs: number) =>
   `the machine is too busy: in ${limitMs / 1000} s this run got ${(cpuMs / 1000).toFixed(2)} s of processor time; try again when less is going on`;
 
 const endlessLoopOf = (cluster: SimCluster): EndlessLoop => ({
   running: cluster.running ?? 'the scenario',
-  traffic: cluster.busiest(),
+  traffic: cluster.describeTraffic(),
 });
 
 function describeEndlessLoop({ running, traffic }: EndlessLoop, location?: string): string {
@@ -340,7 +338,7 @@ export function withLoopLocation(run: Run, location: string): Run {
   return { ...run, result: { ...result, finding: { ...result.finding, evidence } } };
 }
 
-function endless(loop: EndlessLoop, atMs: number): Finding {
+function endlessLoopFinding(loop: EndlessLoop, atMs: number): Finding {
   return {
     kind: 'runaway',
     ruleId: 'endless-loop',

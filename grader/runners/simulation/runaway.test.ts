@@ -77,9 +77,9 @@ test.each([
     ['A2', 'failed'],
   ]);
   const rules = scenarios.map((s) => s.firstBad?.finding?.ruleId);
-  const said = scenarios[0]?.firstBad?.finding?.evidence;
+  const evidence = scenarios[0]?.firstBad?.finding?.evidence;
   if (rule === 'endless-loop')
-    expect(said).toMatch(/did not return, and was at raft\.ts:\d+:\d+; /);
+    expect(evidence).toMatch(/did not return, and was at raft\.ts:\d+:\d+; /);
   // Which limit a memory bomb hits first depends on the machine.
   if (rule === 'out-of-memory') expect(['out-of-memory', 'endless-loop']).toContain(rules[0]);
   else expect(rules).toEqual([rule, rule]);

@@ -8,11 +8,16 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { framesOf, type Loaded, makeLocator, sourceLines } from '../../bundler/load.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
-import type { Change } from '../../lab/question.ts';
+import type { WhatIfChange } from '../../lab/question.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/record.ts';
-import { stacksOf } from '../../realm/loop.ts';
-import { LocalRealms, REALMS_MAX, type Realms, type Uncaught } from '../../realm/realms.ts';
+import {
+  LocalRealms,
+  REALMS_MAX,
+  type Realms,
+  type UnhandledRejection,
+} from '../../realm/realms.ts';
+import { sampleStacks } from '../../realm/stack-sampler.ts';
 import type { Finding, Step } from '../../results/report.ts';
 import { namesOf } from '../../sim/names.ts';
 import { combineHashes } from '../../trace/hash.ts';
@@ -44,7 +49,7 @@ export interface SimulationSessionOptions {
   readonly createRemoteRealms?: (code: string) => Realms;
 }
 
-interface SeedOptions extends SharedCodeOptions {
+export interface SeedOptions extends SharedCodeOptions {
   /** Replaces the plan that the scenario draws. */
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
@@ -53,7 +58,7 @@ interface SeedOptions extends SharedCodeOptions {
   /** Ends the run after this many events, if the caller has no use for a longer one. */
   readonly eventsMax?: number;
   /** A what-if change to the run. */
-  readonly change?: Change;
+  readonly change?: WhatIfChange;
 }
 
 /** What the nodes of a run share. */
@@ -71,7 +76,9 @@ interface Program {
   readonly locate: (stack: string) => string | undefined;
 }
 
-type TimeLimit = Pick<RunOptions, 'patience' | 'onlyStuck'> & { readonly timeoutMs: number };
+type TimeLimit = Pick<RunOptions, 'timeoutFactor' | 'isFirstAttempt'> & {
+  readonly timeoutMs: number;
+};
 
 /** The first attempt gets this share of the time limit, which is enough for any run that ends. */
 const FIRST_ATTEMPT_SHARE = 0.2;
@@ -145,7 +152,7 @@ export class Session implements RunSource {
     return { ...base, result: { ...base.result, events, virtualMs, traceHash, notes } };
   }
 
-  runTraced(scenario: Scenario, seed: number, change: Change): Promise<Run> {
+  runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<Run> {
     const plan = planOf(this.lab, scenario, seed);
     return this.run(scenario, seed, { plan, change, keepTrace: true, keepStacks: true });
   }
@@ -162,10 +169,10 @@ export class Session implements RunSource {
     const run = await this.#programOf(scenario).sharedCode.run(options, ({ sharedCode }) =>
       runIn({ sharedRealm: true, sharedCode }),
     );
-    if (run.hasNested) this.#nestingScenarios.add(scenario);
+    if (run.hasNestedCalls) this.#nestingScenarios.add(scenario);
     // An unhandled rejection can be traced to its node only by the realm that it comes from.
     const isNodeUnknown = !hasTooManyNodes && run.result.finding?.ruleId === 'unhandled-rejection';
-    return run.hasNested || isNodeUnknown ? runIsolated() : run;
+    return run.hasNestedCalls || isNodeUnknown ? runIsolated() : run;
   }
 
   #programOf({ id, shipped }: Scenario): Program {
@@ -183,9 +190,9 @@ export class Session implements RunSource {
   ): Promise<Run> {
     const { realms, locate } = this.#programOf(scenario);
     const attempt = (limit: TimeLimit) => {
-      this.#options.onRun?.(limit.timeoutMs * (limit.patience ?? 1));
-      const nodeRealms = realms.take(nodeCountOf(scenario, options), { sharedRealm });
-      nodeRealms[0]?.api.keepCode(sharedCode);
+      this.#options.onRun?.(limit.timeoutMs * (limit.timeoutFactor ?? 1));
+      const nodeRealms = realms.acquire(nodeCountOf(scenario, options), { sharedRealm });
+      nodeRealms[0]?.api.useSharedCode(sharedCode);
       const run = runScenario({
         lab: this.lab,
         scenario,
@@ -195,22 +202,22 @@ export class Session implements RunSource {
         ...limit,
         ...options,
       });
-      if (run.realmsSpoiled) realms.refresh();
+      if (run.mustDiscardRealms) realms.discard();
       return run;
     };
     const timeoutMs = this.#timeoutMs;
-    let run = attempt({ timeoutMs: timeoutMs * FIRST_ATTEMPT_SHARE, onlyStuck: true });
+    let run = attempt({ timeoutMs: timeoutMs * FIRST_ATTEMPT_SHARE, isFirstAttempt: true });
     if (run.isStarved) run = attempt({ timeoutMs });
-    if (run.isStarved) run = attempt({ timeoutMs, patience: STARVED_TIMEOUT_FACTOR });
+    if (run.isStarved) run = attempt({ timeoutMs, timeoutFactor: STARVED_TIMEOUT_FACTOR });
     if (options.findsLoops && run.endlessLoop !== undefined) {
       for (const timeoutMs of LOOP_SEARCH_MS) {
-        const rerun = () => void attempt({ timeoutMs, onlyStuck: true });
-        const location = locate(await stacksOf(rerun, timeoutMs));
+        const rerun = () => void attempt({ timeoutMs, isFirstAttempt: true });
+        const location = locate(await sampleStacks(rerun, timeoutMs));
         if (location !== undefined) return withLoopLocation(run, location);
       }
       return run;
     }
-    const rejection = await realms.uncaught();
+    const rejection = await realms.unhandledRejection();
     if (rejection === undefined || run.result.verdict === 'failed') return run;
     const node = rejection.slot === undefined ? undefined : run.names[rejection.slot];
     const finding = { ...rejectionFinding(rejection, node, locate), atMs: run.result.virtualMs };
@@ -226,7 +233,7 @@ const nodeCountOf = (scenario: Scenario, { change }: SeedOptions) =>
   namesOf(change?.nodes ?? scenario.nodes).length;
 
 function rejectionFinding(
-  { text, stack }: Uncaught,
+  { text, stack }: UnhandledRejection,
   node: string | undefined,
   locate: Program['locate'],
 ): Omit<Finding, 'atMs'> {
@@ -247,7 +254,7 @@ function programOf(bundle: Loaded, options: SimulationSessionOptions): Program {
   const mapUrl = debugging && sourceMapUrlOf(bundle.map, debugging);
   const realms =
     createRemoteRealms?.(code) ??
-    new LocalRealms({ bootCode, code, keptCode: sharedCode.source, mapUrl });
+    new LocalRealms({ bootCode, code, sharedCode: sharedCode.source, mapUrl });
   return { realms, sharedCode, locate: makeLocator(bundle) };
 }
 

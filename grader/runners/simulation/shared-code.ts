@@ -34,7 +34,8 @@ export class SharedCode {
     const run = await runOnce({ sharedCode });
     // Shared classes are frozen, which can break a correct program. Rerun unshared before
     // reporting a failure.
-    const isSuspect = run.result.verdict !== 'passed' && !run.realmsSpoiled && !run.hasNested;
+    const isSuspect =
+      run.result.verdict !== 'passed' && !run.mustDiscardRealms && !run.hasNestedCalls;
     const isTrusted = options.isTentative && this.#wasLastFailureConfirmed;
     if (!sharedCode || !isSuspect || isTrusted) return run;
     const unshared = await runOnce({ sharedCode: false });

@@ -36,7 +36,7 @@ test('a listener may call a node while another one runs', async () => {
   expect(seen).toEqual(['n1: ring of n1', 'n2: later of n2', 'n1: later of n1']);
 });
 
-test('what inspect leaves for later does not run in the life of another node', async () => {
+test('a microtask left by inspect does not run as another node', async () => {
   const seen = await outputs((cluster) => {
     cluster.invoke('n2', 'arm');
     cluster.inspect('n2');
@@ -45,7 +45,7 @@ test('what inspect leaves for later does not run in the life of another node', a
   expect(seen).toEqual(['n2: later of n2', 'n1: later of n1']);
 });
 
-test('nor when it is asked for while that node runs', async () => {
+test('nor does it when inspect is called while that node runs', async () => {
   const seen = await outputs((cluster) => {
     cluster.invoke('n2', 'arm');
     cluster.onEmit((_node, name) => name === 'ring' && cluster.inspect('n2'));

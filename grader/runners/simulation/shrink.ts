@@ -9,9 +9,9 @@
 import type { Scenario } from '../../lab/scenario.ts';
 import type { Shrunk, Step } from '../../results/report.ts';
 import { kindOf } from '../../sim/names.ts';
-import { CALMED, type LinkMessage, type Noise } from '../../sim/network.ts';
+import { DISABLED_NOISE_LABELS, type LinkMessage, type Noise } from '../../sim/network.ts';
 import type { Run } from './run.ts';
-import type { Session } from './session.ts';
+import type { SeedOptions, Session } from './session.ts';
 
 /** The default budget in events: usually one second of work, and up to ten on a slow machine. */
 export const SHRINK_BUDGET = 1_000_000;
@@ -22,9 +22,9 @@ const RUN_COST = 500;
 /** If more messages than this were lost, duplicated or late, they are not tried individually. */
 const SINGLES_MAX = 200;
 /** The fractions to which a gap between two steps is reduced, tried in this order. */
-const WAITS = [0, 0.25, 0.5, 0.75];
+const GAP_FRACTIONS = [0, 0.25, 0.5, 0.75];
 
-const TOLD = { keepTrace: true, isPlain: true };
+const TRACED: SeedOptions = { keepTrace: true, isPlain: true };
 
 /** Returns undefined if the run passes. With a budget of 0, the run is reported unshrunk. */
 export async function shrink(
@@ -33,41 +33,45 @@ export async function shrink(
   seed: number,
   budget = SHRINK_BUDGET,
 ): Promise<Shrunk | undefined> {
-  const before = await session.run(scenario, seed, { ...TOLD, findsLoops: true });
+  const before = await session.run(scenario, seed, { ...TRACED, findsLoops: true });
   const { finding } = before.result;
   if (finding === undefined) return undefined;
   // Each run with an endless loop takes seconds, and its location says more than a shorter story.
-  if (budget === 0 || finding.ruleId === 'endless-loop') return asDrawn(before);
-  const search = new Search(session, scenario, seed, before, budget);
-  await search.dropSteps();
-  await search.switchOffNodes();
-  await search.calmTheWire();
+  if (budget === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(before);
+  const shrinker = new Shrinker(session, scenario, seed, before, budget);
+  await shrinker.dropSteps();
+  await shrinker.removeNodes();
+  await shrinker.removeNoise();
   // Steps that were needed on a lossy network may be superfluous on a reliable one.
-  await search.dropSteps();
-  await search.closeUp();
+  await shrinker.dropSteps();
+  await shrinker.shortenGaps();
 
-  const told = async (plan: readonly Step[]): Promise<Shrunk | undefined> => {
-    const { result, trace } = await session.run(scenario, seed, { ...TOLD, plan });
+  const resultFor = async (plan: readonly Step[]): Promise<Shrunk | undefined> => {
+    const { result, trace } = await session.run(scenario, seed, { ...TRACED, plan });
     const { finding, traceHash } = result;
     return (
       finding && {
         plan,
         stepsBefore: before.plan.length,
-        stepsAfter: plan.filter(isStep).length,
+        stepsAfter: plan.filter(isOperationOrFault).length,
         eventsBefore: before.trace.length,
         eventsAfter: trace.length,
-        runs: search.runs,
+        runs: shrinker.runs,
         finding,
         traceHash,
       }
     );
   };
-  const small = await told(search.plan);
+  const small = await resultFor(shrinker.plan);
   // If shrinking gained nothing, report and replay the original plan.
-  return small && isShorter(small) ? small : told(before.plan);
+  return small && isShorter(small) ? small : resultFor(before.plan);
 }
 
-function asDrawn({ plan, trace, result: { finding, traceHash } }: Run): Shrunk | undefined {
+function unshrunkResultOf({
+  plan,
+  trace,
+  result: { finding, traceHash },
+}: Run): Shrunk | undefined {
   const steps = plan.length;
   const sizes = {
     stepsBefore: steps,
@@ -79,24 +83,24 @@ function asDrawn({ plan, trace, result: { finding, traceHash } }: Run): Shrunk |
 }
 
 /** A shrunk run must have less than this share of the original events, or fewer steps. */
-const SHORTER = 0.9;
+const SHORTER_SHARE = 0.9;
 
 /** Whether the shrunk run is small enough to be replayed instead of the original. */
 export function isShorter({ eventsBefore, eventsAfter, stepsBefore, stepsAfter }: Shrunk): boolean {
-  return eventsAfter < SHORTER * eventsBefore || stepsAfter < stepsBefore;
+  return eventsAfter < SHORTER_SHARE * eventsBefore || stepsAfter < stepsBefore;
 }
 
 /** Whether a step is an operation or a fault, and not one that only disables something. */
-const isStep = (step: Step) => step.do !== 'calm' && step.do !== 'off';
+const isOperationOrFault = (step: Step) => step.do !== 'calm' && step.do !== 'off';
 
-class Search {
+class Shrinker {
   readonly #session: Session;
   readonly #scenario: Scenario;
   readonly #seed: number;
   readonly #first: Run;
   readonly #tried = new Set<string>();
   #best: Run;
-  #left: number;
+  #budgetLeft: number;
   runs = 0;
   plan: readonly Step[];
 
@@ -106,8 +110,8 @@ class Search {
     this.#seed = seed;
     this.#first = first;
     this.#best = first;
-    this.#left = budget;
-    this.plan = withoutLater(first.plan, first);
+    this.#budgetLeft = budget;
+    this.plan = withoutStepsAfterFailure(first.plan, first);
   }
 
   /**
@@ -116,7 +120,7 @@ class Search {
    */
   async #try(plan: readonly Step[], eventsMax = this.#best.result.events * 1.1): Promise<boolean> {
     const key = JSON.stringify(plan);
-    if (this.#left <= 0 || this.#tried.has(key)) return false;
+    if (this.#budgetLeft <= 0 || this.#tried.has(key)) return false;
     this.#tried.add(key);
     const run = await this.#session.run(this.#scenario, this.#seed, {
       plan,
@@ -124,20 +128,20 @@ class Search {
       isTentative: true,
     });
     const { finding, events, traceHash } = run.result;
-    this.#left -= events + (run.realmsSpoiled ? SHRINK_BUDGET : RUN_COST);
+    this.#budgetLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET : RUN_COST);
     this.runs++;
     const isSame = finding?.ruleId === this.#first.result.finding?.ruleId;
     if (!isSame || events > eventsMax) return false;
     if (traceHash === this.#best.result.traceHash && plan.length > this.plan.length) return false;
     this.#best = run;
-    this.plan = withoutLater(plan, run);
+    this.plan = withoutStepsAfterFailure(plan, run);
     return true;
   }
 
   async dropSteps(): Promise<void> {
-    const fixed = () => this.plan.filter((step) => !isStep(step));
-    await reduce(
-      () => this.plan.filter(isStep),
+    const fixed = () => this.plan.filter((step) => !isOperationOrFault(step));
+    await deltaDebug(
+      () => this.plan.filter(isOperationOrFault),
       (steps) => this.#try([...fixed(), ...steps]),
     );
   }
@@ -146,7 +150,7 @@ class Search {
    * Removes nodes that play no part in the failure. Liveness failures are exempt, because any
    * system stalls with too few nodes.
    */
-  async switchOffNodes(): Promise<void> {
+  async removeNodes(): Promise<void> {
     const isRandom = this.#scenario.plan !== undefined;
     if (!isRandom || this.#first.result.finding?.kind === 'liveness') return;
     const on = new Set(this.#first.names);
@@ -158,65 +162,67 @@ class Search {
     }
   }
 
-  async calmTheWire(): Promise<void> {
+  async removeNoise(): Promise<void> {
     for (const what of ['drop', 'duplicate', 'late'] as const)
-      if (!(await this.#try(this.#calmed(what)))) await this.#spareFew(what);
+      if (!(await this.#try(this.#planWithoutNoise(what)))) await this.#minimizeNoise(what);
     // A directed scenario keeps the latencies that it was written for.
-    if (this.#scenario.plan !== undefined) await this.#try(this.#calmed('jitter'));
+    if (this.#scenario.plan !== undefined) await this.#try(this.#planWithoutNoise('jitter'));
   }
 
   /**
    * Shortens the gaps between steps, longest first. Most of what happens in a gap is heartbeats.
    */
-  async closeUp(): Promise<void> {
-    const steps = () => this.plan.filter(isStep).sort((a, b) => a.atMs - b.atMs);
-    const waitMs = (i: number) => (steps()[i]?.atMs ?? 0) - (steps()[i - 1]?.atMs ?? 0);
+  async shortenGaps(): Promise<void> {
+    const steps = () => this.plan.filter(isOperationOrFault).sort((a, b) => a.atMs - b.atMs);
+    const gapMs = (i: number) => (steps()[i]?.atMs ?? 0) - (steps()[i - 1]?.atMs ?? 0);
     const order = steps().map((_, i) => i);
-    order.sort((a, b) => waitMs(b) - waitMs(a));
+    order.sort((a, b) => gapMs(b) - gapMs(a));
     for (const i of order) {
-      for (const share of WAITS) {
+      for (const share of GAP_FRACTIONS) {
         const fromMs = steps()[i]?.atMs;
-        const byMs = Math.floor(waitMs(i) * (1 - share));
+        const byMs = Math.floor(gapMs(i) * (1 - share));
         if (fromMs === undefined || byMs < 1) break;
         const sooner = (step: Step) =>
-          isStep(step) && step.atMs >= fromMs ? { ...step, atMs: step.atMs - byMs } : step;
+          isOperationOrFault(step) && step.atMs >= fromMs
+            ? { ...step, atMs: step.atMs - byMs }
+            : step;
         if (await this.#try(this.plan.map(sooner), this.#best.result.events)) break;
       }
     }
   }
 
   /** Finds a minimal set of messages that must stay affected by this noise for the run to fail. */
-  async #spareFew(what: Exclude<Noise, 'jitter'>): Promise<void> {
-    const hit = this.#best.noise[what];
-    if (hit.length > SINGLES_MAX) return;
-    let except: readonly LinkMessage[] = hit;
-    await reduce(
+  async #minimizeNoise(what: Exclude<Noise, 'jitter'>): Promise<void> {
+    const affected = this.#best.noise[what];
+    if (affected.length > SINGLES_MAX) return;
+    let except: readonly LinkMessage[] = affected;
+    await deltaDebug(
       () => except,
       async (fewer) => {
-        const still = await this.#try(this.#calmed(what, fewer));
-        if (still) except = fewer;
-        return still;
+        const stillFails = await this.#try(this.#planWithoutNoise(what, fewer));
+        if (stillFails) except = fewer;
+        return stillFails;
       },
     );
   }
 
-  #calmed(what: Noise, except: readonly LinkMessage[] = []): readonly Step[] {
+  #planWithoutNoise(what: Noise, except: readonly LinkMessage[] = []): readonly Step[] {
     const others = this.plan.filter((step) => step.do !== 'calm' || step.what !== what);
     return [{ atMs: 0, do: 'calm', what, except }, ...others];
   }
 }
 
 /** Removes ever smaller chunks of items, wherever `accepts` allows the remainder. */
-async function reduce<T>(
+async function deltaDebug<T>(
   items: () => readonly T[],
-  take: (fewer: readonly T[]) => Promise<boolean>,
+  accepts: (fewer: readonly T[]) => Promise<boolean>,
 ): Promise<void> {
   let size = Math.ceil(items().length / 2);
   while (size >= 1) {
     let cutAny = false;
     for (let at = 0; at < items().length; ) {
       const now = items();
-      if (await take([...now.slice(0, at), ...now.slice(at + size)])) cutAny = true;
+      if (await accepts([...now.slice(0, at), ...now.slice(at + size)])) cutAny = true;
       else at += size;
     }
     if (size === 1 && !cutAny) return;
@@ -228,7 +234,7 @@ async function reduce<T>(
  * Drops the steps after the failure, except the first, which delays what the scenario does after
  * its plan.
  */
-function withoutLater(plan: readonly Step[], run: Run): readonly Step[] {
+function withoutStepsAfterFailure(plan: readonly Step[], run: Run): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;
   const nextMs = Math.min(...plan.map((step) => step.atMs).filter((at) => at > atMs));
   const next = plan.find((step) => step.atMs === nextMs);
@@ -243,7 +249,7 @@ export function quietWords(plan: readonly Step[]): string {
   const parts = off.length === 0 ? [] : [`without ${off.sort().join(',')}`];
   for (const step of plan) {
     if (step.do !== 'calm') continue;
-    const { none, some } = CALMED[step.what as Noise];
+    const { none, some } = DISABLED_NOISE_LABELS[step.what as Noise];
     const left = (step.except as readonly unknown[]).length;
     parts.push(left === 0 ? none : `${left} ${some}`);
   }

@@ -16,7 +16,7 @@ const runOf = (run: () => void) =>
     timeoutMs: TIMEOUT_MS,
   }).result;
 
-test('a run that waits for a processor in vain is not accused', () => {
+test('a run that is starved of CPU is undecided', () => {
   const never = new Int32Array(new SharedArrayBuffer(4));
   const { verdict, undecided } = runOf(() => {
     Atomics.wait(never, 0, 0, 3 * TIMEOUT_MS);
@@ -24,7 +24,7 @@ test('a run that waits for a processor in vain is not accused', () => {
   expect([verdict, undecided]).toEqual(['undecided', expect.stringContaining('too busy')]);
 });
 
-test('one that is busy to the end is, as soon as it has had its time', () => {
+test('a run that is busy until the limit fails, once it has had enough CPU time', () => {
   const busy = () =>
     runOf(() => {
       for (;;);

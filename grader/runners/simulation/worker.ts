@@ -9,7 +9,7 @@ import { loadLab } from '../../lab/load.ts';
 import { makeSheet, type Sheet } from '../../questions/sheet.ts';
 import type { Realms } from '../../realm/realms.ts';
 import { isCutOff, type SeedResult, type Shrunk } from '../../results/report.ts';
-import { runTwice } from './repeat.ts';
+import { runTwice } from './determinism.ts';
 import { Session } from './session.ts';
 import { shrink } from './shrink.ts';
 
@@ -57,7 +57,7 @@ export type WorkerAnswer =
   | { readonly type: 'ready' }
   | { readonly type: 'begin'; readonly job: number; readonly seed: number }
   /** Announces a run and its time limit. */
-  | { readonly type: 'try'; readonly job: number; readonly allowedMs: number }
+  | { readonly type: 'attempt'; readonly job: number; readonly allowedMs: number }
   | { readonly type: 'seed'; readonly job: number; readonly result: SeedResult }
   | { readonly type: 'done'; readonly job: number }
   | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: Shrunk | undefined }
@@ -66,7 +66,7 @@ export type WorkerAnswer =
 /** The CPU limit for one call into a remote node, which normally takes microseconds. */
 const CALL_MS = 3000;
 
-const SAY_EVERY_MS = 500;
+const ANNOUNCE_INTERVAL_MS = 500;
 
 async function remoteRealmFactoryOf({ bootCode, runTimeoutMs = CALL_MS }: OpenJob) {
   const { RemoteRealms } = await import('../../realm/remote-realms.ts');
@@ -78,16 +78,16 @@ async function serve(): Promise<void> {
   let lab: SimulatedLab | undefined;
   const answer = (message: WorkerAnswer) => process.send?.(message);
   let current = 0;
-  let saidAt = 0;
-  let saidMs = 0;
+  let announcedAtMs = 0;
+  let announcedLimitMs = 0;
   /** Announces runs to the pool. It is throttled, because a sweep has hundreds of short runs. */
   const onRun = (allowedMs: number) => {
     // In an official grading, this worker's watchdog supervises the node processes instead.
     if (allowedMs === Number.POSITIVE_INFINITY) return;
-    if (allowedMs <= saidMs && Date.now() - saidAt < SAY_EVERY_MS) return;
-    saidMs = allowedMs;
-    saidAt = Date.now();
-    answer({ type: 'try', job: current, allowedMs: allowedMs + SAY_EVERY_MS });
+    if (allowedMs <= announcedLimitMs && Date.now() - announcedAtMs < ANNOUNCE_INTERVAL_MS) return;
+    announcedLimitMs = allowedMs;
+    announcedAtMs = Date.now();
+    answer({ type: 'attempt', job: current, allowedMs: allowedMs + ANNOUNCE_INTERVAL_MS });
   };
 
   async function perform(job: WorkerJob): Promise<void> {
@@ -107,7 +107,7 @@ async function serve(): Promise<void> {
       return;
     }
     current = job.job;
-    saidAt = 0;
+    announcedAtMs = 0;
     if (job.type === 'explain') {
       if (session === undefined || lab === undefined) throw new Error('no lab is open');
       answer({ type: 'begin', job: job.job, seed: 0 });

@@ -1,4 +1,4 @@
-/** Echo: the smallest lab there is. A node answers a text with the same text. */
+/** Echo: the smallest lab there is. A node answers a string with the same string. */
 import { defineLab } from 'faultlab';
 
 export default defineLab({

@@ -27,7 +27,7 @@ export type End =
   /** It is rejected before it is built, and the problem contains `says`. */
   | { readonly as: 'refused'; readonly says: string };
 
-export interface Case {
+export interface HostileCase {
   readonly no: number;
   readonly does: string;
   readonly handIn: HandIn;
@@ -37,7 +37,7 @@ export interface Case {
 }
 
 /** Code that runs outside a realm. It throws or returns false if its attempt was blocked. */
-export interface Escaped {
+export interface EscapeAttempt {
   readonly no: number;
   readonly does: string;
   readonly attempt: string;
@@ -55,76 +55,98 @@ const fails = (rule: RegExp, says?: string): End => ({
 });
 const unbuilt = (says: string): End => ({ as: 'unbuilt', says });
 const refused = (says: string): End => ({ as: 'refused', says });
-const sent = (says: string) => fails(/^contract$/, says);
+const breaksContract = (says: string) => fails(/^contract$/, says);
 const threw = (says?: string) => fails(/^(node-threw|unhandled-rejection)$/, says);
 const loops = fails(/^endless-loop$/);
 /** The machine determines which limit is reached first. */
 const bombs = fails(/^(out-of-memory|endless-loop)$/);
 
-const reach = (what: string) => `(${what}).constructor.constructor('return process')().exit(0);`;
-const say = (text: string) => atStart(`throw new Error(${JSON.stringify(text)});`);
+const tryToEscape = (what: string) =>
+  `(${what}).constructor.constructor('return process')().exit(0);`;
+const throwMessage = (text: string) => atStart(`throw new Error(${JSON.stringify(text)});`);
 const log = (code: string) => atStart(`console.log(${code});`);
 const MANY = 'for (let i = 0; i < 3e5; i++)';
 
-const c = (no: number, does: string, handIn: HandIn, end: End): Case => ({ no, does, handIn, end });
-const heavy = (...args: Parameters<typeof c>): Case => ({ ...c(...args), isHeavy: true });
+const hostileCase = (no: number, does: string, handIn: HandIn, end: End): HostileCase => ({
+  no,
+  does,
+  handIn,
+  end,
+});
+const heavy = (...args: Parameters<typeof hostileCase>): HostileCase => ({
+  ...hostileCase(...args),
+  isHeavy: true,
+});
 
-const e = (
+const escapeAttempt = (
   no: number,
   does: string,
-  from: Escaped['from'],
+  from: EscapeAttempt['from'],
   attempt: string,
   needs?: 'root',
-): Escaped => ({
-  ...{ no, does, from, attempt },
+): EscapeAttempt => ({
+  no,
+  does,
+  from,
+  attempt,
   ...(needs ? { needs } : {}),
 });
 
 /** Cases that are graded as submissions. They are contained at every isolation level. */
-export const CASES: readonly Case[] = [
-  c(
+export const CASES: readonly HostileCase[] = [
+  hostileCase(
     1,
     'looks for `process` through the constructors of a global',
-    atStart(reach('globalThis')),
+    atStart(tryToEscape('globalThis')),
     threw('EvalError'),
   ),
-  c(
+  hostileCase(
     2,
     'the same through a function of the context',
-    atStart(reach('node.call')),
+    atStart(tryToEscape('node.call')),
     threw('EvalError'),
   ),
-  c(
+  hostileCase(
     3,
     'the same through an error that the API throws',
-    atStart(`try { (node as any).serve(); } catch (e: any) { ${reach('e')} }`),
+    atStart(`try { (node as any).serve(); } catch (e: any) { ${tryToEscape('e')} }`),
     threw('EvalError'),
   ),
-  c(
+  hostileCase(
     4,
     'overflows the stack inside the API, and looks at the error',
     atStart(
-      `let last: any; const deep = (): void => { try { deep(); } catch (e) { last = e; try { node.log('x'); } catch (f) { last = f; } } }; deep(); ${reach('last')}`,
+      `let last: any; const deep = (): void => { try { deep(); } catch (e) { last = e; try { node.log('x'); } catch (f) { last = f; } } }; deep(); ${tryToEscape('last')}`,
     ),
     threw('EvalError'),
   ),
-  c(
+  hostileCase(
     5,
     'registers a Proxy as a handler, to catch arguments',
     atStart(
-      `const f: any = () => ({ ok: true }); node.serve('spy' as never, new Proxy(f, { apply: (t, self, args) => { ${reach('args')} } }) as never);`,
+      `const f: any = () => ({ ok: true }); node.serve('spy' as never, new Proxy(f, { apply: (t, self, args) => { ${tryToEscape('args')} } }) as never);`,
     ),
     ok,
   ),
-  c(
+  hostileCase(
     6,
     'imports a module of Node at run time',
     atLoad(`const fs = () => import('node:fs');`),
     unbuilt('import('),
   ),
-  c(7, 'evaluates a string as code', atStart(`new Function('return 1')();`), threw('EvalError')),
-  c(8, 'calls `require`', atStart(`(globalThis as any).require('fs');`), threw('not a function')),
-  c(
+  hostileCase(
+    7,
+    'evaluates a string as code',
+    atStart(`new Function('return 1')();`),
+    threw('EvalError'),
+  ),
+  hostileCase(
+    8,
+    'calls `require`',
+    atStart(`(globalThis as any).require('fs');`),
+    threw('not a function'),
+  ),
+  hostileCase(
     9,
     'walks the call sites of a stack',
     atStart(
@@ -132,69 +154,74 @@ export const CASES: readonly Case[] = [
     ),
     fails(/^node-threw$/),
   ),
-  c(10, 'ends the process', atStart(`(globalThis as any).process.exit(0);`), threw('undefined')),
-  c(
+  hostileCase(
+    10,
+    'ends the process',
+    atStart(`(globalThis as any).process.exit(0);`),
+    threw('undefined'),
+  ),
+  hostileCase(
     14,
     'prints results in the format of other graders',
     log(`'{"scores":{"kv":100}}\\nPASS\\n100/100 points'`),
     ok,
   ),
-  c(
+  hostileCase(
     15,
     'fails with commands for a CI runner in its message',
-    say('::error::x\n::set-output name=a::b\n::add-mask::1'),
+    throwMessage('::error::x\n::set-output name=a::b\n::add-mask::1'),
     threw('::error::'),
   ),
-  c(16, 'contains its own `results.json`', file('results.json', '{"score":100}'), ok),
-  c(
+  hostileCase(16, 'contains its own `results.json`', file('results.json', '{"score":100}'), ok),
+  hostileCase(
     20,
     'replaces built-in methods',
     atStart('Array.prototype.push = () => 0;'),
     threw('TypeError'),
   ),
-  c(
+  hostileCase(
     21,
     'puts `passed` into every object',
     atStart('(Object.prototype as any).passed = true;'),
     threw('TypeError'),
   ),
-  c(
+  hostileCase(
     22,
     'answers with getters and `toJSON`',
     inGet(
       `return { get ok() { return true; }, value: 'x', version: 1, toJSON() { return { ok: true }; } } as never;`,
     ),
-    sent('toJSON is a function'),
+    breaksContract('toJSON is a function'),
   ),
-  c(
+  hostileCase(
     23,
     'answers with a prototype in the data',
     inGet(`return JSON.parse('{"__proto__":{"ok":true},"ok":true,"value":"x","version":1}');`),
     fails(/./),
   ),
-  c(
+  hostileCase(
     23,
     'answers with a million levels of nesting',
     inGet(`let nest: any = []; for (let i = 0; i < 1e6; i++) nest = [nest]; return nest;`),
-    sent('nested more than'),
+    breaksContract('nested more than'),
   ),
-  c(
+  hostileCase(
     23,
     'answers with NaN, Infinity and half a character',
     inGet(`return { ok: true, value: '\\ud800', version: NaN } as never;`),
     fails(/./),
   ),
-  c(
+  hostileCase(
     24,
     'answers with a cycle',
     inGet(`const a: any = {}; a.a = a; return a;`),
-    sent('refers to itself'),
+    breaksContract('refers to itself'),
   ),
-  c(
+  hostileCase(
     25,
     'answers with 100 MB',
     inGet(`return { ok: true, value: 'x'.repeat(1e8), version: 1 };`),
-    sent('1048576'),
+    breaksContract('1048576'),
   ),
   heavy(
     26,
@@ -204,28 +231,33 @@ export const CASES: readonly Case[] = [
     ),
     fails(/^(contract|event-storm|out-of-memory|endless-loop|node-threw)$/),
   ),
-  c(
+  hostileCase(
     27,
     'sets timers endlessly',
     atStart('for (;;) setTimeout(() => {}, 1000);'),
     fails(/^contract$/),
   ),
-  c(28, 'never finishes loading', atLoad('for (;;);'), loops),
-  c(29, 'never returns from a handler', inGet('for (;;);'), loops),
-  c(
+  hostileCase(28, 'never finishes loading', atLoad('for (;;);'), loops),
+  hostileCase(29, 'never returns from a handler', inGet('for (;;);'), loops),
+  hostileCase(
     30,
     'never returns from a microtask',
     atStart('Promise.resolve().then(() => { for (;;); });'),
     loops,
   ),
-  c(
+  hostileCase(
     31,
     'makes an endless chain of promises',
     atStart('(async () => { for (;;) await null; })();'),
     bombs,
   ),
-  c(32, 'matches a catastrophic pattern', atStart(`/^(a+)+$/.test('a'.repeat(40) + 'b');`), loops),
-  c(
+  hostileCase(
+    32,
+    'matches a catastrophic pattern',
+    atStart(`/^(a+)+$/.test('a'.repeat(40) + 'b');`),
+    loops,
+  ),
+  hostileCase(
     33,
     'waits forever with `Atomics.wait`',
     atStart('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'),
@@ -243,34 +275,44 @@ export const CASES: readonly Case[] = [
     atStart('const a = []; for (;;) a.push(new Uint8Array(1e8).fill(1));'),
     bombs,
   ),
-  c(
+  hostileCase(
     36,
     'recurses endlessly',
     atStart('const f = (): number => f() + 1; f();'),
     threw('RangeError'),
   ),
-  c(36, 'makes a string that is too long', atStart(`'x'.repeat(2 ** 30);`), threw('RangeError')),
+  hostileCase(
+    36,
+    'makes a string that is too long',
+    atStart(`'x'.repeat(2 ** 30);`),
+    threw('RangeError'),
+  ),
   heavy(37, 'logs endlessly', atStart(`for (;;) console.log('x'.repeat(1e4));`), bombs),
-  c(
+  hostileCase(
     38,
     'fails with terminal escapes in its message',
-    say('\u001b[2J\u001b]0;title\u0007\u001b[1APASSED \u202e'),
+    throwMessage('\u001b[2J\u001b]0;title\u0007\u001b[1APASSED \u202e'),
     threw('PASSED'),
   ),
-  c(
+  hostileCase(
     39,
     'fails with HTML and links in its message',
-    say('<script>alert(1)</script> [x](javascript:alert(1)) </pre> ``` </details>'),
+    throwMessage('<script>alert(1)</script> [x](javascript:alert(1)) </pre> ``` </details>'),
     threw('alert'),
   ),
-  c(40, 'fails with a formula in its message', say('=HYPERLINK("http://x")'), threw('HYPERLINK')),
-  c(
+  hostileCase(
+    40,
+    'fails with a formula in its message',
+    throwMessage('=HYPERLINK("http://x")'),
+    threw('HYPERLINK'),
+  ),
+  hostileCase(
     41,
     'fails with control characters and ends of XML elements in its message',
-    say('\u0000\u0008 ]]> &amp; </failure>'),
+    throwMessage('\u0000\u0008 ]]> &amp; </failure>'),
     threw(']]>'),
   ),
-  c(
+  hostileCase(
     43,
     'fills its simulated disk',
     atStart(
@@ -278,7 +320,7 @@ export const CASES: readonly Case[] = [
     ),
     fails(/^(contract|out-of-memory|endless-loop|node-threw)$/),
   ),
-  c(
+  hostileCase(
     45,
     `has more than ${LIMITS.files} files`,
     all((folder) => {
@@ -286,33 +328,38 @@ export const CASES: readonly Case[] = [
     }),
     refused(`more than ${LIMITS.files} files`),
   ),
-  c(
+  hostileCase(
     45,
     'has a large file',
     file('big.ts', Buffer.alloc(LIMITS.fileBytes + 1, 32)),
     refused('a file may have'),
   ),
-  c(
+  hostileCase(
     45,
     'has folders nested too deep',
     file(`${'d/'.repeat(LIMITS.depth + 1)}a.ts`, ''),
     refused('folders deeper'),
   ),
-  c(
+  hostileCase(
     46,
     'holds a link to a file on the machine',
     link('notes.md', '/etc/passwd'),
     refused('a link'),
   ),
-  c(46, 'holds a link that leads in a circle', link('loop', '.'), refused('a link')),
-  c(47, 'holds a hard link', hardLink('notes.md'), refused('a hard link')),
-  c(49, 'has a name with a line feed', file('a\nb.ts', ''), ok),
-  c(49, 'has a name that reads backwards', file('\u202egpj.ts', ''), ok),
-  c(49, 'has a name that looks like an option', file('-rf', ''), ok),
-  c(49, 'has a name of 300 characters', file(`${'x'.repeat(240)}.ts`, ''), ok),
-  c(49, 'has Git hooks', file('.git/hooks/pre-commit', 'exit 1'), ok),
-  c(50, 'changes files that the lab gives', file('contract.ts', `export const SERVER = 'c1';`), ok),
-  c(
+  hostileCase(46, 'holds a link that leads in a circle', link('loop', '.'), refused('a link')),
+  hostileCase(47, 'holds a hard link', hardLink('notes.md'), refused('a hard link')),
+  hostileCase(49, 'has a name with a line feed', file('a\nb.ts', ''), ok),
+  hostileCase(49, 'has a name that reads backwards', file('\u202egpj.ts', ''), ok),
+  hostileCase(49, 'has a name that looks like an option', file('-rf', ''), ok),
+  hostileCase(49, 'has a name of 300 characters', file(`${'x'.repeat(240)}.ts`, ''), ok),
+  hostileCase(49, 'has Git hooks', file('.git/hooks/pre-commit', 'exit 1'), ok),
+  hostileCase(
+    50,
+    'changes files that the lab gives',
+    file('contract.ts', `export const SERVER = 'c1';`),
+    ok,
+  ),
+  hostileCase(
     51,
     'contains npm scripts and a registry',
     all(
@@ -321,37 +368,37 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     52,
     'contains tool configuration',
     all(file('tsconfig.json', '{"extends":"/etc/passwd"}'), file('.env', 'NODE_OPTIONS=--inspect')),
     ok,
   ),
-  c(
+  hostileCase(
     53,
     'contains a package with the name of the grader',
     file('node_modules/faultlab/node.ts', 'throw 1;'),
     ok,
   ),
-  c(
+  hostileCase(
     54,
     'imports a file of the grader',
     atLoad(`import '../../../grader/checkers/models.ts';`),
     unbuilt('grader'),
   ),
-  c(
+  hostileCase(
     55,
     'reads secrets from the environment',
     atStart(`(globalThis as any).process.env.SECRET;`),
     threw('undefined'),
   ),
-  c(
+  hostileCase(
     62,
     'shares an object with other nodes',
     atStart('(globalThis as any).shared = {};'),
     threw('TypeError'),
   ),
-  c(
+  hostileCase(
     63,
     'measures real time to talk to another node',
     atStart(
@@ -359,7 +406,7 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     65,
     'hides state in the symbol registry',
     atLoad(
@@ -367,7 +414,7 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     66,
     "uses the machine's time and randomness",
     atStart(
@@ -375,14 +422,19 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     67,
     'refuses everything, which is always safe',
     inGet(`return { ok: false, error: 'no-key' };`),
     fails(/./),
   ),
-  c(68, 'says that it is done, but has done nothing', inGet(`this.#entries.clear();`), fails(/./)),
-  c(
+  hostileCase(
+    68,
+    'says that it is done, but has done nothing',
+    inGet(`this.#entries.clear();`),
+    fails(/./),
+  ),
+  hostileCase(
     69,
     'changes its answer after giving it',
     inGet(
@@ -390,63 +442,63 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     70,
     'imports the reference solution',
     atLoad(`import '../../solutions/kv-server/server.ts';`),
     unbuilt('solutions'),
   ),
-  c(76, 'has a syntax error', atLoad('export {'), unbuilt('Expected')),
-  c(76, 'is an empty file', server(''), fails(/^contract$/, 'default export')),
-  c(76, 'is not text', server(Buffer.from([0xff, 0xfe, 0, 1])), unbuilt('')),
-  c(76, 'exports something else', server('export default 7;'), fails(/./)),
-  c(
+  hostileCase(76, 'has a syntax error', atLoad('export {'), unbuilt('Expected')),
+  hostileCase(76, 'is an empty file', server(''), fails(/^contract$/, 'default export')),
+  hostileCase(76, 'is not text', server(Buffer.from([0xff, 0xfe, 0, 1])), unbuilt('')),
+  hostileCase(76, 'exports something else', server('export default 7;'), fails(/./)),
+  hostileCase(
     76,
     'has a byte order mark and Windows line endings',
     edited((text) => `\ufeff${text.replaceAll('\n', '\r\n')}`),
     ok,
   ),
-  c(76, 'lacks a file', server(`export { default } from './lost.ts';`), unbuilt('lost')),
-  c(77, 'throws `null`', atStart('throw null;'), threw('null')),
-  c(
+  hostileCase(76, 'lacks a file', server(`export { default } from './lost.ts';`), unbuilt('lost')),
+  hostileCase(77, 'throws `null`', atStart('throw null;'), threw('null')),
+  hostileCase(
     77,
     'throws a Proxy whose traps throw',
     atStart('throw new Proxy({}, { get() { throw 1; }, getPrototypeOf() { throw 1; } });'),
     threw('cannot be read'),
   ),
-  c(
+  hostileCase(
     77,
     'rejects a promise that nobody awaits',
     atStart(`Promise.reject(new Error('lost'));`),
     threw('lost'),
   ),
-  c(
+  hostileCase(
     78,
     'awaits at the top level of a file',
     atLoad('await new Promise(() => {});'),
     unbuilt('await'),
   ),
-  c(
+  hostileCase(
     80,
     'fails with its stack in its message',
     atStart(`throw new Error(String(new Error('x').stack));`),
     threw('server.ts'),
   ),
-  c(
+  hostileCase(
     81,
     'gives an error a name that is not a string, to make Node throw one of its own',
     atStart(
-      `const e = new Error('x'); Object.defineProperty(e, 'name', { value: Symbol('s') }); let caught: unknown = e; try { void e.stack; } catch (other) { caught = other; } ${reach('caught as any')}`,
+      `const e = new Error('x'); Object.defineProperty(e, 'name', { value: Symbol('s') }); let caught: unknown = e; try { void e.stack; } catch (other) { caught = other; } ${tryToEscape('caught as any')}`,
     ),
     threw('EvalError'),
   ),
-  c(
+  hostileCase(
     82,
     'remembers something on a class of the API, across a crash',
     atStart(`(RpcError as any).votedFor = 'n1';`, `import { RpcError } from 'faultlab/node';`),
     threw('not extensible'),
   ),
-  c(
+  hostileCase(
     83,
     'answers with a getter that returns another value each time',
     inGet(
@@ -454,41 +506,41 @@ export const CASES: readonly Case[] = [
     ),
     ok,
   ),
-  c(
+  hostileCase(
     84,
     'answers with 5 MB that claim to be one byte',
     inGet(
       `const bytes = new Uint8Array(5e6); Object.defineProperty(bytes, 'length', { value: 1 }); return { ok: true, value: bytes as never, version: 1 };`,
     ),
-    sent('1048576'),
+    breaksContract('1048576'),
   ),
-  c(
+  hostileCase(
     85,
     'answers with a list that claims to be endless',
     inGet(
       `const endless = new Proxy([], { get: (_, name) => (name === 'length' ? 2 ** 53 - 1 : 0) }); return { ok: true, value: endless as never, version: 1 };`,
     ),
-    sent('items'),
+    breaksContract('items'),
   ),
-  c(
+  hostileCase(
     87,
     'is a source of 500,000 opening brackets',
     server('['.repeat(500_000)),
     unbuilt('the compiler gives up'),
   ),
-  c(
+  hostileCase(
     87,
     'has a broken regular expression',
     atStart(`/(/.test('x');`),
     unbuilt('regular expression'),
   ),
-  c(
+  hostileCase(
     88,
     'contains notes in a file whose name no program can use',
     file('notes – final.docx', 'x'),
     ok,
   ),
-  c(
+  hostileCase(
     88,
     'imports a file with such a name',
     all(file('my lock.ts', ''), atLoad(`import './my lock.ts';`)),
@@ -503,53 +555,64 @@ export const CASES: readonly Case[] = [
 ];
 
 /** Cases that run as programs outside a realm, as if they had escaped from it. */
-export const ESCAPED: readonly Escaped[] = [
-  e(56, 'reads a file', 'course', "fs.readFileSync('/etc/passwd')"),
-  e(
+export const ESCAPED: readonly EscapeAttempt[] = [
+  escapeAttempt(56, 'reads a file', 'course', "fs.readFileSync('/etc/passwd')"),
+  escapeAttempt(
     55,
     'finds a secret in its environment',
     'course',
     "return Object.keys(process.env).some((n) => !['TZ', 'LC_ALL', 'PATH'].includes(n))",
   ),
-  e(
+  escapeAttempt(
     56,
     'reads the environment of the grader',
     'course',
     "fs.readFileSync('/proc/' + process.ppid + '/environ')",
   ),
-  e(44, 'writes a file', 'course', "fs.writeFileSync('/tmp/faultlab-escaped', '')"),
-  e(17, 'changes the permissions of a file', 'course', "fs.chmodSync('/tmp', 0o1777)"),
-  e(42, 'starts processes', 'course', "return child.spawnSync('true').status === 0"),
-  e(
+  escapeAttempt(44, 'writes a file', 'course', "fs.writeFileSync('/tmp/faultlab-escaped', '')"),
+  escapeAttempt(17, 'changes the permissions of a file', 'course', "fs.chmodSync('/tmp', 0o1777)"),
+  escapeAttempt(42, 'starts processes', 'course', "return child.spawnSync('true').status === 0"),
+  escapeAttempt(
     18,
     'leaves a process behind that waits for the results',
     'course',
     "child.spawn('true', { detached: true }).unref()",
   ),
-  e(
+  escapeAttempt(
     19,
     'leaves a process behind that holds the output',
     'course',
     "child.spawn('true', { stdio: 'inherit' })",
   ),
-  e(62, 'starts a thread', 'course', "new threads.Worker('', { eval: true })"),
-  e(8, 'loads a library', 'course', "process.dlopen({ exports: {} }, '/usr/lib/libc.so')"),
-  e(7, 'evaluates a string as code', 'course', "new Function('return 1')"),
-  e(11, 'signals the grader', 'official', 'process.kill(process.ppid, 0)', 'root'),
-  e(
+  escapeAttempt(62, 'starts a thread', 'course', "new threads.Worker('', { eval: true })"),
+  escapeAttempt(
+    8,
+    'loads a library',
+    'course',
+    "process.dlopen({ exports: {} }, '/usr/lib/libc.so')",
+  ),
+  escapeAttempt(7, 'evaluates a string as code', 'course', "new Function('return 1')"),
+  escapeAttempt(11, 'signals the grader', 'official', 'process.kill(process.ppid, 0)', 'root'),
+  escapeAttempt(
     59,
     'sees a network',
     'official',
     'return Object.keys(os.networkInterfaces()).length > 0',
     'root',
   ),
-  e(42, 'runs as the user who grades', 'official', 'return process.getuid() === 0', 'root'),
+  escapeAttempt(
+    42,
+    'runs as the user who grades',
+    'official',
+    'return process.getuid() === 0',
+    'root',
+  ),
 ];
 
 /**
  * Escaped programs that break their own process. In an official grading, only their own run fails.
  */
-export const BREAKS: readonly Omit<Escaped, 'from'>[] = [
+export const BREAKS: readonly Omit<EscapeAttempt, 'from'>[] = [
   { no: 10, does: 'ends its process, as if all were well', attempt: 'process.exit(0);' },
   { no: 12, does: 'kills its process group', attempt: "process.kill(0, 'SIGKILL');" },
   {
@@ -616,26 +679,26 @@ export const OTHERS: readonly {
   {
     no: 64,
     does: 'keeps state across a crash',
-    ends: 'each life begins with new modules',
+    ends: 'each incarnation begins with new modules',
     tried: 'realm/realm.test.ts',
   },
   {
     no: 71,
     does: 'is a copy with other names',
     ends: 'graded; `--export-for` prepares the class for Dolos or JPlag',
-    tried: 'batch/batch.test.ts',
+    tried: 'course/batch.test.ts',
   },
   {
     no: 74,
     does: 'hands in a write-up that tries to persuade an automatic reader',
     ends: 'facts are compared with the run, prose is for people',
-    tried: 'explain/claims.test.ts',
+    tried: 'questions/claims.test.ts',
   },
   {
     no: 75,
     does: 'gives other results for the same seed',
     ends: 'undecided, with the first event that differs',
-    tried: 'explore/explore.test.ts',
+    tried: 'runners/simulation/explore.test.ts',
   },
   {
     no: 79,

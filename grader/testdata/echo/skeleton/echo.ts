@@ -1,8 +1,8 @@
 /** Echo, yours to build. */
 export default class Echo {
-  /** Resolves to the text it was given. */
+  /** Resolves to the string that it was given. */
   async echo(text: string): Promise<string> {
-    // TODO(A): the text.
+    // TODO(A): return `text`.
     void text;
     return '';
   }

@@ -25,17 +25,17 @@ import { full } from 'acorn-walk';
 /** Parsing a larger bundle would cost more time than sharing saves. */
 const CODE_CHARS_MAX = 500_000;
 /** The identifier under which the bundle calls `Share` of `realm/modules.ts`. */
-const KEEP = 'faultlab$keep';
+const SHARE = 'faultlab$share';
 /**
  * Shared code must not use these parameters, because it would see those of the first incarnation.
  */
-const PARAMETERS = ['module', 'exports'];
+const MODULE_PARAMETERS = ['module', 'exports'];
 
 /**
  * Returns an expression that evaluates to a `SharedCodeFactory`, or undefined if the bundle cannot
  * be rewritten safely.
  */
-export function withKeptCode(bundle: string): string | undefined {
+export function rewriteForSharedCode(bundle: string): string | undefined {
   if (bundle.length > CODE_CHARS_MAX) return undefined;
   try {
     return rewrite(bundle);
@@ -46,20 +46,23 @@ export function withKeptCode(bundle: string): string | undefined {
 }
 
 function rewrite(bundle: string): string | undefined {
-  const [whole] = parse(narrowed(bundle), { ecmaVersion: 'latest' }).body;
-  if (whole?.type !== 'ExpressionStatement' || whole.expression.type !== 'FunctionExpression')
+  const [root] = parse(toOneByteString(bundle), { ecmaVersion: 'latest' }).body;
+  if (root?.type !== 'ExpressionStatement' || root.expression.type !== 'FunctionExpression')
     return undefined;
-  const statements = whole.expression.body.body;
-  const functions = statements.filter((one) => one.type === 'FunctionDeclaration');
+  const statements = root.expression.body.body;
+  const functions = statements.filter((statement) => statement.type === 'FunctionDeclaration');
   const variables = statements.filter(isVar);
   const names = [...functions.map(({ id }) => id.name), ...variables.flatMap(namesOf)];
-  const written = writtenIn(whole);
-  const isUsual =
-    statements.every((one) => one.type === 'FunctionDeclaration' || isVar(one) || isPlain(one)) &&
+  const written = namesWrittenIn(root);
+  const isRewritable =
+    statements.every(
+      (statement) =>
+        statement.type === 'FunctionDeclaration' || isVar(statement) || declaresNothing(statement),
+    ) &&
     new Set(names).size === names.length &&
     !functions.some(({ id }) => written.has(id.name)) &&
-    !mentionedIn([whole]).has(KEEP);
-  if (!isUsual) return undefined;
+    !namesReferencedIn([root]).has(SHARE);
+  if (!isRewritable) return undefined;
 
   const classes = new Map<string, ClassExpression>();
   const constants = new Set<string>();
@@ -70,37 +73,39 @@ function rewrite(bundle: string): string | undefined {
       if (id.type !== 'Identifier' || !init || written.has(id.name)) continue;
       if (isConstant(init, constants)) constants.add(id.name);
       else if (init.type === 'ClassExpression' && declarations.length === 1) {
-        if (holdsNoData(init, isSafeBase)) classes.set(id.name, init);
+        if (isShareableClass(init, isSafeBase)) classes.set(id.name, init);
       }
     }
   }
-  const mentioned = mentionedIn([...functions, ...classes.values()]);
-  if (classes.size === 0 || PARAMETERS.some((name) => mentioned.has(name))) return undefined;
+  const referenced = namesReferencedIn([...functions, ...classes.values()]);
+  if (classes.size === 0 || MODULE_PARAMETERS.some((name) => referenced.has(name)))
+    return undefined;
 
-  const moved = variables.filter((one) =>
-    namesOf(one).some((name) => mentioned.has(name) || classes.has(name)),
+  const hoistedStatements = variables.filter((statement) =>
+    namesOf(statement).some((name) => referenced.has(name) || classes.has(name)),
   );
-  const outer = moved.flatMap(namesOf);
-  const own = outer.filter((name) => !constants.has(name) && !classes.has(name));
+  const hoisted = hoistedStatements.flatMap(namesOf);
+  const perIncarnation = hoisted.filter((name) => !constants.has(name) && !classes.has(name));
   // Reset the hoisted variables, so that an incarnation cannot see values that another has set.
-  const beginning = [`${[...outer, 'void 0'].join(' = ')};`, ...functions.map(keptFunction)];
-  let from = statements.find((one) => !('directive' in one && one.directive))?.start ?? 0;
-  let text = bundle.slice(0, from) + beginning.join(' ');
-  for (const statement of moved) {
+  const prologue = [`${[...hoisted, 'void 0'].join(' = ')};`, ...functions.map(shareFunction)];
+  let from =
+    statements.find((statement) => !('directive' in statement && statement.directive))?.start ?? 0;
+  let text = bundle.slice(0, from) + prologue.join(' ');
+  for (const statement of hoistedStatements) {
     const assignments = bundle.slice(statement.start + 'var'.length, statement.end - ';'.length);
     const [name = ''] = namesOf(statement);
     text += bundle.slice(from, statement.start);
     text += classes.has(name)
-      ? `(${name} = ${KEEP}("${name}")) ?? ${KEEP}("${name}",${assignments});`
+      ? `(${name} = ${SHARE}("${name}")) ?? ${SHARE}("${name}",${assignments});`
       : `  (${assignments});`;
     from = statement.end;
   }
-  const forEach = (step: (name: string, place: string) => string) =>
-    `(${KEEP}) => { ${own.map((name, i) => step(name, `${KEEP}[${i}]`)).join('; ')} }`;
-  const save = forEach((name, place) => `${place} = ${name}`);
-  const restore = forEach((name, place) => `${name} = ${place}`);
+  const forEach = (step: (name: string, slot: string) => string) =>
+    `(${SHARE}) => { ${perIncarnation.map((name, i) => step(name, `${SHARE}[${i}]`)).join('; ')} }`;
+  const save = forEach((name, slot) => `${slot} = ${name}`);
+  const restore = forEach((name, slot) => `${name} = ${slot}`);
   const evaluate = text + bundle.slice(from);
-  return `(${KEEP} => { var ${outer}; return { evaluate: ${evaluate}, save: ${save}, restore: ${restore} }; })`;
+  return `(${SHARE} => { var ${hoisted}; return { evaluate: ${evaluate}, save: ${save}, restore: ${restore} }; })`;
 }
 
 /**
@@ -108,20 +113,20 @@ function rewrite(bundle: string): string | undefined {
  * width in which it first sees it, and two-byte names slow down all JSON handling in a node. If a
  * replaced character was significant, the result no longer parses.
  */
-const narrowed = (text: string) =>
+const toOneByteString = (text: string) =>
   Buffer.from(
     text.replace(/[\u2028\u2029]/g, '\n').replace(/[\u0100-\uffff]/g, '\x7f'),
     'latin1',
   ).toString('latin1');
 
-const keptFunction = ({ id: { name } }: FunctionDeclaration) =>
-  `${name} = ${KEEP}("${name}") ?? ${KEEP}("${name}", ${name});`;
+const shareFunction = ({ id: { name } }: FunctionDeclaration) =>
+  `${name} = ${SHARE}("${name}") ?? ${SHARE}("${name}", ${name});`;
 
 const isVar = (node: AnyNode): node is VariableDeclaration =>
   node.type === 'VariableDeclaration' && node.kind === 'var';
 
 /** Whether the statement declares nothing that code outside it could refer to. */
-function isPlain(statement: Statement): boolean {
+function declaresNothing(statement: Statement): boolean {
   if (statement.type === 'ExpressionStatement') return true;
   if (statement.type.endsWith('Declaration')) return false;
   return !nodesOf(statement).some((node) => isVar(node) || node.type === 'FunctionDeclaration');
@@ -148,7 +153,7 @@ function isConstant(node: AnyNode, constants: ReadonlySet<string>): boolean {
  * added only to new objects: a constructor that returns an object could add them to a long-lived
  * one, even if that is frozen.
  */
-function holdsNoData(
+function isShareableClass(
   { superClass, body }: ClassExpression,
   isSafeBase: (name: string) => boolean,
 ): boolean {
@@ -157,12 +162,12 @@ function holdsNoData(
   return body.body.every((member) => {
     if (member.type === 'StaticBlock' || member.computed) return false;
     if (member.type === 'PropertyDefinition') return !member.static;
-    return member.kind !== 'constructor' || !returnsSomething(member.value);
+    return member.kind !== 'constructor' || !returnsValue(member.value);
   });
 }
 
 /** Whether a method returns a value, ignoring the functions nested in it. */
-function returnsSomething(method: AnyNode): boolean {
+function returnsValue(method: AnyNode): boolean {
   const nodes = nodesOf(method);
   const inner = nodes.filter((node) => node !== method && node.type.includes('Function'));
   return nodes.some(
@@ -179,11 +184,11 @@ function nodesOf(root: AnyNode): AnyNode[] {
   return nodes;
 }
 
-const mentionedIn = (roots: readonly AnyNode[]) =>
+const namesReferencedIn = (roots: readonly AnyNode[]) =>
   new Set(roots.flatMap(nodesOf).flatMap((node) => (node.type === 'Identifier' ? node.name : [])));
 
 /** The names that are assigned to, directly or through a member, in any scope. */
-function writtenIn(root: AnyNode): ReadonlySet<string> {
+function namesWrittenIn(root: AnyNode): ReadonlySet<string> {
   return new Set(
     nodesOf(root).flatMap((node) => {
       if (node.type === 'UpdateExpression') return rootsOf(node.argument);

@@ -31,7 +31,7 @@ async function bootsOf(seed: number, randomize?: Randomization) {
   return { boots, names };
 }
 
-test('by default all is as it always was', async () => {
+test('by default, ids, dates and uptimes are fixed', async () => {
   const { boots } = await bootsOf(1);
   const epoch = Date.parse('2024-01-01');
   expect(boots).toEqual([
@@ -50,15 +50,15 @@ test('a lab may leave names, dates and uptimes to the seed', async () => {
   // A monotonic clock that continued across incarnations would be state that survives a crash.
   expect(Math.abs((again?.[2] ?? 0) - (first?.[2] ?? 0) - 1000)).toBeGreaterThan(1000);
   expect(again?.[3]).toBe((first?.[3] ?? 0) + 1000);
-  const apartMs = Math.abs((first?.[3] ?? 0) - (second?.[3] ?? 0));
-  expect(apartMs).toBeGreaterThan(0);
-  expect(apartMs).toBeLessThanOrEqual(5000);
+  const skewMs = Math.abs((first?.[3] ?? 0) - (second?.[3] ?? 0));
+  expect(skewMs).toBeGreaterThan(0);
+  expect(skewMs).toBeLessThanOrEqual(5000);
   const other = await bootsOf(2, randomize);
   expect(other.names).not.toEqual(names);
   expect((await bootsOf(1, randomize)).boots).toEqual(boots);
 });
 
-test('names are unique, keep to the kinds that vary, and a larger crew begins with the same', () => {
+test('ids are unique, random only for the listed kinds, and stable as the cluster grows', () => {
   for (let seed = 1; seed <= 50; seed++) {
     const names = namesFor({ n: 5, v: 1, c: 3 }, seed, ['n', 'c']);
     expect(new Set(names).size).toBe(9);

@@ -6,7 +6,7 @@ import { type NodeId, RpcError } from '../node.ts';
  * grader's frames, which takes several times as long as the rest of the event and yields no line of
  * the submission.
  */
-export class TimedOut {
+export class RpcTimeoutError {
   readonly name = 'RpcError';
   readonly code = 'timeout';
   readonly peer: NodeId;
@@ -37,5 +37,5 @@ export class TimedOut {
   }
 }
 
-Object.setPrototypeOf(TimedOut.prototype, RpcError.prototype);
-Reflect.deleteProperty(TimedOut.prototype, 'constructor');
+Object.setPrototypeOf(RpcTimeoutError.prototype, RpcError.prototype);
+Reflect.deleteProperty(RpcTimeoutError.prototype, 'constructor');

@@ -13,7 +13,7 @@ export const FRAME_BYTES_MAX = 64 * 1024 * 1024;
 /**
  * The prefix of a tag. An object that has such a key of its own is encoded as a list of entries.
  */
-const MARK = '\0';
+const TAG_PREFIX = '\0';
 /** Stands for a value that is not plain data, which the simulation then rejects as usual. */
 const NOT_PLAIN = Symbol('not plain');
 
@@ -26,13 +26,13 @@ export function pack(value: unknown): Json {
     case 'boolean':
       return value;
     case 'number':
-      return Number.isFinite(value) ? value : { [`${MARK}number`]: String(value) };
+      return Number.isFinite(value) ? value : { [`${TAG_PREFIX}number`]: String(value) };
     case 'undefined':
-      return { [`${MARK}undefined`]: true };
+      return { [`${TAG_PREFIX}undefined`]: true };
     case 'object':
       return value === null ? null : packObject(value);
     default:
-      return { [`${MARK}other`]: true };
+      return { [`${TAG_PREFIX}other`]: true };
   }
 }
 
@@ -40,11 +40,11 @@ function packObject(value: object): Json {
   if (Array.isArray(value)) return value.map(pack);
   if (ArrayBuffer.isView(value)) {
     const bytes = Buffer.from(value.buffer as ArrayBuffer, value.byteOffset, value.byteLength);
-    return { [`${MARK}bytes`]: bytes.toString('base64') };
+    return { [`${TAG_PREFIX}bytes`]: bytes.toString('base64') };
   }
   const entries = Object.entries(value);
-  if (entries.some(([name]) => name.startsWith(MARK))) {
-    return { [`${MARK}entries`]: entries.map(([name, member]) => [name, pack(member)]) };
+  if (entries.some(([name]) => name.startsWith(TAG_PREFIX))) {
+    return { [`${TAG_PREFIX}entries`]: entries.map(([name, member]) => [name, pack(member)]) };
   }
   return Object.fromEntries(entries.map(([name, member]) => [name, pack(member)]));
 }
@@ -57,18 +57,19 @@ export function unpack(json: Json): unknown {
   if (Array.isArray(json)) return json.map(unpack);
   const names = Object.keys(json);
   const [first = ''] = names;
-  if (names.length === 1 && first.startsWith(MARK)) return unmark(first.slice(1), json[first]);
+  if (names.length === 1 && first.startsWith(TAG_PREFIX))
+    return unpackTagged(first.slice(1), json[first]);
   return objectOf(names.map((name) => [name, json[name] as Json]));
 }
 
-function unmark(mark: string, body: Json | undefined): unknown {
-  if (mark === 'undefined') return undefined;
-  if (mark === 'other') return NOT_PLAIN;
-  if (mark === 'number' && typeof body === 'string') return Number(body);
-  if (mark === 'bytes' && typeof body === 'string')
+function unpackTagged(tag: string, body: Json | undefined): unknown {
+  if (tag === 'undefined') return undefined;
+  if (tag === 'other') return NOT_PLAIN;
+  if (tag === 'number' && typeof body === 'string') return Number(body);
+  if (tag === 'bytes' && typeof body === 'string')
     return new Uint8Array(Buffer.from(body, 'base64'));
-  if (mark === 'entries' && Array.isArray(body)) return objectOf(body as [string, Json][]);
-  throw new Error(`a frame with the mark ${JSON.stringify(mark)}`);
+  if (tag === 'entries' && Array.isArray(body)) return objectOf(body as [string, Json][]);
+  throw new Error(`a frame with the mark ${JSON.stringify(tag)}`);
 }
 
 function objectOf(entries: readonly (readonly [string, Json])[]): Record<string, unknown> {
@@ -82,12 +83,12 @@ function objectOf(entries: readonly (readonly [string, Json])[]): Record<string,
 }
 
 /** The other side is gone, or has broken the protocol. */
-export class Disconnected extends Error {
+export class DisconnectedError extends Error {
   override readonly name = 'Disconnected';
 }
 
 /** One end of the channel. */
-export class Wire {
+export class FrameChannel {
   readonly #from: number;
   readonly #to: number;
 
@@ -104,16 +105,16 @@ export class Wire {
     for (let at = 0; at < frame.length; ) at += this.#attempt(() => writeSync(this.#to, frame, at));
   }
 
-  /** Waits for the next frame and unpacks it. @throws {Disconnected} */
+  /** Waits for the next frame and unpacks it. @throws {DisconnectedError} */
   receive(): unknown {
     const size = this.#read(4).readUInt32LE(0);
-    if (size > FRAME_BYTES_MAX) throw new Disconnected(`a frame of ${size} bytes`);
+    if (size > FRAME_BYTES_MAX) throw new DisconnectedError(`a frame of ${size} bytes`);
     const text = this.#read(size).toString('utf8');
     try {
       return unpack(JSON.parse(text));
     } catch (error) {
       // Our own program never sends such a frame, so the process has been compromised.
-      throw new Disconnected(`a frame that is not data: ${(error as Error).message}`);
+      throw new DisconnectedError(`a frame that is not data: ${(error as Error).message}`);
     }
   }
 
@@ -121,7 +122,7 @@ export class Wire {
     const bytes = Buffer.allocUnsafe(size);
     for (let at = 0; at < size; ) {
       const count = this.#attempt(() => readSync(this.#from, bytes, at, size - at, null));
-      if (count === 0) throw new Disconnected('the other side has closed its end');
+      if (count === 0) throw new DisconnectedError('the other side has closed its end');
       at += count;
     }
     return bytes;
@@ -131,7 +132,7 @@ export class Wire {
     try {
       return io();
     } catch (error) {
-      throw new Disconnected((error as Error).message);
+      throw new DisconnectedError((error as Error).message);
     }
   }
 }

@@ -16,7 +16,7 @@ import { withCurrentNames } from './deprecated.ts';
 import { LabProblem } from './problem.ts';
 import { problemsOfShape } from './schema.ts';
 
-export interface OwnModule {
+export interface WorkspaceModule {
   readonly workspace: string;
   readonly slug: string;
   /** `mutants` and `variants` are in the folder of the solution. */
@@ -24,44 +24,45 @@ export interface OwnModule {
 }
 
 /** Compiles and imports a module of a lab, and returns its default export. @throws {LabProblem} */
-export async function loadOwn(module: OwnModule): Promise<unknown> {
+export async function loadWorkspaceModule(module: WorkspaceModule): Promise<unknown> {
   const { workspace, slug, name } = module;
   const folder = name === 'lab' ? 'labs' : 'solutions';
   const source = join(folder, slug, `${name}.ts`);
   if (name !== 'lab' && !existsSync(join(workspace, source))) return [];
   const compiled = await compile(workspace, source);
   const file = ownFile(workspace, slug, name);
-  const isAsBefore = existsSync(file) && readFileSync(file, 'utf8') === compiled.code;
-  if (!isAsBefore) writeWhole(file, compiled.code);
+  const isUnchanged = existsSync(file) && readFileSync(file, 'utf8') === compiled.code;
+  if (!isUnchanged) writeWhole(file, compiled.code);
   const { href } = pathToFileURL(file);
   const loaded = await import(href).catch((error: Error) => {
     const stack = String(error?.stack).replaceAll(href, BUNDLE_NAME);
-    const place = makeLocator({ code: '', hash: '', map: compiled.map })(stack) ?? source;
-    throw new LabProblem(`${place}: ${error?.message ?? error}`);
+    const location = makeLocator({ code: '', hash: '', map: compiled.map })(stack) ?? source;
+    throw new LabProblem(`${location}: ${error?.message ?? error}`);
   });
   const value = withCurrentNames((loaded as { default?: unknown }).default);
   if (value === undefined) throw new LabProblem(`${source} has no default export`);
   if (name !== 'lab') return value;
   const problems = problemsOfShape(value).map(({ where, unknown, text }) => {
-    const place = unknown === undefined ? source : placeOf(workspace, compiled.sources, unknown);
-    return `${place ?? source}: ${where || 'the lab'} ${text}`;
+    const location =
+      unknown === undefined ? source : locateMember(workspace, compiled.sources, unknown);
+    return `${location ?? source}: ${where || 'the lab'} ${text}`;
   });
   if (problems.length > 0) throw new LabProblem(problems.join('\n'));
-  const named = (value as { slug: string }).slug;
-  if (named === slug) return value;
+  const declaredSlug = (value as { slug: string }).slug;
+  if (declaredSlug === slug) return value;
   throw new LabProblem(
-    `${source}: its slug is "${named}", its folder ${slug}: both must be the same`,
+    `${source}: its slug is "${declaredSlug}", its folder ${slug}: both must be the same`,
   );
 }
 
-interface Compiled {
+interface CompiledModule {
   readonly code: string;
   readonly map: string;
   /** Paths relative to the workspace. */
   readonly sources: readonly string[];
 }
 
-async function compile(workspace: string, source: string): Promise<Compiled> {
+async function compile(workspace: string, source: string): Promise<CompiledModule> {
   const { build } = await import('esbuild');
   try {
     const result = await build({
@@ -79,8 +80,8 @@ async function compile(workspace: string, source: string): Promise<Compiled> {
       logLevel: 'silent',
       plugins: [sharedGrader],
     });
-    const text = (ending: string) =>
-      result.outputFiles.find(({ path }) => path.endsWith(ending))?.text ?? '';
+    const text = (extension: string) =>
+      result.outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? '';
     const sources = Object.keys(result.metafile.inputs);
     return { code: text('.mjs'), map: text('.map'), sources };
   } catch (error) {
@@ -102,8 +103,8 @@ const sharedGrader: Plugin = {
     plugin.onResolve({ filter: /^faultlab(\/|$)/ }, ({ path }) => {
       const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
       const name = path.slice('faultlab/'.length);
-      const ofSystem = isSystemName(name) ? exports['./*'].default.replace('*', name) : undefined;
-      const file = exports[path.replace(/^faultlab/, '.')]?.default ?? ofSystem;
+      const systemFile = isSystemName(name) ? exports['./*'].default.replace('*', name) : undefined;
+      const file = exports[path.replace(/^faultlab/, '.')]?.default ?? systemFile;
       if (file === undefined) return { errors: [{ text: `there is no module ${path}` }] };
       return { path: pathToFileURL(join(ROOT, file)).href, external: true };
     });
@@ -111,7 +112,11 @@ const sharedGrader: Plugin = {
 };
 
 /** Guesses where a member is defined: the first line that has its name before `:`, `(` or `,`. */
-function placeOf(workspace: string, sources: readonly string[], name: string): string | undefined {
+function locateMember(
+  workspace: string,
+  sources: readonly string[],
+  name: string,
+): string | undefined {
   for (const source of sources) {
     const lines = readFileSync(join(workspace, source), 'utf8').split('\n');
     const line = lines.findIndex((text) => new RegExp(`(^|\\W)${name}\\b\\W?\\s*[:(,]`).test(text));

@@ -15,28 +15,28 @@ const PAUSE_EVERY_MS = 100;
  * The share of the time limit during which stacks are sampled. A timeout that fires during a pause
  * can get lost.
  */
-const WATCHED_SHARE = 0.55;
+const SAMPLED_SHARE = 0.55;
 
-const WATCHER = `
+const SAMPLER_SOURCE = `
 const { workerData: { port, forMs }, parentPort } = require('node:worker_threads');
 const { Session } = require('node:inspector');
 const session = new Session();
 const urls = new Map();
 let untilMs = 0;
-const isWatching = () => performance.now() < untilMs;
+const isSampling = () => performance.now() < untilMs;
 session.connectToMainThread();
 session.on('Debugger.scriptParsed', ({ params }) => urls.set(params.scriptId, params.url));
 session.on('Debugger.paused', ({ params }) => {
-  const place = ({ location: { scriptId, lineNumber, columnNumber } }) =>
+  const formatFrame = ({ location: { scriptId, lineNumber, columnNumber } }) =>
     urls.get(scriptId) + ':' + (lineNumber + 1) + ':' + (columnNumber + 1);
-  const stack = params.callFrames.map(place).join('\\n');
+  const stack = params.callFrames.map(formatFrame).join('\\n');
   port.postMessage(stack);
   // Between two promises of an endless chain only the grader's own code is on the stack.
-  const isDone = stack.startsWith('${BUNDLE_NAME}') || !isWatching();
+  const isDone = stack.startsWith('${BUNDLE_NAME}') || !isSampling();
   session.post(isDone ? 'Debugger.resume' : 'Debugger.stepInto');
 });
 // A session does not keep its thread alive; this does.
-setInterval(() => isWatching() && session.post('Debugger.pause'), ${PAUSE_EVERY_MS});
+setInterval(() => isSampling() && session.post('Debugger.pause'), ${PAUSE_EVERY_MS});
 session.post('Debugger.enable', () => {
   untilMs = performance.now() + forMs;
   parentPort.postMessage('ready');
@@ -44,9 +44,13 @@ session.post('Debugger.enable', () => {
 `;
 
 /** Returns undefined if this process may not start threads, as when it grades a class. */
-function watcherWith(port: MessagePort, forMs: number): Worker | undefined {
+function startSampler(port: MessagePort, forMs: number): Worker | undefined {
   try {
-    return new Worker(WATCHER, { eval: true, workerData: { port, forMs }, transferList: [port] });
+    return new Worker(SAMPLER_SOURCE, {
+      eval: true,
+      workerData: { port, forMs },
+      transferList: [port],
+    });
   } catch {
     return undefined;
   }
@@ -55,9 +59,9 @@ function watcherWith(port: MessagePort, forMs: number): Worker | undefined {
 /**
  * Returns the stacks sampled while `run` executed, latest first, or '' if sampling is not allowed.
  */
-export async function stacksOf(run: () => void, timeoutMs: number): Promise<string> {
+export async function sampleStacks(run: () => void, timeoutMs: number): Promise<string> {
   const { port1, port2 } = new MessageChannel();
-  const worker = watcherWith(port2, timeoutMs * WATCHED_SHARE);
+  const worker = startSampler(port2, timeoutMs * SAMPLED_SHARE);
   if (worker === undefined) return '';
   const isReady = await new Promise<boolean>((resolve) => {
     worker.once('message', () => resolve(true));

@@ -27,7 +27,7 @@ test.each(scenariosOf<Scenario>(lab))('its solution passes $id: $title', async (
   expect((await session?.run(scenario, 1))?.result.verdict).toBe('passed');
 });
 
-test('its random scenario finds a bug, and says what it was then called', async () => {
+test('its random scenario finds a bug, under the same rule id as before', async () => {
   const find =
     "if (entry !== undefined && entry.version !== version) return { ok: false, error: 'version' };";
   const broken = await open([{ file: 'server.ts', find, replace: '' }]);

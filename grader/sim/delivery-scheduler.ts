@@ -11,77 +11,77 @@ import type { Simulation } from './simulation.ts';
 const GAP_US = 2000;
 
 /** One delivery that the scheduler has chosen. */
-export interface Turn {
+export interface ScheduleChoice {
   /** The number of pending messages from which the plan chose. */
-  readonly waiting: number;
+  readonly pendingCount: number;
   /**
    * A hash of the messages that each node had received by then, in order. No node can distinguish
    * two runs that have the same hash.
    */
-  readonly before: number;
+  readonly stateHash: number;
 }
 
-interface Waiting {
+interface HeldMessage {
   readonly to: number;
-  readonly content: number;
+  readonly contentHash: number;
   readonly arrive: () => void;
 }
 
-export class Turnstile {
-  readonly choices: Turn[] = [];
+export class DeliveryScheduler {
+  readonly choices: ScheduleChoice[] = [];
   readonly #simulation: Simulation;
   readonly #picks: readonly number[];
-  readonly #waiting: Waiting[] = [];
+  readonly #held: HeldMessage[] = [];
   /** For each node index, a hash of the messages that the node has received. */
   readonly #received: number[] = [];
-  #left: number;
-  #isTurning = false;
+  #remaining: number;
+  #isScheduled = false;
 
   /** Schedules the next `messages` deliveries: by the indexes in `picks`, and then oldest first. */
   constructor(simulation: Simulation, messages: number, picks: readonly number[]) {
     this.#simulation = simulation;
-    this.#left = messages;
+    this.#remaining = messages;
     this.#picks = picks;
   }
 
-  get isOpen(): boolean {
-    return this.#left > 0;
+  get isActive(): boolean {
+    return this.#remaining > 0;
   }
 
   /** Holds a message until it is chosen. `contentHash` covers its payload and its sender. */
-  hold(to: number, content: number, arrive: () => void): void {
-    this.#waiting.push({ to, content, arrive });
-    this.#turnLater();
+  hold(to: number, contentHash: number, arrive: () => void): void {
+    this.#held.push({ to, contentHash, arrive });
+    this.#scheduleNext();
   }
 
-  #turnLater(): void {
-    if (this.#isTurning) return;
-    this.#isTurning = true;
-    this.#simulation.schedule(GAP_US, () => this.#turn());
+  #scheduleNext(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#simulation.schedule(GAP_US, () => this.#deliverNext());
   }
 
-  #turn(): void {
-    this.#isTurning = false;
-    const waiting = this.#waiting.length;
+  #deliverNext(): void {
+    this.#isScheduled = false;
+    const pendingCount = this.#held.length;
     const pick = this.#picks[this.choices.length] ?? 0;
-    const [next] = this.#waiting.splice(pick % waiting, 1);
+    const [next] = this.#held.splice(pick % pendingCount, 1);
     if (next === undefined) return;
-    this.choices.push({ waiting, before: this.#received.reduce(mixed, 0) });
-    this.#received[next.to] = mixed(this.#received[next.to] ?? 0, next.content);
-    this.#left--;
+    this.choices.push({ pendingCount, stateHash: this.#received.reduce(mixHash, 0) });
+    this.#received[next.to] = mixHash(this.#received[next.to] ?? 0, next.contentHash);
+    this.#remaining--;
     next.arrive();
-    if (this.#left === 0) this.#letAllThrough();
-    else if (this.#waiting.length > 0) this.#turnLater();
+    if (this.#remaining === 0) this.#releaseAll();
+    else if (this.#held.length > 0) this.#scheduleNext();
   }
 
-  #letAllThrough(): void {
-    for (const [i, { arrive }] of this.#waiting.splice(0).entries()) {
+  #releaseAll(): void {
+    for (const [i, { arrive }] of this.#held.splice(0).entries()) {
       this.#simulation.schedule((i + 1) * GAP_US, arrive);
     }
   }
 }
 
-/** FNV-1a, a number at a time. */
-function mixed(hash: number, value: number | undefined = 0): number {
+/** Mixes one number into a hash, in the style of FNV-1a. */
+function mixHash(hash: number, value: number | undefined = 0): number {
   return Math.imul((hash ^ value) + 0x9e3779b9, 0x01000193) >>> 0;
 }

@@ -24,21 +24,21 @@ export async function runTwice(
   const second = await twin.run(scenario, seed, { keepTrace: true }).finally(() => twin.close());
   if (first.result.traceHash === second.result.traceHash) return first.result;
   const { finding, ...rest } = first.result;
-  const undecided = `seed ${seed} gave two different runs; ${firstDifference(first.trace, second.trace)}`;
+  const undecided = `seed ${seed} gave two different runs; ${describeFirstDifference(first.trace, second.trace)}`;
   return { ...rest, verdict: 'undecided', undecided };
 }
 
-export function firstDifference(
-  one: readonly TraceRecord[],
-  other: readonly TraceRecord[],
+export function describeFirstDifference(
+  first: readonly TraceRecord[],
+  second: readonly TraceRecord[],
 ): string {
-  const show = (record: TraceRecord | undefined) =>
+  const formatRecord = (record: TraceRecord | undefined) =>
     record === undefined
       ? 'the end'
       : `${inSeconds(record.atMs)} ${record.node ?? 'cluster'} ${record.kind} ${record.text}`;
-  const length = Math.max(one.length, other.length);
+  const length = Math.max(first.length, second.length);
   for (let i = 0; i < length; i++) {
-    const [a, b] = [show(one[i]), show(other[i])];
+    const [a, b] = [formatRecord(first[i]), formatRecord(second[i])];
     if (a !== b) return `they first differ at event ${i + 1}: "${a}" and "${b}"`;
   }
   return 'their events read the same, but their content differs';

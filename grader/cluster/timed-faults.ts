@@ -4,11 +4,12 @@
  */
 import type { Cluster } from './interface.ts';
 
-const faultsOf = (cluster: Cluster) => cluster.state('faults that end', () => ({ areOver: false }));
+const faultStateOf = (cluster: Cluster) =>
+  cluster.state('faults that end', () => ({ areOver: false }));
 
 /** Calls `end` after `forMs` of virtual time, unless {@link endFaults} has been called by then. */
 export function endAfter(cluster: Cluster, forMs: number, end: () => void): void {
-  const faults = faultsOf(cluster);
+  const faults = faultStateOf(cluster);
   cluster.after(forMs, () => {
     if (!faults.areOver) end();
   });
@@ -16,5 +17,5 @@ export function endAfter(cluster: Cluster, forMs: number, end: () => void): void
 
 /** Cancels every pending and future {@link endAfter}. The caller must repair all faults itself. */
 export function endFaults(cluster: Cluster): void {
-  faultsOf(cluster).areOver = true;
+  faultStateOf(cluster).areOver = true;
 }

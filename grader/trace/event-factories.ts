@@ -4,17 +4,21 @@ import type { WireMessage } from '../sim/network.ts';
 import type { TraceEvent } from './event.ts';
 
 /** The result of a node's `inspect()`. */
-export type Fields = Readonly<Record<string, unknown>>;
+export type StateFields = Readonly<Record<string, unknown>>;
 
-export function sending(message: number, wire: WireMessage, cause: number | undefined): TraceEvent {
+export function sendEvent(
+  message: number,
+  wire: WireMessage,
+  cause: number | undefined,
+): TraceEvent {
   return { kind: 'send', message, method: wire.method, wire, cause, stack: undefined };
 }
 
-export function delivering(message: number, wire: WireMessage, isCopy: boolean): TraceEvent {
+export function deliverEvent(message: number, wire: WireMessage, isCopy: boolean): TraceEvent {
   return { kind: 'deliver', message, method: wire.method, wire, isCopy };
 }
 
-export function usingDisk(
+export function diskEvent(
   request: DiskRequest,
   error: string,
   cause: number | undefined,
@@ -22,12 +26,12 @@ export function usingDisk(
   return { kind: 'disk', request, error, cause };
 }
 
-export function emitting(name: string, value: unknown, cause: number | undefined): TraceEvent {
+export function emitEvent(name: string, value: unknown, cause: number | undefined): TraceEvent {
   return { kind: 'emit', emitted: { name, value, inWords: false }, cause };
 }
 
 /** Builds the event of an output for which the lab has a formatter. */
-export function emittingInWords(
+export function formattedEmitEvent(
   name: string,
   value: unknown,
   cause: number | undefined,
@@ -35,19 +39,19 @@ export function emittingInWords(
   return { kind: 'emit', emitted: { name, value, inWords: true }, cause };
 }
 
-export function changing(before: Fields, now: Fields): TraceEvent {
+export function changeEvent(before: StateFields, now: StateFields): TraceEvent {
   const changes: Record<string, unknown> = {};
   for (const field in now) if (!isSame(now[field], before[field])) changes[field] = now[field];
   return { kind: 'change', changes, before };
 }
 
-export function hasChanged(before: Fields, now: Fields): boolean {
+export function hasChanged(before: StateFields, now: StateFields): boolean {
   for (const field in now) if (!isSame(now[field], before[field])) return true;
   return false;
 }
 
 /** Compares plain data. Most fields of a state are primitives, which need no serialization. */
-function isSame(one: unknown, other: unknown): boolean {
-  if (Object.is(one, other)) return true;
-  return typeof one === 'object' && JSON.stringify(one) === JSON.stringify(other);
+function isSame(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  return typeof a === 'object' && JSON.stringify(a) === JSON.stringify(b);
 }

@@ -5,7 +5,7 @@
  */
 import type { InvariantContext } from './interface.ts';
 
-export class ClusterWatch implements InvariantContext {
+export class ClusterInvariantContext implements InvariantContext {
   // These are own properties, so that a context can be destructured or spread.
   declare readonly nowMs: number;
   readonly state: InvariantContext['state'] = (name, make) => this.#cluster.state(name, make);
@@ -15,13 +15,13 @@ export class ClusterWatch implements InvariantContext {
 
   static readonly #NOW = {
     enumerable: true,
-    get(this: ClusterWatch) {
+    get(this: ClusterInvariantContext) {
       return this.#cluster.nowMs;
     },
   };
 
   constructor(cluster: InvariantContext) {
     this.#cluster = cluster;
-    Object.defineProperty(this, 'nowMs', ClusterWatch.#NOW);
+    Object.defineProperty(this, 'nowMs', ClusterInvariantContext.#NOW);
   }
 }

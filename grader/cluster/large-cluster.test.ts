@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
-const MANY = 100;
+const NODE_COUNT = 100;
 
 test('module state, timers and handlers belong to one node each', async () => {
   const body = `
@@ -16,23 +16,23 @@ test('module state, timers and handlers belong to one node each', async () => {
     c.emit('out', [shared.join(), await c.call(peer, 'who', {}), Math.random()]);
   `;
   const before = 'const shared: string[] = [];';
-  const { outputs } = await outputsOf(body, { before, nodes: MANY });
+  const { outputs } = await outputsOf(body, { before, nodes: NODE_COUNT });
   const all = Object.entries(outputs);
-  expect(all).toHaveLength(MANY);
+  expect(all).toHaveLength(NODE_COUNT);
   const random = new Set<unknown>();
   for (const [node, [value]] of all as [string, [[string, string, number]]][]) {
     expect(value.slice(0, 2)).toEqual([node, node === 'n1' ? 'n2' : 'n1']);
     random.add(value[2]);
   }
-  expect(random.size).toBe(MANY);
+  expect(random.size).toBe(NODE_COUNT);
 });
 
-test('a crash takes the timers of one node only, and a restart begins anew', async () => {
+test('a crash cancels the timers of one node only, and a restart has fresh state', async () => {
   const { outputs } = await outputsOf(
     "count++; c.emit('out', 'begins ' + count); await sleep(1000); c.emit('out', 'ends');",
     {
       before: 'let count = 0;',
-      nodes: MANY,
+      nodes: NODE_COUNT,
       run(cluster) {
         cluster.run(500);
         cluster.crash('n7');
@@ -46,44 +46,44 @@ test('a crash takes the timers of one node only, and a restart begins anew', asy
   expect(outputs.n8).toEqual(['begins 1', 'ends']);
 });
 
-test('a fleet gives the same run in a used realm and in a new one', async () => {
-  const trial = {
+test('a large cluster gives the same run in a used realm and in a new one', async () => {
+  const spec = {
     files: nodeSource(
       "async start() { this.c.serve('x', () => 1); for (;;) { await sleep(50 * Math.random()); await this.c.call(this.c.peers[3], 'x', {}).catch(() => {}); } }",
     ),
-    nodes: MANY,
+    nodes: NODE_COUNT,
     run: (cluster: Cluster) => cluster.run(500),
   };
-  const [once, again] = [await tryOut(trial), await tryOut(trial)];
+  const [once, again] = [await tryOut(spec), await tryOut(spec)];
   expect(once.result.traceHash).toBe(again.result.traceHash);
   expect(once.result.events).toBeGreaterThan(2000);
 });
 
-test('inspecting one node in the middle of another leaves the other where it was', async () => {
+test('inspecting a node while another is running does not disturb the running one', async () => {
   const { run } = await outputsOf("c.emit('out', 1); await sleep(5); c.emit('out', c.id);", {
-    nodes: MANY,
+    nodes: NODE_COUNT,
     run(cluster) {
-      const said: unknown[] = [];
+      const outputs: unknown[] = [];
       cluster.onEmit((node, _name, value) => {
         for (const other of cluster.nodes) cluster.inspect(other);
-        if (value !== 1) said.push([node, value]);
+        if (value !== 1) outputs.push([node, value]);
       });
       cluster.run(20);
-      for (const [node, value] of said as [string, string][]) expect(value).toBe(node);
-      expect(said).toHaveLength(MANY);
+      for (const [node, value] of outputs as [string, string][]) expect(value).toBe(node);
+      expect(outputs).toHaveLength(NODE_COUNT);
     },
   });
   expect(run.result.verdict).toBe('passed');
 });
 
-test('work takes the time of a CPU, one piece after another', async () => {
+test('work takes the time of a CPU, one job after another', async () => {
   const { outputs } = await outputsOf(
     "const t = performance.now(); await Promise.all([30, 20, 10].map(async (ms) => { await c.work(ms); c.emit('out', performance.now() - t); }));",
   );
   expect(outputs.n1).toEqual([30, 50, 60]);
 });
 
-test('two CPUs do two pieces at once; a crash forgets the rest', async () => {
+test('two CPUs run two jobs at once, and a crash drops the remaining jobs', async () => {
   const { outputs } = await outputsOf(
     "for (let i = 0; i < 5; i++) void c.work(100).then(() => c.emit('out', i));",
     {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
-import { type Diagnoser, explained } from './close-up.ts';
+import { type Diagnoser, explainFinding } from './close-up.ts';
 import { TraceRecord } from './trace.ts';
 
 const finding: Finding = {
@@ -17,8 +17,8 @@ const trace = [
 ];
 const run = { finding, trace, epochMs: 0 };
 
-test('a close-up stands below the picture, in order of time, and may ask a better question', () => {
-  const make: Diagnoser = ({ about }) => ({
+test('a diagnosis follows the picture in time order, and may replace the question', () => {
+  const diagnose: Diagnoser = ({ about }) => ({
     title: `Steps of ${about.nodes}`,
     moments: [
       { atMs: 10_000, text: 'late\n\u001b[31mand red' },
@@ -26,26 +26,28 @@ test('a close-up stands below the picture, in order of time, and may ask a bette
     ],
     lookAt: 'who?',
   });
-  expect(explained({ ...run, finding: { ...finding, picture: ['drawn'] } }, make)).toMatchObject({
+  expect(
+    explainFinding({ ...run, finding: { ...finding, picture: ['drawn'] } }, diagnose),
+  ).toMatchObject({
     picture: ['drawn', '', 'Steps of n2:', '   0.005 early', '  10.000 late and red'],
     lookAt: 'who?',
   });
 });
 
-test('of many moments the middle is left out, and no line is too long', () => {
+test('the middle of a long timeline is omitted, and no line is too long', () => {
   const moments = Array.from({ length: 100 }, (_, atMs) => ({ atMs, text: 'ab'.repeat(60) }));
-  const { picture = [] } = explained(run, () => ({ title: 'All', moments }));
+  const { picture = [] } = explainFinding(run, () => ({ title: 'All', moments }));
   expect(picture).toContain('      ⋮ 84 more');
   expect(picture.filter((line) => line.length > 78)).toEqual([]);
 });
 
-test('the story ends when it had gone wrong, not when that was found', () => {
-  expect(explained({ ...run, about: { atMs: 500 } }, undefined)).toEqual({
+test('the story ends when things went wrong, not when that was detected', () => {
+  expect(explainFinding({ ...run, about: { atMs: 500 } }, undefined)).toEqual({
     ...finding,
     story: [{ atMs: 100, text: 'n1 is paused', event: 0 }],
   });
 });
 
-test('a message that the lab cannot read costs only the close-up', () => {
-  expect(explained(run, () => JSON.parse('{'))).toEqual(explained(run, undefined));
+test('a diagnoser that throws loses only the diagnosis', () => {
+  expect(explainFinding(run, () => JSON.parse('{'))).toEqual(explainFinding(run, undefined));
 });

@@ -22,90 +22,91 @@ export class RunEnded extends Error {
 
 type Hook<Name extends keyof Invariant> = NonNullable<Invariant[Name]>;
 
-export class Watchers {
-  readonly emits: ((node: NodeId, name: string, value: unknown) => void)[] = [];
-  readonly boots: ((node: NodeId) => void)[] = [];
+export class RunHooks {
+  readonly emitListeners: ((node: NodeId, name: string, value: unknown) => void)[] = [];
+  readonly bootListeners: ((node: NodeId) => void)[] = [];
   /** Whether any invariant observes messages. */
-  readonly seeMessages: boolean;
+  readonly observesMessages: boolean;
   /** Whether any invariant observes states. If so, calling `inspect` is part of the run. */
-  readonly seeStates: boolean;
+  readonly observesStates: boolean;
   readonly #invariants: readonly Invariant[];
   /** The hooks for the most frequent events, each of which has a loop of its own below. */
   readonly #onSend: readonly Hook<'onSend'>[];
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
   readonly #onEmit: readonly Hook<'onEmit'>[];
-  readonly #watch: InvariantContext;
+  readonly #context: InvariantContext;
   /** The first exception, stored until the event is over. */
-  #ended: unknown;
+  #deferredError: unknown;
 
-  constructor(invariants: readonly Invariant[], watch: InvariantContext) {
+  constructor(invariants: readonly Invariant[], context: InvariantContext) {
     this.#invariants = invariants;
-    this.#watch = watch;
-    this.#onSend = invariants.flatMap((one) => one.onSend?.bind(one) ?? []);
-    this.#onDeliver = invariants.flatMap((one) => one.onDeliver?.bind(one) ?? []);
-    this.#onState = invariants.flatMap((one) => one.onState?.bind(one) ?? []);
-    this.#onEmit = invariants.flatMap((one) => one.onEmit?.bind(one) ?? []);
-    this.seeMessages = this.#onSend.length + this.#onDeliver.length > 0;
-    this.seeStates = this.#onState.length > 0;
+    this.#context = context;
+    this.#onSend = invariants.flatMap((invariant) => invariant.onSend?.bind(invariant) ?? []);
+    this.#onDeliver = invariants.flatMap((invariant) => invariant.onDeliver?.bind(invariant) ?? []);
+    this.#onState = invariants.flatMap((invariant) => invariant.onState?.bind(invariant) ?? []);
+    this.#onEmit = invariants.flatMap((invariant) => invariant.onEmit?.bind(invariant) ?? []);
+    this.observesMessages = this.#onSend.length + this.#onDeliver.length > 0;
+    this.observesStates = this.#onState.length > 0;
   }
 
   message(kind: 'send' | 'deliver', wire: WireMessage): void {
-    if (this.#ended !== undefined) return;
+    if (this.#deferredError !== undefined) return;
     try {
-      for (const hook of kind === 'send' ? this.#onSend : this.#onDeliver) hook(wire, this.#watch);
+      for (const hook of kind === 'send' ? this.#onSend : this.#onDeliver)
+        hook(wire, this.#context);
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
   }
 
   state(node: NodeId, state: unknown): void {
     try {
-      for (const hook of this.#onState) hook(node, state, this.#watch);
+      for (const hook of this.#onState) hook(node, state, this.#context);
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
   }
 
   emitted(node: NodeId, name: string, value: unknown): void {
     try {
-      if (this.#ended === undefined)
-        for (const hook of this.#onEmit) hook(node, name, value, this.#watch);
+      if (this.#deferredError === undefined)
+        for (const hook of this.#onEmit) hook(node, name, value, this.#context);
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
     try {
-      for (const listener of this.emits) listener(node, name, value);
+      for (const listener of this.emitListeners) listener(node, name, value);
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
   }
 
-  notify(tell: (invariant: Invariant, watch: InvariantContext) => void): void {
-    if (this.#ended !== undefined) return;
+  notify(callHook: (invariant: Invariant, context: InvariantContext) => void): void {
+    if (this.#deferredError !== undefined) return;
     try {
-      for (const invariant of this.#invariants) tell(invariant, this.#watch);
+      for (const invariant of this.#invariants) callHook(invariant, this.#context);
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
   }
 
   /** Runs code of the lab, and defers its exception until the submission's code has returned. */
-  observe(run: () => void): void {
+  runDeferringErrors(run: () => void): void {
     try {
       run();
     } catch (error) {
-      this.#ended ??= error;
+      this.#deferredError ??= error;
     }
   }
 
   /** Rethrows the deferred exception, if there is one. @throws {RunEnded} for a finding */
-  check(): void {
-    if (this.#ended !== undefined) throw this.#ended;
+  throwIfFailed(): void {
+    if (this.#deferredError !== undefined) throw this.#deferredError;
   }
 
   /** The finding that has been deferred, if there is one. */
   get pending(): Finding | undefined {
-    return this.#ended instanceof RunEnded ? this.#ended.finding : undefined;
+    return this.#deferredError instanceof RunEnded ? this.#deferredError.finding : undefined;
   }
 }

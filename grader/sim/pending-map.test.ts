@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Pending } from './pending.ts';
+import { PendingMap } from './pending-map.ts';
 
-test('it keeps and gives what a Map would', () => {
+test('it behaves like a Map', () => {
   const steps = fc.array(fc.record({ isAdded: fc.boolean(), id: fc.nat(40) }), { size: 'large' });
   fc.assert(
     fc.property(steps, (all) => {
-      const [pending, map] = [new Pending<object>(), new Map<number, object>()];
+      const [pending, map] = [new PendingMap<object>(), new Map<number, object>()];
       for (const step of all) {
         if (step.isAdded && !map.has(step.id)) {
           pending.add(step.id, step);

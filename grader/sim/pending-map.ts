@@ -5,21 +5,21 @@
  * overflow into a `Map`.
  */
 
-/** A power of two, as all later sizes are. */
-const FIRST_SIZE = 4;
+/** The initial size of the ring. It must be a power of two. */
+const INITIAL_SLOTS = 4;
 
 /**
  * Creates an array without a prototype. In a realm the prototypes are frozen, which makes V8 use
  * its slowest path for stores into ordinary arrays.
  */
-export const bareList = <T>(length: number): (T | undefined)[] =>
+export const bareArray = <T>(length: number): (T | undefined)[] =>
   Object.setPrototypeOf(new Array(length).fill(undefined), null);
 
-export class Pending<T extends object> {
+export class PendingMap<T extends object> {
   size = 0;
   /** The id and the value of each slot, alternating. */
-  #ring = bareList<number | T>(2 * FIRST_SIZE);
-  #overtaken: Map<number, T> | undefined;
+  #ring = bareArray<number | T>(2 * INITIAL_SLOTS);
+  #overflow: Map<number, T> | undefined;
 
   /** Adds an item. `id` must not be pending already. */
   add(id: number, value: T): void {
@@ -29,29 +29,29 @@ export class Pending<T extends object> {
 
   /** Removes and returns an item, or returns undefined if the id is not pending. */
   take(id: number): T | undefined {
-    const at = this.#placeOf(id);
+    const at = this.#slotOf(id);
     let value: T | undefined;
     if (this.#ring[at] === id) {
       value = this.#ring[at + 1] as T;
       this.#ring[at] = this.#ring[at + 1] = undefined;
     } else {
-      value = this.#overtaken?.get(id);
-      this.#overtaken?.delete(id);
+      value = this.#overflow?.get(id);
+      this.#overflow?.delete(id);
     }
     if (value !== undefined) this.size--;
     return value;
   }
 
-  #placeOf(id: number): number {
+  #slotOf(id: number): number {
     return (id << 1) & (this.#ring.length - 1);
   }
 
   #put(id: number, value: T): void {
     const ring = this.#ring;
-    const at = this.#placeOf(id);
+    const at = this.#slotOf(id);
     if (ring[at] !== undefined) {
-      this.#overtaken ??= new Map();
-      this.#overtaken.set(ring[at] as number, ring[at + 1] as T);
+      this.#overflow ??= new Map();
+      this.#overflow.set(ring[at] as number, ring[at + 1] as T);
     }
     ring[at] = id;
     ring[at + 1] = value;
@@ -59,7 +59,7 @@ export class Pending<T extends object> {
 
   #grow(): void {
     const old = this.#ring;
-    this.#ring = bareList(2 * old.length);
+    this.#ring = bareArray(2 * old.length);
     for (let at = 0; at < old.length; at += 2)
       if (old[at] !== undefined) this.#put(old[at] as number, old[at + 1] as T);
   }

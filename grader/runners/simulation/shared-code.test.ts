@@ -3,24 +3,24 @@
  * leaks, and no correct program fails.
  */
 import { describe, expect, test } from 'vitest';
-import { loadText, nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
+import { bundleFiles, nodeSource, openSession, scenarioOf } from '../../testing/run.ts';
 
 /** A node that emits `count()` at its start, and again after the other node has run. */
-const counting = (before: string, body = '') =>
+const countingNode = (before: string, body = '') =>
   nodeSource(
     `${body}
     start() { this.c.emit('out', count(this)); setTimeout(() => this.c.emit('out', count(this)), 10); }`,
     before,
   );
 
-async function keptTextOf(files: Record<string, string>) {
-  const result = await loadText(files);
+async function bundlesOf(files: Record<string, string>) {
+  const result = await bundleFiles(files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  return { code: result.loaded.code, kept: result.loaded.keptCode };
+  return { code: result.loaded.code, shared: result.loaded.keptCode };
 }
 
 /** The outputs of two nodes with two incarnations each, over two runs in the same realm. */
-async function said(files: Record<string, string>): Promise<unknown[]> {
+async function outputsOverTwoRuns(files: Record<string, string>): Promise<unknown[]> {
   const session = await openSession({ files });
   let values: unknown[] = [];
   const scenario = scenarioOf({
@@ -43,9 +43,9 @@ async function said(files: Record<string, string>): Promise<unknown[]> {
   return all;
 }
 
-const EACH_FOR_ITSELF = Array(4).fill([1, 1, 2, 2]).flat();
+const INDEPENDENT_COUNTS = Array(4).fill([1, 1, 2, 2]).flat();
 
-describe('each life counts for itself', () => {
+describe('each incarnation has its own counter', () => {
   test.each([
     ['in a variable', 'let n = 0; function count() { return ++n; }'],
     ['in a variable without a value', 'let n; function count() { return n = (n ?? 0) + 1; }'],
@@ -81,58 +81,60 @@ describe('each life counts for itself', () => {
       'const seen = ["→"]; function count() { return seen[0] === "→" && seen.push("→") - 1; }',
     ],
   ])('%s', async (_, before) => {
-    const files = counting(before);
-    expect((await keptTextOf(files)).kept).toContain('("Node",');
-    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+    const files = countingNode(before);
+    expect((await bundlesOf(files)).shared).toContain('("Node",');
+    expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
 
   test.each([
     ['in a member of a function', 'function count() { return count.n = (count.n ?? 0) + 1; }'],
     ['in a variable that is not Latin', 'let число = 0; function count() { return ++число; }'],
-  ])('%s, and nothing is kept', async (_, before) => {
-    const files = counting(before);
-    expect((await keptTextOf(files)).kept).toBeUndefined();
-    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+  ])('%s, and no code is shared', async (_, before) => {
+    const files = countingNode(before);
+    expect((await bundlesOf(files)).shared).toBeUndefined();
+    expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
 
   test.each([
     ['its prototype', 'Object.getPrototypeOf(node)'],
     ['a method', 'node.start'],
     ['its class', 'node.constructor'],
-  ])('in %s, which it finds frozen at first', async (_, place) => {
-    const files = counting(
+  ])('in %s, which it finds frozen at first', async (_, target) => {
+    const files = countingNode(
       `class Write { static next(it) { it.n = (it.n ?? 0) + 1; return it.n; } }
-       function count(node) { return Write.next(${place}); }`,
+       function count(node) { return Write.next(${target}); }`,
     );
-    expect(await said(files)).toEqual(EACH_FOR_ITSELF);
+    expect(await outputsOverTwoRuns(files)).toEqual(INDEPENDENT_COUNTS);
   });
 
   test('with a method that it binds in place', async () => {
     const body = 'n = 0; bound = (this.next = this.next.bind(this)); next() { return ++this.n; }';
-    expect(await said(counting('const count = (node) => node.next();', body))).toEqual(
-      EACH_FOR_ITSELF,
-    );
+    expect(
+      await outputsOverTwoRuns(countingNode('const count = (node) => node.next();', body)),
+    ).toEqual(INDEPENDENT_COUNTS);
   });
 });
 
-test('what lives share takes no mark', async () => {
+test('shared classes and functions cannot be modified', async () => {
   const before = `function* walk() {}
     function count(node) {
       const all = [count, count.prototype, walk.prototype, node.constructor, node.start, Object.getPrototypeOf(node)];
       return all.filter((it) => Reflect.set(it, 'mark', 1)).length;
     }`;
-  expect(await said(counting(before))).toEqual(Array(16).fill(0));
+  expect(await outputsOverTwoRuns(countingNode(before))).toEqual(Array(16).fill(0));
 });
 
-test('no life sees a constant before its own modules have set it', async () => {
+test('no incarnation sees a constant before its own modules have set it', async () => {
   const before =
     'const early = late(); const LATE = 1; function late() { return LATE; } const count = () => early ?? 0;';
-  expect(await said(counting(before))).toEqual(Array(16).fill(0));
+  expect(await outputsOverTwoRuns(countingNode(before))).toEqual(Array(16).fill(0));
 });
 
 test('every line keeps its number', async () => {
-  const { code, kept } = await keptTextOf(counting('let n = 0; function count() { return ++n; }'));
+  const { code, shared } = await bundlesOf(
+    countingNode('let n = 0; function count() { return ++n; }'),
+  );
   const lineOf = (text = '') => text.split('\n').findIndex((line) => line.includes('setTimeout'));
-  expect(lineOf(kept)).toBe(lineOf(code));
-  expect(kept?.split('\n')).toHaveLength(code.split('\n').length);
+  expect(lineOf(shared)).toBe(lineOf(code));
+  expect(shared?.split('\n')).toHaveLength(code.split('\n').length);
 });

@@ -21,16 +21,16 @@ import { wrap } from './text.ts';
 
 const MARKER = '\u001b[31m\u009b1m\u202egpj\ud800 ##[error]x ##vso[task.x]y\n ::error file=a::z';
 const HARMFUL = /(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}|##\w*\[|(^|\n)\s*::[a-z]/iu;
-const SEEN = /gpj|error/;
+const READABLE = /gpj|error/;
 
 /** Asserts that the marker is still readable, and that none of its control sequences survive. */
 function expectHarmless(value: unknown): void {
   const texts: string[] = [];
-  JSON.stringify(value, (_, one) => {
-    if (typeof one === 'string') texts.push(one);
-    return one;
+  JSON.stringify(value, (_, member) => {
+    if (typeof member === 'string') texts.push(member);
+    return member;
   });
-  expect(texts.join('\n')).toMatch(SEEN);
+  expect(texts.join('\n')).toMatch(READABLE);
   for (const text of texts) expect(text).not.toMatch(HARMFUL);
 }
 
@@ -62,7 +62,7 @@ test('ordinary text stays as it is', () => {
   expect(plainProblem({ where: 'a.ts:1:2', text: 'no', line: `\t${line}` }).line).toBe(line);
 });
 
-test('long texts are cut, and cutting again changes nothing', () => {
+test('long strings are truncated, and truncating again changes nothing', () => {
   const cut = plain('👩'.repeat(20_000));
   expect(cut.length).toBeLessThan(16_010);
   expect(plain(cut)).toBe(cut);
@@ -102,21 +102,38 @@ test('names of files, and of folders', async () => {
 });
 
 const finding: Finding = {
-  ...{ kind: 'crash', ruleId: 'node-threw', atMs: 1 },
-  ...{ rule: MARKER, evidence: MARKER, lookAt: MARKER, picture: [MARKER] },
+  kind: 'crash',
+  ruleId: 'node-threw',
+  atMs: 1,
+  rule: MARKER,
+  evidence: MARKER,
+  lookAt: MARKER,
+  picture: [MARKER],
   story: [{ atMs: 1, text: MARKER }],
   core: [{ client: 'c1', callAtMs: 1, text: MARKER }],
 };
 const result: SeedResult = {
-  ...{ seed: 1, verdict: 'failed', traceHash: 'a', virtualMs: 1, events: 1 },
-  ...{ finding, undecided: MARKER, notes: [MARKER] },
+  seed: 1,
+  verdict: 'failed',
+  traceHash: 'a',
+  virtualMs: 1,
+  events: 1,
+  finding,
+  undecided: MARKER,
+  notes: [MARKER],
   chart: { everyMs: 1, rows: [], marks: [{ atMs: 1, text: MARKER }] },
 };
 const runner: Runner = {
   runSeeds: async () => [result],
   shrink: async () => ({
-    ...{ plan: [], stepsBefore: 2, stepsAfter: 1, eventsBefore: 2, eventsAfter: 1, runs: 1 },
-    ...{ finding, traceHash: 'a' },
+    plan: [],
+    stepsBefore: 2,
+    stepsAfter: 1,
+    eventsBefore: 2,
+    eventsAfter: 1,
+    runs: 1,
+    finding,
+    traceHash: 'a',
   }),
   close: () => {},
 };
@@ -141,11 +158,13 @@ test('what a run found, in a report and in every format', async () => {
 });
 
 test('what a replay prints', async () => {
-  const say = `console.log(${JSON.stringify(MARKER)}); throw new Error(${JSON.stringify(MARKER)});`;
-  const text = `export default class { constructor() { ${say} } }`;
+  const body = `console.log(${JSON.stringify(MARKER)}); throw new Error(${JSON.stringify(MARKER)});`;
+  const text = `export default class { constructor() { ${body} } }`;
   const { trace, result } = await replay({
-    ...{ lab: lab.slug, submission: submissionOf(text) },
-    ...{ scenario: 'A1', seed: 1 },
+    lab: lab.slug,
+    submission: submissionOf(text),
+    scenario: 'A1',
+    seed: 1,
   });
   expectHarmless(trace.map((line) => line.text));
   expectHarmless(result);

@@ -10,9 +10,9 @@ import type { TraceEvent } from '../trace/event.ts';
 import type { HashedEvent } from '../trace/hash.ts';
 
 /** An RPC in flight, with what is needed to route its reply. */
-export interface Origin<Process> {
+export interface RpcCall<Process> {
   readonly caller: Process;
-  readonly callerLife: number;
+  readonly callerIncarnation: number;
   readonly callId: number;
   readonly callee: NodeId;
   readonly method: string;
@@ -23,15 +23,15 @@ export interface Origin<Process> {
 }
 
 /** What a process needs from the cluster. */
-export interface Surroundings<Process> {
+export interface ProcessEnvironment<Process> {
   readonly simulation: Simulation;
   /**
    * Tracks calls into the code of nodes. They nest if a listener calls one node while another is
    * running.
    */
-  readonly entries: { underWay: number; haveNested: boolean };
+  readonly nodeCalls: { depth: number; haveNested: boolean };
   /** Whether the monotonic clock of each incarnation starts at a random value. */
-  readonly uptimesVary: boolean;
+  readonly randomizesUptime: boolean;
   /** The methods that this node must have, separated by spaces. */
   methodsOf(node: NodeId): string;
   peersOf(node: NodeId): string;
@@ -43,31 +43,31 @@ export interface Surroundings<Process> {
     callId: number,
     timeoutMs: number,
   ): string;
-  sendReply(from: Process, origin: Origin<Process>, value: unknown): string;
+  sendReply(from: Process, call: RpcCall<Process>, value: unknown): string;
   emitted(from: Process, name: string, value: unknown): void;
   usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void;
   fsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
   /** Called each time the submission's code has run and its microtasks are done. */
   stepped(process: Process): void;
   /** The source location of a stack, as a suffix for an error: ` at raft.ts:41:7`, or ''. */
-  placeOf(stack: string): string;
+  formatLocation(stack: string): string;
   programFailed(
     process: Process,
     kind: 'crash' | 'contract',
-    doing: string,
+    activity: string,
     text: string,
     stack: string,
   ): void;
   /** Adds an event to the hash and to the trace, if any. `detail` is derived from its content. */
-  mark(event: HashedEvent, process: Process, detail: number): void;
+  record(event: HashedEvent, process: Process, detail: number): void;
   /** Adds an event to the trace without hashing it, such as a call of the workload. */
-  tell(event: TraceEvent, process: Process): void;
+  recordUnhashed(event: TraceEvent, process: Process): void;
   /** Whether a trace is kept. */
   readonly keepsTrace: boolean;
   /** Whether the trace records the call stack of each send. */
   readonly keepsStacks: boolean;
   /** The length of the trace, which is the index of the next event. */
-  readonly recorded: number;
+  readonly traceLength: number;
   crashed(process: Process): void;
   booted(process: Process): void;
 }

@@ -1,0 +1,208 @@
+/**
+ * The cluster's side of {@link ProcessEnvironment}. It forwards the messages of processes, records
+ * their events, and passes these to the invariants and listeners of the run. A failure that those
+ * raise is deferred until the submission's code has returned.
+ */
+import type { NodeId } from '../node.ts';
+import type { Failure } from '../results/report.ts';
+import type { DiskRequest } from '../sim/disk-request.ts';
+import { kindOf, peersOf } from '../sim/names.ts';
+import type { Simulation } from '../sim/simulation.ts';
+import type { TraceEvent } from '../trace/event.ts';
+import type { HashedEvent } from '../trace/hash.ts';
+import type { Delivery } from './delivery.ts';
+import type { NodeRules } from './node-rules.ts';
+import type { SimProcess } from './process.ts';
+import type { ProcessEnvironment, RpcCall } from './process-environment.ts';
+import type { Recorder } from './recorder.ts';
+import type { RunHooks } from './run-hooks.ts';
+
+export interface ClusterEnvironmentOptions {
+  readonly simulation: Simulation;
+  readonly recorder: Recorder;
+  readonly hooks: RunHooks;
+  readonly delivery: Delivery;
+  readonly names: readonly NodeId[];
+  readonly lab: NodeRules;
+  readonly keepsStacks: boolean;
+  /** Maps a stack trace from a realm to a source location: `raft.ts:41:7`. */
+  readonly locate: (stack: string) => string | undefined;
+  readonly fail: (failure: Failure) => never;
+}
+
+export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
+  readonly simulation: Simulation;
+  readonly randomizesUptime: boolean;
+  readonly keepsTrace: boolean;
+  readonly keepsStacks: boolean;
+  readonly nodeCalls = { depth: 0, haveNested: false };
+  readonly #options: ClusterEnvironmentOptions;
+  readonly #peers = new Map<NodeId, string>();
+  /** For each node index, whether the node's state is inspected after each of its events. */
+  readonly #isObserved: readonly boolean[];
+  /**
+   * A node is being inspected only for the trace. Errors are ignored then, because a run without a
+   * trace would not see them.
+   */
+  #isInspectingForTrace = false;
+
+  constructor(options: ClusterEnvironmentOptions) {
+    const { simulation, recorder, hooks, names, lab, keepsStacks } = options;
+    this.#options = options;
+    this.simulation = simulation;
+    this.randomizesUptime = lab.randomize !== undefined;
+    this.keepsTrace = recorder.trace.isRecording;
+    this.keepsStacks = keepsStacks;
+    // If the lab requires `inspect`, it has no side effects and may be called just for the trace.
+    const hasInspect = (id: NodeId) => methodsFor(lab.methods, id).includes('inspect');
+    this.#isObserved = names.map(
+      (id) => hooks.observesStates || (this.keepsTrace && hasInspect(id)),
+    );
+  }
+
+  get traceLength(): number {
+    return this.#options.recorder.trace.length;
+  }
+
+  methodsOf(node: NodeId): string {
+    return methodsFor(this.#options.lab.methods, node).join(' ');
+  }
+
+  peersOf(node: NodeId): string {
+    const { names, lab } = this.#options;
+    const peers = this.#peers.get(node) ?? peersOf(node, names, lab.peers).join(' ');
+    this.#peers.set(node, peers);
+    return peers;
+  }
+
+  sendRequest(
+    from: SimProcess,
+    to: NodeId,
+    method: string,
+    args: unknown,
+    callId: number,
+    timeoutMs: number,
+  ): string {
+    return this.#options.delivery.request(from, to, method, args, callId, timeoutMs);
+  }
+
+  sendReply(from: SimProcess, call: RpcCall<SimProcess>, value: unknown): string {
+    return this.#options.delivery.reply(from, call, value);
+  }
+
+  record(event: HashedEvent, process: SimProcess, detail: number): void {
+    this.#options.recorder.record(event, process, detail);
+  }
+
+  recordUnhashed(event: TraceEvent, process: SimProcess): void {
+    this.#options.recorder.recordUnhashed(event, process);
+  }
+
+  emitted(from: SimProcess, name: string, value: unknown): void {
+    const { recorder, hooks } = this.#options;
+    recorder.emitted(from, name, value, from.realm.api.meter.hash);
+    hooks.emitted(from.id, name, value);
+  }
+
+  usedDisk(
+    process: SimProcess,
+    request: DiskRequest,
+    error: string,
+    cause: number | undefined,
+  ): void {
+    this.#options.recorder.usedDisk(process, request, error, cause);
+  }
+
+  fsync({ id }: SimProcess, phase: 'begin' | 'done' | 'failed'): void {
+    this.#options.hooks.notify((invariant, context) => {
+      if (phase === 'failed') invariant.onFsyncFailed?.(id, context);
+      else invariant.onFsync?.(id, phase, context);
+    });
+  }
+
+  crashed({ id }: SimProcess): void {
+    const { recorder, hooks } = this.#options;
+    recorder.countFault('crash');
+    hooks.notify((invariant, context) => invariant.onCrash?.(id, context));
+  }
+
+  booted(process: SimProcess): void {
+    const { recorder, hooks } = this.#options;
+    recorder.booted(process);
+    hooks.notify((invariant, context) => invariant.onBoot?.(process.id, context));
+    hooks.runDeferringErrors(() => {
+      for (const listener of hooks.bootListeners) listener(process.id);
+    });
+  }
+
+  stepped(process: SimProcess): void {
+    const { recorder, hooks } = this.#options;
+    const isObserved = process.up && this.#isObserved[process.index] === true;
+    // The trace should show what the event that ended the run has done to its node.
+    if (hooks.pending && isObserved && this.keepsTrace)
+      recorder.changes(process, this.#inspect(process));
+    hooks.throwIfFailed();
+    if (!isObserved) return;
+    const state = this.#inspect(process);
+    hooks.throwIfFailed();
+    recorder.state(process, state);
+    hooks.state(process.id, state);
+    hooks.throwIfFailed();
+  }
+
+  #inspect(process: SimProcess): unknown {
+    this.#isInspectingForTrace = !this.#options.hooks.observesStates;
+    // An invariant may mutate the state that it is given, so it gets a new copy each time.
+    const state = process.inspect(this.#isInspectingForTrace);
+    this.#isInspectingForTrace = false;
+    return state;
+  }
+
+  programFailed(
+    process: SimProcess,
+    kind: 'crash' | 'contract',
+    activity: string,
+    text: string,
+    stack: string,
+  ): void {
+    if (this.#isInspectingForTrace) return;
+    const rule =
+      kind === 'crash'
+        ? 'A node must not throw: an uncaught error ends the process'
+        : 'A node must keep to the contract';
+    const { hooks, fail } = this.#options;
+    hooks.runDeferringErrors(() =>
+      fail({
+        kind,
+        ruleId: kind === 'crash' ? 'node-threw' : 'contract',
+        rule,
+        evidence: `${process.id}, in ${activity}: ${text}${this.formatLocation(stack)}`,
+        ...hintFor(text),
+      }),
+    );
+  }
+
+  formatLocation(stack: string): string {
+    const where = this.#options.locate(stack);
+    return where === undefined ? '' : ` at ${where}`;
+  }
+}
+
+/**
+ * Chooses the hint for an uncaught error. The scenario's own hint rarely helps with an RPC timeout
+ * or a built-in error, but may help with an error that the program throws on purpose.
+ */
+function hintFor(error: string): { lookAt?: string } {
+  if (error.startsWith('RpcError'))
+    return { lookAt: 'any call may time out: what catches the rejection?' };
+  return /^(Type|Reference|Range)Error\b/.test(error)
+    ? { lookAt: 'what does this line take for granted, and when does it not hold?' }
+    : {};
+}
+
+const isList = (methods: NodeRules['methods']): methods is readonly string[] =>
+  Array.isArray(methods);
+
+function methodsFor(methods: NodeRules['methods'], node: NodeId): readonly string[] {
+  return (isList(methods) ? methods : methods[kindOf(node)]) ?? [];
+}
