@@ -1,4 +1,4 @@
-/** What a step changed, in as few words as will do: one entry of a function, one element of a set. */
+/** A compact diff of two states, down to single entries of functions and elements of sets. */
 
 import { StringValue } from './values/atoms.ts';
 import { format, formatWhole } from './values/format.ts';
@@ -10,12 +10,12 @@ export interface Change {
   readonly text: string;
 }
 
-/** Deeper, the path says less than the whole value. */
+/** Below this depth, a path is less clear than the whole value. */
 const DEPTH_MAX = 4;
-/** Of a list of changes, for it to be clearer than the whole value. */
+/** With more changes than this, the whole value is shown instead. */
 const PARTS_MAX = 6;
 
-/** Of a whole state. Without one before it, all variables are told. */
+/** The changes between two states. For an initial state, lists all variables. */
 export function changesBetween(
   variables: readonly string[],
   before: readonly Value[] | undefined,
@@ -26,11 +26,13 @@ export function changesBetween(
 }
 
 function changesOf(name: string, before: Value, after: Value, depth = 0): Change[] {
-  if (same(before, after)) return [];
+  if (isSame(before, after)) return [];
   const whole = [{ what: name, text: `${format(before)} → ${format(after)}` }];
   if (before instanceof SetValue && after instanceof SetValue) {
-    const added = after.items.filter((item) => !before.items.some((other) => same(item, other)));
-    const removed = before.items.filter((item) => !after.items.some((other) => same(item, other)));
+    const added = after.items.filter((item) => !before.items.some((other) => isSame(item, other)));
+    const removed = before.items.filter(
+      (item) => !after.items.some((other) => isSame(item, other)),
+    );
     if (added.length + removed.length > PARTS_MAX) return whole;
     const signs = [
       ...removed.map((item) => `− ${format(item)}`),
@@ -41,7 +43,7 @@ function changesOf(name: string, before: Value, after: Value, depth = 0): Change
   if (!(before instanceof FunctionValue && after instanceof FunctionValue)) return whole;
   const { domain } = after;
   if (depth >= DEPTH_MAX || before.domain.size !== domain.size || domain.size === 0) return whole;
-  if (domain.keys.some((key, i) => !same(key, before.domain.keys[i] as Value))) return whole;
+  if (domain.keys.some((key, i) => !isSame(key, before.domain.keys[i] as Value))) return whole;
   const parts = domain.keys.flatMap((key, i) => {
     const step =
       domain.isRecord && key instanceof StringValue ? `.${key.text}` : `[${format(key)}]`;
@@ -56,7 +58,7 @@ function changesOf(name: string, before: Value, after: Value, depth = 0): Change
 }
 
 /** Values of two states may be of different kinds, which `equal` refuses to compare. */
-function same(a: Value, b: Value): boolean {
+function isSame(a: Value, b: Value): boolean {
   return (
     a === b || (typeof a === 'object' && typeof b === 'object' && formatWhole(a) === formatWhole(b))
   );

@@ -1,16 +1,16 @@
-/** Whole models: classics with their counts, violations with their shortest ways, liveness, mistakes. */
+/** Tests on whole models: state counts, shortest counterexamples, liveness and error messages. */
 import { expect, it } from 'vitest';
 import { type CheckOptions, check } from './check.ts';
 import { explainError, TlaError } from './errors.ts';
-import { resultJson, tellCoverage, tellResult } from './report.ts';
-import { sample, written } from './testing/models.ts';
+import { formatCoverage, formatResult, resultJson } from './report.ts';
+import { inlineModel, sample } from './testing/models.ts';
 
 const run = (name: string, change?: (config: string) => string, options?: CheckOptions) =>
   check(sample(name, change), options);
 
-/** What people see, without times. */
-const told = (result: ReturnType<typeof check>) =>
-  tellResult(result)
+/** The formatted result, without times. */
+const outputOf = (result: ReturnType<typeof check>) =>
+  formatResult(result)
     .join('\n')
     .replace(/[\d.]+ s\b/g, '… s');
 
@@ -27,18 +27,18 @@ it.each([
   expect(result).toMatchObject(counts);
 });
 
-it.each(['Jugs', 'Lease', 'Buffer'])('%s has a shortest way to its violation', (name) => {
-  expect(told(run(name))).toMatchSnapshot();
+it.each(['Jugs', 'Lease', 'Buffer'])('%s is violated, with a shortest counterexample', (name) => {
+  expect(outputOf(run(name))).toMatchSnapshot();
 });
 
-it('a fence saves what a lease alone loses', () => {
+it('fencing prevents the write that a lease alone loses', () => {
   const fenced = run('Lease', (text) => text.replace('Fenced = FALSE', 'Fenced = TRUE'));
   expect(fenced.outcome).toEqual({ kind: 'holds' });
 });
 
 it('three threads cannot all sleep when the buffer is large enough', () => {
-  const roomy = run('Buffer', (text) => text.replace('Capacity = 1', 'Capacity = 2'));
-  expect(roomy.outcome).toEqual({ kind: 'holds' });
+  const larger = run('Buffer', (text) => text.replace('Capacity = 1', 'Capacity = 2'));
+  expect(larger.outcome).toEqual({ kind: 'holds' });
 });
 
 it('symmetry finds the same verdict among fewer states', () => {
@@ -47,12 +47,14 @@ it('symmetry finds the same verdict among fewer states', () => {
   expect(whole.distinct).toBeGreaterThan(3000);
 });
 
-it('a coordinator that dies leaves everybody waiting, which only a temporal property says', () => {
-  expect(told(run('Commit', (text) => text.replace('Stable', 'Stable Decided')))).toMatchSnapshot();
+it('a crashed coordinator blocks everybody, which only a temporal property detects', () => {
+  expect(
+    outputOf(run('Commit', (text) => text.replace('Stable', 'Stable Decided'))),
+  ).toMatchSnapshot();
 });
 
-it('a fair behaviour that goes in circles is shown as a circle', () => {
-  expect(told(run('Peterson', (text) => text.replace('Progress', 'Busy')))).toMatchSnapshot();
+it('a liveness counterexample is shown as a lasso', () => {
+  expect(outputOf(run('Peterson', (text) => text.replace('Progress', 'Busy')))).toMatchSnapshot();
 });
 
 it.each([
@@ -70,8 +72,8 @@ it('without fairness nothing has to happen', () => {
   expect(init.outcome).toMatchObject({ kind: 'found', finding: { kind: 'temporal' } });
 });
 
-it('names actions that are never possible, which may be why nothing is violated', () => {
-  const stuck = mistake(
+it('names the actions that are never enabled', () => {
+  const stuck = checkText(
     `${COUNTER}Up == x < 2 /\\ x' = x + 1 /\\ UNCHANGED y\nBack == x > 2 /\\ x' = 0 /\\ UNCHANGED y\nNext == Up \\/ Back`,
     'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE',
   );
@@ -90,14 +92,14 @@ it.each([
   ['Next == (x = 0) && (y = 0)', '"and" is /\\'],
   ['Next == x\n// later', 'a comment begins with \\*'],
   ['Next == x = "idle" \\/ y = idle', 'did you mean "idle"?'],
-])('tells a programmer how TLA+ says %j', (text, advice) => {
-  expect(mistake(COUNTER + text, 'INIT Init\nNEXT Next')).toContain(advice);
+])('gives a syntax hint for %j', (text, advice) => {
+  expect(checkText(COUNTER + text, 'INIT Init\nNEXT Next')).toContain(advice);
 });
 
-it('a mistake in the first condition of an action is found, although such conditions are looked up', () => {
+it('an error in a guard is reported even though guards are indexed', () => {
   const actions = ["x < 2 /\\ x' = x + 1 /\\ y' = y", "<<1, 1>>[x + 1] = 0 /\\ x' = y /\\ y' = x"];
   expect(
-    mistake(`${COUNTER}Next == (${actions.join(') \\/ (')})`, 'INIT Init\nNEXT Next'),
+    checkText(`${COUNTER}Next == (${actions.join(') \\/ (')})`, 'INIT Init\nNEXT Next'),
   ).toContain('<<1, 1>> has no value for 3');
 });
 
@@ -114,23 +116,23 @@ it('limits end a search without a verdict', () => {
   });
 });
 
-it('random behaviours find what is not far, the same ones for the same seed', () => {
+it('simulation finds a shallow violation, reproducibly for a seed', () => {
   const simulation = { runs: 200, depth: 30, seed: 5 };
   const [first, second] = [1, 2].map(() => run('Lease', undefined, { simulation }));
   expect(first?.outcome).toMatchObject({ kind: 'found', finding: { name: 'NothingLost' } });
-  expect(second && told(second)).toEqual(first && told(first));
+  expect(second && outputOf(second)).toEqual(first && outputOf(first));
 });
 
-it('tells programs the same', () => {
+it('reports the result as JSON', () => {
   const { seconds, ...result } = resultJson(run('Lease')) as { seconds: number };
   expect(seconds).toBeGreaterThanOrEqual(0);
   expect(result).toMatchSnapshot();
 });
 
-/** A module with `x` as its variable, and a configuration. */
-function mistake(body: string, config?: string): string {
+/** Checks an inline module, and returns the formatted result or error. */
+function checkText(body: string, config?: string): string {
   try {
-    return told(check(written(body, config)));
+    return outputOf(check(inlineModel(body, config)));
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return explainError(error).join('\n');
@@ -143,7 +145,7 @@ it.each([
   ['an unknown name', `${COUNTER}Next == x' = z /\\ UNCHANGED y`],
   ['a missing module', "VARIABLE x\nInit == x = 0\nNext == x' = x + 1"],
   ['a wrong number of arguments', `${COUNTER}F(a) == a\nNext == x' = F(1, 2) /\\ UNCHANGED y`],
-  ['operators that bind equally', `${COUNTER}Next == x' = 1 /\\ UNCHANGED y \\/ FALSE`],
+  ['operators of equal precedence', `${COUNTER}Next == x' = 1 /\\ UNCHANGED y \\/ FALSE`],
   ['an unfinished list', `${COUNTER}Next ==\n  /\\ x' = (1 +\n  /\\ UNCHANGED y`],
   ['a variable without a next value', `${COUNTER}Next == x' = x + 1`],
   ['a primed variable that is read too early', `${COUNTER}Next == y' = x' /\\ x' = 1`],
@@ -152,10 +154,10 @@ it.each([
     `${COUNTER}Next == x' = (IF x = 2 THEN "done" ELSE x + 1) /\\ UNCHANGED y`,
   ],
   [
-    'a definition that is used before it stands',
+    'a definition that is used before it is defined',
     `${COUNTER}Next == Later /\\ UNCHANGED y\nLater == x' = 1`,
   ],
-  ['a definition that is there twice', `${COUNTER}A == 1\nA == 2\nNext == UNCHANGED <<x, y>>`],
+  ['a duplicate definition', `${COUNTER}A == 1\nA == 2\nNext == UNCHANGED <<x, y>>`],
   ['a name in the configuration', `${COUNTER}Next == UNCHANGED <<x, y>>`, 'INIT Init\nNEXT Nxet'],
   ['a constant without a value', `${COUNTER}CONSTANT N\nNext == x' = N /\\ UNCHANGED y`],
   [
@@ -174,17 +176,17 @@ it.each([
     'INVARIANT Init',
   ],
 ])('explains %s', (_, body, config?: string) => {
-  expect(mistake(body, config)).toMatchSnapshot();
+  expect(checkText(body, config)).toMatchSnapshot();
 });
 
-it('counts what each action, and each disjunct of it, leads to', () => {
+it('coverage counts the states of each action and each disjunct', () => {
   const { coverage } = check(
-    written(String.raw`${COUNTER}Up(by) == x + by < 4 /\ x' = x + by /\ UNCHANGED y
+    inlineModel(String.raw`${COUNTER}Up(by) == x + by < 4 /\ x' = x + by /\ UNCHANGED y
 Flip == \/ y' = 1 - y /\ UNCHANGED x
         \/ y > 1 /\ UNCHANGED <<x, y>>
 Next == Up(1) \/ Up(2) \/ Flip`),
   );
-  expect(tellCoverage(coverage).join('\n')).toMatchInlineSnapshot(`
+  expect(formatCoverage(coverage).join('\n')).toMatchInlineSnapshot(`
     "    generated          new  action
                10            3  Up    M.tla:5:1
                 8            4  Flip  M.tla:6:15
@@ -193,7 +195,7 @@ Next == Up(1) \/ Up(2) \/ Flip`),
 });
 
 it('a name may begin with a digit', () => {
-  expect(mistake(`${COUNTER}1b(n) == 1 - n\nNext == x' = 1b(x) /\\ UNCHANGED y`)).toContain(
+  expect(checkText(`${COUNTER}1b(n) == 1 - n\nNext == x' = 1b(x) /\\ UNCHANGED y`)).toContain(
     '2 distinct',
   );
 });
@@ -207,11 +209,11 @@ ASSUME I!Doubles = {0, 2, 4, 6}
 ---- MODULE Other ----
 EXTENDS Naturals
 Doubles == {2 * n : n \in Nat}`;
-  expect(mistake(body, 'CONSTANT Nat <- Few')).toContain('all assumptions hold');
+  expect(checkText(body, 'CONSTANT Nat <- Few')).toContain('all assumptions hold');
 });
 
 it('a random constant is drawn once, by the seed', () => {
-  const model = written(
+  const model = inlineModel(
     "EXTENDS Naturals, TLC\nVARIABLE x\nTop == RandomElement(10..200)\nInit == x = 0\nNext == x' = (x + 1) % Top\nSame == Top = Top",
     'INIT Init NEXT Next INVARIANT Same',
   );
@@ -221,9 +223,11 @@ it('a random constant is drawn once, by the seed', () => {
   expect(other?.distinct).not.toBe(first?.distinct);
 });
 
-it('a mistake on a random behaviour has its place', () => {
-  const model = written(`${COUNTER}Next == x' = x \\div y /\\ UNCHANGED y`);
-  expect(told(check(model, { simulation: { runs: 1, depth: 5, seed: 1 } }))).toMatch(/^M.tla:5:/);
+it('an error during simulation has a location', () => {
+  const model = inlineModel(`${COUNTER}Next == x' = x \\div y /\\ UNCHANGED y`);
+  expect(outputOf(check(model, { simulation: { runs: 1, depth: 5, seed: 1 } }))).toMatch(
+    /^M.tla:5:/,
+  );
 });
 
 it('an action constraint without primes is about the state before the step', () => {
@@ -232,5 +236,5 @@ VARIABLES x, y
 Init == x \in 0..1 /\ y = 0
 Next == x' = 2 /\ y' = x
 Odd == x = 1`;
-  expect(check(written(body, 'INIT Init NEXT Next ACTION_CONSTRAINT Odd')).distinct).toBe(3);
+  expect(check(inlineModel(body, 'INIT Init NEXT Next ACTION_CONSTRAINT Odd')).distinct).toBe(3);
 });

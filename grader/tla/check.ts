@@ -1,67 +1,67 @@
-/** A whole check, in its order: assumptions, all states, temporal properties, the postcondition. */
+/** Runs a model check: the assumptions, the search, temporal properties, then the postcondition. */
 import { Liveness } from './liveness/liveness.ts';
 import type { Model, ModelSources } from './model.ts';
-import { loadTranslated } from './pluscal/load.ts';
-import type { Checkpoints } from './search/checkpoint.ts';
-import { type Covered, neverPossible } from './search/coverage.ts';
+import { loadModelWithNotes } from './pluscal/load.ts';
+import type { CheckpointStore } from './search/checkpoint.ts';
+import { type ActionCoverage, neverEnabled } from './search/coverage.ts';
+import { Evaluator } from './search/evaluator.ts';
 import type { Finding, Limit } from './search/finding.ts';
 import { sharedValues } from './search/interner.ts';
-import { Machine } from './search/machine.ts';
-import type { SearchOptions } from './search/meter.ts';
 import { Search } from './search/search.ts';
 import { type SimulationOptions, simulate } from './search/simulate.ts';
+import type { SearchOptions } from './search/stats.ts';
 import type { Source } from './source.ts';
-import { randomFrom } from './stdlib/session.ts';
+import { seededRandom } from './stdlib/tlc-context.ts';
 import { WORKERS_MAX } from './workers/limits.ts';
-import { Team } from './workers/team.ts';
+import { WorkerPool } from './workers/pool.ts';
 import { startThread } from './workers/thread.ts';
 
 export interface CheckOptions extends SearchOptions {
-  /** Random behaviours instead of all states. */
+  /** Simulates random behaviours instead of exploring all states. */
   readonly simulation?: SimulationOptions;
-  /** Lets a search of all states go on where an earlier one has ended. */
-  readonly checkpoints?: Checkpoints;
-  /** Threads that search all states, with this one; 1 by default. The answer does not depend on it. */
+  /** Lets an exhaustive search resume where an earlier one stopped. */
+  readonly checkpoints?: CheckpointStore;
+  /** The number of threads, including this one; 1 by default. It does not affect the result. */
   readonly workers?: number;
 }
 
 export interface Counts {
-  /** States that differ. */
+  /** The number of distinct states. */
   readonly distinct: number;
-  /** All that were found, with those that were known already. */
+  /** The number of generated states, including duplicates. */
   readonly generated: number;
-  /** States on the longest of the shortest ways. */
+  /** The number of levels of the breadth-first search. */
   readonly depth: number;
   readonly seconds: number;
 }
 
-/** What a checker says about a model: this one, or TLC. */
+/** The result of checking a model, with this checker or with TLC. */
 export interface Answer extends Counts {
-  /** In the order of the values of a step. */
+  /** Variable names, in the order of `Step.values`. */
   readonly variables: readonly string[];
-  /** What was checked, by name; undefined for a model that has only assumptions. */
+  /** The names of the checked properties; undefined if the model has only assumptions. */
   readonly claims: readonly string[] | undefined;
   readonly outcome:
     | { readonly kind: 'holds' }
     | { readonly kind: 'found'; readonly finding: Finding }
     /** No violation so far, and no proof that there is none. */
     | { readonly kind: 'undecided'; readonly limit: Limit };
-  /** What a reader should know about the verdict. */
+  /** Caveats about the verdict, for the user. */
   readonly notes: readonly string[];
 }
 
 export interface CheckResult extends Answer {
   readonly model: Model;
-  /** What each action has led to. Empty for random behaviours. */
-  readonly coverage: readonly Covered[];
+  /** State counts per action. Empty for a simulation. */
+  readonly coverage: readonly ActionCoverage[];
 }
 
-/** @throws {TlaError} when the specification or its configuration has a mistake */
+/** @throws {TlaError} if the specification or its configuration is invalid */
 export function check(sources: ModelSources, options: CheckOptions = {}): CheckResult {
   return checkWith(startThread, sources, options);
 }
 
-/** @param start a helper, for each worker but the first */
+/** @param start starts a helper thread; it is called for each worker but the first */
 export function checkWith(
   start: typeof startThread,
   sources: ModelSources,
@@ -72,71 +72,73 @@ export function checkWith(
     throw new RangeError(`workers is ${workers}; give a whole number from 1 to ${WORKERS_MAX}`);
   const { model, texts } = loadWithTexts(sources);
   const notes = [...model.notes];
-  const isLive = model.temporal.length > 0 && simulation === undefined;
-  // Symmetry can hide a violation of a temporal property: then there are two searches.
-  const apart = isLive && model.symmetry !== undefined;
+  const checksLiveness = model.temporal.length > 0 && simulation === undefined;
+  // Symmetry reduction can hide a liveness violation, so liveness gets a second search.
+  const needsTwoSearches = checksLiveness && model.symmetry !== undefined;
   const random =
-    simulation === undefined ? {} : { random: randomFrom(simulation.seed), seed: simulation.seed };
-  const machineOf = (isTemporal: boolean) => {
+    simulation === undefined
+      ? {}
+      : { random: seededRandom(simulation.seed), seed: simulation.seed };
+  const createEvaluator = (isTemporal: boolean) => {
     const values = workers > 1 ? sharedValues() : undefined;
-    return new Machine(model, { ...random, ...options, isTemporal, values });
+    return new Evaluator(model, { ...random, ...options, isTemporal, values });
   };
   const run = (search: Search) => {
     if (workers === 1) return search.run(checkpoints);
-    const team = new Team(search, { workers, texts, start });
+    const pool = new WorkerPool(search, { workers, texts, start });
     try {
-      const found = search.run(checkpoints, team);
-      notes.push(...team.notesOn(found));
+      const found = search.run(checkpoints, pool);
+      notes.push(...pool.notesFor(found));
       return found;
     } finally {
-      team.end();
+      pool.end();
     }
   };
-  const machine = machineOf(isLive && !apart);
-  let coverage: readonly Covered[] = [];
+  const evaluator = createEvaluator(checksLiveness && !needsTwoSearches);
+  let coverage: readonly ActionCoverage[] = [];
   const done = (found: Finding | Limit | undefined): CheckResult => {
-    const { distinct, generated, depth, seconds } = machine.meter;
-    const about = { model, variables: model.variables, claims: claimsOf(model), notes };
-    return { ...about, outcome: outcomeOf(found), coverage, distinct, generated, depth, seconds };
+    const { distinct, generated, depth, seconds } = evaluator.stats;
+    const common = { model, variables: model.variables, claims: claimsOf(model), notes };
+    return { ...common, outcome: outcomeOf(found), coverage, distinct, generated, depth, seconds };
   };
-  const assumption = machine.assumptions();
+  const assumption = evaluator.assumptions();
   if (assumption !== undefined || model.next === undefined) return done(assumption);
   if (simulation !== undefined) {
     if (model.temporal.length > 0) notes.push('temporal properties are not checked by simulation');
     if (workers > 1) notes.push('random behaviours are made by one worker');
-    return done(simulate(machine, simulation) ?? 'random');
+    return done(simulate(evaluator, simulation) ?? 'random');
   }
-  const search = new Search(machine);
+  const search = new Search(evaluator);
   const found = run(search);
-  coverage = search.coverage.byPlace();
+  coverage = search.coverage.byLocation();
   if (found !== undefined) return done(found);
-  const idle = neverPossible(coverage);
-  if (idle.length > 0)
+  const neverTaken = neverEnabled(coverage);
+  if (neverTaken.length > 0)
     notes.push(
-      `never possible: ${idle.join(', ')}; what should they do, and what keeps them from it?`,
+      `never possible: ${neverTaken.join(', ')}; what should they do, and what keeps them from it?`,
     );
-  if (isLive) {
-    const whole = apart ? new Search(machineOf(true)) : search;
-    if (apart) {
-      const second = run(whole);
+  if (checksLiveness) {
+    const livenessSearch = needsTwoSearches ? new Search(createEvaluator(true)) : search;
+    if (needsTwoSearches) {
+      const second = run(livenessSearch);
       if (second !== undefined) return done(second);
       notes.push(
-        `temporal properties were checked on all ${whole.machine.meter.distinct} states, as symmetry could hide a violation`,
+        `temporal properties were checked on all ${livenessSearch.evaluator.stats.distinct} states, as symmetry could hide a violation`,
       );
     }
     if (workers > 1) notes.push('temporal properties are judged by one worker');
-    const broken = whole.within(() => new Liveness(whole).check());
-    if (broken !== undefined) return done(broken);
+    const violation = livenessSearch.runWithLocations(() => new Liveness(livenessSearch).check());
+    if (violation !== undefined) return done(violation);
   }
-  return done(machine.postcondition());
+  return done(evaluator.postcondition());
 }
 
-/** Keeps what is read, for threads that cannot ask for it. */
+/** Loads the model and records the modules it reads, because helper threads cannot call `read`. */
 function loadWithTexts(sources: ModelSources) {
   const { specification, config } = sources;
   const modules = new Map<string, Source | undefined>();
   const read = (module: string) => modules.set(module, sources.read(module)).get(module);
-  const model = loadTranslated({ specification, config, read });
+  const model = loadModelWithNotes({ specification, config, read });
   return { model, texts: { specification, config, modules } };
 }
 

@@ -1,10 +1,10 @@
-/** What can be wrong with a specification or its configuration, with the place where it is. */
-import { excerpt, type Place, placeText } from './source.ts';
+/** Errors in a specification or its configuration, with their source locations. */
+import { excerpt, formatLocation, type TlaLocation } from './source.ts';
 
 export type ProblemKind =
   /** The text is not TLA+, or the configuration is malformed. */
   | 'syntax'
-  /** A name without a meaning, a wrong number of arguments, something that is not supported. */
+  /** A semantic error: an unknown name, a wrong number of arguments, an unsupported construct. */
   | 'meaning'
   /** An expression that has no value in some state. */
   | 'evaluation';
@@ -12,20 +12,20 @@ export type ProblemKind =
 /** An operator that was being evaluated, and where it was called. */
 export interface Frame {
   readonly name: string;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export class TlaError extends Error {
   override readonly name = 'TlaError';
   readonly kind: ProblemKind;
-  /** Errors of an evaluation get theirs when it is repeated with places. */
-  place: Place | undefined;
+  /** An evaluation error gets its location when the evaluation is repeated with tracking on. */
+  place: TlaLocation | undefined;
   /** Innermost first. */
   readonly frames: Frame[] = [];
-  /** What may be the reason, and is not in this place. */
+  /** Possible causes that lie elsewhere. */
   readonly notes: string[] = [];
 
-  constructor(kind: ProblemKind, message: string, place?: Place) {
+  constructor(kind: ProblemKind, message: string, place?: TlaLocation) {
     super(message);
     this.kind = kind;
     this.place = place;
@@ -37,20 +37,20 @@ export function fail(message: string): never {
   throw new TlaError('evaluation', message);
 }
 
-/** The whole error for a person: place, sentence, line of source, and who called. */
+/** Formats an error for the user: location, message, source excerpt and call stack. */
 export function explainError(error: TlaError): string[] {
   const { place, message, frames, notes } = error;
   const [first = '', ...rest] = message.split('\n');
-  const head = place === undefined ? first : `${placeText(place)}: ${first}`;
+  const head = place === undefined ? first : `${formatLocation(place)}: ${first}`;
   const calls = frames
     .slice(0, 6)
-    .map((frame) => `  in ${frame.name}, used at ${placeText(frame.at)}`);
+    .map((frame) => `  in ${frame.name}, used at ${formatLocation(frame.at)}`);
   if (frames.length > 6) calls.push(`  … and ${frames.length - 6} more`);
   const lines = place === undefined ? [] : excerpt(place);
   return [head, ...rest, ...lines, ...calls, ...notes.map((note) => `  note: ${note}`)];
 }
 
-/** @throws whatever is no problem of the specification */
+/** Converts a stack overflow to a `TlaError`, and rethrows errors of the checker itself. */
 export function asProblem(error: unknown): TlaError {
   if (error instanceof TlaError) return error;
   if (error instanceof RangeError && /call stack/.test(error.message))

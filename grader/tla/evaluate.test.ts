@@ -1,10 +1,10 @@
-/** Expressions: known values, and a comparison with a second evaluator on random ones. */
+/** Tests of expressions: known values, and differential tests against a naive evaluator. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { TlaError } from './errors.ts';
 import { evaluate } from './evaluate.ts';
 import { parseExpression, parseModules } from './syntax/parse.ts';
-import { evaluatePlain, scopeOf, textOf } from './testing/plain.ts';
+import { canonicalText, evaluateNaively, scopeOf } from './testing/naive-evaluator.ts';
 import { formatWhole } from './values/format.ts';
 
 it.each([
@@ -82,8 +82,8 @@ Twice(F(_), x) == F(F(x))
 Choice(test, a, b) == IF test THEN a ELSE b
 Squares(n) == [i \\in 1..n |-> i * i]
 ====`;
-/** The plain evaluator has no order of values for CHOOSE. */
-const PLAIN = MODULE.replace(/RECURSIVE[\s\S]*?\n(?=Twice)/, 'Sum(S) == SumOf(S)\n');
+/** The naive evaluator has no order on values, which CHOOSE needs. */
+const NAIVE_MODULE = MODULE.replace(/RECURSIVE[\s\S]*?\n(?=Twice)/, 'Sum(S) == SumOf(S)\n');
 
 type Kind = 'number' | 'boolean' | 'set' | 'sequence' | 'sets';
 
@@ -97,8 +97,8 @@ function expression(
   const go = (other: Kind, inner = scope) => `(${expression(pick, other, depth - 1, inner)})`;
   const x = `x${scope.length}`;
   const bound = [...scope, x];
-  const choose = (ways: readonly (() => string)[]) =>
-    (ways[pick(ways.length - 1)] as () => string)();
+  const choose = (choices: readonly (() => string)[]) =>
+    (choices[pick(choices.length - 1)] as () => string)();
   const any = [
     () => `IF ${go('boolean')} THEN ${go(kind)} ELSE ${go(kind)}`,
     () => `LET v == ${go(kind)} IN ${choose([() => 'v', () => go(kind)])}`,
@@ -113,7 +113,7 @@ function expression(
     sets: () => `{{${pick(2)}}, {}}`,
   };
   if (depth <= 0) return leaf[kind]();
-  const ways: Record<Kind, readonly (() => string)[]> = {
+  const choices: Record<Kind, readonly (() => string)[]> = {
     number: [
       () => `${go('number')} + ${go('number')}`,
       () => `${go('number')} - ${go('number')}`,
@@ -164,12 +164,12 @@ function expression(
       () => `{{${x}} : ${x} \\in ${go('set')}}`,
     ],
   };
-  return choose([...ways[kind], ...any]);
+  return choose([...choices[kind], ...any]);
 }
 
-it('agrees with a plain evaluator on random expressions', () => {
-  const [plainModule] = parseModules({ name: 'Definitions', text: PLAIN });
-  const scope = scopeOf(plainModule as NonNullable<typeof plainModule>);
+it('agrees with a naive evaluator on random expressions', () => {
+  const [naiveModule] = parseModules({ name: 'Definitions', text: NAIVE_MODULE });
+  const scope = scopeOf(naiveModule as NonNullable<typeof naiveModule>);
   const outcome = (run: () => string) => {
     try {
       return run();
@@ -185,13 +185,17 @@ it('agrees with a plain evaluator on random expressions', () => {
       (g, kind) => {
         const text = expression((max) => g(fc.nat, { max }), kind, 3, []);
         const source = { name: 'random', text };
-        const plain = outcome(() => textOf(evaluatePlain(parseExpression(source), scope)));
-        const ours = outcome(() => {
+        const expected = outcome(() =>
+          canonicalText(evaluateNaively(parseExpression(source), scope)),
+        );
+        const actual = outcome(() => {
           const value = formatWhole(evaluate(text, { name: 'Definitions', text: MODULE }));
-          return textOf(evaluatePlain(parseExpression({ name: 'value', text: value }), new Map()));
+          return canonicalText(
+            evaluateNaively(parseExpression({ name: 'value', text: value }), new Map()),
+          );
         });
-        if (plain !== 'no value') values++;
-        expect(`${text} is ${ours}`).toBe(`${text} is ${plain}`);
+        if (expected !== 'no value') values++;
+        expect(`${text} is ${actual}`).toBe(`${text} is ${expected}`);
       },
     ),
     { numRuns: 400, seed: 7 },

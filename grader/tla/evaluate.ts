@@ -1,13 +1,14 @@
-/** The value of a single expression, with the definitions of a module. */
-import { compile, type Host, NO_PARTS } from './compile/program.ts';
+/** Evaluates a constant expression in the context of a module. */
+import { compile } from './compile/compile.ts';
+import { EMPTY_PARTS, type Host } from './compile/program.ts';
 import { TlaError } from './errors.ts';
-import { Modules } from './meaning/modules.ts';
+import { Modules } from './semantic/modules.ts';
 import type { Source } from './source.ts';
 import { Library } from './stdlib/library.ts';
 import { parseExpression, parseModules } from './syntax/parse.ts';
 import type { Value } from './values/value.ts';
 
-const EMPTY: Source = {
+const STANDARD_MODULES: Source = {
   name: 'standard modules',
   text: '---- MODULE Standard ----\nEXTENDS Integers, Sequences, FiniteSets, TLC\n====',
 };
@@ -16,15 +17,15 @@ const EMPTY: Source = {
  * @param module without variables; the standard modules by default
  * @throws {TlaError} when the text is wrong or the expression has no value
  */
-export function evaluate(expression: string, module = EMPTY): Value {
+export function evaluate(expression: string, module = STANDARD_MODULES): Value {
   const [root] = parseModules(module);
   if (root === undefined) throw new TlaError('syntax', `${module.name} has no module`);
   const modules = new Modules([root], () => undefined, new Library());
   const expr = parseExpression({ name: 'expression', text: expression });
   const node = modules.resolver.resolve(expr, modules.root);
-  const parts = { ...NO_PARTS, variables: modules.variables, values: [node] };
-  const value = (located: boolean) =>
-    compile(parts, NOWHERE, located).expressions.get(node)?.() as Value;
+  const parts = { ...EMPTY_PARTS, variables: modules.variables, values: [node] };
+  const value = (trackLocations: boolean) =>
+    compile(parts, STATELESS_HOST, { trackLocations }).expressions.get(node)?.() as Value;
   try {
     return value(false);
   } catch (error) {
@@ -33,12 +34,11 @@ export function evaluate(expression: string, module = EMPTY): Value {
   }
 }
 
-/** There are no states. */
-const NOWHERE: Host = {
+const STATELESS_HOST: Host = {
   value: () => false,
   next: new Int32Array(),
   id: () => 0,
   found: () => {},
-  extra: () => {},
-  remembered: () => new Map(),
+  countIntermediate: () => {},
+  createCache: () => new Map(),
 };

@@ -1,13 +1,13 @@
-/** Walking through a model by hand. */
+/** Tests of interactive exploration. */
 import { expect, it } from 'vitest';
-import { Explorer, type Position } from './explorer.ts';
-import { sample, written } from './testing/models.ts';
+import { type BehaviourState, Explorer } from './explorer.ts';
+import { inlineModel, sample } from './testing/models.ts';
 import { format } from './values/format.ts';
 
 it('reaches the states that a search counts', () => {
   const explorer = new Explorer(sample('Peterson'));
   const known = new Set<string>();
-  const visit = (from?: Position): void => {
+  const visit = (from?: BehaviourState): void => {
     for (const { values } of explorer.waysFrom(from).ways) {
       const text = values.map(format).join();
       if (known.has(text)) continue;
@@ -19,7 +19,7 @@ it('reaches the states that a search counts', () => {
   expect(known.size).toBe(20);
 });
 
-const MODEL = written(
+const MODEL = inlineModel(
   String.raw`EXTENDS Naturals
 CONSTANT Name
 VARIABLE x
@@ -35,15 +35,16 @@ Small == x < 1000`,
 );
 const ZERO = { values: [0], level: 3 };
 
-it('says what each step violates, and what is not possible; a mistake hides no other step', () => {
-  expect(new Explorer(MODEL).waysFrom(ZERO)).toMatchObject({
-    ways: [
-      { action: { name: 'Up' }, values: [1], broken: { name: 'NotOne' } },
-      { action: { name: 'Jump' }, bound: 'Small' },
-    ],
-    impossible: ['Down'],
-    errors: [{ place: { line: 9 } }],
-  });
+it('reports violations and disabled actions; an error hides no other step', () => {
+  const { ways, impossible, errors } = new Explorer(MODEL).waysFrom(ZERO);
+  expect(ways).toMatchObject([
+    { action: { name: 'Up' }, values: [1] },
+    { action: { name: 'Jump' } },
+  ]);
+  expect(ways[0]?.broken?.name).toBe('NotOne');
+  expect(ways[1]?.bound).toBe('Small');
+  expect(impossible).toEqual(['Down']);
+  expect(errors).toMatchObject([{ place: { line: 9 } }]);
 });
 
 it('a condition finds a state among too many to be listed', () => {

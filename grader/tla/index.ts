@@ -1,22 +1,29 @@
 /**
- * A model checker for TLA+. Everything is text in and values out: reading files is left to the caller.
+ * A model checker for TLA+. It takes sources as strings; reading files is left to the caller.
  *
  *     import { check } from 'faultlab/tla';
  *     const result = check({ specification, config, read: () => undefined });
  */
-export { type Answer, type CheckOptions, type CheckResult, type Counts, check } from './check.ts';
+export {
+  type Answer as CheckSummary,
+  type CheckOptions,
+  type CheckResult,
+  type Counts,
+  check,
+} from './check.ts';
+export * from './deprecated.ts';
 export { explainError, type ProblemKind, TlaError } from './errors.ts';
 export { loadModel, type Model, type ModelSources } from './model.ts';
 export type { AddedLabel } from './pluscal/labels.ts';
 export type { TranslationOptions } from './pluscal/options.ts';
 export { type Translation, translate } from './pluscal/translate.ts';
-export { resultJson, tellCoverage, tellResult, tellTrace } from './report.ts';
-export type { Checkpoint, Checkpoints } from './search/checkpoint.ts';
-export type { Covered } from './search/coverage.ts';
-export type { Finding, Limit, Step, Taken, Trace } from './search/finding.ts';
-export type { Limits, Progress, SearchOptions } from './search/meter.ts';
+export { formatCoverage, formatResult, formatTrace, resultJson } from './report.ts';
+export type { Checkpoint, CheckpointStore } from './search/checkpoint.ts';
+export type { ActionCoverage } from './search/coverage.ts';
+export type { ActionInstance, Finding, Limit, Step, Trace } from './search/finding.ts';
 export type { SimulationOptions } from './search/simulate.ts';
-export type { Place, Source } from './source.ts';
+export type { Limits, Progress, SearchOptions } from './search/stats.ts';
+export type { Source, TlaLocation } from './source.ts';
 export { parseConfig } from './syntax/config.ts';
 export { type LexOptions, lex, type Token, type TokenKind } from './syntax/lex.ts';
 export { parseExpression, parseModules } from './syntax/parse.ts';

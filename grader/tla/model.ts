@@ -1,19 +1,19 @@
-/** A specification with its configuration: what has to be explored, and what has to hold. */
-import { Analysis } from './compile/facts.ts';
+/** Builds a model from a specification and its configuration: what to explore and what to check. */
+import { Analysis } from './compile/analysis.ts';
 import { TlaError } from './errors.ts';
-import type { Core } from './meaning/core.ts';
-import { type Assumption, Modules, type Replacement } from './meaning/modules.ts';
-import { paramsOf } from './meaning/resolve.ts';
-import type { Entity } from './meaning/scope.ts';
-import type { Place, Source } from './source.ts';
+import type { Core } from './semantic/core.ts';
+import { type Assumption, Modules, type Replacement } from './semantic/modules.ts';
+import { paramsOf } from './semantic/resolve.ts';
+import type { Entity } from './semantic/scope.ts';
+import type { Source, TlaLocation } from './source.ts';
 import { Library } from './stdlib/library.ts';
 import { type Config, type ConfigValue, type Named, parseConfig } from './syntax/config.ts';
 import { parseModules } from './syntax/parse.ts';
 import { modelValue, string } from './values/atoms.ts';
 import { setOf, type Value } from './values/value.ts';
 
-/** A formula with the name by which people know it. */
-export interface Claim {
+/** A formula with the name under which it is reported. */
+export interface NamedFormula {
   readonly name: string;
   readonly node: Core;
 }
@@ -23,22 +23,22 @@ export interface Model {
   readonly variables: readonly string[];
   readonly init: readonly Core[];
   readonly next: Core | undefined;
-  readonly constraints: readonly Claim[];
-  readonly actionConstraints: readonly Claim[];
-  /** Conjunct by conjunct, so that a violation can say which. */
-  readonly invariants: readonly Claim[];
-  /** What properties say about initial states, and about each step. */
-  readonly initial: readonly Claim[];
-  readonly steps: readonly Claim[];
-  /** Temporal formulas that are assumed: fairness, mostly. */
+  readonly constraints: readonly NamedFormula[];
+  readonly actionConstraints: readonly NamedFormula[];
+  /** Split into conjuncts, so that a violation can point to one. */
+  readonly invariants: readonly NamedFormula[];
+  /** The conjuncts of properties that constrain initial states; `steps` has their `[][A]_v`. */
+  readonly initial: readonly NamedFormula[];
+  readonly steps: readonly NamedFormula[];
+  /** The temporal conjuncts of the specification, which are mostly fairness conditions. */
   readonly assumed: readonly Core[];
-  readonly temporal: readonly Claim[];
+  readonly temporal: readonly NamedFormula[];
   readonly view: Core | undefined;
   readonly symmetry: Core | undefined;
-  readonly postcondition: Claim | undefined;
+  readonly postcondition: NamedFormula | undefined;
   readonly checkDeadlock: boolean;
   readonly assumptions: readonly Assumption[];
-  /** What was left out, for people. */
+  /** Notes for the user about ignored parts of the configuration. */
   readonly notes: readonly string[];
 }
 
@@ -49,7 +49,7 @@ export interface ModelSources {
   readonly read: (module: string) => Source | undefined;
 }
 
-/** @throws {TlaError} for the first mistake in the specification or its configuration */
+/** @throws {TlaError} for the first error in the specification or its configuration */
 export function loadModel({ specification, config: text, read }: ModelSources): Model {
   const [root, ...others] = parseModules(specification);
   const config = parseConfig(text);
@@ -58,7 +58,7 @@ export function loadModel({ specification, config: text, read }: ModelSources): 
   modules.replace(replacements(config, modules));
   modules.requireValues();
   modules.readAll();
-  return new Reader(modules, config).model();
+  return new ModelBuilder(modules, config).model();
 }
 
 function configuredValue(value: ConfigValue): Value {
@@ -70,7 +70,11 @@ function configuredValue(value: ConfigValue): Value {
 
 function replacements(config: Config, modules: Modules): Replacement[] {
   const { root } = modules;
-  const known = ({ name, at }: Named, module: string | undefined, value?: ConfigValue) => {
+  const requireDeclared = (
+    { name, at }: Named,
+    module: string | undefined,
+    value?: ConfigValue,
+  ) => {
     if (module !== undefined || root.find(name) !== undefined) return;
     // `r1 = r1` only says that r1 is a model value.
     if (typeof value === 'object' && 'model' in value && value.model === name) return;
@@ -79,13 +83,13 @@ function replacements(config: Config, modules: Modules): Replacement[] {
   return [
     ...config.assignments.map((assignment): Replacement => {
       const { name, module, value } = assignment;
-      known(assignment, module, value);
+      requireDeclared(assignment, module, value);
       const entity: Entity = { kind: 'value', value: configuredValue(value) };
       return { name, module, entity: () => entity };
     }),
     ...config.overrides.map((override): Replacement => {
       const { name, module, by, at } = override;
-      known(override, module);
+      requireDeclared(override, module);
       const entity = root.find(by);
       const old = module === undefined ? root.find(name) : undefined;
       if (entity === undefined)
@@ -105,7 +109,7 @@ function replacements(config: Config, modules: Modules): Replacement[] {
   ];
 }
 
-class Reader {
+class ModelBuilder {
   readonly #modules: Modules;
   readonly #config: Config;
   readonly #analysis = new Analysis();
@@ -121,13 +125,13 @@ class Reader {
     const assumed: Core[] = [];
     const next: Core[] = [];
     if (config.specification !== undefined)
-      for (const part of this.#parts(this.#named(config.specification))) {
+      for (const part of this.#topLevelConjuncts(this.#resolveName(config.specification))) {
         if (!this.#analysis.of(part).temporal) init.push(part);
         else if (part.kind === 'always' && part.body.kind === 'box') next.push(part.body.action);
         else assumed.push(part);
       }
-    if (config.init !== undefined) init.push(this.#named(config.init));
-    if (config.next !== undefined) next.push(this.#named(config.next));
+    if (config.init !== undefined) init.push(this.#resolveName(config.init));
+    if (config.next !== undefined) next.push(this.#resolveName(config.next));
     if (next.length > 1)
       throw new TlaError(
         'meaning',
@@ -144,29 +148,33 @@ class Reader {
       );
     const invariants = config.invariants.flatMap((named) => this.#conjuncts(named));
     const properties = this.#properties();
-    const claim = (named: Named): Claim => ({ name: named.name, node: this.#named(named) });
+    const toFormula = (named: Named): NamedFormula => ({
+      name: named.name,
+      node: this.#resolveName(named),
+    });
     return {
       modules: this.#modules,
       variables: this.#modules.variables,
       init,
       next: next[0],
-      constraints: config.constraints.map(claim),
-      actionConstraints: config.actionConstraints.map(claim),
+      constraints: config.constraints.map(toFormula),
+      actionConstraints: config.actionConstraints.map(toFormula),
       invariants: [...invariants, ...properties.invariants],
       initial: properties.initial,
       steps: properties.steps,
       assumed,
       temporal: properties.temporal,
-      view: config.view === undefined ? undefined : this.#named(config.view),
-      symmetry: config.symmetry === undefined ? undefined : this.#named(config.symmetry),
-      postcondition: config.postcondition === undefined ? undefined : claim(config.postcondition),
+      view: config.view === undefined ? undefined : this.#resolveName(config.view),
+      symmetry: config.symmetry === undefined ? undefined : this.#resolveName(config.symmetry),
+      postcondition:
+        config.postcondition === undefined ? undefined : toFormula(config.postcondition),
       checkDeadlock: config.checkDeadlock,
       assumptions: this.#modules.assumptions,
       notes: config.ignored.map(({ name }) => `ALIAS ${name} is not used: traces show variables`),
     };
   }
 
-  #named({ name, at }: Named): Core {
+  #resolveName({ name, at }: Named): Core {
     const entity = this.#modules.root.find(name);
     if (entity === undefined) throw new TlaError('meaning', `the specification has no ${name}`, at);
     const actual = this.#modules.replaced(entity);
@@ -175,27 +183,27 @@ class Reader {
     return this.#modules.resolver.refer(actual, name, [], new Map(), this.#modules.root, at);
   }
 
-  /** The conjuncts of a formula, through the names of its parts. */
-  #parts(node: Core): Core[] {
-    if (node.kind === 'and') return node.items.flatMap((item) => this.#parts(item));
+  /** The conjuncts of a formula, with temporal definitions expanded. */
+  #topLevelConjuncts(node: Core): Core[] {
+    if (node.kind === 'and') return node.items.flatMap((item) => this.#topLevelConjuncts(item));
     if (node.kind === 'call' && node.args.length === 0 && this.#analysis.of(node).temporal)
-      return this.#parts(node.definition.body);
+      return this.#topLevelConjuncts(node.definition.body);
     return [node];
   }
 
-  #conjuncts(named: Named): Claim[] {
+  #conjuncts(named: Named): NamedFormula[] {
     const split = (node: Core): Core[] => {
       if (node.kind === 'and') return node.items.flatMap(split);
       if (node.kind === 'call' && node.args.length === 0) return split(node.definition.body);
       return [node];
     };
-    return split(this.#named(named)).map((node) => {
-      this.#isAboutOneState(node, named.name, named.at);
+    return split(this.#resolveName(named)).map((node) => {
+      this.#requireStatePredicate(node, named.name, named.at);
       return { name: named.name, node };
     });
   }
 
-  #isAboutOneState(node: Core, name: string, at: Place): void {
+  #requireStatePredicate(node: Core, name: string, at: TlaLocation): void {
     const { next, temporal } = this.#analysis.of(node);
     if (next.size + Number(temporal) === 0) return;
     throw new TlaError(
@@ -206,18 +214,18 @@ class Reader {
   }
 
   #properties() {
-    const invariants: Claim[] = [];
-    const initial: Claim[] = [];
-    const steps: Claim[] = [];
-    const temporal: Claim[] = [];
+    const invariants: NamedFormula[] = [];
+    const initial: NamedFormula[] = [];
+    const steps: NamedFormula[] = [];
+    const temporal: NamedFormula[] = [];
     for (const named of this.#config.properties)
-      for (const node of this.#parts(this.#named(named))) {
+      for (const node of this.#topLevelConjuncts(this.#resolveName(named))) {
         const { name } = named;
         if (!this.#analysis.of(node).temporal) initial.push({ name, node });
         else if (node.kind === 'always' && node.body.kind === 'box')
           steps.push({ name, node: node.body });
         else if (node.kind === 'always' && !this.#analysis.of(node.body).temporal) {
-          this.#isAboutOneState(node.body, name, named.at);
+          this.#requireStatePredicate(node.body, name, named.at);
           invariants.push({ name, node: node.body });
         } else temporal.push({ name, node });
       }

@@ -1,31 +1,31 @@
-/** A text with a name, and places in it: what every error points to. */
+/** Source files and locations in them. */
 
 export interface Source {
-  /** As people know it: `TwoPhase.tla`. */
+  /** The name shown in messages, such as `TwoPhase.tla`. */
   readonly name: string;
   readonly text: string;
 }
 
 /** Lines and columns count from 1, as editors do. */
-export interface Place {
+export interface TlaLocation {
   readonly source: Source;
   readonly line: number;
   readonly column: number;
 }
 
-export function placeText({ source, line, column }: Place): string {
+export function formatLocation({ source, line, column }: TlaLocation): string {
   return `${source.name}:${line}:${column}`;
 }
 
-/** The place of an offset. */
-export function placeAt(source: Source, offset: number): Place {
+/** Converts an offset to a location. */
+export function locationAt(source: Source, offset: number): TlaLocation {
   const before = source.text.slice(0, offset);
   const start = before.lastIndexOf('\n') + 1;
   return { source, line: before.split('\n').length, column: offset - start + 1 };
 }
 
-/** The line of a place with a mark below its column. */
-export function excerpt({ source, line, column }: Place): string[] {
+/** The source line of a location, with a caret under its column. */
+export function excerpt({ source, line, column }: TlaLocation): string[] {
   const text = source.text.split('\n')[line - 1]?.trimEnd();
   if (text === undefined) return [];
   const number = `${line}`.padStart(5);

@@ -1,12 +1,12 @@
-/** Pieces of generated JavaScript, and what names of the specification are called in it. */
-import type { Core, Definition, Local, Type } from '../meaning/core.ts';
+/** Fragments of generated JavaScript, and the environment that maps TLA+ names to it. */
+import type { Core, Definition, Local, Type } from '../semantic/core.ts';
 
-/** Text whose parts can still grow: a function that is needed later is put where it can be seen. */
-export type Piece = string | Piece[];
+/** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
+export type Fragment = string | Fragment[];
 
-export function textOf(piece: Piece): string {
+export function renderFragment(piece: Fragment): string {
   const parts: string[] = [];
-  const collect = (part: Piece): void => {
+  const collect = (part: Fragment): void => {
     if (typeof part === 'string') parts.push(part);
     else for (const inner of part) collect(inner);
   };
@@ -14,55 +14,77 @@ export function textOf(piece: Piece): string {
   return parts.join('');
 }
 
-export interface Code {
-  /** An expression without effects. */
+export interface JsExpression {
+  /** A JavaScript expression without side effects. */
   readonly js: string;
   readonly type: Type;
-  /** A name or a literal, which costs nothing to repeat. */
+  /** Whether it is an identifier or a literal, and so can be repeated at no cost. */
   readonly simple: boolean;
 }
 
-/** A place for functions in a scope of the generated code. Inner scopes have higher numbers. */
-export interface Block {
+/**
+ * A scope of the generated code that functions can be added to. Inner scopes have a higher `order`.
+ */
+export interface FunctionScope {
   readonly order: number;
-  readonly functions: Piece[];
+  readonly functions: Fragment[];
   readonly names: Map<Definition, Map<string, string>>;
 }
 
 /**
- * Which states an expression is about. `now` is in an action, whose next state is being built and whose
- * primed variables may have no value yet. `pair` is between two whole states. `next` and `whole` are
- * about the later of the two. `ask` and `free` are `now` and `next` below ENABLED, where the next state
- * is any state.
+ * The states against which an expression is evaluated.
+ *
+ * - `current`: the current state, in an action. Primed variables may still be unassigned.
+ * - `step`: a pair of complete states.
+ * - `partialNext`, `completeNext`: the same two modes under a prime.
+ * - `enabledCurrent`, `enabledNext`: `current` and `partialNext` under ENABLED, where the next
+ *   state is existentially quantified.
  */
-export type Mode = 'now' | 'pair' | 'next' | 'whole' | 'ask' | 'free';
+export type Mode =
+  | 'current'
+  | 'step'
+  | 'partialNext'
+  | 'completeNext'
+  | 'enabledCurrent'
+  | 'enabledNext';
 
-/** The mode below a prime; undefined where there can be none. */
+/** The mode under a prime; undefined if a prime is illegal in `mode`. */
 export function primedMode(mode: Mode): Mode | undefined {
-  return ({ now: 'next', pair: 'whole', ask: 'free' } as const)[mode as 'now'];
+  return ({ current: 'partialNext', step: 'completeNext', enabledCurrent: 'enabledNext' } as const)[
+    mode as 'current'
+  ];
 }
 
 export type Binding =
-  | { readonly kind: 'value'; readonly js: string; readonly type: Type; readonly block: Block }
-  /** `js()` gives the value, and computes it once. */
-  | { readonly kind: 'lazy' | 'operator'; readonly js: string; readonly block: Block }
-  /** Stands for an expression, wherever it is used. */
-  | { readonly kind: 'expression'; readonly node: Core; readonly env: Env }
-  /** The value of a LET definition, in one mode. */
   | {
-      readonly kind: 'known';
+      readonly kind: 'value';
+      readonly js: string;
+      readonly type: Type;
+      readonly scope: FunctionScope;
+    }
+  /** A memoized thunk, or the function of an operator argument. */
+  | { readonly kind: 'lazy' | 'operator'; readonly js: string; readonly scope: FunctionScope }
+  /** Passed by name: the expression is compiled at each use. */
+  | { readonly kind: 'expression'; readonly node: Core; readonly env: Env }
+  /** A LET definition that has been evaluated eagerly in `mode`. */
+  | {
+      readonly kind: 'letValue';
       readonly js: string;
       readonly type: Type;
       readonly mode: Mode;
-      readonly block: Block;
+      readonly scope: FunctionScope;
     }
-  /** A LET definition whose functions belong to `block`. A short one has a variable instead, in one mode. */
+  /**
+   * A LET definition whose functions are declared in `scope`. A short one is inlined instead, and
+   * caches its value for one mode in a variable.
+   */
   | {
-      readonly kind: 'home';
-      readonly block: Block;
-      readonly kept?: { readonly js: string; readonly mode: Mode };
+      readonly kind: 'letFunction';
+      readonly scope: FunctionScope;
+      readonly inlineCache?: { readonly js: string; readonly mode: Mode };
     };
 
+/** An immutable environment: a linked list of bindings. */
 export class Env {
   static readonly EMPTY = new Env();
   readonly #parent: Env | undefined;

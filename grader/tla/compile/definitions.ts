@@ -1,71 +1,63 @@
 /**
- * Turns definitions into JavaScript functions, and their uses into calls. Arguments and LET definitions are
- * evaluated when they are needed, as TLC does, or ahead where that cannot be noticed.
+ * Compiles definitions to JavaScript functions and their uses to calls. A definition gets one
+ * function for each mode and calling convention in which it is used.
  */
+
 import { TlaError } from '../errors.ts';
-import { type Core, type CoreOf, type Definition, type Local, partsOf } from '../meaning/core.ts';
-import { type Block, type Code, Env, type Mode, type Piece } from './code.ts';
-import type { Facts } from './facts.ts';
-import { isClosed, Names } from './names.ts';
+import type { Core, CoreOf, Definition } from '../semantic/core.ts';
+import type { Analysis } from './analysis.ts';
+import type { BindingCompiler } from './bindings.ts';
+import { Env, type Fragment, type FunctionScope, type JsExpression, type Mode } from './code.ts';
+import type { Emitter } from './emitter.ts';
+import type { ValueCompiler } from './interfaces.ts';
+import type { TypeInference } from './type-inference.ts';
 
-const SHORT = new Set<Core['kind']>(['literal', 'local', 'variable', 'apply', 'primitive']);
-const SHORT_STEPS_MAX = 12;
+interface Setup {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly types: TypeInference;
+  readonly bindings: BindingCompiler;
+  readonly expressions: ValueCompiler;
+}
 
-export abstract class Definitions extends Names {
-  /** Of definitions that are remembered by id: one serves both states of a step. */
-  readonly #tables = new Map<Definition, string>();
+export class DefinitionCompiler {
+  readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #types: TypeInference;
+  readonly #bindings: BindingCompiler;
+  readonly #expressions: ValueCompiler;
+  /** Caches keyed by value id. The current and the next state share one per definition. */
+  readonly #caches = new Map<Definition, string>();
 
-  abstract expr(node: Core, env: Env, mode: Mode, out: Piece[]): Code;
-
-  /** An operator as an argument: a JavaScript function. */
-  operator(node: Core, env: Env, mode: Mode, out: Piece[]): string {
-    if (node.kind !== 'operator')
-      throw new TlaError('meaning', 'an operator is needed here', node.at);
-    const { params, body } = node;
-    const passesOn = (args: readonly Core[]) =>
-      args.length === params.length &&
-      args.every((arg, i) => arg.kind === 'local' && arg.local === params[i]);
-    if (body.kind === 'primitive' && passesOn(body.args)) return this.constant(body.primitive.run);
-    if (body.kind === 'invoke' && passesOn(body.args)) {
-      const binding = env.find(body.local);
-      if (binding?.kind === 'operator') return binding.js;
-      if (binding?.kind === 'expression')
-        return this.operator(binding.node, binding.env, mode, out);
-    }
-    const name = this.name('f');
-    const inner: Piece[] = [];
-    const block = this.block(inner);
-    let around = env;
-    const names = params.map((param) => {
-      const js = this.name('a');
-      around = around.with(param, { kind: 'value', js, type: 'any', block });
-      return js;
-    });
-    const value = this.expr(body, around, mode, inner);
-    out.push(`const ${name}=(${names})=>{`, inner, `return ${value.js};};`);
-    return name;
+  constructor(setup: Setup) {
+    this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#types = setup.types;
+    this.#bindings = setup.bindings;
+    this.#expressions = setup.expressions;
   }
 
-  protected call(node: CoreOf<'call'>, env: Env, mode: Mode, out: Piece[]): Code {
+  compileCall(node: CoreOf<'call'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { definition, args } = node;
-    const type = this.typeOf(node);
-    if (mode === 'free' && definition.isVariable && args.length === 0)
+    const type = this.#types.typeOf(node);
+    if (mode === 'enabledNext' && definition.isVariable && args.length === 0)
       return {
-        js: `(${this.slot(definition)}??unset("${definition.name}"))`,
+        js: `(${this.#emitter.slot(definition)}??unset("${definition.name}"))`,
         type: 'any',
         simple: false,
       };
     const bound = env.find(definition);
-    if (bound?.kind === 'known' && bound.mode === mode) return { js: bound.js, type, simple: true };
-    if (bound?.kind === 'home' && bound.kept?.mode === mode) {
-      const { js } = bound.kept;
-      const first: Piece[] = [];
-      const value = this.expr(definition.body, env, mode, first);
+    if (bound?.kind === 'letValue' && bound.mode === mode)
+      return { js: bound.js, type, simple: true };
+    if (bound?.kind === 'letFunction' && bound.inlineCache?.mode === mode) {
+      const { js } = bound.inlineCache;
+      const first: Fragment[] = [];
+      const value = this.#expressions.compileValue(definition.body, env, mode, first);
       out.push(`if(${js}===undefined){`, first, `${js}=${value.js};}`);
       return { js, type, simple: true };
     }
-    if (this.mustInline(definition, args, env)) {
-      if (this.analysis.recursive(definition))
+    if (this.#bindings.mustInline(definition, args, env)) {
+      if (this.#analysis.isRecursive(definition))
         throw new TlaError(
           'meaning',
           `${definition.name} uses itself and primes a parameter, which is not supported`,
@@ -73,257 +65,106 @@ export abstract class Definitions extends Names {
         );
       let inner = env;
       definition.params.forEach((param, i) => {
-        inner = this.passed(param, args[i] as Core, env, mode, out, inner, definition);
+        inner = this.#bindings.bindArgument(
+          param,
+          args[i] as Core,
+          env,
+          mode,
+          out,
+          inner,
+          definition,
+        );
       });
-      return this.expr(definition.body, inner, mode, out);
+      return this.#expressions.compileValue(definition.body, inner, mode, out);
     }
-    const { convention, values } = this.given(definition, args, env, mode, out);
+    const { convention, values } = this.#bindings.compileArguments(
+      definition,
+      args,
+      env,
+      mode,
+      out,
+    );
     const name = this.#functionOf(definition, convention, env, mode);
     return { js: `${name}(${values})`, type, simple: false };
   }
 
-  /** The arguments of a call, and how each is passed: as a value, lazily, or as an operator. */
-  given(
-    definition: Definition,
-    args: readonly Core[],
-    env: Env,
-    mode: Mode,
-    out: Piece[],
-  ): { convention: string; values: string[] } {
-    let convention = '';
-    const values = definition.params.map((param, i) => {
-      const arg = args[i] as Core;
-      if (param.arity > 0) {
-        convention += 'o';
-        return this.operator(arg, env, mode, out);
-      }
-      if (this.isSafe(arg, env, mode) || this.analysis.isStrict(definition, param)) {
-        convention += 'v';
-        return this.expr(arg, env, mode, out).js;
-      }
-      convention += 'l';
-      return this.#lazy(arg, env, mode, out);
-    });
-    return { convention, values };
-  }
-
-  #lazy(node: Core, env: Env, mode: Mode, out: Piece[]): string {
-    const name = this.name('z');
-    const inner: Piece[] = [];
-    const { js } = this.expr(node, env, mode, inner);
-    out.push(`const ${name}=once(()=>{`, inner, `return ${js};});`);
-    return name;
-  }
-
-  /** Binds a parameter of something that is put in place. */
-  passed(
-    param: Local,
-    arg: Core,
-    env: Env,
-    mode: Mode,
-    out: Piece[],
-    inner: Env,
-    definition?: Definition,
-  ): Env {
-    const primed = definition !== undefined && this.analysis.primedParams(definition).has(param);
-    if (param.arity > 0 || (primed && this.#dependsOnState(arg, env)))
-      return inner.with(param, { kind: 'expression', node: arg, env });
-    const strict = definition === undefined || this.analysis.isStrict(definition, param);
-    if (this.isSafe(arg, env, mode) || strict) {
-      const code = this.once(this.expr(arg, env, mode, out), out);
-      const block = this.block(out);
-      return inner.with(param, { kind: 'value', js: code.js, type: code.type, block });
-    }
-    const js = this.#lazy(arg, env, mode, out);
-    return inner.with(param, { kind: 'lazy', js, block: this.block(out) });
-  }
-
-  #dependsOnState(node: Core, env: Env): boolean {
-    const { now, next, locals } = this.analysis.of(node);
-    if (now.size + next.size > 0) return true;
-    return [...locals].some((local) => {
-      const binding = env.find(local);
-      return binding?.kind === 'expression' && this.#dependsOnState(binding.node, binding.env);
-    });
-  }
-
-  /** Whether a definition cannot be a function of its own here. */
-  mustInline(definition: Definition, args: readonly Core[], env: Env): boolean {
-    const primed = this.analysis.primedParams(definition);
-    if (primed.size > 0)
-      for (let i = 0; i < args.length; i++)
-        if (primed.has(definition.params[i] as Local) && this.#dependsOnState(args[i] as Core, env))
-          return true;
-    for (const local of this.analysis.definition(definition).locals)
-      if (env.find(local)?.kind === 'expression') return true;
-    return false;
-  }
-
-  /** Cannot fail and costs nothing. */
-  isSafe(node: Core, env: Env, mode: Mode): boolean {
-    switch (node.kind) {
-      case 'literal':
-        return true;
-      case 'variable':
-        return mode !== 'next' && mode !== 'free';
-      case 'local': {
-        const binding = env.find(node.local);
-        if (binding?.kind === 'expression') return this.isSafe(binding.node, binding.env, mode);
-        return binding?.kind === 'value';
-      }
-      case 'call':
-        return env.find(node.definition)?.kind === 'known';
-      case 'tuple':
-        return node.items.every((item) => this.isSafe(item, env, mode));
-      case 'record':
-        return node.values.every((value) => this.isSafe(value, env, mode));
-      default:
-        return false;
-    }
-  }
-
-  /** The scope around the body of a LET. */
-  letEnv(node: CoreOf<'let'>, env: Env, mode: Mode, out: Piece[]): Env {
-    const own = new Set(
-      node.definitions.filter(
-        (definition) =>
-          definition.params.length === 0 && !isClosed(this.analysis.definition(definition)),
-      ),
-    );
-    let inner = env;
-    const block = this.block(out);
-    for (const definition of node.definitions) {
-      const facts = this.analysis.definition(definition);
-      if (isClosed(facts)) continue;
-      const settled = this.#isSettled(facts, inner, mode);
-      if (own.has(definition) && settled && this.analysis.demands(node.body, definition)) {
-        const { js, type } = this.once(this.expr(definition.body, inner, mode, out), out);
-        const known = { kind: 'known', js, type, mode, block: this.block(out) } as const;
-        inner = inner.with(definition, known);
-      } else if (own.has(definition) && settled && this.#isShort(definition)) {
-        // A function for it would be made anew each time that the LET is entered.
-        const js = this.name('m');
-        out.push(`let ${js};`);
-        inner = inner.with(definition, { kind: 'home', block, kept: { js, mode } });
-      } else if (
-        own.has(definition) ||
-        facts.locals.size > 0 ||
-        this.analysis.reaches(definition, own)
-      )
-        inner = inner.with(definition, { kind: 'home', block });
-    }
-    return inner;
-  }
-
-  /** Whether its code may stand wherever it is used: a few steps such as `log[n].term`, with all that they use. */
-  #isShort({ body }: Definition): boolean {
-    let steps = 0;
-    const fits = (node: Core): boolean => {
-      if (++steps > SHORT_STEPS_MAX) return false;
-      if (this.isConstant(node)) return true;
-      if (node.kind === 'call') return node.args.length === 0 && fits(node.definition.body);
-      return SHORT.has(node.kind) && partsOf(node).every(({ part }) => fits(part));
-    };
-    return fits(body);
-  }
-
-  /** Whether the value stays the same while the next state is built. */
-  #isSettled(facts: Facts, env: Env, mode: Mode): boolean {
-    if ((mode === 'next' || mode === 'free') && facts.now.size > 0) return false;
-    if ((mode === 'now' || mode === 'ask') && facts.next.size > 0) return false;
-    if (facts.impure) return false;
-    return [...facts.locals].every((local) => {
-      const binding = env.find(local);
-      return (
-        binding?.kind !== 'expression' ||
-        this.#isSettled(this.analysis.of(binding.node), binding.env, mode)
-      );
-    });
-  }
-
-  /** Where the functions of a definition can see all that they use. */
-  homeOf(definition: Definition, env: Env): Block {
-    let home = this.globals;
-    const consider = (block: Block) => {
-      if (block.order > home.order) home = block;
-    };
-    const bound = env.find(definition);
-    if (bound?.kind === 'home' || bound?.kind === 'known') consider(bound.block);
-    for (const local of this.analysis.definition(definition).locals) {
-      const binding = env.find(local);
-      if (binding !== undefined && 'block' in binding) consider(binding.block);
-    }
-    return home;
-  }
-
-  /** @param kind of function, which is part of its identity */
-  declared(
+  /**
+   * Returns the name of a definition's function, and generates the function on first use.
+   * @param kind distinguishes the functions of one definition
+   */
+  declareFunction(
     definition: Definition,
     kind: string,
     env: Env,
-    write: (name: string, home: Block) => Piece[],
+    write: (name: string, scope: FunctionScope) => Fragment[],
   ): string {
-    const home = this.homeOf(definition, env);
-    let names = home.names.get(definition);
+    const scope = this.#scopeOf(definition, env);
+    let names = scope.names.get(definition);
     if (names === undefined) {
       names = new Map();
-      home.names.set(definition, names);
+      scope.names.set(definition, names);
     }
     let name = names.get(kind);
     if (name === undefined) {
-      name = this.name(`_${definition.name.replace(/\W/g, '')}_`);
+      name = this.#emitter.freshName(`_${definition.name.replace(/\W/g, '')}_`);
       names.set(kind, name);
-      const code: Piece[] = [];
-      home.functions.push(code);
-      code.push(...write(name, home), '\n');
+      const code: Fragment[] = [];
+      scope.functions.push(code);
+      code.push(...write(name, scope), '\n');
     }
     return name;
   }
 
+  /** Merges modes that make no difference to a definition, so that they share a function. */
   modeFor(definition: Definition, mode: Mode): Mode {
-    const { now, next } = this.analysis.definition(definition);
-    if (now.size + next.size === 0) return 'now';
-    return (mode === 'pair' || mode === 'ask') && next.size === 0 ? 'now' : mode;
+    const { current, next } = this.#analysis.definition(definition);
+    if (current.size + next.size === 0) return 'current';
+    return (mode === 'step' || mode === 'enabledCurrent') && next.size === 0 ? 'current' : mode;
   }
 
-  /** The parameters of a function and the scope of its body. */
-  parameters(
-    definition: Definition,
-    convention: string,
-    env: Env,
-    out: Piece[],
-  ): { names: string[]; inner: Env } {
-    const block = this.block(out);
-    let inner = env;
-    const names = definition.params.map((param, i) => {
-      const js = this.name('a');
-      const how = convention[i];
-      inner = inner.with(
-        param,
-        how === 'v'
-          ? { kind: 'value', js, type: 'any', block }
-          : { kind: how === 'o' ? 'operator' : 'lazy', js, block },
+  /** The outermost scope in which everything that the definition captures is visible. */
+  #scopeOf(definition: Definition, env: Env): FunctionScope {
+    let innermost = this.#emitter.globals;
+    const consider = (scope: FunctionScope) => {
+      if (scope.order > innermost.order) innermost = scope;
+    };
+    const bound = env.find(definition);
+    if (bound?.kind === 'letFunction' || bound?.kind === 'letValue') consider(bound.scope);
+    for (const local of this.#analysis.definition(definition).locals) {
+      const binding = env.find(local);
+      if (binding !== undefined && 'scope' in binding) consider(binding.scope);
+    }
+    return innermost;
+  }
+
+  #functionOf(definition: Definition, convention: string, env: Env, requestedMode: Mode): string {
+    const mode = this.modeFor(definition, requestedMode);
+    return this.declareFunction(definition, `${mode}:${convention}`, env, (name, scope) => {
+      const body: Fragment[] = [];
+      const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
+      const { names, inner } = this.#bindings.bindParameters(
+        definition,
+        convention,
+        outerEnv,
+        body,
       );
-      return js;
-    });
-    return { names, inner };
-  }
-
-  #functionOf(definition: Definition, convention: string, env: Env, given: Mode): string {
-    const mode = this.modeFor(definition, given);
-    return this.declared(definition, `${mode}:${convention}`, env, (name, home) => {
-      const body: Piece[] = [];
-      const around = home === this.globals ? Env.EMPTY : env;
-      const { names, inner } = this.parameters(definition, convention, around, body);
-      const facts = this.analysis.definition(definition);
-      const { js } = this.expr(definition.body, inner, mode, body);
-      const isLet = env.find(definition)?.kind === 'home';
-      if (home === this.globals && names.length === 0 && this.analysis.isCostly(definition))
-        if (facts.next.size === 0 && !facts.impure && (mode === 'now' || mode === 'whole'))
-          return this.#remembered(name, definition, mode, body, js);
-      if (!isLet || names.length > 0 || !this.#isSettled(facts, env, mode))
+      const dependencies = this.#analysis.definition(definition);
+      const { js } = this.#expressions.compileValue(definition.body, inner, mode, body);
+      const isLet = env.find(definition)?.kind === 'letFunction';
+      if (
+        scope === this.#emitter.globals &&
+        names.length === 0 &&
+        this.#analysis.isCostly(definition)
+      )
+        if (
+          dependencies.next.size === 0 &&
+          !dependencies.impure &&
+          (mode === 'current' || mode === 'completeNext')
+        )
+          return this.#memoizeByState(name, definition, mode, body, js);
+      if (!isLet || names.length > 0 || !this.#bindings.isStable(dependencies, env, mode))
         return [`function ${name}(${names}){`, body, `return ${js};}`];
-      const memo = this.name('m');
+      const memo = this.#emitter.freshName('m');
       return [
         `let ${memo};function ${name}(){if(${memo}!==undefined)return ${memo};`,
         body,
@@ -333,38 +174,38 @@ export abstract class Definitions extends Names {
   }
 
   /**
-   * The function of a definition that a state has one value for. It is remembered by the id of the
-   * variable that it reads, if there is only one, and else until the state changes.
+   * Generates a memoized function for a state-level definition. If it reads one variable, it is
+   * cached by the id of that variable's value; otherwise until the state changes.
    */
-  #remembered(
+  #memoizeByState(
     name: string,
     definition: Definition,
     mode: Mode,
-    body: Piece[],
+    body: Fragment[],
     js: string,
-  ): Piece[] {
-    const reads = [...this.analysis.definition(definition).now];
+  ): Fragment[] {
+    const reads = [...this.#analysis.definition(definition).current];
     const [only] = reads;
-    const isNow = mode === 'now';
+    const isCurrent = mode === 'current';
     if (reads.length === 1) {
-      const id = isNow ? `K?c${only}:-1` : `N[${only}]`;
-      const isKnown = this.#tables.has(definition);
-      const table = this.#tables.get(definition) ?? this.name('m');
-      this.#tables.set(definition, table);
+      const id = isCurrent ? `hasIds?c${only}:-1` : `nextIds[${only}]`;
+      const hasCache = this.#caches.has(definition);
+      const cache = this.#caches.get(definition) ?? this.#emitter.freshName('m');
+      this.#caches.set(definition, cache);
       return [
-        isKnown ? '' : `const ${table}=H.remembered();`,
+        hasCache ? '' : `const ${cache}=host.createCache();`,
         `function ${name}(){const i=${id};`,
-        `if(i>=0){const known=${table}.get(i);if(known!==undefined)return known;}`,
+        `if(i>=0){const known=${cache}.get(i);if(known!==undefined)return known;}`,
         body,
-        `const value=${js};if(i>=0)${table}.set(i,value);return value;}`,
+        `const value=${js};if(i>=0)${cache}.set(i,value);return value;}`,
       ];
     }
-    const memo = this.name('m');
-    const age = isNow ? 'E' : 'W';
+    const memo = this.#emitter.freshName('m');
+    const version = isCurrent ? 'currentVersion' : 'nextVersion';
     return [
-      `let ${memo},${memo}e=-1;function ${name}(){if(${memo}e===${age})return ${memo};`,
+      `let ${memo},${memo}e=-1;function ${name}(){if(${memo}e===${version})return ${memo};`,
       body,
-      `${memo}=${js};${memo}e=${age};return ${memo};}`,
+      `${memo}=${js};${memo}e=${version};return ${memo};}`,
     ];
   }
 }

@@ -1,14 +1,15 @@
 /**
- * Which variables an action reads and which it writes. An action that only reads a few has few different
- * outcomes, which a search can remember.
+ * Computes the read and write sets of an action. An action with a small read set has few distinct
+ * results, so the search can cache them.
  */
-import type { Core } from '../meaning/core.ts';
+import type { Core } from '../semantic/core.ts';
 import { EQUAL, IN } from '../stdlib/language.ts';
+import type { Analysis } from './analysis.ts';
 import type { Env } from './code.ts';
-import type { Analysis } from './facts.ts';
+import { primedVariableOf, variableOf } from './variables.ts';
 
 export interface Effects {
-  /** Undefined when the outcome depends on more than variables. */
+  /** Undefined if the result depends on more than the variables. */
   readonly reads: readonly number[] | undefined;
   readonly writes: readonly number[];
 }
@@ -16,110 +17,96 @@ export interface Effects {
 export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
   const reads = new Set<number>();
   const writes = new Set<number>();
-  /** Those that keep their value in some way to take the action. */
-  const copies = new Set<number>();
-  /** Those whose new value is read. */
-  const peeks = new Set<number>();
+  /** Variables that some branch of the action leaves unchanged. */
+  const unchanged = new Set<number>();
+  /** Variables whose next value is read. */
+  const readsNext = new Set<number>();
   let pure = true;
 
-  const read = (part: Core, around: Env): void => {
-    const facts = analysis.of(part);
-    if (facts.impure) pure = false;
-    for (const variable of facts.now) reads.add(variable);
-    for (const variable of facts.next) peeks.add(variable);
-    for (const local of facts.locals) {
-      const binding = around.find(local);
+  const read = (part: Core, outerEnv: Env): void => {
+    const dependencies = analysis.of(part);
+    if (dependencies.impure) pure = false;
+    for (const variable of dependencies.current) reads.add(variable);
+    for (const variable of dependencies.next) readsNext.add(variable);
+    for (const local of dependencies.locals) {
+      const binding = outerEnv.find(local);
       if (binding?.kind !== 'expression') continue;
       read(binding.node, binding.env);
-      // It may stand below a prime.
-      for (const variable of analysis.of(binding.node).now) peeks.add(variable);
+      // The argument may be used under a prime.
+      for (const variable of analysis.of(binding.node).current) readsNext.add(variable);
     }
   };
-  const variableOf = (part: Core, around: Env): number | undefined => {
-    if (part.kind === 'variable') return part.index;
-    if (part.kind === 'call' && part.args.length === 0)
-      return variableOf(part.definition.body, around);
-    if (part.kind !== 'local') return undefined;
-    const binding = around.find(part.local);
-    return binding?.kind === 'expression' ? variableOf(binding.node, binding.env) : undefined;
-  };
-  /** The variable that `x' = …` gives a value, also where `x'` is an argument. */
-  const targetOf = (part: Core, around: Env): number | undefined => {
-    if (part.kind === 'prime') return variableOf(part.body, around);
-    if (part.kind !== 'local') return undefined;
-    const binding = around.find(part.local);
-    return binding?.kind === 'expression' ? targetOf(binding.node, binding.env) : undefined;
-  };
-  /** Everything whose next value is mentioned. */
-  const touch = (part: Core, around: Env): void => {
-    const facts = analysis.of(part);
-    for (const variable of facts.next) writes.add(variable);
-    for (const local of facts.locals) {
-      const binding = around.find(local);
+  /** Marks as written every variable whose next value is mentioned. */
+  const markWritten = (part: Core, outerEnv: Env): void => {
+    const dependencies = analysis.of(part);
+    for (const variable of dependencies.next) writes.add(variable);
+    for (const local of dependencies.locals) {
+      const binding = outerEnv.find(local);
       if (binding?.kind !== 'expression') continue;
-      for (const variable of analysis.of(binding.node).now) writes.add(variable);
-      touch(binding.node, binding.env);
+      for (const variable of analysis.of(binding.node).current) writes.add(variable);
+      markWritten(binding.node, binding.env);
     }
   };
-  const keep = (part: Core, around: Env): void => {
-    const variable = variableOf(part, around);
-    if (variable !== undefined) copies.add(variable);
-    else if (part.kind === 'tuple') for (const item of part.items) keep(item, around);
-    else if (part.kind === 'call' && part.args.length === 0) keep(part.definition.body, around);
-    else read(part, around);
+  const markUnchanged = (part: Core, outerEnv: Env): void => {
+    const variable = variableOf(part, outerEnv);
+    if (variable !== undefined) unchanged.add(variable);
+    else if (part.kind === 'tuple') for (const item of part.items) markUnchanged(item, outerEnv);
+    else if (part.kind === 'call' && part.args.length === 0)
+      markUnchanged(part.definition.body, outerEnv);
+    else read(part, outerEnv);
   };
-  const visit = (part: Core, around: Env, depth: number): void => {
+  const visit = (part: Core, outerEnv: Env, depth: number): void => {
     if (depth > 60) {
       pure = false;
       return;
     }
-    const go = (inner: Core) => visit(inner, around, depth + 1);
+    const go = (inner: Core) => visit(inner, outerEnv, depth + 1);
     switch (part.kind) {
       case 'and':
       case 'or':
         part.items.forEach(go);
         return;
       case 'if':
-        read(part.test, around);
+        read(part.test, outerEnv);
         go(part.whenTrue);
         go(part.whenFalse);
         return;
       case 'implies':
-        read(part.left, around);
+        read(part.left, outerEnv);
         go(part.right);
         return;
       case 'case':
         for (const { test, value } of part.arms) {
-          read(test, around);
+          read(test, outerEnv);
           go(value);
         }
         if (part.other !== undefined) go(part.other);
         return;
       case 'local': {
-        const binding = around.find(part.local);
+        const binding = outerEnv.find(part.local);
         if (binding?.kind !== 'expression') return;
         visit(binding.node, binding.env, depth + 1);
         return;
       }
       case 'quantifier':
         if (part.all) break;
-        for (const { set } of part.binders) read(set, around);
+        for (const { set } of part.binders) read(set, outerEnv);
         go(part.body);
         return;
       case 'let':
         go(part.body);
         return;
       case 'unchanged':
-        keep(part.body, around);
+        markUnchanged(part.body, outerEnv);
         return;
       case 'call': {
-        if (analysis.recursive(part.definition)) break;
-        let inner = around;
+        if (analysis.isRecursive(part.definition)) break;
+        let inner = outerEnv;
         part.definition.params.forEach((param, i) => {
           inner = inner.with(param, {
             kind: 'expression',
             node: part.args[i] as Core,
-            env: around,
+            env: outerEnv,
           });
         });
         visit(part.definition.body, inner, depth + 1);
@@ -128,33 +115,34 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       case 'primitive': {
         if (part.primitive !== EQUAL && part.primitive !== IN) break;
         const [left, right] = part.args as [Core, Core];
-        const target = targetOf(left, around);
+        const target = primedVariableOf(left, outerEnv);
         if (target === undefined) break;
-        if (part.primitive === EQUAL && variableOf(right, around) === target) copies.add(target);
+        if (part.primitive === EQUAL && variableOf(right, outerEnv) === target)
+          unchanged.add(target);
         else {
           writes.add(target);
-          read(right, around);
+          read(right, outerEnv);
         }
         return;
       }
       default:
         break;
     }
-    // Anything else may give any variable that it mentions a value.
-    read(part, around);
-    touch(part, around);
+    // Any other construct may assign every variable that it mentions.
+    read(part, outerEnv);
+    markWritten(part, outerEnv);
     if (['compose', 'box', 'invoke', 'apply'].includes(part.kind)) pure = false;
   };
   visit(node, env, 0);
-  for (const variable of copies)
-    if (writes.has(variable) || peeks.has(variable)) reads.add(variable);
+  for (const variable of unchanged)
+    if (writes.has(variable) || readsNext.has(variable)) reads.add(variable);
   return {
     reads: pure ? [...reads].sort((a, b) => a - b) : undefined,
     writes: [...writes].sort((a, b) => a - b),
   };
 }
 
-/** The condition that an action begins with, if that is a plain one about one variable. */
+/** The first conjunct of an action, if it is a simple test of one variable. */
 export function guardOf(
   action: Core,
   env: Env,

@@ -1,112 +1,159 @@
-/** Turns expressions into JavaScript. Quantifiers become loops, and what depends on nothing is computed once. */
+/**
+ * Compiles expressions to JavaScript. Quantifiers become loops, and constant expressions are
+ * hoisted and evaluated once.
+ */
+
 import { TlaError } from '../errors.ts';
-import type { Binder, Core, CoreOf, Local, Pattern, Type } from '../meaning/core.ts';
+import type { Core, CoreOf, Local, Pattern, Type } from '../semantic/core.ts';
 import { atLeast, atMost, INTERVAL } from '../stdlib/arithmetic.ts';
 import { DIFFERENCE, EQUAL, IN, NOT_IN, UNEQUAL, UNION } from '../stdlib/language.ts';
 import { StringValue } from '../values/atoms.ts';
 import { recordDomain, sequenceDomain } from '../values/value.ts';
-import { type Code, Env, type Mode, type Piece, primedMode } from './code.ts';
-import { Definitions } from './definitions.ts';
-import { NEVER_KEPT } from './names.ts';
+import { type Analysis, NEVER_HOISTED } from './analysis.ts';
+import type { BindingCompiler } from './bindings.ts';
+import { Env, type Fragment, type JsExpression, type Mode, primedMode } from './code.ts';
+import type { DefinitionCompiler } from './definitions.ts';
+import type { Emitter } from './emitter.ts';
+import type { EnabledCompiler, ValueCompiler } from './interfaces.ts';
+import type { TypeInference } from './type-inference.ts';
 
-export abstract class Expressions extends Definitions {
-  readonly #kept = new Map<Core, string>();
+interface Setup {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly types: TypeInference;
+  readonly bindings: BindingCompiler;
+  readonly definitions: DefinitionCompiler;
+  readonly trackLocations: boolean;
+  readonly enabled: EnabledCompiler;
+}
 
-  /** `ENABLED A` */
-  protected abstract enabled(node: CoreOf<'enabled'>, env: Env, mode: Mode, out: Piece[]): Code;
+export class ExpressionCompiler implements ValueCompiler {
+  readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #types: TypeInference;
+  readonly #bindings: BindingCompiler;
+  readonly #definitions: DefinitionCompiler;
+  readonly #trackLocations: boolean;
+  readonly #enabled: EnabledCompiler;
+  readonly #hoisted = new Map<Core, string>();
 
-  expr(node: Core, env: Env, mode: Mode, out: Piece[]): Code {
-    if (this.isConstant(node)) {
-      const js = this.#keep(node);
-      return { js: `(${js}??${js}_())`, type: this.typeOf(node), simple: false };
+  constructor(setup: Setup) {
+    this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#types = setup.types;
+    this.#bindings = setup.bindings;
+    this.#definitions = setup.definitions;
+    this.#trackLocations = setup.trackLocations;
+    this.#enabled = setup.enabled;
+  }
+
+  compileValue(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    if (this.#analysis.isConstant(node)) {
+      const js = this.#hoist(node);
+      return { js: `(${js}??${js}_())`, type: this.#types.typeOf(node), simple: false };
     }
     if (
       node.kind === 'call' &&
       env.find(node.definition) === undefined &&
-      this.analysis.isDrawn(node.definition)
+      this.#analysis.isRandomConstant(node.definition)
     ) {
-      const js = this.#keep(node);
+      const js = this.#hoist(node);
       const name = JSON.stringify(node.definition.name);
-      return { js: `(${js}??drawn(${name},${js}_))`, type: this.typeOf(node), simple: false };
+      return {
+        js: `(${js}??drawRandomConstant(${name},${js}_))`,
+        type: this.#types.typeOf(node),
+        simple: false,
+      };
     }
-    if (!this.located || NEVER_KEPT.has(node.kind) || node.kind === 'variable')
-      return node.kind === 'failure' && this.located
-        ? this.#noted(node, env, mode, out)
-        : this.#code(node, env, mode, out);
-    return this.#noted(node, env, mode, out);
+    if (!this.#trackLocations || NEVER_HOISTED.has(node.kind) || node.kind === 'variable')
+      return node.kind === 'failure' && this.#trackLocations
+        ? this.#compileWithLocation(node, env, mode, out)
+        : this.#compileNode(node, env, mode, out);
+    return this.#compileWithLocation(node, env, mode, out);
   }
 
-  /** An expression that has to be TRUE or FALSE. */
-  truth(node: Core, env: Env, mode: Mode, out: Piece[]): string {
-    const code = this.expr(node, env, mode, out);
+  /** Compiles an expression that must be a boolean. */
+  compileCondition(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    const code = this.compileValue(node, env, mode, out);
     if (code.type === 'boolean') return code.js;
-    if (!this.located) return `truth(${code.js})`;
-    const js = this.name('t');
+    if (!this.#trackLocations) return `asBoolean(${code.js})`;
+    const js = this.#emitter.freshName('t');
     out.push(
-      `let ${js};try{${js}=truth(${code.js});}catch(e){passOn(e,${this.constant(node.at)})}`,
+      `let ${js};try{${js}=asBoolean(${code.js});}catch(e){rethrowAt(e,${this.#emitter.constant(node.at)})}`,
     );
     return js;
   }
 
-  #noted(node: Core, env: Env, mode: Mode, out: Piece[]): Code {
-    const js = this.name('t');
-    const inner: Piece[] = [];
-    const code = this.#code(node, env, mode, inner);
+  /** Compiles `UNCHANGED node` as a test. */
+  compileUnchanged(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    const nextMode = primedMode(mode);
+    if (nextMode === undefined)
+      return this.#failure('UNCHANGED stands in a formula about one state', 'boolean').js;
+    const before = this.compileValue(node, env, mode, out);
+    const after = this.compileValue(node, env, nextMode, out);
+    return `equal(${before.js},${after.js})`;
+  }
+
+  /** Wraps the code in a handler that attaches the source location to errors. */
+  #compileWithLocation(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const js = this.#emitter.freshName('t');
+    const inner: Fragment[] = [];
+    const code = this.#compileNode(node, env, mode, inner);
     const name = node.kind === 'call' ? `,${JSON.stringify(node.definition.name)}` : '';
     out.push(`let ${js};try{`, inner);
-    out.push(`${js}=${code.js};}catch(e){passOn(e,${this.constant(node.at)}${name})}`);
+    out.push(`${js}=${code.js};}catch(e){rethrowAt(e,${this.#emitter.constant(node.at)}${name})}`);
     return { js, type: code.type, simple: true };
   }
 
-  /** Computed when it is first needed. */
-  #keep(node: Core): string {
+  /** Hoists a constant expression to a global, which is evaluated on first use. */
+  #hoist(node: Core): string {
     const key = node.kind === 'call' && node.args.length === 0 ? node.definition.body : node;
-    let js = this.#kept.get(key);
+    let js = this.#hoisted.get(key);
     if (js === undefined) {
-      js = this.name('k');
-      this.#kept.set(key, js);
-      const body: Piece[] = [];
-      this.globals.functions.push(`var ${js};function ${js}_(){`, body, '}\n');
+      js = this.#emitter.freshName('k');
+      this.#hoisted.set(key, js);
+      const body: Fragment[] = [];
+      this.#emitter.globals.functions.push(`var ${js};function ${js}_(){`, body, '}\n');
       const code =
-        this.located && !NEVER_KEPT.has(key.kind)
-          ? this.#noted(key, Env.EMPTY, 'now', body)
-          : this.#code(key, Env.EMPTY, 'now', body);
+        this.#trackLocations && !NEVER_HOISTED.has(key.kind)
+          ? this.#compileWithLocation(key, Env.EMPTY, 'current', body)
+          : this.#compileNode(key, Env.EMPTY, 'current', body);
       body.push(`return ${js}=${code.js};`);
     }
     return js;
   }
 
-  #code(node: Core, env: Env, mode: Mode, out: Piece[]): Code {
-    const type = this.typeOf(node);
-    const done = (js: string, simple = false): Code => ({ js, type, simple });
-    const go = (part: Core) => this.expr(part, env, mode, out);
-    const test = (part: Core, to = out) => this.truth(part, env, mode, to);
+  #compileNode(node: Core, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const type = this.#types.typeOf(node);
+    const typed = (js: string, simple = false): JsExpression => ({ js, type, simple });
+    const compilePart = (part: Core) => this.compileValue(part, env, mode, out);
+    const test = (part: Core, to = out) => this.compileCondition(part, env, mode, to);
     switch (node.kind) {
       case 'literal':
         return typeof node.value === 'object'
-          ? done(this.constant(node.value), true)
-          : done(node.value === 0 ? '0' : `${node.value}`.replace(/^-.*/, '($&)'), true);
+          ? typed(this.#emitter.constant(node.value), true)
+          : typed(node.value === 0 ? '0' : `${node.value}`.replace(/^-.*/, '($&)'), true);
       case 'variable':
         return primedMode(mode) !== undefined
-          ? done(`v${node.index}`, true)
-          : mode === 'whole'
-            ? done(`n${node.index}`, true)
-            : done(`(n${node.index}??unset(${node.index}))`);
+          ? typed(`v${node.index}`, true)
+          : mode === 'completeNext'
+            ? typed(`n${node.index}`, true)
+            : typed(`(n${node.index}??unset(${node.index}))`);
       case 'local':
         return this.#local(node, env, mode, out);
       case 'call':
-        return this.call(node, env, mode, out);
+        return this.#definitions.compileCall(node, env, mode, out);
       case 'invoke': {
         const binding = env.find(node.local);
         if (binding?.kind === 'operator')
-          return done(`${binding.js}(${node.args.map((arg) => go(arg).js)})`);
+          return typed(`${binding.js}(${node.args.map((arg) => compilePart(arg).js)})`);
         if (binding?.kind !== 'expression' || binding.node.kind !== 'operator')
-          return unbound(node.local, node.at);
+          return failUnbound(node.local, node.at);
         let inner = binding.env;
         binding.node.params.forEach((param, i) => {
-          inner = this.passed(param, node.args[i] as Core, env, mode, out, inner);
+          inner = this.#bindings.bindArgument(param, node.args[i] as Core, env, mode, out, inner);
         });
-        return this.expr(binding.node.body, inner, mode, out);
+        return this.compileValue(binding.node.body, inner, mode, out);
       }
       case 'operator':
         throw new TlaError('meaning', 'an operator is no value', node.at);
@@ -114,24 +161,24 @@ export abstract class Expressions extends Definitions {
         return this.#primitive(node, env, mode, out);
       case 'and':
       case 'or':
-        return done(this.#chain(node.items, node.kind === 'and', env, mode, out));
+        return typed(this.#junction(node.items, node.kind === 'and', env, mode, out));
       case 'not':
-        return done(`!${test(node.body)}`);
+        return typed(`!${test(node.body)}`);
       case 'implies': {
         const left = test(node.left);
-        const inner: Piece[] = [];
+        const inner: Fragment[] = [];
         const right = test(node.right, inner);
-        if (inner.length === 0) return done(`(!${left}||${right})`);
-        const js = this.name('t');
+        if (inner.length === 0) return typed(`(!${left}||${right})`);
+        const js = this.#emitter.freshName('t');
         out.push(`let ${js}=true;if(${left}){`, inner, `${js}=${right};}`);
-        return done(js, true);
+        return typed(js, true);
       }
       case 'equivalent': {
         const left = test(node.left);
-        return done(`(${left}===${test(node.right)})`);
+        return typed(`(${left}===${test(node.right)})`);
       }
       case 'if':
-        return this.#branches(
+        return this.#conditional(
           [{ test: node.test, value: node.whenTrue }],
           node.whenFalse,
           type,
@@ -140,68 +187,68 @@ export abstract class Expressions extends Definitions {
           out,
         );
       case 'case':
-        return this.#branches(node.arms, node.other, type, env, mode, out);
+        return this.#conditional(node.arms, node.other, type, env, mode, out);
       case 'let': {
-        const inner = this.letEnv(node, env, mode, out);
-        return this.expr(node.body, inner, mode, out);
+        const inner = this.#bindings.bindLet(node, env, mode, out);
+        return this.compileValue(node.body, inner, mode, out);
       }
       case 'quantifier': {
-        const js = this.name('t');
-        const label = this.name('L');
-        const body: Piece[] = [];
-        const [loops, inner] = this.loops(node.binders, env, mode, out, body);
-        const holds = this.truth(node.body, inner, mode, body);
+        const js = this.#emitter.freshName('t');
+        const label = this.#emitter.freshName('L');
+        const body: Fragment[] = [];
+        const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
+        const holds = this.compileCondition(node.body, inner, mode, body);
         body.push(`if(${node.all ? '!' : ''}${holds}){${js}=${!node.all};break ${label};}`);
         out.push(`let ${js}=${node.all};${label}:{`, loops, '}');
-        return done(js, true);
+        return typed(js, true);
       }
       case 'choose': {
-        const js = this.name('t');
-        const label = this.name('L');
-        const body: Piece[] = [];
-        const set = this.once(go(node.binder.set), out);
-        const item = this.name('x');
-        const inner = this.#taken(node.binder.pattern, item, env, body);
-        const holds = this.truth(node.body, inner, mode, body);
-        out.push(`let ${js};${label}:`, this.loop(`const ${item}`, set.js), body);
+        const js = this.#emitter.freshName('t');
+        const label = this.#emitter.freshName('L');
+        const body: Fragment[] = [];
+        const set = this.#emitter.toTemporary(compilePart(node.binder.set), out);
+        const item = this.#emitter.freshName('x');
+        const inner = this.#bindings.bindPattern(node.binder.pattern, item, env, body);
+        const holds = this.compileCondition(node.body, inner, mode, body);
+        out.push(`let ${js};${label}:`, this.#emitter.openLoop(`const ${item}`, set.js), body);
         out.push(`if(${holds}){${js}=${item};break ${label};}}`);
         out.push(`if(${js}===undefined)noChoice(${set.js});`);
-        return done(js, true);
+        return typed(js, true);
       }
       case 'filter': {
-        const set = go(node.binder.set);
-        const rule = this.#rule(node.binder.pattern, env, out, (inner, body) =>
-          this.truth(node.body, inner, mode, body),
+        const set = compilePart(node.binder.set);
+        const rule = this.#lambda(node.binder.pattern, env, out, (inner, body) =>
+          this.compileCondition(node.body, inner, mode, body),
         );
-        return done(`filter(${set.js},${rule})`);
+        return typed(`filter(${set.js},${rule})`);
       }
       case 'map': {
-        const js = this.name('t');
-        const body: Piece[] = [];
-        const [loops, inner] = this.loops(node.binders, env, mode, out, body);
-        body.push(`${js}.push(${this.expr(node.body, inner, mode, body).js});`);
+        const js = this.#emitter.freshName('t');
+        const body: Fragment[] = [];
+        const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
+        body.push(`${js}.push(${this.compileValue(node.body, inner, mode, body).js});`);
         out.push(`const ${js}=[];`, loops);
-        return done(`setOf(${js})`);
+        return typed(`setOf(${js})`);
       }
       case 'set': {
-        const items = node.items.map((item) => go(item).js);
-        return done(items.length === 1 ? `new SetValue([${items}])` : `setOf([${items}])`);
+        const items = node.items.map((item) => compilePart(item).js);
+        return typed(items.length === 1 ? `new SetValue([${items}])` : `setOf([${items}])`);
       }
       case 'tuple':
-        return done(`tuple([${node.items.map((item) => go(item).js)}])`);
+        return typed(`tuple([${node.items.map((item) => compilePart(item).js)}])`);
       case 'times': {
-        const domain = this.constant(sequenceDomain(node.items.length));
-        return done(
-          `new ProductSet(${domain},[${node.items.map((item) => `asSet(${go(item).js})`)}])`,
+        const domain = this.#emitter.constant(sequenceDomain(node.items.length));
+        return typed(
+          `new ProductSet(${domain},[${node.items.map((item) => `asSet(${compilePart(item).js})`)}])`,
         );
       }
       case 'record':
       case 'records': {
-        const domain = this.constant(recordDomain(node.names));
-        const values = node.values.map((value) => go(value).js);
+        const domain = this.#emitter.constant(recordDomain(node.names));
+        const values = node.values.map((value) => compilePart(value).js);
         return node.kind === 'record'
-          ? done(`new FunctionValue(${domain},[${values}])`)
-          : done(`new ProductSet(${domain},[${values.map((value) => `asSet(${value})`)}])`);
+          ? typed(`new FunctionValue(${domain},[${values}])`)
+          : typed(`new ProductSet(${domain},[${values.map((value) => `asSet(${value})`)}])`);
       }
       case 'function':
         return this.#function(node, env, mode, out);
@@ -210,25 +257,25 @@ export abstract class Expressions extends Definitions {
       case 'except':
         return this.#except(node, env, mode, out);
       case 'prime': {
-        const later = primedMode(mode);
-        if (later === undefined)
+        const nextMode = primedMode(mode);
+        if (nextMode === undefined)
           return this.#failure('a primed expression stands in a formula about one state', type);
-        return this.expr(node.body, env, later, out);
+        return this.compileValue(node.body, env, nextMode, out);
       }
       case 'unchanged':
-        return done(this.unchanged(node.body, env, mode, out));
+        return typed(this.compileUnchanged(node.body, env, mode, out));
       case 'box':
       case 'angle': {
-        const js = this.name('t');
-        const inner: Piece[] = [];
+        const js = this.#emitter.freshName('t');
+        const inner: Fragment[] = [];
         const isBox = node.kind === 'box';
-        const same = this.unchanged(node.subscript, env, mode, inner);
+        const same = this.compileUnchanged(node.subscript, env, mode, inner);
         out.push(`let ${js}=${test(node.action)};if(${isBox ? '!' : ''}${js}){`, inner);
         out.push(`${js}=${isBox ? '' : '!'}${same};}`);
-        return done(js, true);
+        return typed(js, true);
       }
       case 'enabled':
-        return this.enabled(node as CoreOf<'enabled'>, env, mode, out);
+        return this.#enabled.compileEnabled(node as CoreOf<'enabled'>, env, mode, out);
       case 'compose':
         return this.#failure('\\cdot can only be an action of the next-state relation', type);
       case 'always':
@@ -241,21 +288,11 @@ export abstract class Expressions extends Definitions {
     }
   }
 
-  #failure(message: string, type: Type): Code {
+  #failure(message: string, type: Type): JsExpression {
     return { js: `fail(${JSON.stringify(message)})`, type, simple: false };
   }
 
-  /** Whether an expression has the same value in both states. */
-  unchanged(node: Core, env: Env, mode: Mode, out: Piece[]): string {
-    const later = primedMode(mode);
-    if (later === undefined)
-      return this.#failure('UNCHANGED stands in a formula about one state', 'boolean').js;
-    const before = this.expr(node, env, mode, out);
-    const after = this.expr(node, env, later, out);
-    return `equal(${before.js},${after.js})`;
-  }
-
-  #local(node: CoreOf<'local'>, env: Env, mode: Mode, out: Piece[]): Code {
+  #local(node: CoreOf<'local'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const binding = env.find(node.local);
     switch (binding?.kind) {
       case 'value':
@@ -263,147 +300,114 @@ export abstract class Expressions extends Definitions {
       case 'lazy':
         return { js: `${binding.js}()`, type: 'any', simple: false };
       case 'expression':
-        return this.expr(binding.node, binding.env, mode, out);
+        return this.compileValue(binding.node, binding.env, mode, out);
       default:
-        return unbound(node.local, node.at);
+        return failUnbound(node.local, node.at);
     }
   }
 
-  #chain(items: readonly Core[], isAnd: boolean, env: Env, mode: Mode, out: Piece[]): string {
+  /** Compiles a conjunction or disjunction with short-circuit evaluation. */
+  #junction(items: readonly Core[], isAnd: boolean, env: Env, mode: Mode, out: Fragment[]): string {
     const [first, ...rest] = items;
     if (first === undefined) return `${isAnd}`;
-    let known = this.truth(first, env, mode, out);
+    let condition = this.compileCondition(first, env, mode, out);
     let name: string | undefined;
     for (const item of rest) {
-      const inner: Piece[] = [];
-      const js = this.truth(item, env, mode, inner);
+      const inner: Fragment[] = [];
+      const js = this.compileCondition(item, env, mode, inner);
       if (inner.length === 0) {
-        known = `(${known}${isAnd ? '&&' : '||'}${js})`;
+        condition = `(${condition}${isAnd ? '&&' : '||'}${js})`;
         continue;
       }
       if (name === undefined) {
-        name = this.name('t');
-        out.push(`let ${name}=${known};`);
-      } else if (known !== name) out.push(`${name}=${known};`);
+        name = this.#emitter.freshName('t');
+        out.push(`let ${name}=${condition};`);
+      } else if (condition !== name) out.push(`${name}=${condition};`);
       out.push(`if(${isAnd ? '' : '!'}${name}){`, inner, `${name}=${js};}`);
-      known = name;
+      condition = name;
     }
-    return known;
+    return condition;
   }
 
   /** IF and CASE. */
-  #branches(
+  #conditional(
     arms: readonly { readonly test: Core; readonly value: Core }[],
     other: Core | undefined,
     type: Type,
     env: Env,
     mode: Mode,
-    out: Piece[],
-  ): Code {
+    out: Fragment[],
+  ): JsExpression {
     const [arm, ...rest] = arms;
     if (arm === undefined)
       return other === undefined
-        ? { js: 'noCase()', type, simple: false }
-        : this.expr(other, env, mode, out);
-    const test = this.truth(arm.test, env, mode, out);
-    const [then, otherwise]: [Piece[], Piece[]] = [[], []];
-    const yes = this.expr(arm.value, env, mode, then);
-    const no = this.#branches(rest, other, type, env, mode, otherwise);
+        ? { js: 'failNoCase()', type, simple: false }
+        : this.compileValue(other, env, mode, out);
+    const test = this.compileCondition(arm.test, env, mode, out);
+    const [then, otherwise]: [Fragment[], Fragment[]] = [[], []];
+    const yes = this.compileValue(arm.value, env, mode, then);
+    const no = this.#conditional(rest, other, type, env, mode, otherwise);
     if (then.length + otherwise.length === 0)
       return { js: `(${test}?${yes.js}:${no.js})`, type, simple: false };
-    const js = this.name('t');
+    const js = this.#emitter.freshName('t');
     out.push(`let ${js};if(${test}){`, then, `${js}=${yes.js};}else{`, otherwise);
     out.push(`${js}=${no.js};}`);
     return { js, type, simple: true };
   }
 
-  /** Names what a pattern takes out of a value that is called `js`. */
-  #taken(pattern: Pattern, js: string, env: Env, out: Piece[]): Env {
-    if ('name' in pattern)
-      return env.with(pattern, { kind: 'value', js, type: 'any', block: this.block(out) });
-    let inner = env;
-    pattern.forEach((part, i) => {
-      const name = this.name('x');
-      out.push(`const ${name}=part(${js},${i},${pattern.length});`);
-      inner = this.#taken(part, name, inner, out);
-    });
-    return inner;
-  }
-
-  /** Nested loops around `body`. Their sets are computed before the first. */
-  loops(
-    binders: readonly Binder[],
-    env: Env,
-    mode: Mode,
-    out: Piece[],
-    body: Piece[],
-  ): [Piece[], Env] {
-    const sets = new Map<Core, string>();
-    const heads: string[] = [];
-    let inner = env;
-    for (const { pattern, set } of binders) {
-      const js = sets.get(set) ?? this.once(this.expr(set, env, mode, out), out).js;
-      sets.set(set, js);
-      const item = this.name('x');
-      heads.push(this.loop(`const ${item}`, js));
-      inner = this.#taken(pattern, item, inner, body);
-    }
-    return [[...heads, '{', body, '}'.repeat(heads.length + 1)], inner];
-  }
-
-  /** A function of one argument, as a name. */
-  #rule(
+  /** Emits a function of one argument, and returns its name. */
+  #lambda(
     pattern: Pattern,
     env: Env,
-    out: Piece[],
-    value: (inner: Env, body: Piece[]) => string,
+    out: Fragment[],
+    value: (inner: Env, body: Fragment[]) => string,
   ): string {
-    const name = this.name('f');
-    const item = this.name('x');
-    const body: Piece[] = [];
-    const js = value(this.#taken(pattern, item, env, body), body);
+    const name = this.#emitter.freshName('f');
+    const item = this.#emitter.freshName('x');
+    const body: Fragment[] = [];
+    const js = value(this.#bindings.bindPattern(pattern, item, env, body), body);
     out.push(`const ${name}=(${item})=>{`, body, `return ${js};};`);
     return name;
   }
 
-  #function(node: CoreOf<'function'>, env: Env, mode: Mode, out: Piece[]): Code {
+  #function(node: CoreOf<'function'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { binder, body, self } = node;
-    const set = this.expr(binder.set, env, mode, out);
+    const set = this.compileValue(binder.set, env, mode, out);
     if (self === undefined) {
-      const rule = this.#rule(
+      const rule = this.#lambda(
         binder.pattern,
         env,
         out,
-        (inner, to) => this.expr(body, inner, mode, to).js,
+        (inner, to) => this.compileValue(body, inner, mode, to).js,
       );
       return { js: `makeFunction(${set.js},${rule})`, type: 'function', simple: false };
     }
-    const js = this.name('f');
-    const block = this.block(out);
-    const around = env.with(self, { kind: 'value', js, type: 'function', block });
-    const rule = this.#rule(
+    const js = this.#emitter.freshName('f');
+    const scope = this.#emitter.openScope(out);
+    const outerEnv = env.with(self, { kind: 'value', js, type: 'function', scope });
+    const rule = this.#lambda(
       binder.pattern,
-      around,
+      outerEnv,
       out,
-      (inner, to) => this.expr(body, inner, mode, to).js,
+      (inner, to) => this.compileValue(body, inner, mode, to).js,
     );
     out.push(`const ${js}=recursiveFunction(${set.js},${rule});`);
     return { js, type: 'function', simple: true };
   }
 
-  #apply(node: CoreOf<'apply'>, env: Env, mode: Mode, out: Piece[]): Code {
-    const of = this.expr(node.of, env, mode, out);
-    const argument = this.expr(node.argument, env, mode, out);
+  #apply(node: CoreOf<'apply'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const of = this.compileValue(node.of, env, mode, out);
+    const argument = this.compileValue(node.argument, env, mode, out);
     const isField = node.argument.kind === 'literal' && node.argument.value instanceof StringValue;
     if (!isField) return { js: `apply(${of.js},${argument.js})`, type: 'any', simple: false };
-    // Where the field was found last: most records at one place have the same fields.
-    const site = this.name('d');
-    this.globals.functions.push(
+    // An inline cache: most records that reach one access site have the same fields.
+    const site = this.#emitter.freshName('d');
+    this.#emitter.globals.functions.push(
       `var ${site}=null,${site}i=0;function ${site}_(f){if(f instanceof FunctionValue){`,
       `const i=f.domain.position(${argument.js});if(i>=0){${site}=f.domain;${site}i=i;return f.values[i];}}`,
       `return apply(f,${argument.js});}\n`,
     );
-    const { js } = this.once(of, out);
+    const { js } = this.#emitter.toTemporary(of, out);
     return {
       js: `(${js}.domain===${site}?${js}.values[${site}i]:${site}_(${js}))`,
       type: 'any',
@@ -411,67 +415,82 @@ export abstract class Expressions extends Definitions {
     };
   }
 
-  #except(node: CoreOf<'except'>, env: Env, mode: Mode, out: Piece[]): Code {
-    const path = node.path.map((key) => this.once(this.expr(key, env, mode, out), out).js);
-    const update = (of: string, depth: number, to: Piece[]): string => {
-      const whole = this.name('f');
-      const at = this.name('i');
-      const result = this.name('t');
-      const old = this.name('x');
-      const inner: Piece[] = [];
-      to.push(`const ${whole}=listed(${of});let ${result}=${whole};`);
-      to.push(`const ${at}=position(${whole},${path[depth]});if(${at}>=0){`);
-      inner.push(`const ${old}=${whole}.values[${at}];`);
+  #except(node: CoreOf<'except'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
+    const path = node.path.map(
+      (key) => this.#emitter.toTemporary(this.compileValue(key, env, mode, out), out).js,
+    );
+    const update = (of: string, depth: number, to: Fragment[]): string => {
+      const target = this.#emitter.freshName('f');
+      const at = this.#emitter.freshName('i');
+      const result = this.#emitter.freshName('t');
+      const old = this.#emitter.freshName('x');
+      const inner: Fragment[] = [];
+      to.push(`const ${target}=asExceptTarget(${of});let ${result}=${target};`);
+      to.push(`const ${at}=position(${target},${path[depth]});if(${at}>=0){`);
+      inner.push(`const ${old}=${target}.values[${at}];`);
       const value =
         depth + 1 < path.length
           ? update(old, depth + 1, inner)
-          : this.expr(
+          : this.compileValue(
               node.value,
-              env.with(node.old, { kind: 'value', js: old, type: 'any', block: this.block(inner) }),
+              env.with(node.old, {
+                kind: 'value',
+                js: old,
+                type: 'any',
+                scope: this.#emitter.openScope(inner),
+              }),
               mode,
               inner,
             ).js;
-      to.push(inner, `${result}=${whole}.with(${at},${value});}`);
+      to.push(inner, `${result}=${target}.with(${at},${value});}`);
       return result;
     };
-    const js = update(this.expr(node.of, env, mode, out).js, 0, out);
+    const js = update(this.compileValue(node.of, env, mode, out).js, 0, out);
     return { js, type: 'function', simple: true };
   }
 
-  #primitive(node: CoreOf<'primitive'>, env: Env, mode: Mode, out: Piece[]): Code {
+  #primitive(node: CoreOf<'primitive'>, env: Env, mode: Mode, out: Fragment[]): JsExpression {
     const { primitive, args } = node;
-    const done = (js: string): Code => ({ js, type: primitive.result, simple: false });
-    const go = (part: Core | undefined) => this.expr(part as Core, env, mode, out);
+    const typed = (js: string): JsExpression => ({ js, type: primitive.result, simple: false });
+    const compilePart = (part: Core | undefined) => this.compileValue(part as Core, env, mode, out);
     const [left, right] = args;
     if (primitive === EQUAL || primitive === UNEQUAL) {
       const not = primitive === UNEQUAL ? '!' : '';
-      return done(`${not}${this.#equal(go(left), left as Core, go(right), right as Core)}`);
+      return typed(
+        `${not}${this.#equal(compilePart(left), left as Core, compilePart(right), right as Core)}`,
+      );
     }
     if ((primitive === IN || primitive === NOT_IN) && right !== undefined) {
       const not = primitive === NOT_IN ? '!' : '';
-      if (right.kind === 'primitive' && right.primitive === INTERVAL && !this.isConstant(right)) {
-        const value = this.once(go(left), out).js;
-        const [low, high] = right.args.map((arg) => go(arg).js);
-        const [from, to] = [this.constant(atLeast), this.constant(atMost)];
-        return done(`${not}(${from}(${value},${low})&&${to}(${value},${high}))`);
+      if (
+        right.kind === 'primitive' &&
+        right.primitive === INTERVAL &&
+        !this.#analysis.isConstant(right)
+      ) {
+        const value = this.#emitter.toTemporary(compilePart(left), out).js;
+        const [low, high] = right.args.map((arg) => compilePart(arg).js);
+        const [from, to] = [this.#emitter.constant(atLeast), this.#emitter.constant(atMost)];
+        return typed(`${not}(${from}(${value},${low})&&${to}(${value},${high}))`);
       }
-      const value = go(left);
-      const set = go(right);
-      return done(`${not}${set.type === 'set' ? set.js : `asSet(${set.js})`}.has(${value.js})`);
+      const value = compilePart(left);
+      const set = compilePart(right);
+      return typed(`${not}${set.type === 'set' ? set.js : `asSet(${set.js})`}.has(${value.js})`);
     }
     if ((primitive === UNION || primitive === DIFFERENCE) && right?.kind === 'set')
-      if (right.items.length === 1 && !this.isConstant(right)) {
-        const set = go(left);
-        const item = go(right.items[0]);
-        return done(`${primitive === UNION ? 'insert' : 'remove'}(${set.js},${item.js})`);
+      if (right.items.length === 1 && !this.#analysis.isConstant(right)) {
+        const set = compilePart(left);
+        const item = compilePart(right.items[0]);
+        return typed(`${primitive === UNION ? 'insert' : 'remove'}(${set.js},${item.js})`);
       }
     const values = args.map((arg, i) =>
-      (primitive.params[i] ?? 0) > 0 ? this.operator(arg, env, mode, out) : go(arg).js,
+      (primitive.params[i] ?? 0) > 0
+        ? this.#bindings.compileOperator(arg, env, mode, out)
+        : compilePart(arg).js,
     );
-    return done(`${this.constant(primitive.run)}(${values})`);
+    return typed(`${this.#emitter.constant(primitive.run)}(${values})`);
   }
 
-  #equal(left: Code, leftNode: Core, right: Code, rightNode: Core): string {
+  #equal(left: JsExpression, leftNode: Core, right: JsExpression, rightNode: Core): string {
     for (const [value, literal, node] of [
       [left, right, rightNode],
       [right, left, leftNode],
@@ -484,6 +503,6 @@ export abstract class Expressions extends Definitions {
   }
 }
 
-function unbound(local: Local, at: Core['at']): never {
+function failUnbound(local: Local, at: Core['at']): never {
   throw new TlaError('meaning', `${local.name} has no value here`, at);
 }

@@ -1,13 +1,13 @@
-/** What compiled expressions call. */
+/** The run-time library of generated programs, which refer to the members of `RUNTIME` by name. */
 import { type Frame, fail, TlaError } from '../errors.ts';
-import type { Place } from '../source.ts';
+import type { TlaLocation } from '../source.ts';
 import { items } from '../stdlib/language.ts';
-import { drawn } from '../stdlib/session.ts';
+import { drawRandomConstant } from '../stdlib/tlc-context.ts';
 import { ModelValue, StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
   difference,
-  each,
+  elementsOf,
   FilteredSet,
   insert,
   ProductSet,
@@ -16,7 +16,7 @@ import {
   union,
 } from '../values/sets.ts';
 import {
-  asListed,
+  asEnumerated,
   asSet,
   compare,
   domainOf,
@@ -31,10 +31,10 @@ import {
   type Value,
 } from '../values/value.ts';
 
-/** Above this, functions and filtered sets are computed when somebody asks. */
+/** Functions and filtered sets with more elements than this are evaluated lazily. */
 const EAGER_MAX = 4096;
 
-function truth(value: Value): boolean {
+function asBoolean(value: Value): boolean {
   return typeof value === 'boolean'
     ? value
     : fail(`TRUE or FALSE is needed here, not ${format(value)}`);
@@ -54,11 +54,11 @@ function apply(of: Value, argument: Value): Value {
     const position = of.domain.position(argument);
     if (position >= 0) return of.values[position] as Value;
   }
-  return applyOther(of, argument);
+  return applySlow(of, argument);
 }
 
-/** Apart from `apply`, which V8 copies into each action. */
-function applyOther(of: Value, argument: Value): Value {
+/** The slow path is separate, because V8 inlines `apply` into every action. */
+function applySlow(of: Value, argument: Value): Value {
   if (of instanceof FunctionValue)
     return fail(
       `${format(of)} has no value for ${format(argument)}: its domain is ${format(of.domain.set)}`,
@@ -74,45 +74,45 @@ function applyOther(of: Value, argument: Value): Value {
   return fail(`${format(of)} is no function, so it has no value for ${format(argument)}`);
 }
 
-/** For EXCEPT. */
-function listed(of: Value): FunctionValue {
-  return of.constructor === FunctionValue ? of : listedOther(of);
+/** Returns the operand of EXCEPT as an enumerated function. */
+function asExceptTarget(of: Value): FunctionValue {
+  return of.constructor === FunctionValue ? of : asExceptTargetSlow(of);
 }
 
-function listedOther(of: Value): FunctionValue {
+function asExceptTargetSlow(of: Value): FunctionValue {
   if (of instanceof LazyFunction) return of.list();
   return fail(`EXCEPT needs a function, not ${format(of)}`);
 }
 
-/** Where EXCEPT changes something; -1 when the function has no such argument. */
+/** The position that EXCEPT updates; -1 if the argument is outside the domain. */
 function position(of: FunctionValue, argument: Value): number {
   const found = of.domain.position(argument);
-  // Asking for an argument of another kind is an error, as in TLC.
+  // An argument of the wrong kind is an error, as in TLC; `compare` throws it.
   if (found < 0 && of.domain.size > 0) compare(argument, of.domain.keys[0] as Value);
   return found;
 }
 
-const NO_MORE: readonly Value[] = [];
+const END_OF_SET: readonly Value[] = [];
 
-/** For a loop over a set that is not listed: gives some further elements, and none at the end. */
-function portions(set: Value): (() => readonly Value[]) | undefined {
-  return set.constructor === SetValue ? undefined : portionsOf(each(set));
+/** For a lazy set, returns a function that yields batches of elements, and finally an empty one. */
+function batchesOf(set: Value): (() => readonly Value[]) | undefined {
+  return set.constructor === SetValue ? undefined : batchIterator(elementsOf(set));
 }
 
-function portionsOf(all: Iterable<Value>): () => readonly Value[] {
-  const rest = (Array.isArray(all) ? [all] : singly(all))[Symbol.iterator]();
-  return () => rest.next().value ?? NO_MORE;
+function batchIterator(all: Iterable<Value>): () => readonly Value[] {
+  const rest = (Array.isArray(all) ? [all] : oneAtATime(all))[Symbol.iterator]();
+  return () => rest.next().value ?? END_OF_SET;
 }
 
-/** So that no element is computed before the loop needs it. */
-function* singly(all: Iterable<Value>): Iterable<Value[]> {
+/** Yields batches of one, so that no element is computed before the loop needs it. */
+function* oneAtATime(all: Iterable<Value>): Iterable<Value[]> {
   for (const item of all) yield [item];
 }
 
 function makeFunction(set: Value, rule: (argument: Value) => Value): Value {
   if (set.constructor !== SetValue && sizeOf(asSet(set)) > EAGER_MAX)
     return new LazyFunction(asSet(set), rule, { memoize: false });
-  const domain = asListed(set);
+  const domain = asEnumerated(set);
   const { length } = domain.items;
   const values = new Array<Value>(length);
   for (let i = 0; i < length; i++) values[i] = rule(domain.items[i] as Value);
@@ -124,30 +124,34 @@ function recursiveFunction(set: Value, rule: (argument: Value) => Value): Value 
 }
 
 function filter(set: Value, test: (item: Value) => boolean): Value {
-  if (set.constructor !== SetValue) return filterOther(set, test);
-  const kept: Value[] = [];
+  if (set.constructor !== SetValue) return filterLazySet(set, test);
+  const selected: Value[] = [];
   const all = set.items;
-  for (let i = 0; i < all.length; i++) if (test(all[i] as Value)) kept.push(all[i] as Value);
-  return kept.length === all.length ? set : new SetValue(kept);
+  for (let i = 0; i < all.length; i++) if (test(all[i] as Value)) selected.push(all[i] as Value);
+  return selected.length === all.length ? set : new SetValue(selected);
 }
 
-function filterOther(set: Value, test: (item: Value) => boolean): Value {
+function filterLazySet(set: Value, test: (item: Value) => boolean): Value {
   const known = asSet(set);
   if (known instanceof LazySet && (known.size > EAGER_MAX || known instanceof ProductSet))
     return new FilteredSet(known, test);
   return filter(new SetValue(items(known)), test);
 }
 
-/** One of the elements that `<<x, y>> \in S` binds. */
-function part(value: Value, index: number, count: number): Value {
-  const whole = isFunction(value) && value instanceof LazyFunction ? value.list() : value;
-  if (whole instanceof FunctionValue && whole.domain.isSequence && whole.domain.size === count)
-    return whole.values[index] as Value;
+/** Destructures a tuple that is bound by `<<x, y>> \in S`. */
+function tupleElement(value: Value, index: number, count: number): Value {
+  const enumerated = isFunction(value) && value instanceof LazyFunction ? value.list() : value;
+  if (
+    enumerated instanceof FunctionValue &&
+    enumerated.domain.isSequence &&
+    enumerated.domain.size === count
+  )
+    return enumerated.values[index] as Value;
   return fail(`a tuple of ${count} elements is bound here, not ${format(value)}`);
 }
 
-/** Computes a value when it is first needed. */
-function once(compute: () => Value): () => Value {
+/** Wraps a computation in a memoized thunk. */
+function lazy(compute: () => Value): () => Value {
   let value: Value | undefined;
   return () => {
     value ??= compute();
@@ -155,16 +159,16 @@ function once(compute: () => Value): () => Value {
   };
 }
 
-function noChoice(set: Value): never {
+function failNoChoice(set: Value): never {
   return fail(`CHOOSE finds no element with this property in ${format(set)}`);
 }
 
-function noCase(): never {
+function failNoCase(): never {
   return fail('no arm of this CASE is true, and it has no OTHER');
 }
 
-/** Notes where an error happened, on its way up. */
-function passOn(error: unknown, at: Place, name?: string): never {
+/** Rethrows an error with the innermost source location and a stack frame attached. */
+function rethrowAt(error: unknown, at: TlaLocation, name?: string): never {
   const known =
     error instanceof RangeError
       ? new TlaError('evaluation', 'this recursion does not end, or is too deep')
@@ -180,8 +184,8 @@ export const RUNTIME = {
   apply,
   asSet,
   difference,
-  drawn,
-  each,
+  drawRandomConstant,
+  elementsOf,
   equal,
   fail,
   filter,
@@ -189,22 +193,22 @@ export const RUNTIME = {
   insert,
   isNumber,
   isString,
-  listed,
+  asExceptTarget,
   makeFunction,
   ModelValue,
-  noCase,
-  noChoice,
-  once,
-  part,
-  passOn,
-  portions,
+  failNoCase,
+  failNoChoice,
+  lazy,
+  tupleElement,
+  rethrowAt,
+  batchesOf,
   position,
   ProductSet,
   recursiveFunction,
   remove,
   setOf,
   SetValue,
-  truth,
+  asBoolean,
   tuple,
   union,
 };

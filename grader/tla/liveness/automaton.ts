@@ -1,93 +1,97 @@
 /**
- * Temporal formulas as automata. A state of the automaton is a set of formulas that have to hold from
- * now on. Each of its transitions says what has to be true of the current step, what is left for the
- * rest, and which `<>` it puts off: a behaviour that puts one off forever does not count.
+ * Translates temporal formulas to a generalized Büchi automaton by tableau construction. A state is
+ * a set of formulas that must hold from now on. A transition gives the literals that must hold in
+ * the current step, the next state, and the `<>` formulas that it postpones. A run that postpones
+ * one forever is not accepting.
  */
 import type { Formula } from '../compile/program.ts';
 
-/** Something that is true or false in a state, or in a step. */
+/** A state predicate or an action. */
 export type Atom = Extract<Formula, { readonly kind: 'state' | 'action' }>;
 
-/** Negations stand only before atoms. */
-export type Plain =
-  | { readonly kind: 'atom'; readonly atom: Atom; readonly is: boolean }
-  | { readonly kind: 'and' | 'or'; readonly items: readonly Plain[] }
-  | { readonly kind: 'always' | 'eventually'; readonly body: Plain };
+/** A formula in negation normal form: only atoms are negated. */
+export type NnfFormula =
+  | { readonly kind: 'atom'; readonly atom: Atom; readonly expected: boolean }
+  | { readonly kind: 'and' | 'or'; readonly items: readonly NnfFormula[] }
+  | { readonly kind: 'always' | 'eventually'; readonly body: NnfFormula };
 
 export interface Transition {
-  readonly literals: readonly { readonly atom: Atom; readonly is: boolean }[];
+  readonly literals: readonly { readonly atom: Atom; readonly expected: boolean }[];
   /** The index of the next state. */
   readonly to: number;
-  /** Indexes of the `<>` that are put off. */
+  /** The indexes of the `<>` formulas that are postponed. */
   readonly postponed: ReadonlySet<number>;
 }
 
 export interface Automaton {
   readonly start: number;
   readonly states: readonly (readonly Transition[])[];
-  /** How many `<>` there are. */
+  /** The number of `<>` formulas. */
   readonly eventualities: number;
 }
 
-const TRUE: Plain = { kind: 'and', items: [] };
-const FALSE: Plain = { kind: 'or', items: [] };
+const TRUE: NnfFormula = { kind: 'and', items: [] };
+const FALSE: NnfFormula = { kind: 'or', items: [] };
 
-export function plain(formula: Formula, is = true): Plain {
+export function toNnf(formula: Formula, expected = true): NnfFormula {
   switch (formula.kind) {
     case 'state':
     case 'action':
-      return { kind: 'atom', atom: formula, is };
+      return { kind: 'atom', atom: formula, expected };
     case 'constant':
-      return formula.value === is ? TRUE : FALSE;
+      return formula.value === expected ? TRUE : FALSE;
     case 'not':
-      return plain(formula.body, !is);
+      return toNnf(formula.body, !expected);
     case 'and':
     case 'or':
       return {
-        kind: (formula.kind === 'and') === is ? 'and' : 'or',
-        items: formula.items.map((item) => plain(item, is)),
+        kind: (formula.kind === 'and') === expected ? 'and' : 'or',
+        items: formula.items.map((item) => toNnf(item, expected)),
       };
     case 'always':
     case 'eventually':
       return {
-        kind: (formula.kind === 'always') === is ? 'always' : 'eventually',
-        body: plain(formula.body, is),
+        kind: (formula.kind === 'always') === expected ? 'always' : 'eventually',
+        body: toNnf(formula.body, expected),
       };
     case 'fair': {
-      // Taken again and again, or not enabled: at times for WF, from some time on for SF.
+      // Taken infinitely often, or else disabled: infinitely often (WF), eventually always (SF).
       const { strong, enabled, taken } = formula;
-      const again = (body: Formula): Formula => ({
+      const infinitelyOften = (body: Formula): Formula => ({
         kind: 'always',
         body: { kind: 'eventually', body },
       });
-      const idle: Formula = { kind: 'not', body: enabled };
-      const never: Formula = { kind: 'eventually', body: { kind: 'always', body: idle } };
-      return plain({ kind: 'or', items: [again(taken), strong ? never : again(idle)] }, is);
+      const disabled: Formula = { kind: 'not', body: enabled };
+      const never: Formula = { kind: 'eventually', body: { kind: 'always', body: disabled } };
+      return toNnf(
+        { kind: 'or', items: [infinitelyOften(taken), strong ? never : infinitelyOften(disabled)] },
+        expected,
+      );
     }
   }
 }
 
-interface Open {
-  readonly todo: readonly Plain[];
-  readonly literals: readonly { readonly atom: Atom; readonly is: boolean }[];
-  readonly next: readonly Plain[];
-  readonly postponed: readonly Plain[];
+interface TableauNode {
+  readonly todo: readonly NnfFormula[];
+  readonly literals: readonly { readonly atom: Atom; readonly expected: boolean }[];
+  readonly next: readonly NnfFormula[];
+  readonly postponed: readonly NnfFormula[];
 }
 
-/** The automaton for all of the formulas together. */
-export function automatonOf(formulas: readonly Plain[]): Automaton {
-  const names = new Map<Plain, number>();
-  const nameOf = (formula: Plain) => {
-    const known = names.get(formula) ?? names.size;
-    names.set(formula, known);
+/** The automaton for the conjunction of the formulas. */
+export function automatonOf(formulas: readonly NnfFormula[]): Automaton {
+  const ids = new Map<NnfFormula, number>();
+  const idOf = (formula: NnfFormula) => {
+    const known = ids.get(formula) ?? ids.size;
+    ids.set(formula, known);
     return known;
   };
-  const eventualities = new Map<Plain, number>();
+  const eventualities = new Map<NnfFormula, number>();
   const indexes = new Map<string, number>();
-  const sets: (readonly Plain[])[] = [];
-  const indexOf = (formulas: readonly Plain[]) => {
-    const unique = [...new Set(formulas)].sort((a, b) => nameOf(a) - nameOf(b));
-    const key = unique.map(nameOf).join();
+  const sets: (readonly NnfFormula[])[] = [];
+  const indexOf = (formulas: readonly NnfFormula[]) => {
+    const unique = [...new Set(formulas)].sort((a, b) => idOf(a) - idOf(b));
+    const key = unique.map(idOf).join();
     let index = indexes.get(key);
     if (index === undefined) {
       index = sets.push(unique) - 1;
@@ -99,17 +103,17 @@ export function automatonOf(formulas: readonly Plain[]): Automaton {
   const states: Transition[][] = [];
   for (let i = 0; i < sets.length; i++) {
     const transitions = new Map<string, Transition>();
-    for (const { literals, next, postponed } of expanded(sets[i] as readonly Plain[])) {
-      const put = new Set(
+    for (const { literals, next, postponed } of expandTableau(sets[i] as readonly NnfFormula[])) {
+      const postponedIds = new Set(
         postponed.map((formula) => {
           const known = eventualities.get(formula) ?? eventualities.size;
           eventualities.set(formula, known);
           return known;
         }),
       );
-      const transition = { literals, to: indexOf(next), postponed: put };
-      const tests = literals.map(({ atom, is }) => `${is}${atomName(atom)}`).sort();
-      transitions.set(`${tests}|${transition.to}|${[...put].sort()}`, transition);
+      const transition = { literals, to: indexOf(next), postponed: postponedIds };
+      const tests = literals.map(({ atom, expected }) => `${expected}${atomId(atom)}`).sort();
+      transitions.set(`${tests}|${transition.to}|${[...postponedIds].sort()}`, transition);
     }
     states.push([...transitions.values()]);
   }
@@ -119,43 +123,43 @@ export function automatonOf(formulas: readonly Plain[]): Automaton {
 const atoms = new WeakMap<Atom, number>();
 let atomCount = 0;
 
-function atomName(atom: Atom): number {
+function atomId(atom: Atom): number {
   const known = atoms.get(atom) ?? ++atomCount;
   atoms.set(atom, known);
   return known;
 }
 
-/** All ways to satisfy formulas now, with what they leave for later. */
-function expanded(formulas: readonly Plain[]): Open[] {
-  const done: Open[] = [];
-  const open: Open[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
-  for (let way = open.pop(); way !== undefined; way = open.pop()) {
-    const [first, ...todo] = way.todo;
+/** The ways to satisfy the formulas in the current step, each with its obligations for the next. */
+function expandTableau(formulas: readonly NnfFormula[]): TableauNode[] {
+  const done: TableauNode[] = [];
+  const open: TableauNode[] = [{ todo: formulas, literals: [], next: [], postponed: [] }];
+  for (let branch = open.pop(); branch !== undefined; branch = open.pop()) {
+    const [first, ...todo] = branch.todo;
     if (first === undefined) {
-      done.push(way);
+      done.push(branch);
       continue;
     }
     switch (first.kind) {
       case 'atom': {
-        const known = way.literals.find(({ atom }) => atom === first.atom);
-        if (known !== undefined && known.is !== first.is) break;
-        const literals = known === undefined ? [...way.literals, first] : way.literals;
-        open.push({ ...way, todo, literals });
+        const known = branch.literals.find(({ atom }) => atom === first.atom);
+        if (known !== undefined && known.expected !== first.expected) break;
+        const literals = known === undefined ? [...branch.literals, first] : branch.literals;
+        open.push({ ...branch, todo, literals });
         break;
       }
       case 'and':
-        open.push({ ...way, todo: [...first.items, ...todo] });
+        open.push({ ...branch, todo: [...first.items, ...todo] });
         break;
       case 'or':
-        for (const item of first.items) open.push({ ...way, todo: [item, ...todo] });
+        for (const item of first.items) open.push({ ...branch, todo: [item, ...todo] });
         break;
       case 'always':
-        open.push({ ...way, todo: [first.body, ...todo], next: [...way.next, first] });
+        open.push({ ...branch, todo: [first.body, ...todo], next: [...branch.next, first] });
         break;
       case 'eventually': {
-        open.push({ ...way, todo: [first.body, ...todo] });
-        const postponed = [...way.postponed, first];
-        open.push({ ...way, todo, next: [...way.next, first], postponed });
+        open.push({ ...branch, todo: [first.body, ...todo] });
+        const postponed = [...branch.postponed, first];
+        open.push({ ...branch, todo, next: [...branch.next, first], postponed });
         break;
       }
     }

@@ -1,11 +1,13 @@
 /**
- * Checksums by which the TLA+ tools see whether a translation still belongs to its algorithm. They are CRC-32:
- * that of the translation over its lines, that of the algorithm over a description of its syntax tree, with the
- * layout and the marks that the tools' own translator leaves in it (`pcal/AST.java` and `pcal/Validator.java` of
- * tlaplus/tlaplus). Whoever translates, the other finds the checksums right.
+ * The checksums with which the TLA+ tools detect a stale translation. Both are CRC-32: one over the
+ * lines of the translation, the other over a dump of the algorithm's syntax tree, with the layout
+ * and annotations of the official translator (`pcal/AST.java` and `pcal/Validator.java` in
+ * tlaplus/tlaplus). Each translator therefore accepts the other's checksums.
  */
-import { endOf, Flow, initialValue, startOf } from './flow.ts';
-import type { Piece, Word } from './piece.ts';
+
+import { byCodePoint } from './actions.ts';
+import { ControlFlow, endOf, initialValue, startOf } from './control-flow.ts';
+import type { Snippet, Word } from './snippet.ts';
 import {
   type Algorithm,
   type Assignment,
@@ -20,24 +22,26 @@ import {
   type StatementOf,
   type Step,
 } from './tree.ts';
-import { byCode } from './write.ts';
 
-/** The tools note labels and calls of a body without a process with the procedure above it. */
-export function withToolNotes(algorithm: Algorithm): Algorithm {
+/**
+ * In a uniprocess algorithm, the official translator attributes the body's fairness labels and
+ * calls to the last procedure.
+ */
+export function withTranslatorQuirks(algorithm: Algorithm): Algorithm {
   const { procedures, threads } = algorithm;
   const last = procedures.at(-1);
   const [main] = threads;
   if (last === undefined || main?.kind !== 'main') return algorithm;
-  const noted: Routine = {
+  const annotated: Routine = {
     ...last,
     plus: [...last.plus, ...main.plus],
     minus: [...last.minus, ...main.minus],
     calls: [...new Set([...last.calls, ...main.calls])],
   };
-  return { ...algorithm, procedures: [...procedures.slice(0, -1), noted] };
+  return { ...algorithm, procedures: [...procedures.slice(0, -1), annotated] };
 }
 
-/** CRC-32 as in zip files. The checker uses nothing of Node, so it does not take this from there either. */
+/** CRC-32 as in zip files. It is implemented here, because the checker also runs in a browser. */
 function checksum(text: string): string {
   let sum = 0xffffffff;
   for (const byte of new TextEncoder().encode(text)) {
@@ -49,10 +53,10 @@ function checksum(text: string): string {
 
 export const translationChecksum = (lines: readonly string[]) => checksum(lines.join(''));
 
-/** @param algorithm with the names of the translation */
+/** @param algorithm the algorithm after renaming */
 export function algorithmChecksum(algorithm: Algorithm, usesPc: boolean): string {
   if (algorithm.isFair) return checksum('fair');
-  return checksum(render(new Description(algorithm, usesPc).whole(), 0));
+  return checksum(render(new AstPrinter(algorithm, usesPc).print(), 0));
 }
 
 /** Lines in `parts` are indented by the width of `start`. */
@@ -81,38 +85,38 @@ function render(part: Part, indent: number): string {
 
 const quoted = (names: readonly string[]) => `<<${names.map((name) => `"${name}"`).join(', ')}>>`;
 
-const relationText = (relation: Relation) => (relation === '=' ? '"="' : '"\\\\in"');
+const formatRelation = (relation: Relation) => (relation === '=' ? '"="' : '"\\\\in"');
 
-function words(piece: Piece): string {
+function formatWords(snippet: Snippet): string {
   let text = '<< ';
   let isFirst = true;
-  for (const [index, line] of piece.entries()) {
+  for (const [index, line] of snippet.entries()) {
     if (index > 0) text += '\n';
     for (const word of line) {
-      text += isFirst ? wordText(word) : `, ${wordText(word)}`;
+      text += isFirst ? formatWord(word) : `, ${formatWord(word)}`;
       isFirst = false;
     }
   }
   return `${text} >>`;
 }
 
-function wordText({ kind, text, column }: Word): string {
+function formatWord({ kind, text, column }: Word): string {
   if (kind === 'string') return `"\\"", "${text.slice(1, -1)}", "\\""`;
   if (text === '\\/') return `"(col${column}) \\\\/"`;
   if (text === '/\\') return `"(col${column}) /\\\\"`;
   return text.startsWith('\\') ? `"\\${text}"` : `"${text}"`;
 }
 
-class Description {
+class AstPrinter {
   readonly #algorithm: Algorithm;
-  readonly #flow: Flow;
+  readonly #flow: ControlFlow;
 
   constructor(algorithm: Algorithm, usesPc: boolean) {
     this.#algorithm = algorithm;
-    this.#flow = new Flow(algorithm.procedures, usesPc);
+    this.#flow = new ControlFlow(algorithm.procedures, usesPc);
   }
 
-  whole(): Part {
+  print(): Part {
     const { name, variables, definitions, procedures, threads } = this.#algorithm;
     const processes = processesOf(this.#algorithm);
     const main = processes.length === 0 ? threads[0] : undefined;
@@ -123,7 +127,7 @@ class Description {
         '[type     |-> "uniprocess", ',
         ` name  |-> "${name}", `,
         [group(' decls  |-> ', declarations), ','],
-        [group(' defs   |-> ', words(definitions)), ','],
+        [group(' defs   |-> ', formatWords(definitions)), ','],
         [group(' prcds  |-> ', routines), ','],
         [group(' body  |-> ', this.#steps(main)), ']'],
       );
@@ -131,7 +135,7 @@ class Description {
       '[type    |-> "multiprocess", ',
       ` name  |-> "${name}", `,
       [group(' decls |-> ', declarations), ','],
-      [group(' defs  |-> ', words(definitions)), ','],
+      [group(' defs  |-> ', formatWords(definitions)), ','],
       [group(' prcds |-> ', routines), ','],
       [group(' procs |-> ', list(processes.map((process) => this.#process(process)))), ']'],
     );
@@ -153,8 +157,8 @@ class Description {
     return lines(
       `[name   |-> "${name}",`,
       ` fairness |-> "${fairness}", ${labels(process)}`,
-      ` eqOrIn |-> ${relationText(relation)},`,
-      ` id     |-> ${words(id)},`,
+      ` eqOrIn |-> ${formatRelation(relation)},`,
+      ` id     |-> ${formatWords(id)},`,
       [group(' decls  |-> ', list(variables.map(declaration))), ','],
       [group(' body   |-> ', this.#steps(process)), ']'],
     );
@@ -175,7 +179,7 @@ class Description {
     );
   }
 
-  /** The tools describe the tree after their translation, which has changed the ends of steps in it. */
+  /** The official translator dumps the tree after it has rewritten the ends of steps. */
   #statements(statements: readonly Statement[], next: string, label: string): Part {
     return list(
       statements.map((statement, index) => {
@@ -191,7 +195,7 @@ class Description {
     const inner = this.#statements(body.statements, startOf(body) ?? label, label);
     return lines(
       '[type    |-> "while", ',
-      ` test    |-> ${words(test)},`,
+      ` test    |-> ${formatWords(test)},`,
       [group(' labDo   |-> ', this.#sequence(body.steps, label)), ','],
       [group(' unlabDo |-> ', inner), ']'],
     );
@@ -200,12 +204,12 @@ class Description {
   #last(statement: Statement, next: string): Part {
     const { kind } = statement;
     if (kind !== 'if' && kind !== 'either' && kind !== 'with') return this.#plain(statement);
-    if (kind !== 'with' && hasSteps(statement)) return this.#divided(statement, next);
+    if (kind !== 'with' && hasSteps(statement)) return this.#branchesWithLabels(statement, next);
     const [ended] = this.#flow.ending([statement], next).statements;
     return this.#plain(ended ?? statement);
   }
 
-  #divided(statement: StatementOf<'if'> | StatementOf<'either'>, next: string): Part {
+  #branchesWithLabels(statement: StatementOf<'if'> | StatementOf<'either'>, next: string): Part {
     const before = (block: Block) =>
       block.statements.length === 0
         ? list([])
@@ -215,7 +219,7 @@ class Description {
       const [whenTrue, whenFalse] = statement.blocks;
       return lines(
         '[type      |-> "labelIf",',
-        ` test      |-> ${words(statement.test)},`,
+        ` test      |-> ${formatWords(statement.test)},`,
         [group(' unlabThen |-> ', before(whenTrue)), ','],
         [group(' labThen   |-> ', after(whenTrue)), ','],
         [group(' unlabElse |-> ', before(whenFalse)), ','],
@@ -240,7 +244,7 @@ class Description {
   #plain(statement: Statement): Part {
     switch (statement.kind) {
       case 'assign': {
-        const sorted = [...statement.assignments].sort((a, b) => byCode(a.name, b.name));
+        const sorted = [...statement.assignments].sort((a, b) => byCodePoint(a.name, b.name));
         return lines('[type |-> "assignment",', [
           group(' ass  |-> ', list(sorted.map(assignment))),
           ']',
@@ -250,7 +254,7 @@ class Description {
         const [whenTrue, whenFalse] = statement.blocks;
         return lines(
           '[type    |-> "if", ',
-          ` test    |-> ${words(statement.test)},`,
+          ` test    |-> ${formatWords(statement.test)},`,
           [group(' then |-> ', this.#all(whenTrue.statements)), ','],
           [group(' else |-> ', this.#all(whenFalse.statements)), ']'],
         );
@@ -269,15 +273,18 @@ class Description {
         return lines(
           '[type   |-> "with", ',
           ` var    |-> "${statement.name}",`,
-          ` eqOrIn |-> ${relationText(statement.relation)},`,
-          ` exp    |-> ${words(statement.value)},`,
+          ` eqOrIn |-> ${formatRelation(statement.relation)},`,
+          ` exp    |-> ${formatWords(statement.value)},`,
           [group(' do     |-> ', this.#all(statement.blocks[0].statements)), ']'],
         );
       case 'await':
-        return lines('[type |-> "when", ', ` exp |-> ${words(statement.value)}]`);
+        return lines('[type |-> "when", ', ` exp |-> ${formatWords(statement.value)}]`);
       case 'print':
       case 'assert':
-        return lines(`[type |-> "${statement.kind}", `, ` exp |-> ${words(statement.value)}]`);
+        return lines(
+          `[type |-> "${statement.kind}", `,
+          ` exp |-> ${formatWords(statement.value)}]`,
+        );
       case 'return':
         return `[type |-> "return", from |-> "${this.#flow.routineName}"]`;
       case 'goto':
@@ -290,7 +297,7 @@ class Description {
   }
 
   #call({ name, args, after }: StatementOf<'call'>): Part {
-    const values = list(args.map(words));
+    const values = list(args.map(formatWords));
     const callee = ` to       |-> "${name}",`;
     if (after === 'next')
       return lines('[type     |-> "call",', ' returnTo |-> "",', callee, [
@@ -314,7 +321,10 @@ const labels = ({ minus, plus, calls }: Routine) =>
   `minusLabels |-> ${quoted(minus)}, plusLabels |->${quoted(plus)}, proceduresCalled |->${quoted(calls)},`;
 
 const declaration = (declared: Declaration) =>
-  `[var |-> "${declared.name}", eqOrIn |-> ${relationText(declared.relation)}, val |-> ${words(initialValue(declared))}]`;
+  `[var |-> "${declared.name}", eqOrIn |-> ${formatRelation(declared.relation)}, val |-> ${formatWords(initialValue(declared))}]`;
 
 const assignment = ({ name, part, value }: Assignment) =>
-  lines(`[lhs |-> [var |-> "${name}", sub |-> ${words(part)}],`, ` rhs |-> ${words(value)}]`);
+  lines(
+    `[lhs |-> [var |-> "${name}", sub |-> ${formatWords(part)}],`,
+    ` rhs |-> ${formatWords(value)}]`,
+  );

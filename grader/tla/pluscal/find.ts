@@ -1,24 +1,24 @@
-/** Where in a file its algorithm and the translation of it are. */
+/** Locates the algorithm and its translation in a file. All positions are offsets. */
 import { TlaError } from '../errors.ts';
-import { placeAt, type Source } from '../source.ts';
+import { locationAt, type Source } from '../source.ts';
 
-export interface Found {
-  /** Of `--algorithm` or `--fair algorithm`. */
+export interface AlgorithmSpan {
+  /** The offset of `--algorithm` or `--fair algorithm`. */
   readonly start: number;
-  /** Behind these words. */
+  /** The offset just after those words. */
   readonly from: number;
   readonly isFair: boolean;
   /** The `*)` that ends the comment with the algorithm, or the end of the text. */
   readonly to: number;
-  readonly translation: Region | undefined;
+  readonly translation: TranslationSpan | undefined;
 }
 
-export interface Region {
-  /** Of the line with BEGIN TRANSLATION. */
+export interface TranslationSpan {
+  /** The offset of the line with BEGIN TRANSLATION. */
   readonly begin: number;
-  /** Of the first line after it. */
+  /** The offset of the line after it. */
   readonly from: number;
-  /** Of the line with END TRANSLATION. */
+  /** The offset of the line with END TRANSLATION. */
   readonly to: number;
 }
 
@@ -27,7 +27,7 @@ const BEGIN = /^.*BEGIN *TRANSLATION.*(?:\n|$)/m;
 const END = /^.*END *TRANSLATION/m;
 
 /** @throws {TlaError} for a translation that begins and does not end */
-export function findAlgorithm(source: Source): Found | undefined {
+export function findAlgorithm(source: Source): AlgorithmSpan | undefined {
   const { text } = source;
   const translation = findTranslation(source);
   for (const { 0: words, index } of text.matchAll(START)) {
@@ -44,7 +44,7 @@ export function findAlgorithm(source: Source): Found | undefined {
   return undefined;
 }
 
-function findTranslation(source: Source): Region | undefined {
+function findTranslation(source: Source): TranslationSpan | undefined {
   const { text } = source;
   const begin = BEGIN.exec(text);
   if (begin === null) return undefined;
@@ -54,7 +54,7 @@ function findTranslation(source: Source): Region | undefined {
     throw new TlaError(
       'syntax',
       'this translation has no end: add the line \\* END TRANSLATION after it',
-      placeAt(source, begin.index),
+      locationAt(source, begin.index),
     );
   return { begin: begin.index, from, to: from + end.index };
 }

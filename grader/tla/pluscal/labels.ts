@@ -1,28 +1,29 @@
 /**
- * Labels cut a routine into steps. A label is needed where a step would assign to a variable twice, and where
- * control can come from elsewhere; the rules are those of section 3.7 of the PlusCal manual.
+ * Divides routines into steps at their labels, and adds missing ones. A label is required where a
+ * step would assign a variable twice and where control can arrive from elsewhere (section 3.7 of
+ * the PlusCal manual).
  */
 import { TlaError } from '../errors.ts';
-import { placeText } from '../source.ts';
+import { formatLocation } from '../source.ts';
 import {
   type Algorithm,
   type Block,
   mapBlocks,
+  type PcalLocation,
   type Process,
   type Routine,
-  type Spot,
   type Statement,
   type Step,
 } from './tree.ts';
 
 export interface AddedLabel {
   readonly label: string;
-  readonly at: Spot;
+  readonly at: PcalLocation;
   /** Why the statement needs one: `it is a loop`. */
   readonly why: string;
 }
 
-/** @throws {TlaError} where labels are missing that may not be added */
+/** @throws {TlaError} if labels are missing and may not be added */
 export function divideIntoSteps(
   algorithm: Algorithm,
   { label, labelRoot = 'Lbl_' }: { readonly label?: boolean; readonly labelRoot?: string },
@@ -30,7 +31,7 @@ export function divideIntoSteps(
   const labeller = new Labeller(algorithm, labelRoot);
   const divide = <Kind extends Routine>(routine: Kind): Kind => ({
     ...routine,
-    body: divided({ statements: labeller.routine(routine), steps: [] }),
+    body: groupIntoSteps({ statements: labeller.routine(routine), steps: [] }),
   });
   // Labels are numbered in this order by the translator of the TLA+ tools.
   const hasProcesses = algorithm.threads[0]?.kind === 'process';
@@ -39,13 +40,14 @@ export function divideIntoSteps(
   const procedures = algorithm.procedures.map(divide);
   const threads = before ?? divideThreads();
   const { added } = labeller;
-  if (added.length > 0 && !label && (hasProcesses || algorithm.hasLabels)) throw missing(added);
+  if (added.length > 0 && !label && (hasProcesses || algorithm.hasLabels))
+    throw missingLabelsError(added);
   return { algorithm: { ...algorithm, procedures, threads }, added };
 }
 
-function missing(added: readonly AddedLabel[]): TlaError {
+function missingLabelsError(added: readonly AddedLabel[]): TlaError {
   const [first, ...others] = added;
-  const where = others.map(({ at, why }) => `  ${placeText(at)}: ${why}`);
+  const where = others.map(({ at, why }) => `  ${formatLocation(at)}: ${why}`);
   const also = where.length === 0 ? [] : ['so do the statements at', ...where];
   const todo = 'write one, as in "a: x := 1", or have them added with the option --label';
   return new TlaError(
@@ -60,32 +62,32 @@ type Names = ReadonlySet<string>;
 interface Context {
   /** Why the first statement needs a label, if it does. */
   readonly why: string | undefined;
-  /** In a `with`, which is one step as a whole. */
+  /** Whether this is inside a `with`, which cannot contain labels. */
   readonly inWith: boolean;
   /** Variables that the step has assigned to so far. */
   readonly assigned: Names;
 }
 
-interface Outcome {
+interface SequenceResult {
   readonly statements: Statement[];
   readonly assigned: Names;
   /** Why what follows needs a label, if it does. */
   readonly why: string | undefined;
 }
 
-interface Effect {
-  /** With labels inside. */
+interface StatementResult {
+  /** The statement with its nested labels added. */
   readonly statement: Statement;
-  /** What it assigns to, which its step may not have assigned to already. */
-  readonly fresh: Names;
-  /** What the step has assigned to behind it, if that is not simply more. */
+  /** The variables that it assigns, which its step must not have assigned already. */
+  readonly targets: Names;
+  /** The variables that are assigned after it, if these are not the earlier ones plus `targets`. */
   readonly after?: Names;
   readonly why?: string | undefined;
 }
 
 const NONE: Names = new Set();
 
-const common = (some: Names, others: Names) => [...others].find((name) => some.has(name));
+const firstCommon = (some: Names, others: Names) => [...others].find((name) => some.has(name));
 
 class Labeller {
   readonly added: AddedLabel[] = [];
@@ -111,12 +113,12 @@ class Labeller {
       .statements;
   }
 
-  #sequence(given: readonly Statement[], context: Context): Outcome {
+  #sequence(input: readonly Statement[], context: Context): SequenceResult {
     const { inWith } = context;
     let { why, assigned } = context;
     const statements: Statement[] = [];
     let hasLabel = false;
-    for (const unlabelled of given) {
+    for (const unlabelled of input) {
       let statement = unlabelled;
       if (statement.label !== undefined && inWith)
         throw new TlaError(
@@ -134,11 +136,12 @@ class Labeller {
       if (reason !== undefined) statement = this.#labelled(statement, reason);
       if (statement.label !== undefined) assigned = NONE;
       const inner = this.#inside(statement, inWith, assigned);
-      // The TLA+ tools want a label here even if there was one since, and both should take the same files.
+      // The official translator requires a label here even if one has intervened, and both
+      // translators should accept the same files.
       const isOuterWith = statement.kind === 'with' && !inWith;
       const twice =
-        common(assigned, inner.fresh) ??
-        (isOuterWith ? common(context.assigned, inner.fresh) : undefined);
+        firstCommon(assigned, inner.targets) ??
+        (isOuterWith ? firstCommon(context.assigned, inner.targets) : undefined);
       if (twice !== undefined) {
         const again = `its step has assigned to ${twice} already`;
         if (inWith) {
@@ -148,7 +151,7 @@ class Labeller {
         statement = this.#labelled(statement, again);
         assigned = NONE;
       }
-      assigned = inner.after ?? new Set([...assigned, ...inner.fresh]);
+      assigned = inner.after ?? new Set([...assigned, ...inner.targets]);
       why = inner.why;
       hasLabel ||= statement.label !== undefined;
       statements.push({ ...statement, ...inner.statement, label: statement.label } as Statement);
@@ -157,17 +160,17 @@ class Labeller {
     return { statements, assigned, why: why ?? follows };
   }
 
-  #inside(statement: Statement, inWith: boolean, assigned: Names): Effect {
-    const result = { statement, fresh: NONE };
+  #inside(statement: Statement, inWith: boolean, assigned: Names): StatementResult {
+    const result = { statement, targets: NONE };
     switch (statement.kind) {
       case 'assign':
-        return { statement, fresh: new Set(statement.assignments.map(({ name }) => name)) };
+        return { statement, targets: new Set(statement.assignments.map(({ name }) => name)) };
       case 'goto':
         return { ...result, why: 'it follows a "goto"' };
       case 'return':
       case 'call': {
         const why = `it follows a "${statement.kind}"`;
-        return { statement, fresh: this.#assignedBy(statement), why };
+        return { statement, targets: this.#assignedBy(statement), why };
       }
       case 'while': {
         const { changed } = this.#blocks(statement, { inWith, assigned: NONE });
@@ -184,7 +187,7 @@ class Labeller {
         const { changed, after, why } = this.#blocks(statement, { inWith: true, assigned: start });
         return inWith
           ? { ...result, statement: changed, after, why }
-          : { statement: changed, fresh: after, why };
+          : { statement: changed, targets: after, why };
       }
       default:
         return result;
@@ -192,7 +195,7 @@ class Labeller {
   }
 
   #blocks(statement: Statement, context: Omit<Context, 'why'>) {
-    const outcomes: Outcome[] = [];
+    const outcomes: SequenceResult[] = [];
     const changed = mapBlocks(statement, ({ statements }) => {
       const outcome = this.#sequence(statements, { ...context, why: undefined });
       outcomes.push(outcome);
@@ -205,7 +208,7 @@ class Labeller {
     };
   }
 
-  /** Calls change the stack; those that end a procedure or call it again, its variables too. */
+  /** A call assigns `stack`. Returns, tail calls and recursion also assign procedure variables. */
   #assignedBy(statement: Statement): Names {
     const isOwn =
       statement.kind === 'return' ||
@@ -231,9 +234,9 @@ function labelsIn({ statements }: Block): string[] {
   ]);
 }
 
-/** Groups the statements behind each label. */
-function divided({ statements }: Block): Block {
-  const inner = statements.map((statement) => mapBlocks(statement, divided));
+/** Groups each label with the statements that follow it. */
+function groupIntoSteps({ statements }: Block): Block {
+  const inner = statements.map((statement) => mapBlocks(statement, groupIntoSteps));
   const first = inner.findIndex(({ label }) => label !== undefined);
   if (first < 0) return { statements: inner, steps: [] };
   const steps: (Step & { readonly statements: Statement[] })[] = [];

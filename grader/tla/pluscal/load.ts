@@ -1,11 +1,11 @@
-/** Loads a model, and says which of its modules do not have the translation of their algorithm. */
+/** Loads a model, and adds a note for each module whose PlusCal translation is missing or stale. */
 import { TlaError } from '../errors.ts';
 import { loadModel, type Model, type ModelSources } from '../model.ts';
 import type { Source } from '../source.ts';
-import { translationNotes } from './standing.ts';
+import { translationNotes } from './status.ts';
 
 /** @throws {TlaError} as `loadModel` does; a missing translation is often the reason */
-export function loadTranslated(sources: ModelSources): Model {
+export function loadModelWithNotes(sources: ModelSources): Model {
   const modules: Source[] = [sources.specification];
   const read = (name: string) => {
     const source = sources.read(name);

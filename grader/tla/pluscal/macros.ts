@@ -1,15 +1,15 @@
-/** Puts the bodies of macros where they are called. */
+/** Expands macro calls. */
 import { TlaError } from '../errors.ts';
-import { followed, type Piece, substitute, withoutFirst } from './piece.ts';
+import { concat, type Snippet, substitute, withoutFirst } from './snippet.ts';
 import {
   type Algorithm,
   type Assignment,
   type Macro,
   mapBlocks,
-  mapPieces,
+  mapSnippets,
+  type PcalLocation,
   type Process,
   type Routine,
-  type Spot,
   type Statement,
   type StatementOf,
 } from './tree.ts';
@@ -59,27 +59,33 @@ function expand(call: StatementOf<'macro'>, macros: Macros): Statement[] {
       `${name} has ${params.length} parameter${params.length === 1 ? '' : 's'}, and is called with ${args.length}`,
       at,
     );
-  const values = new Map(params.map((param, index) => [param, args[index] as Piece]));
-  const [first, ...rest] = body.map((statement) => placed(statement, values, at));
+  const values = new Map(params.map((param, index) => [param, args[index] as Snippet]));
+  const [first, ...rest] = body.map((statement) => instantiate(statement, values, at));
   return first === undefined ? [] : [{ ...first, label }, ...rest];
 }
 
-function placed(statement: Statement, values: ReadonlyMap<string, Piece>, macro: Spot): Statement {
-  const change = (piece: Piece) => substitute(piece, values, { parentheses: true });
-  const inner = mapBlocks(mapPieces(statement, change), ({ statements }) => ({
-    statements: statements.map((next) => placed(next, values, macro)),
+function instantiate(
+  statement: Statement,
+  values: ReadonlyMap<string, Snippet>,
+  macro: PcalLocation,
+): Statement {
+  const change = (snippet: Snippet) => substitute(snippet, values, { parentheses: true });
+  const inner = mapBlocks(mapSnippets(statement, change), ({ statements }) => ({
+    statements: statements.map((next) => instantiate(next, values, macro)),
     steps: [],
   }));
   if (inner.kind !== 'assign') return { ...inner, macro };
-  const assignments = inner.assignments.map((assignment) => assigned(assignment, values, macro));
+  const assignments = inner.assignments.map((assignment) =>
+    substituteTarget(assignment, values, macro),
+  );
   return { ...inner, macro, assignments };
 }
 
 /** `x := 1` with `f[i]` for `x` is `f[i] := 1`. */
-function assigned(
+function substituteTarget(
   assignment: Assignment,
-  values: ReadonlyMap<string, Piece>,
-  macro: Spot,
+  values: ReadonlyMap<string, Snippet>,
+  macro: PcalLocation,
 ): Assignment {
   const { name, part, value } = assignment;
   const target = values.get(name);
@@ -91,5 +97,5 @@ function assigned(
       `the macro assigns to ${name}, which is ${JSON.stringify(first?.text)} in this call: give it a variable`,
       macro,
     );
-  return { name: first.text, part: followed(withoutFirst(target), part), value };
+  return { name: first.text, part: concat(withoutFirst(target), part), value };
 }

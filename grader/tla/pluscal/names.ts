@@ -1,24 +1,24 @@
 /**
- * Gives every variable, label and procedure a name of its own, as all of them are global in TLA+. Where a name
- * is taken, it gets `_` and letters of its process or procedure, by the rules of the TLA+ tools: old and new
- * translations have the same names.
+ * Makes the names of variables, labels and procedures unique, since all are global in TLA+. A name
+ * that clashes gets `_` and letters of its process or procedure appended. The rules are the
+ * official translator's, so both produce the same names.
  */
 import { TlaError } from '../errors.ts';
-import { namesIn, type Piece, phrase, substitute } from './piece.ts';
+import { generated, namesIn, type Snippet, substitute } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
   type Declaration,
   isProcess,
   mapBlocks,
-  mapPieces,
+  mapSnippets,
+  type PcalLocation,
   type Process,
   type Routine,
-  type Spot,
   type Statement,
 } from './tree.ts';
 
-/** In the order in which names are given. */
+/** The kinds of symbols, in the order in which they are renamed. */
 const KINDS = [
   'Global variable',
   'Label',
@@ -30,26 +30,26 @@ const KINDS = [
 ] as const;
 type Kind = (typeof KINDS)[number];
 
-interface Symbol {
+interface PcalSymbol {
   readonly kind: Kind;
   readonly name: string;
   /** The process or procedure that it belongs to. */
   readonly routine: Routine | undefined;
-  readonly at: Spot | undefined;
-  given: string;
+  readonly at: PcalLocation | undefined;
+  uniqueName: string;
 }
 
-export interface Renamed {
+export interface RenamedAlgorithm {
   readonly algorithm: Algorithm;
   /** What was renamed, as comments for the translation. */
   readonly comments: readonly string[];
 }
 
 /** @throws {TlaError} for a name that is declared twice, or a label that does not exist */
-export function uniqueNames(algorithm: Algorithm): Renamed {
+export function uniqueNames(algorithm: Algorithm): RenamedAlgorithm {
   const symbols = symbolsOf(algorithm);
-  giveNames(symbols);
-  const renamed = symbols.filter(({ name, given }) => name !== given);
+  assignUniqueNames(symbols);
+  const renamed = symbols.filter(({ name, uniqueName }) => name !== uniqueName);
   const renamer = new Renamer(symbols);
   const routine = <Kind extends Routine>(old: Kind) => renamer.routine(old);
   return {
@@ -64,16 +64,16 @@ export function uniqueNames(algorithm: Algorithm): Renamed {
   };
 }
 
-function commentOf({ kind, name, routine, at, given }: Symbol): string {
+function commentOf({ kind, name, routine, at, uniqueName }: PcalSymbol): string {
   const owner =
     routine === undefined || routine.kind === 'main' ? '' : ` of ${routine.kind} ${routine.name}`;
-  return `\\* ${kind} ${name}${owner} at line ${at?.line} col ${at?.indent} changed to ${given}`;
+  return `\\* ${kind} ${name}${owner} at line ${at?.line} col ${at?.indent} changed to ${uniqueName}`;
 }
 
-function symbolsOf({ variables, procedures, threads }: Algorithm): Symbol[] {
-  const symbols: Symbol[] = [];
+function symbolsOf({ variables, procedures, threads }: Algorithm): PcalSymbol[] {
+  const symbols: PcalSymbol[] = [];
   const isVariable = (kind: Kind) => kind.endsWith('ariable') || kind === 'Parameter';
-  const add = (kind: Kind, name: string, at?: Spot, routine?: Routine) => {
+  const add = (kind: Kind, name: string, at?: PcalLocation, routine?: Routine) => {
     const old = symbols.find(
       (symbol) =>
         symbol.name === name &&
@@ -89,7 +89,7 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): Symbol[] {
         at,
       );
     }
-    symbols.push({ kind, name, routine, at, given: name });
+    symbols.push({ kind, name, routine, at, uniqueName: name });
   };
   const declare = (kind: Kind, declarations: readonly Declaration[], routine?: Routine) => {
     for (const { name, at } of declarations) add(kind, name, at, routine);
@@ -121,45 +121,47 @@ function symbolsOf({ variables, procedures, threads }: Algorithm): Symbol[] {
   return symbols;
 }
 
-function giveNames(symbols: readonly Symbol[]): void {
-  const isTaken = (name: string) => symbols.filter(({ given }) => given === name).length > 1;
+function assignUniqueNames(symbols: readonly PcalSymbol[]): void {
+  const isTaken = (name: string) =>
+    symbols.filter(({ uniqueName }) => uniqueName === name).length > 1;
   for (const [rank, kind] of KINDS.entries()) {
     if (rank === 0) continue;
     for (const symbol of symbols) {
       if (symbol.kind !== kind) continue;
       const letters = [...(symbol.routine?.name ?? '')];
-      for (let length = 0; isTaken(symbol.given); length++)
-        symbol.given += length === 0 ? '_' : (letters[length - 1] ?? `${rank}`);
+      for (let length = 0; isTaken(symbol.uniqueName); length++)
+        symbol.uniqueName += length === 0 ? '_' : (letters[length - 1] ?? `${rank}`);
     }
   }
 }
 
 class Renamer {
-  readonly #symbols: readonly Symbol[];
+  readonly #symbols: readonly PcalSymbol[];
   readonly #procedures: ReadonlyMap<string, string>;
   #variables: ReadonlyMap<string, string> = new Map();
   #labels: ReadonlyMap<string, string> = new Map();
 
-  constructor(symbols: readonly Symbol[]) {
+  constructor(symbols: readonly PcalSymbol[]) {
     this.#symbols = symbols;
     this.#procedures = this.#names((symbol) => symbol.kind === 'Procedure');
   }
 
-  #names(isMeant: (symbol: Symbol) => boolean): ReadonlyMap<string, string> {
-    return new Map(this.#symbols.filter(isMeant).map(({ name, given }) => [name, given]));
+  #names(matches: (symbol: PcalSymbol) => boolean): ReadonlyMap<string, string> {
+    return new Map(this.#symbols.filter(matches).map(({ name, uniqueName }) => [name, uniqueName]));
   }
 
   routine<Kind extends Routine>(routine: Kind): Kind {
-    const own = (symbol: Symbol) => symbol.routine === routine;
+    const own = (symbol: PcalSymbol) => symbol.routine === routine;
     this.#labels = this.#names((symbol) => own(symbol) && symbol.kind === 'Label');
     this.#variables = this.#names((symbol) => own(symbol) && symbol.kind !== 'Label');
     const name =
-      this.#symbols.find(({ at }) => at === routine.at && routine.kind !== 'main')?.given ?? '';
+      this.#symbols.find(({ at }) => at === routine.at && routine.kind !== 'main')?.uniqueName ??
+      '';
     const declared = (declarations: readonly Declaration[]) =>
       declarations.map((declaration) => ({
         ...declaration,
         name: this.#variable(declaration.name),
-        value: declaration.value && this.#piece(declaration.value),
+        value: declaration.value && this.#snippet(declaration.value),
       }));
     const labels = (names: readonly string[]) => names.map((label) => this.#label(label));
     return {
@@ -182,13 +184,13 @@ class Renamer {
     return this.#labels.get(name) ?? name;
   }
 
-  #piece(piece: Piece): Piece {
-    const changed = new Map<string, Piece>();
-    for (const { text } of namesIn(piece)) {
-      const given = this.#variable(text);
-      if (given !== text) changed.set(text, phrase(given));
+  #snippet(snippet: Snippet): Snippet {
+    const changed = new Map<string, Snippet>();
+    for (const { text } of namesIn(snippet)) {
+      const uniqueName = this.#variable(text);
+      if (uniqueName !== text) changed.set(text, generated(uniqueName));
     }
-    return changed.size === 0 ? piece : substitute(piece, changed, { parentheses: false });
+    return changed.size === 0 ? snippet : substitute(snippet, changed, { parentheses: false });
   }
 
   #block({ statements, steps }: Block): Block {
@@ -204,7 +206,7 @@ class Renamer {
 
   #statement(statement: Statement): Statement {
     const inner = mapBlocks(
-      mapPieces(statement, (piece) => this.#piece(piece)),
+      mapSnippets(statement, (snippet) => this.#snippet(snippet)),
       (block) => this.#block(block),
     );
     switch (inner.kind) {
@@ -230,7 +232,7 @@ class Renamer {
     }
   }
 
-  #target(label: string, at: Spot): string {
+  #target(label: string, at: PcalLocation): string {
     if (label !== 'Done' && !this.#labels.has(label)) {
       const allowed = [...this.#labels.keys(), 'Done'].join(', ');
       throw new TlaError('meaning', `there is no label ${label} here, only ${allowed}`, at);

@@ -4,37 +4,37 @@
  *     \* PlusCal options (-termination, -lineWidth 100)
  */
 import { TlaError } from '../errors.ts';
-import { placeAt, type Source } from '../source.ts';
+import { locationAt, type Source } from '../source.ts';
 
 export interface TranslationOptions {
-  /** What `Spec` assumes of processes that do not say it: `nof` is nothing, `wfNext` that steps go on. */
+  /** The default fairness of processes. `nof` is none; `wfNext` is weak fairness of `Next`. */
   readonly fairness?: 'wf' | 'sf' | 'wfNext' | 'nof' | undefined;
-  /** The algorithm is meant to end: `fairness` is `wf`, unless something else is said. */
+  /** The algorithm should terminate, so `fairness` defaults to `wf`. */
   readonly termination?: boolean | undefined;
-  /** Add missing labels, although there are some. */
+  /** Adds missing labels even if the algorithm has some. */
   readonly label?: boolean | undefined;
-  /** What added labels begin with. */
+  /** The prefix of added labels. */
   readonly labelRoot?: string | undefined;
   readonly lineWidth?: number | undefined;
-  /** `Next` has no disjunct for the end: where all is done, TLC sees a deadlock. */
+  /** Omits `Terminating` from `Next`, so that TLC reports termination as a deadlock. */
   readonly noDoneDisjunct?: boolean | undefined;
 }
 
 const STATEMENT = /\bPlusCal\s+options\b\s*(?:\(([^)]*)\))?/;
 const ALLOWED =
   'termination, wf, sf, wfNext, nof, label, labelRoot NAME, lineWidth NUMBER, noDoneDisjunct, version NUMBER';
-/** The language did not change since. */
+/** The language has not changed since this version. */
 const OLDEST_VERSION = 1.5;
 
 /** @throws {TlaError} for an option that does not exist */
-export function optionsIn(source: Source, given: TranslationOptions = {}): TranslationOptions {
+export function optionsIn(source: Source, defaults: TranslationOptions = {}): TranslationOptions {
   const statement = STATEMENT.exec(source.text);
-  if (statement === null) return given;
-  const refuse = (what: string): never => {
-    const place = placeAt(source, statement.index);
-    throw new TlaError('syntax', `${what}; PlusCal options can be: ${ALLOWED}`, place);
+  if (statement === null) return defaults;
+  const fail = (what: string): never => {
+    const location = locationAt(source, statement.index);
+    throw new TlaError('syntax', `${what}; PlusCal options can be: ${ALLOWED}`, location);
   };
-  if (statement[1] === undefined) refuse('these options need parentheses, as in (-termination)');
+  if (statement[1] === undefined) fail('these options need parentheses, as in (-termination)');
   const words = (statement[1] ?? '').split(/[\s,]+/).filter((word) => word !== '');
   const options: { -readonly [Name in keyof TranslationOptions]: TranslationOptions[Name] } = {};
   while (words.length > 0) {
@@ -46,7 +46,7 @@ export function optionsIn(source: Source, given: TranslationOptions = {}): Trans
       case 'wfNext':
       case 'nof':
         if (options.fairness !== undefined)
-          refuse(`${options.fairness} and ${name} exclude each other`);
+          fail(`${options.fairness} and ${name} exclude each other`);
         options.fairness = name;
         break;
       case 'termination':
@@ -57,37 +57,35 @@ export function optionsIn(source: Source, given: TranslationOptions = {}): Trans
       case 'labelRoot': {
         const root = words.shift() ?? '';
         if (!/^[A-Za-z]\w*$/.test(root))
-          refuse(`labelRoot needs a name, not ${JSON.stringify(root)}`);
+          fail(`labelRoot needs a name, not ${JSON.stringify(root)}`);
         options.labelRoot = root;
         break;
       }
       case 'lineWidth': {
         const width = words.shift() ?? '';
         if (!/^\d+$/.test(width) || Number(width) < 60)
-          refuse(`lineWidth needs a number from 60 on, not ${JSON.stringify(width)}`);
+          fail(`lineWidth needs a number from 60 on, not ${JSON.stringify(width)}`);
         options.lineWidth = Number(width);
         break;
       }
       case 'version': {
         const version = words.shift() ?? '';
         if (!(Number(version) >= OLDEST_VERSION))
-          refuse(
-            `version needs a number from ${OLDEST_VERSION} on, not ${JSON.stringify(version)}`,
-          );
+          fail(`version needs a number from ${OLDEST_VERSION} on, not ${JSON.stringify(version)}`);
         break;
       }
-      // They say which other files the Java program writes.
+      // These only control which other files the official translator writes.
       case 'noold':
       case 'nocfg':
         break;
       default:
-        refuse(`${JSON.stringify(option)} is no option`);
+        fail(`${JSON.stringify(option)} is no option`);
     }
   }
-  return { ...given, ...options };
+  return { ...defaults, ...options };
 }
 
-/** What the options say about fairness in the end. */
+/** The effective fairness option. */
 export function fairnessOf({ fairness, termination }: TranslationOptions) {
   return fairness ?? (termination ? 'wf' : undefined);
 }

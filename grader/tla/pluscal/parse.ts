@@ -1,12 +1,10 @@
-/**
- * Reads an algorithm in either syntax: `begin … end while` or braces. Expressions are not looked into; they
- * end where a word or symbol of PlusCal follows, as the PlusCal manual has it.
- */
+/** Parses a PlusCal algorithm in P-syntax (`begin … end while`) or C-syntax (braces). */
 import { TlaError } from '../errors.ts';
 import type { Source } from '../source.ts';
 import { lex, type Token } from '../syntax/lex.ts';
-import type { Found } from './find.ts';
-import { NOTHING, type Piece, pieceOf } from './piece.ts';
+import type { AlgorithmSpan } from './find.ts';
+import { EMPTY_SNIPPET, type Snippet } from './snippet.ts';
+import { ENDS_STATEMENTS, NO_SEMICOLON, RESERVED, TokenReader } from './token-reader.ts';
 import type {
   Algorithm,
   Assignment,
@@ -21,77 +19,63 @@ import type {
   StatementOf,
 } from './tree.ts';
 
-const words = (text: string) => new Set(text.split(' '));
-
-/** In an expression these end it. */
-const ENDS_EXPRESSION = words(
-  '; := || do then begin variable variables end else elsif if either or while with call return goto ' +
-    'print assert skip procedure define process fair',
-);
-const OPENS = words('( [ { <<');
-const CLOSES = words(') ] } >> >>_ ]_');
-/** Before these a semicolon may be left out. */
-const NO_SEMICOLON = words('end begin else elsif or do macro procedure process fair define } {');
-const ENDS_STATEMENTS = words('end else elsif or');
-const STATEMENTS = words('while if assert print either with when await skip call return goto');
-const RESERVED = new Set([
-  ...[...ENDS_EXPRESSION, ...NO_SEMICOLON, ...STATEMENTS].filter((word) => /\w/.test(word)),
-  'algorithm',
-]);
 /** Labels that the translation uses itself. */
-const OWN_LABELS = words('Done Error');
+const RESERVED_LABELS = new Set(['Done', 'Error']);
 
 /** @throws {TlaError} where the text is not PlusCal */
-export function parseAlgorithm(source: Source, found: Found): Algorithm {
-  const { tokens, broken } = tokensUntil(source, found.from, found.to);
+export function parseAlgorithm(source: Source, found: AlgorithmSpan): Algorithm {
+  const { tokens, lexError } = tokensUntil(source, found.from, found.to);
   try {
     return new Parser(tokens).algorithm(found.isFair);
   } catch (error) {
     const isAtEnd = error instanceof TlaError && error.place === tokens.at(-1);
-    throw isAtEnd && broken !== undefined ? broken : error;
+    throw isAtEnd && lexError !== undefined ? lexError : error;
   }
 }
 
-/** Behind the algorithm its comment may say anything, so what is no token matters only to who gets there. */
+/**
+ * Lexes as far as possible. The comment may continue with prose after the algorithm, so a lexical
+ * error only matters if the parser reaches it.
+ */
 function tokensUntil(source: Source, from: number, to: number) {
   try {
-    return { tokens: lex(source, { from, to }), broken: undefined };
+    return { tokens: lex(source, { from, to }), lexError: undefined };
   } catch (error) {
     if (!(error instanceof TlaError) || error.place === undefined) throw error;
     const { line, column } = error.place;
     const before = source.text.split('\n').slice(0, line - 1);
     const offset = before.reduce((sum, { length }) => sum + length + 1, column - 1);
-    return { tokens: lex(source, { from, to: offset }), broken: error };
+    return { tokens: lex(source, { from, to: offset }), lexError: error };
   }
 }
 
 class Parser {
-  readonly #tokens: readonly Token[];
-  #next = 0;
+  readonly #input: TokenReader;
   /** Whether blocks are written with braces. */
   #braces = false;
   #inMacro = false;
   #hasLabels = false;
   #jumps: Algorithm['jumps'] = 'none';
-  /** What the current routine says of its labels, and which procedures it calls. */
+  /** The fairness labels of the current routine, and the procedures that it calls. */
   #plus: string[] = [];
   #minus: string[] = [];
   #calls = new Set<string>();
 
   constructor(tokens: readonly Token[]) {
-    this.#tokens = tokens;
+    this.#input = new TokenReader(tokens);
   }
 
   algorithm(isFair: boolean): Algorithm {
-    const { text: name } = this.#name('the name of the algorithm');
-    this.#braces = this.#accept('{');
+    const { text: name } = this.#input.name('the name of the algorithm');
+    this.#braces = this.#input.accept('{');
     const variables = this.#startsVariables() ? this.#variables() : [];
-    const definitions = this.#is('define') ? this.#definitions() : NOTHING;
+    const definitions = this.#input.is('define') ? this.#definitions() : EMPTY_SNIPPET;
     const macros: Macro[] = [];
-    while (this.#is('macro')) macros.push(this.#macro(macros));
+    while (this.#input.is('macro')) macros.push(this.#macro(macros));
     const procedures: Routine[] = [];
-    while (this.#is('procedure')) procedures.push(this.#procedure());
-    const threads = this.#is('process') || this.#is('fair') ? this.#processes() : this.#main();
+    while (this.#input.is('procedure')) procedures.push(this.#procedure());
+    const threads =
+      this.#input.is('process') || this.#input.is('fair') ? this.#processes() : this.#main();
     this.#close('algorithm');
     return {
       name,
@@ -106,165 +90,65 @@ class Parser {
     };
   }
 
-  // --- tokens
-
-  #peek(ahead = 0): Token {
-    return (this.#tokens[this.#next + ahead] ?? this.#tokens.at(-1)) as Token;
-  }
-
-  #take(): Token {
-    const token = this.#peek();
-    if (token.kind !== 'eof') this.#next++;
-    return token;
-  }
-
-  #is(text: string, ahead = 0): boolean {
-    const token = this.#peek(ahead);
-    return token.kind !== 'string' && token.kind !== 'eof' && token.text === text;
-  }
-
-  #isOneOf(texts: ReadonlySet<string>): boolean {
-    const { kind, text } = this.#peek();
-    return kind !== 'string' && kind !== 'eof' && texts.has(text);
-  }
-
-  #accept(text: string): boolean {
-    const found = this.#is(text);
-    if (found) this.#next++;
-    return found;
-  }
-
-  #fail(what: string, at: Token = this.#peek()): never {
-    throw new TlaError('syntax', what, at);
-  }
-
-  #expected(what: string): never {
-    const { kind, text } = this.#peek();
-    const found = kind === 'eof' ? 'the end of the comment' : `"${text}"`;
-    this.#fail(`expected ${what}, found ${found}`);
-  }
-
-  #expect(text: string, why = ''): Token {
-    if (!this.#is(text)) this.#expected(`"${text}"${why}`);
-    return this.#take();
-  }
-
-  #semicolon(): void {
-    if (this.#isOneOf(NO_SEMICOLON)) return;
-    if (this.#peek().kind === 'name')
-      this.#fail(`a semicolon is missing before "${this.#peek().text}"`);
-    if (this.#is(':=')) this.#fail('a semicolon is missing before this assignment');
-    this.#expect(';');
-  }
-
-  #comma(): void {
-    if (!this.#accept(',')) this.#semicolon();
-  }
-
-  #name(what: string): Token {
-    const { kind, text } = this.#peek();
-    if (kind !== 'name' || RESERVED.has(text)) this.#expected(what);
-    return this.#take();
-  }
-
   #relation(): Relation {
-    if (this.#accept('=')) return '=';
-    if (this.#accept('\\in')) return '\\in';
-    return this.#expected('= or \\in');
+    if (this.#input.accept('=')) return '=';
+    if (this.#input.accept('\\in')) return '\\in';
+    return this.#input.failExpected('= or \\in');
   }
 
   /** `begin` or `{`. */
   #open(): void {
-    this.#expect(this.#braces ? '{' : 'begin');
+    this.#input.expect(this.#braces ? '{' : 'begin');
   }
 
   /** `end while` or `}`. */
   #close(what: string): void {
     if (this.#braces) {
-      this.#expect('}', `, which ends the ${what}`);
+      this.#input.expect('}', `, which ends the ${what}`);
       return;
     }
-    this.#expect('end', `, as in "end ${what}"`);
-    this.#expect(what, ` after "end"`);
+    this.#input.expect('end', `, as in "end ${what}"`);
+    this.#input.expect(what, ` after "end"`);
   }
 
-  // --- expressions
-
-  #expression(what: string): Piece {
-    const piece = this.#anyExpression();
-    if (piece.length === 0) this.#expected(what);
-    return piece;
-  }
-
-  #anyExpression(): Piece {
-    const from = this.#next;
-    const open: Token[] = [];
-    /** Of a quantifier whose names may be separated by commas. */
-    let quantifier: Token | undefined;
-    for (; this.#peek().kind !== 'eof'; this.#next++) {
-      const token = this.#peek();
-      if (token.kind === 'string') continue;
-      const { text } = token;
-      const isField = token.kind === 'name' && ['.', '[', ','].includes(this.#previous(from));
-      const isOutside = open.length === 0;
-      if (ENDS_EXPRESSION.has(text) && !isField) break;
-      if (isOutside && (text === ')' || text === '}' || (text === ',' && !quantifier))) break;
-      if (token.firstOnLine && this.#next > from && /^(?:await|when|macro)$/.test(text))
-        this.#fail(`a semicolon is missing before "${text}"`);
-      if (OPENS.has(text)) open.push(token);
-      else if (CLOSES.has(text) && open.pop() === undefined)
-        this.#fail(`nothing is open that "${text}" could close`);
-      if (isOutside && (text === '\\A' || text === '\\E')) quantifier = token;
-      if (isOutside && text === ':') quantifier = undefined;
-    }
-    const unclosed = open.at(-1);
-    if (unclosed !== undefined) this.#fail(`this "${unclosed.text}" is never closed`, unclosed);
-    if (quantifier !== undefined) this.#fail(`this ${quantifier.text} has no colon`, quantifier);
-    return pieceOf(this.#tokens.slice(from, this.#next));
-  }
-
-  #previous(from: number): string {
-    const token = this.#next > from ? this.#tokens[this.#next - 1] : undefined;
-    return token === undefined || token.kind === 'string' ? '' : token.text;
-  }
-
-  #args(): Piece[] {
-    this.#expect('(');
-    const args: Piece[] = [];
-    if (!this.#is(')'))
-      do args.push(this.#expression('an argument'));
-      while (this.#accept(','));
-    this.#expect(')');
+  #args(): Snippet[] {
+    this.#input.expect('(');
+    const args: Snippet[] = [];
+    if (!this.#input.is(')'))
+      do args.push(this.#input.expression('an argument'));
+      while (this.#input.accept(','));
+    this.#input.expect(')');
     return args;
   }
 
   // --- declarations
 
   #startsVariables(): boolean {
-    return this.#is('variable') || this.#is('variables');
+    return this.#input.is('variable') || this.#input.is('variables');
   }
 
   #variables(): Declaration[] {
-    if (!this.#startsVariables()) this.#expected('"variables" or the beginning of the body');
-    this.#take();
+    if (!this.#startsVariables())
+      this.#input.failExpected('"variables" or the beginning of the body');
+    this.#input.take();
     const declarations: Declaration[] = [];
-    while (!this.#isOneOf(NO_SEMICOLON)) {
+    while (!this.#input.isOneOf(NO_SEMICOLON)) {
       declarations.push(this.#declaration('the name of a variable'));
-      this.#comma();
+      this.#input.expectSeparator();
     }
     return declarations;
   }
 
   #declaration(what: string): Declaration {
-    const at = this.#name(what);
-    const hasValue = this.#is('=') || this.#is('\\in');
+    const at = this.#input.name(what);
+    const hasValue = this.#input.is('=') || this.#input.is('\\in');
     const relation = hasValue ? this.#relation() : '=';
-    const value = hasValue ? this.#expression('a value') : undefined;
+    const value = hasValue ? this.#input.expression('a value') : undefined;
     return { name: at.text, at, relation, value };
   }
 
-  /** Variables of procedures start with one value, as a call stores and sets them. */
-  #fixed(declarations: readonly Declaration[]): readonly Declaration[] {
+  /** Procedure variables need a single initial value, because each call assigns it. */
+  #requireSingleValue(declarations: readonly Declaration[]): readonly Declaration[] {
     for (const { name, at, relation } of declarations)
       if (relation !== '=')
         throw new TlaError(
@@ -275,26 +159,26 @@ class Parser {
     return declarations;
   }
 
-  #definitions(): Piece {
-    this.#expect('define');
-    if (this.#braces) this.#expect('{');
-    const piece = this.#expression('a definition');
+  #definitions(): Snippet {
+    this.#input.expect('define');
+    if (this.#braces) this.#input.expect('{');
+    const snippet = this.#input.expression('a definition');
     this.#close('define');
-    this.#semicolon();
-    return piece;
+    this.#input.expectSemicolon();
+    return snippet;
   }
 
   #macro(known: readonly Macro[]): Macro {
-    const at = this.#expect('macro');
-    const name = this.#name('the name of the macro');
+    const at = this.#input.expect('macro');
+    const name = this.#input.name('the name of the macro');
     if (known.some((macro) => macro.name === name.text))
-      this.#fail(`there is a macro ${name.text} already`, name);
-    this.#expect('(');
+      this.#input.fail(`there is a macro ${name.text} already`, name);
+    this.#input.expect('(');
     const params: string[] = [];
-    if (!this.#is(')'))
-      do params.push(this.#name('the name of a parameter').text);
-      while (this.#accept(','));
-    this.#expect(')');
+    if (!this.#input.is(')'))
+      do params.push(this.#input.name('the name of a parameter').text);
+      while (this.#input.accept(','));
+    this.#input.expect(')');
     this.#inMacro = true;
     const body = this.#body('macro');
     this.#inMacro = false;
@@ -302,16 +186,19 @@ class Parser {
   }
 
   #procedure(): Routine {
-    const at = this.#expect('procedure');
-    const name = this.#name('the name of the procedure').text;
-    this.#expect('(');
+    const at = this.#input.expect('procedure');
+    const name = this.#input.name('the name of the procedure').text;
+    this.#input.expect('(');
     const params: Declaration[] = [];
-    if (!this.#is(')'))
+    if (!this.#input.is(')'))
       do params.push(this.#declaration('the name of a parameter'));
-      while (this.#accept(','));
-    this.#expect(')');
-    const variables = this.#is('begin') || this.#is('{') ? [] : this.#variables();
-    const [fixedParams, fixed] = [this.#fixed(params), this.#fixed(variables)];
+      while (this.#input.accept(','));
+    this.#input.expect(')');
+    const variables = this.#input.is('begin') || this.#input.is('{') ? [] : this.#variables();
+    const [fixedParams, fixed] = [
+      this.#requireSingleValue(params),
+      this.#requireSingleValue(variables),
+    ];
     return {
       kind: 'procedure',
       name,
@@ -324,18 +211,20 @@ class Parser {
 
   #processes(): Process[] {
     const processes: Process[] = [];
-    while (this.#is('process') || this.#is('fair')) {
+    while (this.#input.is('process') || this.#input.is('fair')) {
       let fairness: Fairness = 'unfair';
-      if (this.#accept('fair')) fairness = this.#accept('+') ? 'sf' : 'wf';
-      if (fairness !== 'unfair' && !this.#is('process'))
-        this.#expected('"process"; without processes, all is fair after --fair algorithm');
-      const at = this.#expect('process');
-      if (this.#braces) this.#expect('(');
-      const name = this.#name('the name of the process').text;
+      if (this.#input.accept('fair')) fairness = this.#input.accept('+') ? 'sf' : 'wf';
+      if (fairness !== 'unfair' && !this.#input.is('process'))
+        this.#input.failExpected(
+          '"process"; without processes, all is fair after --fair algorithm',
+        );
+      const at = this.#input.expect('process');
+      if (this.#braces) this.#input.expect('(');
+      const name = this.#input.name('the name of the process').text;
       const relation = this.#relation();
-      const id = this.#expression('what identifies the process');
-      if (this.#braces) this.#expect(')');
-      const variables = this.#is('begin') || this.#is('{') ? [] : this.#variables();
+      const id = this.#input.expression('what identifies the process');
+      if (this.#braces) this.#input.expect(')');
+      const variables = this.#input.is('begin') || this.#input.is('{') ? [] : this.#variables();
       const routine = this.#routine(() => this.#body('process'));
       processes.push({
         kind: 'process',
@@ -353,17 +242,17 @@ class Parser {
   }
 
   #main(): [Routine] {
-    const at = this.#peek();
+    const at = this.#input.peek();
     const routine = this.#routine(() => {
       this.#open();
       const statements = this.#statements();
-      if (this.#braces) this.#expect('}', ', which ends the body');
+      if (this.#braces) this.#input.expect('}', ', which ends the body');
       return statements;
     });
     return [{ kind: 'main', name: '', at, params: [], variables: [], ...routine }];
   }
 
-  /** A body, and what is noted while it is read. */
+  /** Parses a body, and collects its fairness labels and calls. */
   #routine(read: () => Statement[]) {
     this.#plus = [];
     this.#minus = [];
@@ -376,7 +265,7 @@ class Parser {
     this.#open();
     const statements = this.#statements();
     this.#close(what);
-    this.#accept(';');
+    this.#input.accept(';');
     return statements;
   }
 
@@ -384,9 +273,10 @@ class Parser {
 
   #statements(): Statement[] {
     const statements: Statement[] = [];
-    while (!(this.#braces ? this.#is('}') : this.#isOneOf(ENDS_STATEMENTS)))
+    while (!(this.#braces ? this.#input.is('}') : this.#input.isOneOf(ENDS_STATEMENTS)))
       statements.push(...this.#labelled());
-    if (statements.length === 0) this.#expected('a statement; one that does nothing is "skip"');
+    if (statements.length === 0)
+      this.#input.failExpected('a statement; one that does nothing is "skip"');
     return statements;
   }
 
@@ -394,46 +284,53 @@ class Parser {
     return { statements: this.#braces ? this.#labelled() : this.#statements(), steps: [] };
   }
 
-  /** One statement, or with braces several. */
+  /** Parses one statement, or a compound statement in braces. */
   #labelled(): Statement[] {
     const label = this.#label();
-    if (!this.#braces || !this.#is('{')) return [{ ...this.#statement(), label }];
-    this.#take();
+    if (!this.#braces || !this.#input.is('{')) return [{ ...this.#statement(), label }];
+    this.#input.take();
     const [first, ...rest] = this.#statements();
-    this.#expect('}');
-    this.#semicolon();
+    this.#input.expect('}');
+    this.#input.expectSemicolon();
     if (label !== undefined && first?.label !== undefined)
-      this.#fail(`this statement has two labels, ${label} and ${first.label}`, first.at as Token);
+      this.#input.fail(
+        `this statement has two labels, ${label} and ${first.label}`,
+        first.at as Token,
+      );
     return [{ ...(first as Statement), label: label ?? first?.label }, ...rest];
   }
 
   #label(): string | undefined {
-    if (this.#peek().kind !== 'name' || !this.#is(':', 1)) return undefined;
-    if (this.#isOneOf(RESERVED)) return undefined;
-    const at = this.#take();
-    this.#take();
-    if (this.#inMacro) this.#fail('a macro cannot have labels: put them where it is called', at);
-    if (OWN_LABELS.has(at.text))
-      this.#fail(`${at.text} is a label that the translation uses itself: take another name`, at);
+    if (this.#input.peek().kind !== 'name' || !this.#input.is(':', 1)) return undefined;
+    if (this.#input.isOneOf(RESERVED)) return undefined;
+    const at = this.#input.take();
+    this.#input.take();
+    if (this.#inMacro)
+      this.#input.fail('a macro cannot have labels: put them where it is called', at);
+    if (RESERVED_LABELS.has(at.text))
+      this.#input.fail(
+        `${at.text} is a label that the translation uses itself: take another name`,
+        at,
+      );
     this.#hasLabels = true;
-    if (this.#accept('+')) this.#plus.push(at.text);
-    else if (this.#accept('-')) this.#minus.push(at.text);
+    if (this.#input.accept('+')) this.#plus.push(at.text);
+    else if (this.#input.accept('-')) this.#minus.push(at.text);
     return at.text;
   }
 
   #statement(): Statement {
-    const at = this.#peek();
+    const at = this.#input.peek();
     switch (at.kind === 'name' ? at.text : '') {
       case 'if':
-        this.#take();
+        this.#input.take();
         return this.#if(at);
       case 'either':
         return this.#either();
       case 'while':
         return this.#while();
       case 'with':
-        this.#take();
-        return this.#with(this.#braces ? this.#expect('(') : at);
+        this.#input.take();
+        return this.#with(this.#braces ? this.#input.expect('(') : at);
       case 'when':
       case 'await':
         return this.#simple('await');
@@ -443,33 +340,33 @@ class Parser {
         return this.#simple('assert');
       case 'skip':
       case 'return':
-        this.#take();
-        this.#semicolon();
+        this.#input.take();
+        this.#input.expectSemicolon();
         return { kind: at.text as 'skip' | 'return', at };
       case 'call':
         return this.#call();
       case 'goto': {
         const to = this.#goto();
-        this.#semicolon();
+        this.#input.expectSemicolon();
         return { kind: 'goto', at, to };
       }
       default:
-        return this.#is('(', 1) ? this.#macroCall() : this.#assign();
+        return this.#input.is('(', 1) ? this.#macroCall() : this.#assign();
     }
   }
 
   #simple(kind: 'await' | 'print' | 'assert'): Statement {
-    const at = this.#take();
-    const value = this.#expression('an expression');
-    this.#semicolon();
+    const at = this.#input.take();
+    const value = this.#input.expression('an expression');
+    this.#input.expectSemicolon();
     return { kind, at, value };
   }
 
   /** A test, in parentheses where blocks have braces. */
-  #test(then: string): Piece {
-    if (this.#braces) this.#expect('(');
-    const test = this.#expression('a condition');
-    this.#expect(this.#braces ? ')' : then);
+  #test(then: string): Snippet {
+    if (this.#braces) this.#input.expect('(');
+    const test = this.#input.expression('a condition');
+    this.#input.expect(this.#braces ? ')' : then);
     return test;
   }
 
@@ -477,109 +374,110 @@ class Parser {
     const test = this.#test('then');
     const whenTrue = this.#block();
     let whenFalse: Block = { statements: [], steps: [] };
-    const elsif = this.#peek();
-    if (!this.#braces && this.#accept('elsif'))
+    const elsif = this.#input.peek();
+    if (!this.#braces && this.#input.accept('elsif'))
       return {
         kind: 'if',
         at,
         test,
         blocks: [whenTrue, { statements: [this.#if(elsif)], steps: [] }],
       };
-    if (this.#accept('else')) whenFalse = this.#block();
+    if (this.#input.accept('else')) whenFalse = this.#block();
     if (!this.#braces) {
       this.#close('if');
-      this.#semicolon();
+      this.#input.expectSemicolon();
     }
     return { kind: 'if', at, test, blocks: [whenTrue, whenFalse] };
   }
 
   #either(): Statement {
-    const at = this.#take();
+    const at = this.#input.take();
     const blocks = [this.#block()];
-    while (this.#accept('or')) blocks.push(this.#block());
-    if (blocks.length === 1) this.#expected('"or": an "either" needs at least two branches');
+    while (this.#input.accept('or')) blocks.push(this.#block());
+    if (blocks.length === 1)
+      this.#input.failExpected('"or": an "either" needs at least two branches');
     if (!this.#braces) {
       this.#close('either');
-      this.#semicolon();
+      this.#input.expectSemicolon();
     }
     return { kind: 'either', at, blocks };
   }
 
   #while(): Statement {
-    const at = this.#take();
+    const at = this.#input.take();
     const test = this.#test('do');
     const body = this.#block();
     if (!this.#braces) {
       this.#close('while');
-      this.#semicolon();
+      this.#input.expectSemicolon();
     }
     return { kind: 'while', at, test, blocks: [body] };
   }
 
-  /** @param at before the name: the translator of the TLA+ tools tells the place of it */
+  /** @param at the token before the name, whose location the official translator reports */
   #with(at: Token): StatementOf<'with'> {
-    const { text: name } = this.#name('a name');
+    const { text: name } = this.#input.name('a name');
     const relation = this.#relation();
-    const value = this.#expression('a value');
-    const separator = this.#peek();
-    const isLast = this.#braces && this.#is(')');
-    if (!isLast) this.#comma();
+    const value = this.#input.expression('a value');
+    const separator = this.#input.peek();
+    const isLast = this.#braces && this.#input.is(')');
+    if (!isLast) this.#input.expectSeparator();
     let body: Block;
-    if (isLast || (this.#braces && this.#is(')'))) {
-      this.#take();
+    if (isLast || (this.#braces && this.#input.is(')'))) {
+      this.#input.take();
       body = this.#block();
-    } else if (!this.#braces && this.#accept('do')) {
+    } else if (!this.#braces && this.#input.accept('do')) {
       body = this.#block();
       this.#close('with');
-      this.#semicolon();
+      this.#input.expectSemicolon();
     } else body = { statements: [this.#with(separator)], steps: [] };
     return { kind: 'with', at, name, relation, value, blocks: [body] };
   }
 
   #call(): Statement {
-    const at = this.#take();
-    const { text: name } = this.#name('the name of a procedure');
+    const at = this.#input.take();
+    const { text: name } = this.#input.name('the name of a procedure');
     const args = this.#args();
-    this.#semicolon();
+    this.#input.expectSemicolon();
     if (!this.#inMacro) this.#calls.add(name);
     let after: StatementOf<'call'>['after'] = 'next';
-    if (this.#accept('return')) after = 'return';
-    else if (this.#is('goto')) after = { to: this.#goto() };
-    if (after !== 'next') this.#semicolon();
+    if (this.#input.accept('return')) after = 'return';
+    else if (this.#input.is('goto')) after = { to: this.#goto() };
+    if (after !== 'next') this.#input.expectSemicolon();
     return { kind: 'call', at, name, args, after };
   }
 
   #goto(): string {
-    this.#expect('goto');
-    const { text: to } = this.#name('a label');
+    this.#input.expect('goto');
+    const { text: to } = this.#input.name('a label');
     this.#jumps = to === 'Done' || this.#jumps === 'done' ? 'done' : 'some';
     return to;
   }
 
   #macroCall(): Statement {
-    const at = this.#name('a statement');
+    const at = this.#input.name('a statement');
     const args = this.#args();
-    this.#semicolon();
+    this.#input.expectSemicolon();
     return { kind: 'macro', at, name: at.text, args };
   }
 
   #assign(): Statement {
-    const at = this.#peek();
+    const at = this.#input.peek();
     const assignments: Assignment[] = [];
     do {
-      const { text: name } = this.#name('a statement');
-      const part = this.#anyExpression();
-      if (!this.#is(':='))
-        this.#fail(
-          this.#is(';') || part.flat().some(({ text }) => text === '=')
+      const { text: name } = this.#input.name('a statement');
+      const part = this.#input.optionalExpression();
+      if (!this.#input.is(':='))
+        this.#input.fail(
+          this.#input.is(';') || part.flat().some(({ text }) => text === '=')
             ? `this is no statement: an assignment has :=, as in ${name} := 1`
-            : `expected := after "${name}", found "${this.#peek().text}"`,
-          part.length === 0 ? this.#peek() : at,
+            : `expected := after "${name}", found "${this.#input.peek().text}"`,
+          part.length === 0 ? this.#input.peek() : at,
         );
-      this.#take();
-      assignments.push({ name, part, value: this.#expression('a value') });
-    } while (this.#accept('||'));
-    this.#semicolon();
+      this.#input.take();
+      assignments.push({ name, part, value: this.#input.expression('a value') });
+    } while (this.#input.accept('||'));
+    this.#input.expectSemicolon();
     return { kind: 'assign', at, assignments };
   }
 }

@@ -1,9 +1,10 @@
 /** Writes the translation of an algorithm: variables, Init, the actions, Next, Spec and Termination. */
 import { TlaError } from '../errors.ts';
+import { ActionWriter, indent, needsParentheses, withPrimesAndSelf } from './actions.ts';
+import { ControlFlow, initialValue, isTrue, startOf } from './control-flow.ts';
 import { fairnessConjunct } from './fairness.ts';
-import { Flow, initialValue, isTrue, startOf } from './flow.ts';
 import { fairnessOf, type TranslationOptions } from './options.ts';
-import { followed, join, type Piece, phrase, textOf } from './piece.ts';
+import { concat, generated, join, type Snippet, textOf } from './snippet.ts';
 import {
   type Algorithm,
   type Block,
@@ -13,17 +14,16 @@ import {
   processesOf,
   type Routine,
 } from './tree.ts';
-import { ActionWriter, indent, inState, needsParentheses } from './write.ts';
 
 export const LINE_WIDTH = 78;
 
-/** What the translation can do without, as an algorithm may be one loop without end. */
-export interface Parts {
+/** The optional parts of a translation. An algorithm that is one infinite loop needs neither. */
+export interface ProgramParts {
   readonly pc: boolean;
   readonly end: boolean;
 }
 
-export function partsOf(algorithm: Algorithm): Parts {
+export function featuresOf(algorithm: Algorithm): ProgramParts {
   const { threads, procedures, jumps } = algorithm;
   const shapes = threads.map(({ body }) => shapeOf(body));
   const hasFairLabels = [...threads, ...procedures].some(
@@ -54,32 +54,32 @@ function shapeOf({ steps }: Block): 'ends' | 'loops' | 'one loop' {
   return body.steps.length > 0 || body.statements.some(hasSteps) ? 'loops' : 'one loop';
 }
 
-/** @param pcLast whether `pc` stands after the variables of the algorithm, as it did until 2024 */
+/** @param pcLast declares `pc` after the algorithm's variables, as the tools did until 2024 */
 export function writeSpecification(
   algorithm: Algorithm,
   options: TranslationOptions,
   pcLast: boolean,
 ): string[] {
-  return new Writer(algorithm, options, pcLast).lines();
+  return new SpecificationWriter(algorithm, options, pcLast).lines();
 }
 
 const INIT = 'Init == ';
 const NEXT = 'Next == ';
 const SPEC = 'Spec == /\\ ';
-const SELF = phrase('self');
+const SELF = generated('self');
 
-const isGroup = ({ relation }: Process) => relation === '\\in';
+const isProcessSet = ({ relation }: Process) => relation === '\\in';
 
-class Writer {
+class SpecificationWriter {
   readonly #algorithm: Algorithm;
   readonly #options: TranslationOptions;
   readonly #width: number;
-  readonly #parts: Parts;
+  readonly #features: ProgramParts;
   readonly #processes: readonly Process[];
-  readonly #isMulti: boolean;
+  readonly #isMultiprocess: boolean;
   /** Variables of the algorithm, and those of its procedures and processes. */
   readonly #global: readonly string[];
-  readonly #own: readonly string[];
+  readonly #routineVariables: readonly string[];
   readonly #local: ReadonlySet<string>;
 
   constructor(algorithm: Algorithm, options: TranslationOptions, pcLast: boolean) {
@@ -87,24 +87,31 @@ class Writer {
     this.#algorithm = algorithm;
     this.#options = options;
     this.#width = options.lineWidth ?? LINE_WIDTH;
-    this.#parts = partsOf(algorithm);
+    this.#features = featuresOf(algorithm);
     this.#processes = processesOf(algorithm);
-    this.#isMulti = this.#processes.length > 0;
+    this.#isMultiprocess = this.#processes.length > 0;
     const names = (declarations: readonly Declaration[]) => declarations.map(({ name }) => name);
-    const pc = this.#parts.pc ? ['pc'] : [];
+    const pc = this.#features.pc ? ['pc'] : [];
     this.#global = [
       ...(pcLast ? [] : pc),
       ...names(variables),
       ...(pcLast ? pc : []),
       ...(procedures.length > 0 ? ['stack'] : []),
     ];
-    const ofProcedures = procedures.flatMap((procedure) => [
+    const procedureVariables = procedures.flatMap((procedure) => [
       ...names(procedure.params),
       ...names(procedure.variables),
     ]);
-    this.#own = [...ofProcedures, ...threads.flatMap((thread) => names(thread.variables))];
-    const ofGroups = this.#processes.filter(isGroup).flatMap((process) => names(process.variables));
-    this.#local = new Set(this.#isMulti ? [...ofProcedures, ...ofGroups] : []);
+    this.#routineVariables = [
+      ...procedureVariables,
+      ...threads.flatMap((thread) => names(thread.variables)),
+    ];
+    const processSetVariables = this.#processes
+      .filter(isProcessSet)
+      .flatMap((process) => names(process.variables));
+    this.#local = new Set(
+      this.#isMultiprocess ? [...procedureVariables, ...processSetVariables] : [],
+    );
   }
 
   lines(): string[] {
@@ -123,7 +130,7 @@ class Writer {
 
   #variables(): string[] {
     const { definitions, variables, procedures, threads, name } = this.#algorithm;
-    const all = [...this.#global, ...this.#own];
+    const all = [...this.#global, ...this.#routineVariables];
     if (all.length === 0)
       throw new TlaError(
         'meaning',
@@ -135,7 +142,7 @@ class Writer {
       ...variables,
       ...routines.flatMap((own) => [...own.params, ...own.variables]),
     ];
-    const isOpen = declared.some(({ value }) => value === undefined);
+    const needsDefaultValue = declared.some(({ value }) => value === undefined);
     const declarations =
       definitions.length === 0
         ? this.#declare(all)
@@ -145,14 +152,14 @@ class Writer {
             '(* define statement *)',
             ...textOf(definitions),
             '',
-            ...this.#declare(this.#own),
+            ...this.#declare(this.#routineVariables),
           ];
-    const tuple = this.#filled('vars == << ', all);
+    const tuple = this.#wrapNames('vars == << ', all);
     const last = tuple.pop() ?? '';
     const isFull = last.length + 4 > this.#width;
     const end = isFull ? [last, `${indent('vars =='.length)} >>`] : [`${last} >>`];
     return [
-      ...(isOpen ? ['CONSTANT defaultInitValue'] : []),
+      ...(needsDefaultValue ? ['CONSTANT defaultInitValue'] : []),
       ...declarations,
       '',
       ...tuple,
@@ -163,11 +170,11 @@ class Writer {
 
   #declare(names: readonly string[]): string[] {
     if (names.length === 0) return [];
-    return this.#filled(names.length > 1 ? 'VARIABLES ' : 'VARIABLE ', names);
+    return this.#wrapNames(names.length > 1 ? 'VARIABLES ' : 'VARIABLE ', names);
   }
 
-  /** Names behind a beginning, in as many lines as they need. */
-  #filled(start: string, names: readonly string[]): string[] {
+  /** Lists names after a prefix, wrapped to the line width. */
+  #wrapNames(start: string, names: readonly string[]): string[] {
     const lines: string[] = [];
     let line = start;
     for (const [index, name] of names.entries()) {
@@ -182,15 +189,15 @@ class Writer {
   }
 
   #processSet(): string[] {
-    if (!this.#isMulti) return [];
+    if (!this.#isMultiprocess) return [];
     const sets = this.#processes.flatMap((process, index) => {
-      const [open, close] = isGroup(process) ? ['(', ')'] : ['{', '}'];
+      const [open, close] = isProcessSet(process) ? ['(', ')'] : ['{', '}'];
       return [`${index > 0 ? ' \\cup ' : ''}${open}`, process.id, close];
     });
     return [...join('ProcSet == ', ...sets), ''];
   }
 
-  // --- the beginning
+  // --- Init
 
   #init(): string[] {
     const { variables, procedures } = this.#algorithm;
@@ -201,8 +208,12 @@ class Writer {
       ...this.#processes.flatMap((process) => this.#initialOfProcess(process)),
       ...(procedures.length === 0
         ? []
-        : [this.#isMulti ? '/\\ stack = [self \\in ProcSet |-> << >>]' : '/\\ stack = << >>']),
-      ...(this.#parts.pc ? this.#initialPc() : []),
+        : [
+            this.#isMultiprocess
+              ? '/\\ stack = [self \\in ProcSet |-> << >>]'
+              : '/\\ stack = << >>',
+          ]),
+      ...(this.#features.pc ? this.#initialPc() : []),
     ];
     return [
       ...conjuncts.map((line, index) => (index === 0 ? INIT : indent(INIT.length)) + line),
@@ -221,10 +232,10 @@ class Writer {
     const declarations = [...params, ...variables];
     if (declarations.length === 0) return [];
     const lines = declarations.flatMap((declaration) =>
-      this.#isMulti
+      this.#isMultiprocess
         ? join(
             `/\\ ${declaration.name} = [ self \\in ProcSet |-> `,
-            this.#ofSelf(initialValue(declaration), SELF),
+            this.#forProcess(initialValue(declaration), SELF),
             ']',
           )
         : this.#initial(declaration),
@@ -238,24 +249,24 @@ class Writer {
     const lines = variables.flatMap((declaration) => {
       const value = initialValue(declaration);
       const start = `/\\ ${declaration.name} `;
-      if (!isGroup(process)) return join(`${start}${declaration.relation} `, value);
+      if (!isProcessSet(process)) return join(`${start}${declaration.relation} `, value);
       if (declaration.relation === '=')
-        return join(`${start}= [self \\in `, id, ' |-> ', this.#ofSelf(value, SELF), ']');
-      // The set is the same for all, so that of any process will do.
-      const any = followed(followed(phrase('CHOOSE self \\in'), id, 2), phrase(': TRUE'), 1);
-      return join(`${start}\\in [`, id, ' -> ', this.#ofSelf(value, any), ']');
+        return join(`${start}= [self \\in `, id, ' |-> ', this.#forProcess(value, SELF), ']');
+      // The set is the same for all processes, so any one of them will do.
+      const any = concat(concat(generated('CHOOSE self \\in'), id, 2), generated(': TRUE'), 1);
+      return join(`${start}\\in [`, id, ' -> ', this.#forProcess(value, any), ']');
     });
     return [`(* Process ${name} *)`, ...lines];
   }
 
-  #ofSelf(value: Piece, self: Piece): Piece {
-    return inState(value, new Set(), this.#local, self);
+  #forProcess(value: Snippet, self: Snippet): Snippet {
+    return withPrimesAndSelf(value, new Set(), this.#local, self);
   }
 
   #initialPc(): string[] {
     const { threads } = this.#algorithm;
     const [only] = threads;
-    if (!this.#isMulti) return [`/\\ pc = "${startOf((only as Routine).body)}"`];
+    if (!this.#isMultiprocess) return [`/\\ pc = "${startOf((only as Routine).body)}"`];
     const start = '/\\ pc = [self \\in ProcSet |-> ';
     if (threads.length === 1) return [`${start}"${startOf((only as Routine).body)}"]`];
     const cases = `${start}CASE `;
@@ -270,35 +281,35 @@ class Writer {
     });
   }
 
-  // --- what happens
+  // --- actions and Next
 
   #actions(): string[] {
     const { procedures, threads } = this.#algorithm;
-    const flow = new Flow(procedures, this.#parts.pc);
+    const flow = new ControlFlow(procedures, this.#features.pc);
     return [...procedures, ...(threads as readonly Routine[])].flatMap((routine) => {
       const process = this.#processes.find((candidate) => candidate === routine);
-      const isAlone = process !== undefined && !isGroup(process);
-      const argument = this.#isMulti && !isAlone ? '(self)' : '';
-      const self = isAlone ? process.id : SELF;
+      const isSingleProcess = process !== undefined && !isProcessSet(process);
+      const argument = this.#isMultiprocess && !isSingleProcess ? '(self)' : '';
+      const self = isSingleProcess ? process.id : SELF;
       const writer = new ActionWriter({
-        variables: [...this.#global, ...this.#own],
+        variables: [...this.#global, ...this.#routineVariables],
         local: this.#local,
         lineWidth: this.#width,
-        self: this.#isMulti ? self : undefined,
+        self: this.#isMultiprocess ? self : undefined,
       });
       const steps = flow.actions(routine);
       const name = routine.kind === 'main' ? 'Next' : routine.name;
       const actions = steps.flatMap((step) =>
-        writer.action((this.#parts.pc ? step.label : name) + argument, step),
+        writer.action((this.#features.pc ? step.label : name) + argument, step),
       );
-      if (routine.kind === 'main' || !this.#parts.pc) return actions;
+      if (routine.kind === 'main' || !this.#features.pc) return actions;
       const labels = steps.map(({ label }) => label + argument);
-      return [...actions, ...this.#any(`${name}${argument} == `, labels), ''];
+      return [...actions, ...this.#disjunction(`${name}${argument} == `, labels), ''];
     });
   }
 
   /** `P == a \/ b`, in as many lines as it needs. */
-  #any(start: string, names: readonly string[]): string[] {
+  #disjunction(start: string, names: readonly string[]): string[] {
     const lines: string[] = [];
     let line = start;
     for (const [index, name] of names.entries()) {
@@ -312,23 +323,23 @@ class Writer {
   }
 
   #next(): string[] {
-    if (!this.#parts.pc && !this.#isMulti) return [];
+    if (!this.#features.pc && !this.#isMultiprocess) return [];
     const { procedures, threads } = this.#algorithm;
-    const ends = this.#parts.end && !this.#options.noDoneDisjunct;
-    const terminating = this.#isMulti
+    const ends = this.#features.end && !this.#options.noDoneDisjunct;
+    const terminating = this.#isMultiprocess
       ? [
           'Terminating == /\\ \\A self \\in ProcSet: pc[self] = "Done"',
           '               /\\ UNCHANGED vars',
         ]
       : ['Terminating == pc = "Done" /\\ UNCHANGED vars'];
-    const names = this.#isMulti
-      ? this.#processes.filter((process) => !isGroup(process)).map(({ name }) => name)
+    const names = this.#isMultiprocess
+      ? this.#processes.filter((process) => !isProcessSet(process)).map(({ name }) => name)
       : [...procedures.map(({ name }) => name), ...this.#labels(threads[0] as Routine)];
     const or = `${indent(NEXT.length + 2)} \\/ `;
     const parts: ((prefix: string) => string[])[] = this.#chunks(names, `${NEXT}\\/ `).map(
       (chunk) => (prefix) => [prefix + chunk],
     );
-    if (this.#isMulti && procedures.length > 0)
+    if (this.#isMultiprocess && procedures.length > 0)
       parts.push((prefix) => {
         const start = `${prefix}(\\E self \\in ProcSet: `;
         const calls = procedures.map(({ name }) => `${name}(self)`);
@@ -339,7 +350,7 @@ class Writer {
           return `${before}${chunks.length > 1 ? ' \\/ ' : ''}${chunk}${close}`;
         });
       });
-    for (const { id, name } of this.#processes.filter(isGroup))
+    for (const { id, name } of this.#processes.filter(isProcessSet))
       parts.push((prefix) => join(`${prefix}(\\E self \\in `, id, `: ${name}(self))`));
     if (ends) parts.push((prefix) => [`${prefix}Terminating`]);
     return [
@@ -356,11 +367,11 @@ class Writer {
   }
 
   #labels(routine: Routine): string[] {
-    const flow = new Flow(this.#algorithm.procedures, this.#parts.pc);
+    const flow = new ControlFlow(this.#algorithm.procedures, this.#features.pc);
     return flow.actions(routine).map(({ label }) => label);
   }
 
-  /** Disjunctions that fit behind a beginning. */
+  /** Splits a disjunction into chunks that fit on a line after `start`. */
   #chunks(names: readonly string[], start: string): string[] {
     const chunks: string[] = [];
     for (const name of names) {
@@ -372,16 +383,18 @@ class Writer {
     return chunks;
   }
 
-  // --- the whole
+  // --- Spec and Termination
 
   #spec(): string[] {
     const { isFair } = this.#algorithm;
-    const given = fairnessOf(this.#options);
+    const fairnessOption = fairnessOf(this.#options);
     const safety = 'Init /\\ [][Next]_vars';
-    const isAlone = !this.#isMulti;
-    const isSafety = given === 'nof' && !(isFair && isAlone);
+    const isSingleProcess = !this.#isMultiprocess;
+    const isSafety = fairnessOption === 'nof' && !(isFair && isSingleProcess);
     const nextIsFair =
-      isFair || given === 'wfNext' || (isAlone && (given === 'wf' || given === 'sf'));
+      isFair ||
+      fairnessOption === 'wfNext' ||
+      (isSingleProcess && (fairnessOption === 'wf' || fairnessOption === 'sf'));
     const fair = this.#processes.filter(({ fairness }) => fairness !== 'unfair');
     if (isSafety || !(nextIsFair || fair.length > 0)) return [`Spec == ${safety}`, ''];
     const bullet = `${indent(SPEC.length - 3)}/\\ `;
@@ -403,8 +416,8 @@ class Writer {
   }
 
   #termination(): string[] {
-    if (!this.#parts.pc || !this.#parts.end) return [];
-    const all = this.#isMulti ? '\\A self \\in ProcSet: pc[self]' : 'pc';
+    if (!this.#features.pc || !this.#features.end) return [];
+    const all = this.#isMultiprocess ? '\\A self \\in ProcSet: pc[self]' : 'pc';
     return [`Termination == <>(${all} = "Done")`, ''];
   }
 }

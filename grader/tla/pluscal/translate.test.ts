@@ -1,6 +1,6 @@
 /**
- * The files in `testdata` hold their translation. It is the one that `pcal.trans` of the TLA+ tools writes, with
- * the same checksums.
+ * The files in `testdata` include their translation as `pcal.trans` of the TLA+ tools writes it,
+ * checksums and all.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { ROOT } from '../../os/root.ts';
 import { check } from '../check.ts';
 import { explainError, TlaError } from '../errors.ts';
-import { translationNotes } from './standing.ts';
+import { translationNotes } from './status.ts';
 import { translate } from './translate.ts';
 
 const FOLDER = join(ROOT, 'grader', 'tla', 'pluscal', 'testdata');
@@ -34,7 +34,7 @@ describe.each(readdirSync(FOLDER).flatMap((name) => /^(\w+)\.tla$/.exec(name)?.[
       expect(translationNotes(source)).toEqual([]);
     });
 
-    test('has the states that it had', () => {
+    test('has the expected state counts', () => {
       const config = file(`${name}.cfg`);
       const result = check({ specification: source, config, read: () => undefined });
       expect(result.outcome).toEqual({ kind: 'holds' });
@@ -55,14 +55,14 @@ const action = (text: string, name: string) => {
   return lines.slice(from, lines.indexOf('', from)).join('\n');
 };
 
-test('all but the translation stays: line ends, tabs, what stands before and behind', () => {
+test('preserves line endings, tabs and the text around the translation', () => {
   const windows = counter('\ta: x := 1;').replaceAll('\n', '\r\n');
   const result = translated(`\uFEFFProse\t\r\n${windows}Epilogue`);
   expect(result.replace(TRANSLATION, '')).toBe(`\uFEFFProse\t\r\n${windows}Epilogue`);
   expect(result.replaceAll('\r\n', '')).not.toContain('\n');
 });
 
-test('a translation that has pc behind the other variables keeps it there', () => {
+test('a translation that has pc after the other variables keeps it there', () => {
   const now = translated(counter('a: x := 1;'));
   const old = now
     .replace('VARIABLES pc, x', 'VARIABLES x, pc')
@@ -101,7 +101,7 @@ test('options in the file apply', () => {
   expect(translate({ name: 'A.tla', text: fair }).configuration).toContain('PROPERTY Termination');
 });
 
-describe('who checks is told', () => {
+describe('the user is told', () => {
   const notes = (text: string) => translationNotes({ name: 'A.tla', text });
   const text = translated(counter('a: x := 1;'));
 
@@ -133,7 +133,7 @@ describe('who checks is told', () => {
     expect(check({ specification, config, read: () => undefined }).notes).toHaveLength(1);
   });
 
-  test('nothing, when the author wants it so, or when there is no algorithm', () => {
+  test('nothing, when the checksums are disabled, or when there is no algorithm', () => {
     const own = text.replace(/= "\w+"/g, '\\in STRING').replace("x' = 1", "x' = 2");
     expect(notes(own)).toEqual([]);
     expect(notes('---- MODULE A ----\n====')).toEqual([]);
@@ -142,7 +142,7 @@ describe('who checks is told', () => {
 
 const inBraces = (body: string) => `(* --algorithm A { variable x = 0;\n${body} } *)`;
 
-const MISTAKES: readonly string[] = [
+const INVALID_ALGORITHMS: readonly string[] = [
   '---- MODULE A ----\n====',
   '--algorithm A begin skip; end algorithm',
   '(* --algorithm A begin skip; end algorithm *) Next == TRUE',
@@ -189,8 +189,8 @@ const MISTAKES: readonly string[] = [
   inBraces('fair { a: skip; }'),
 ];
 
-test('mistakes are told with their place, and what to do', () => {
-  const told = MISTAKES.map((text) => {
+test('errors are reported with their location and a remedy', () => {
+  const messages = INVALID_ALGORITHMS.map((text) => {
     try {
       return `accepted: ${translated(text)}`;
     } catch (error) {
@@ -198,5 +198,5 @@ test('mistakes are told with their place, and what to do', () => {
       return explainError(error).join('\n');
     }
   });
-  expect(told.join('\n\n')).toMatchSnapshot();
+  expect(messages.join('\n\n')).toMatchSnapshot();
 });

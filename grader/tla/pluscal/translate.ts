@@ -1,14 +1,14 @@
-/** Translates the algorithm in a file, as the translator of the TLA+ tools does. Text in, text out. */
+/** Translates the PlusCal algorithm in a file to TLA+, exactly like the official translator. */
 import { TlaError } from '../errors.ts';
-import { placeAt, type Source } from '../source.ts';
-import { algorithmChecksum, translationChecksum, withToolNotes } from './checksum.ts';
-import { type Found, findAlgorithm } from './find.ts';
+import { locationAt, type Source } from '../source.ts';
+import { algorithmChecksum, translationChecksum, withTranslatorQuirks } from './checksum.ts';
+import { type AlgorithmSpan, findAlgorithm } from './find.ts';
 import { type AddedLabel, divideIntoSteps } from './labels.ts';
 import { expandMacros } from './macros.ts';
 import { uniqueNames } from './names.ts';
 import { fairnessOf, optionsIn, type TranslationOptions } from './options.ts';
 import { parseAlgorithm } from './parse.ts';
-import { partsOf, writeSpecification } from './specification.ts';
+import { featuresOf, writeSpecification } from './specification.ts';
 import { type Algorithm, isProcess, type Process, type Routine } from './tree.ts';
 
 export interface Translation {
@@ -16,68 +16,69 @@ export interface Translation {
   readonly text: string;
   readonly isChanged: boolean;
   readonly addedLabels: readonly AddedLabel[];
-  /** What a configuration has to say, and what it may check. */
+  /** Suggested lines for the configuration. */
   readonly configuration: readonly string[];
 }
 
-/** What stands between BEGIN TRANSLATION and END TRANSLATION. */
-export interface Translated {
+/** The lines between BEGIN TRANSLATION and END TRANSLATION, with their metadata. */
+export interface TranslatedAlgorithm {
   readonly lines: readonly string[];
   readonly addedLabels: readonly AddedLabel[];
   /** The checksum of the algorithm. */
-  readonly algorithmSum: string;
+  readonly checksum: string;
   readonly configuration: readonly string[];
 }
 
 /**
- * Puts the translation behind the algorithm, or in the place of an older one. All else stays as it is.
+ * Inserts the translation after the algorithm, or replaces the existing one. The rest of the file
+ * is unchanged.
  *
- * @throws {TlaError} for a mistake in the algorithm, or when there is none
+ * @throws {TlaError} if the algorithm is invalid or there is none
  */
-export function translate(source: Source, given: TranslationOptions = {}): Translation {
-  const found = findAlgorithm(source);
-  if (found === undefined)
+export function translate(source: Source, defaults: TranslationOptions = {}): Translation {
+  const span = findAlgorithm(source);
+  if (span === undefined)
     throw new TlaError(
       'syntax',
       'there is no algorithm here: one begins with --algorithm and a name, in a comment (* … *)',
       { source, line: 1, column: 1 },
     );
   const { text } = source;
-  const translated = translateAlgorithm(source, found, given);
-  const { algorithmSum, addedLabels, configuration } = translated;
-  const existing = existingLines(source, found);
-  const lines = isSame(translated.lines, existing) ? existing : translated.lines;
+  const translated = translateAlgorithm(source, span, defaults);
+  const { checksum, addedLabels, configuration } = translated;
+  const existing = existingLines(source, span);
+  const lines = isSameTranslation(translated.lines, existing) ? existing : translated.lines;
   const translationSum = translationChecksum(lines);
-  const newline = /\r?\n/.exec(text.slice(found.start))?.[0] ?? '\n';
+  const newline = /\r?\n/.exec(text.slice(span.start))?.[0] ?? '\n';
   const body = lines.map((line) => line + newline).join('');
-  const place = found.translation ?? placeFor(source, found);
+  const location = span.translation ?? insertionPointFor(source, span);
   const begin =
-    found.translation === undefined
-      ? `${place.from === text.length && !text.endsWith('\n') ? newline : ''}${BEGIN}${newline}`
-      : text.slice(place.begin, place.from);
-  const end = found.translation === undefined ? `\\* END TRANSLATION${newline}` : '';
+    span.translation === undefined
+      ? `${location.from === text.length && !text.endsWith('\n') ? newline : ''}${BEGIN}${newline}`
+      : text.slice(location.begin, location.from);
+  const end = span.translation === undefined ? `\\* END TRANSLATION${newline}` : '';
   const result =
-    text.slice(0, place.begin) +
+    text.slice(0, location.begin) +
     begin
-      .replace(ALGORITHM_SUM, `$1${algorithmSum}"`)
-      .replace(TRANSLATION_SUM, `$1${translationSum}"`) +
+      .replace(ALGORITHM_CHECKSUM, `$1${checksum}"`)
+      .replace(TRANSLATION_CHECKSUM, `$1${translationSum}"`) +
     body +
     end +
-    text.slice(place.to);
+    text.slice(location.to);
   return { text: result, isChanged: result !== text, addedLabels, configuration };
 }
 
 const BEGIN = '\\* BEGIN TRANSLATION (chksum(pcal) = "" /\\ chksum(tla) = "")';
-export const ALGORITHM_SUM = /(\bch(?:ec)?ksum\(p(?:lus)?cal\)\s*=\s*")([\da-f]*)"/i;
-export const TRANSLATION_SUM = /(\bch(?:ec)?ksum\(tla\+?\)\s*=\s*")([\da-f]*)"/i;
+export const ALGORITHM_CHECKSUM = /(\bch(?:ec)?ksum\(p(?:lus)?cal\)\s*=\s*")([\da-f]*)"/i;
+export const TRANSLATION_CHECKSUM = /(\bch(?:ec)?ksum\(tla\+?\)\s*=\s*")([\da-f]*)"/i;
 
-export function existingLines({ text }: Source, { translation }: Found): readonly string[] {
+export function existingLines({ text }: Source, { translation }: AlgorithmSpan): readonly string[] {
   if (translation === undefined) return [];
   return text.slice(translation.from, translation.to).split(/\r?\n/).slice(0, -1);
 }
 
-/** Whether translations differ at most in blank lines, and in how they say that a variable stays. */
-export function isSame(some: readonly string[], others: readonly string[]): boolean {
+/** Whether two translations differ only in blank lines and in `x' = x` versus `UNCHANGED x`. */
+export function isSameTranslation(some: readonly string[], others: readonly string[]): boolean {
   const text = (lines: readonly string[]) =>
     lines
       .flatMap((line) => line.trimEnd().replace(/\b(\w+)' = \1$/, 'UNCHANGED $1') || [])
@@ -85,14 +86,14 @@ export function isSame(some: readonly string[], others: readonly string[]): bool
   return text(some) === text(others);
 }
 
-/** The line behind the comment with the algorithm. */
-function placeFor(source: Source, { start, to }: Found) {
+/** The start of the line after the comment that holds the algorithm. */
+function insertionPointFor(source: Source, { start, to }: AlgorithmSpan) {
   const { text } = source;
   if (to === text.length)
     throw new TlaError(
       'syntax',
       'this algorithm is not in a comment, or the comment has no end: put it between (* and *)',
-      placeAt(source, start),
+      locationAt(source, start),
     );
   const newline = text.indexOf('\n', to);
   const from = newline < 0 ? text.length : newline + 1;
@@ -101,28 +102,28 @@ function placeFor(source: Source, { start, to }: Found) {
     throw new TlaError(
       'syntax',
       'the translation has to follow this comment: begin a new line behind its end',
-      placeAt(source, to),
+      locationAt(source, to),
     );
   return { begin: from, from, to: from };
 }
 
 export function translateAlgorithm(
   source: Source,
-  found: Found,
-  given: TranslationOptions,
-): Translated {
-  const options = optionsIn(source, given);
-  const parsed = withFairness(withToolNotes(parseAlgorithm(source, found)), options);
+  span: AlgorithmSpan,
+  defaults: TranslationOptions,
+): TranslatedAlgorithm {
+  const options = optionsIn(source, defaults);
+  const parsed = withFairness(withTranslatorQuirks(parseAlgorithm(source, span)), options);
   const { algorithm: divided, added } = divideIntoSteps(expandMacros(parsed), options);
   const { algorithm: named, comments } = uniqueNames(divided);
   const algorithm = withAllCalls(named);
-  const parts = partsOf(algorithm);
-  const specification = writeSpecification(algorithm, options, hasPcLast(source, found));
+  const parts = featuresOf(algorithm);
+  const specification = writeSpecification(algorithm, options, hasPcLast(source, span));
   const lines = [...comments, ...specification];
   return {
     lines,
     addedLabels: added,
-    algorithmSum: algorithmChecksum(algorithm, parts.pc),
+    checksum: algorithmChecksum(algorithm, parts.pc),
     configuration: [
       'SPECIFICATION Spec',
       ...(lines.includes('CONSTANT defaultInitValue')
@@ -133,8 +134,10 @@ export function translateAlgorithm(
   };
 }
 
-/** Older translations have `pc` behind the variables of the algorithm. Those who refer to `vars` rely on it. */
-function hasPcLast({ text }: Source, { translation }: Found): boolean {
+/**
+ * Older translations declare `pc` after the algorithm's variables. Users of `vars` rely on that.
+ */
+function hasPcLast({ text }: Source, { translation }: AlgorithmSpan): boolean {
   if (translation === undefined) return false;
   const variables = /^vars == <<([^>]*)>>/m.exec(text.slice(translation.from, translation.to))?.[1];
   const names = variables?.split(',').map((name) => name.trim()) ?? [];
@@ -150,25 +153,25 @@ function withFairness(algorithm: Algorithm, options: TranslationOptions): Algori
   return { ...algorithm, threads };
 }
 
-/** Each process and procedure with all procedures that run for it, not only those that it calls itself. */
+/** Extends the `calls` of each process and procedure to their transitive closure. */
 function withAllCalls(algorithm: Algorithm): Algorithm {
   if (!algorithm.threads.some(isProcess)) return algorithm;
   const { procedures } = algorithm;
   const direct = new Map(procedures.map(({ name, calls }) => [name, calls]));
   const reached = (from: string) => {
-    const found = new Set<string>();
+    const seen = new Set<string>();
     const queue = [from];
     for (const name of queue)
       for (const next of direct.get(name) ?? []) {
-        if (found.has(next)) continue;
-        found.add(next);
+        if (seen.has(next)) continue;
+        seen.add(next);
         queue.push(next);
       }
-    return procedures.flatMap(({ name }) => (found.has(name) ? name : []));
+    return procedures.flatMap(({ name }) => (seen.has(name) ? name : []));
   };
   const whole = <Kind extends Routine>(routine: Kind): Kind => {
     const calls = new Set(routine.calls);
-    // Names that are added on the way are visited, too.
+    // Iterating a Set also visits the names that are added meanwhile.
     for (const name of calls) for (const next of reached(name)) calls.add(next);
     return { ...routine, calls: [...calls] };
   };

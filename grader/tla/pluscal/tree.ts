@@ -1,61 +1,61 @@
-/** What an algorithm consists of, from its text to the actions that it becomes. */
-import type { Place } from '../source.ts';
-import type { Piece } from './piece.ts';
+/** The syntax tree of a PlusCal algorithm, which all passes of the translator use. */
+import type { TlaLocation } from '../source.ts';
+import type { Snippet } from './snippet.ts';
 
-/** A place as the translator of the TLA+ tools counts it: with tabs up to the next multiple of 8. */
-export interface Spot extends Place {
+/** A location with the column as the official translator counts it: tabs go to multiples of 8. */
+export interface PcalLocation extends TlaLocation {
   readonly indent: number;
 }
 
 /** `x[i] := 1`. */
 export interface Assignment {
   readonly name: string;
-  /** `[i]`, or nothing. */
-  readonly part: Piece;
-  readonly value: Piece;
+  /** The subscript `[i]`; empty if the whole variable is assigned. */
+  readonly part: Snippet;
+  readonly value: Snippet;
 }
 
-/** Statements that belong to the step before them, then those that begin with a label. */
+/** The statements that continue the enclosing step, followed by the labelled steps. */
 export interface Block {
   readonly statements: readonly Statement[];
   readonly steps: readonly Step[];
 }
 
-/** What happens at once. */
+/** An atomic step: a label and its statements. */
 export interface Step {
   readonly label: string;
-  readonly at: Spot;
+  readonly at: PcalLocation;
   readonly statements: readonly Statement[];
 }
 
 export type Statement = {
-  readonly at: Spot;
-  /** Where the macro was called that it comes from. */
-  readonly macro?: Spot | undefined;
+  readonly at: PcalLocation;
+  /** The location of the macro call that it was expanded from. */
+  readonly macro?: PcalLocation | undefined;
   readonly label?: string | undefined;
 } & (
   | { readonly kind: 'assign'; readonly assignments: readonly Assignment[] }
-  | { readonly kind: 'if'; readonly test: Piece; readonly blocks: readonly [Block, Block] }
+  | { readonly kind: 'if'; readonly test: Snippet; readonly blocks: readonly [Block, Block] }
   | { readonly kind: 'either'; readonly blocks: readonly Block[] }
-  | { readonly kind: 'while'; readonly test: Piece; readonly blocks: readonly [Block] }
+  | { readonly kind: 'while'; readonly test: Snippet; readonly blocks: readonly [Block] }
   | {
       readonly kind: 'with';
       readonly name: string;
       readonly relation: Relation;
-      readonly value: Piece;
+      readonly value: Snippet;
       readonly blocks: readonly [Block];
     }
-  | { readonly kind: 'await' | 'print' | 'assert'; readonly value: Piece }
+  | { readonly kind: 'await' | 'print' | 'assert'; readonly value: Snippet }
   | { readonly kind: 'skip' | 'return' }
   | { readonly kind: 'goto'; readonly to: string }
   | {
       readonly kind: 'call';
       readonly name: string;
-      readonly args: readonly Piece[];
+      readonly args: readonly Snippet[];
       /** A `return` or `goto` right after the call belongs to it. */
       readonly after: 'next' | 'return' | { readonly to: string };
     }
-  | { readonly kind: 'macro'; readonly name: string; readonly args: readonly Piece[] }
+  | { readonly kind: 'macro'; readonly name: string; readonly args: readonly Snippet[] }
 );
 
 export type StatementOf<Kind extends Statement['kind']> = Extract<
@@ -67,25 +67,25 @@ export type Relation = '=' | '\\in';
 
 export interface Declaration {
   readonly name: string;
-  readonly at: Spot;
+  readonly at: PcalLocation;
   readonly relation: Relation;
-  /** Without one, a variable begins as `defaultInitValue`. */
-  readonly value: Piece | undefined;
+  /** Undefined if the variable starts as `defaultInitValue`. */
+  readonly value: Snippet | undefined;
 }
 
 export interface Macro {
   readonly name: string;
-  readonly at: Spot;
+  readonly at: PcalLocation;
   readonly params: readonly string[];
   readonly body: readonly Statement[];
 }
 
-/** What runs step by step: a procedure, a process, or an algorithm without processes. */
+/** A procedure, a process, or the body of a uniprocess algorithm. */
 export interface Routine {
   readonly kind: 'procedure' | 'process' | 'main';
   /** Empty for `main`. */
   readonly name: string;
-  readonly at: Spot;
+  readonly at: PcalLocation;
   readonly params: readonly Declaration[];
   readonly variables: readonly Declaration[];
   readonly body: Block;
@@ -93,7 +93,7 @@ export interface Routine {
   readonly plus: readonly string[];
   /** Labels with a `-`: not fair. */
   readonly minus: readonly string[];
-  /** Procedures, each once. */
+  /** The procedures that it calls, without duplicates. */
   readonly calls: readonly string[];
 }
 
@@ -103,7 +103,7 @@ export interface Process extends Routine {
   readonly kind: 'process';
   /** `=` for one process with this id, `\in` for one for each element. */
   readonly relation: Relation;
-  readonly id: Piece;
+  readonly id: Snippet;
   readonly fairness: Fairness;
 }
 
@@ -111,7 +111,7 @@ export interface Algorithm {
   readonly name: string;
   readonly isFair: boolean;
   readonly variables: readonly Declaration[];
-  readonly definitions: Piece;
+  readonly definitions: Snippet;
   readonly macros: readonly Macro[];
   readonly procedures: readonly Routine[];
   /** Processes, or one `main`. */
@@ -129,14 +129,17 @@ export const processesOf = ({ threads }: Algorithm): readonly Process[] =>
 export const blocksOf = (statement: Statement): readonly Block[] =>
   'blocks' in statement ? statement.blocks : [];
 
-/** The statement with other blocks. */
+/** Maps the blocks of a statement. */
 export function mapBlocks(statement: Statement, change: (block: Block) => Block): Statement {
   if (!('blocks' in statement)) return statement;
   return { ...statement, blocks: statement.blocks.map(change) } as Statement;
 }
 
-/** The statement with other expressions; those of its blocks stay. */
-export function mapPieces(statement: Statement, change: (piece: Piece) => Piece): Statement {
+/** Maps the expressions of a statement, but not those in its blocks. */
+export function mapSnippets(
+  statement: Statement,
+  change: (snippet: Snippet) => Snippet,
+): Statement {
   switch (statement.kind) {
     case 'assign': {
       const assignments = statement.assignments.map(({ name, part, value }) => ({
@@ -162,7 +165,7 @@ export function mapPieces(statement: Statement, change: (piece: Piece) => Piece)
   }
 }
 
-/** Whether a label is inside, so that the statement takes more than one step. */
+/** Whether a statement contains a label, and so takes more than one step. */
 export function hasSteps(statement: Statement): boolean {
   return blocksOf(statement).some(
     ({ statements, steps }) => steps.length > 0 || statements.some(hasSteps),

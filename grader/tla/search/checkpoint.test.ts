@@ -1,11 +1,11 @@
-/** A search that is interrupted ends exactly like one that is not. */
+/** A search that resumes from checkpoints gives exactly the result of an uninterrupted one. */
 import { expect, it } from 'vitest';
 import { type CheckResult, check } from '../check.ts';
 import { resultJson } from '../report.ts';
-import { written } from '../testing/models.ts';
+import { inlineModel } from '../testing/models.ts';
 import type { Checkpoint } from './checkpoint.ts';
 
-/** Some 1,200 states, with values of every kind. */
+/** About 1,200 states, with values of every kind. */
 const BODY = String.raw`EXTENDS Integers, TLC
 CONSTANT Name
 VARIABLES x, has
@@ -21,24 +21,27 @@ Below == x < 0
 Arrives == <>(x = 0)
 Rests == <>[][FALSE]_vars`;
 
-const whole = (result: CheckResult) => [resultJson({ ...result, seconds: 0 }), result.coverage];
+const comparable = (result: CheckResult) => [
+  resultJson({ ...result, seconds: 0 }),
+  result.coverage,
+];
 
 it.each([
   ['INVARIANT Below VIEW Seen', 'found'],
   ['PROPERTY Rests', 'found'],
   ['PROPERTY Arrives SYMMETRY Names', 'holds'],
-])('with %s', (claims, kind) => {
-  const model = written(BODY, `CONSTANT Name = {a, b} SPECIFICATION Spec ${claims}`);
+])('with %s', (configText, kind) => {
+  const model = inlineModel(BODY, `CONSTANT Name = {a, b} SPECIFICATION Spec ${configText}`);
   const saved: Checkpoint[] = [];
   const checkpoints = {
     saved: () => saved,
-    save: (one: Checkpoint) => saved.push(structuredClone(one)),
+    save: (checkpoint: Checkpoint) => saved.push(structuredClone(checkpoint)),
   };
   let [result, runs] = [check(model), 0];
-  const expected = whole(result);
+  const expected = comparable(result);
   do result = check(model, { checkpoints, limits: { isFull: () => true } });
   while (++runs < 10 && result.outcome.kind === 'undecided');
   expect(runs).toBeGreaterThan(2);
   expect(result.outcome.kind).toBe(kind);
-  expect(whole(result)).toEqual(expected);
+  expect(comparable(result)).toEqual(expected);
 });

@@ -1,20 +1,24 @@
 /**
- * Lets a search go on in another process. What a search knows only grows, so a checkpoint holds what is new since
- * the last one, and costs no more late in a search than early.
+ * Checkpoints let a search resume in another process. The search's data is append-only, so a
+ * checkpoint holds only what is new since the previous one, and its cost does not grow with the
+ * search.
  */
 import { type Portable, portable, revived } from '../values/portable.ts';
 import type { Coverage } from './coverage.ts';
-import type { Machine } from './machine.ts';
-import { rowsIn } from './rows.ts';
-import type { Space } from './space.ts';
+import type { Evaluator } from './evaluator.ts';
+import { splitRows } from './row-table.ts';
+import type { StateSpace } from './state-space.ts';
 
-/** Plain data, as `structuredClone` and `v8.serialize` take it. Only a search needs to look into it. */
+/**
+ * Plain data that `structuredClone` and `v8.serialize` accept; opaque to callers. Users have stored
+ * checkpoints, so the fields and their encoding must not change.
+ */
 export interface Checkpoint {
-  /** Tells apart the two searches of a model with a symmetry and temporal properties. */
+  /** Distinguishes the two searches of a model with both symmetry and temporal properties. */
   readonly isTemporal: boolean;
   readonly values: Int32Array;
   readonly states: Int32Array;
-  /** Undefined when they are the states. */
+  /** Undefined if states are their own keys. */
   readonly keys: Int32Array | undefined;
   readonly parents: Int32Array;
   readonly edgeStarts: Int32Array | undefined;
@@ -27,90 +31,90 @@ export interface Checkpoint {
   readonly registers: readonly (readonly [Portable, Portable])[];
 }
 
-export interface Checkpoints {
-  /** What earlier checks of the same sources have saved, in that order. The last ones may be missing. */
+export interface CheckpointStore {
+  /** The checkpoints saved for the same sources, in order. The last ones may be missing. */
   saved(): Iterable<Checkpoint>;
   save(checkpoint: Checkpoint): void;
 }
 
-/** The work that a crash may cost. */
-const APART_SECONDS = 10;
-/** New states and values: a checkpoint is a copy, for which there has to be room. */
-const NEWS_MAX = 200_000;
+/** The most work that a crash can lose. */
+const INTERVAL_SECONDS = 10;
+/** A checkpoint copies the new states and values, so their number is bounded to limit memory. */
+const NEW_ENTRIES_MAX = 200_000;
 
-interface Searched {
-  readonly machine: Machine;
-  readonly space: Space;
+interface SearchState {
+  readonly evaluator: Evaluator;
+  readonly stateSpace: StateSpace;
   readonly coverage: Coverage;
 }
 
-/** Saves one search, and knows how much of it is saved. */
-export class Saver {
-  readonly #search: Searched;
-  readonly #checkpoints: Checkpoints;
+/** Writes the checkpoints of one search, and tracks how much of it has been saved. */
+export class CheckpointWriter {
+  readonly #search: SearchState;
+  readonly #checkpoints: CheckpointStore;
   #saved: ReturnType<typeof extentOf>;
 
-  /** Puts what was saved before into a search that has not begun. */
-  constructor(search: Searched, checkpoints: Checkpoints) {
+  /** Restores the saved checkpoints into a search that has not started. */
+  constructor(search: SearchState, checkpoints: CheckpointStore) {
     this.#search = search;
     this.#checkpoints = checkpoints;
     for (const checkpoint of checkpoints.saved())
-      if (checkpoint.isTemporal === search.machine.isTemporal) restore(search, checkpoint);
+      if (checkpoint.isTemporal === search.evaluator.isTemporal) restore(search, checkpoint);
     this.#saved = extentOf(search);
   }
 
   get isDue(): boolean {
     const [now, then] = [extentOf(this.#search), this.#saved];
-    const news = now.states - then.states + now.values - then.values;
-    return news >= NEWS_MAX || now.seconds - then.seconds >= APART_SECONDS;
+    const newEntries = now.states - then.states + now.values - then.values;
+    return newEntries >= NEW_ENTRIES_MAX || now.seconds - then.seconds >= INTERVAL_SECONDS;
   }
 
-  /** Only between two states, when no state has some of its successors and lacks others. */
+  /** Call this only between expansions, when no state is partially expanded. */
   save(): void {
-    const { machine, space, coverage } = this.#search;
-    const { distinct, generated, depth, level, expanded } = machine.meter;
+    const { evaluator, stateSpace, coverage } = this.#search;
+    const { distinct, generated, depth, level, expanded } = evaluator.stats;
     const from = this.#saved;
-    machine.interner.rows.catchUp();
+    evaluator.interner.rows.catchUp();
     this.#checkpoints.save({
-      isTemporal: machine.isTemporal,
-      values: machine.interner.rows.since(from.values),
-      states: space.states.since(from.states),
-      keys: space.keys === space.states ? undefined : space.keys.since(from.states),
-      parents: space.parents.since(from.states),
-      edgeStarts: space.edges?.starts.since(from.expanded),
-      edgeEnds: space.edges?.ends.since(from.edges),
-      levelEnd: space.levelEnd,
+      isTemporal: evaluator.isTemporal,
+      values: evaluator.interner.rows.since(from.values),
+      states: stateSpace.states.since(from.states),
+      keys: stateSpace.keys === stateSpace.states ? undefined : stateSpace.keys.since(from.states),
+      parents: stateSpace.parents.since(from.states),
+      edgeStarts: stateSpace.edges?.starts.since(from.expanded),
+      edgeEnds: stateSpace.edges?.ends.since(from.edges),
+      levelEnd: stateSpace.levelEnd,
       counts: { distinct, generated, depth, level, expanded },
       coverage: coverage.counts.slice(),
-      registers: [...machine.registers].map(([key, value]) => [portable(key), portable(value)]),
+      registers: [...evaluator.registers].map(([key, value]) => [portable(key), portable(value)]),
     });
     this.#saved = extentOf(this.#search);
   }
 }
 
-function extentOf({ machine, space }: Searched) {
-  const { distinct: states, expanded, seconds } = machine.meter;
-  const edges = space.edges?.ends.length ?? 0;
-  return { values: machine.interner.rows.length, states, expanded, edges, seconds };
+function extentOf({ evaluator, stateSpace }: SearchState) {
+  const { distinct: states, expanded, seconds } = evaluator.stats;
+  const edges = stateSpace.edges?.ends.length ?? 0;
+  return { values: evaluator.interner.rows.length, states, expanded, edges, seconds };
 }
 
-function restore({ machine, space, coverage }: Searched, checkpoint: Checkpoint): void {
+function restore({ evaluator, stateSpace, coverage }: SearchState, checkpoint: Checkpoint): void {
   const { parents, counts } = checkpoint;
-  if (space.states.length + parents.length !== counts.distinct)
+  if (stateSpace.states.length + parents.length !== counts.distinct)
     throw new Error('a checkpoint is missing, or is there twice: give them in the order of saving');
-  // In this order each value gets the id that it had.
-  for (const row of rowsIn(checkpoint.values)) machine.interner.idOfRow(row, row.length);
-  const states = rowsIn(checkpoint.states);
-  const keys = checkpoint.keys === undefined ? states : rowsIn(checkpoint.keys);
+  // Interning the values in their original order gives each its original id.
+  for (const row of splitRows(checkpoint.values)) evaluator.interner.idOfRow(row, row.length);
+  const states = splitRows(checkpoint.states);
+  const keys = checkpoint.keys === undefined ? states : splitRows(checkpoint.keys);
   keys.forEach((key, i) => {
-    space.keys.find(key, key.length);
-    space.add(key, states[i] as Int32Array, parents[i] as number);
+    stateSpace.keys.find(key, key.length);
+    stateSpace.add(key, states[i] as Int32Array, parents[i] as number);
   });
-  for (const start of checkpoint.edgeStarts ?? []) space.edges?.starts.push(start);
-  for (const end of checkpoint.edgeEnds ?? []) space.edges?.ends.push(end);
+  for (const start of checkpoint.edgeStarts ?? []) stateSpace.edges?.starts.push(start);
+  for (const end of checkpoint.edgeEnds ?? []) stateSpace.edges?.ends.push(end);
   for (const [key, value] of checkpoint.registers)
-    machine.registers.set(revived(key), revived(value));
-  space.levelEnd = checkpoint.levelEnd;
+    evaluator.registers.set(revived(key), revived(value));
+  stateSpace.levelEnd = checkpoint.levelEnd;
   coverage.counts.set(checkpoint.coverage);
-  Object.assign(machine.meter, counts);
+  Object.assign(evaluator.stats, counts);
 }

@@ -1,18 +1,18 @@
-/** What each action has led to. One that is never possible can be the reason why nothing is violated. */
+/** State counts per action. An action that is never enabled can make a property hold vacuously. */
 import type { Action } from '../compile/program.ts';
-import { type Place, placeText } from '../source.ts';
+import { formatLocation, type TlaLocation } from '../source.ts';
 
-/** An action with all its arguments, or one disjunct of it. */
-export interface Covered {
+/** The counts of an action, or of one of its disjuncts, summed over all arguments. */
+export interface ActionCoverage {
   readonly name: string;
-  readonly at: Place;
+  readonly at: TlaLocation;
   readonly generated: number;
-  /** States that it was the first to reach. */
+  /** The number of states that it was the first to reach. */
   readonly distinct: number;
 }
 
 export class Coverage {
-  /** Two for each action: generated and distinct states. */
+  /** Two counters per action: generated and distinct states. */
   readonly counts: Float64Array;
   readonly #actions: readonly Action[];
 
@@ -21,33 +21,33 @@ export class Coverage {
     this.counts = new Float64Array(actions.length * 2);
   }
 
-  generated({ index }: Action, times: number): void {
-    (this.counts[index * 2] as number) += times;
+  generated({ index }: Action, multiplicity: number): void {
+    (this.counts[index * 2] as number) += multiplicity;
   }
 
   discovered({ index }: Action): void {
     (this.counts[index * 2 + 1] as number) += 1;
   }
 
-  /** In the order of the next-state relation. */
-  byPlace(): Covered[] {
-    const places = new Map<string, Covered>();
+  /** The counts per source location, in the order of the next-state relation. */
+  byLocation(): ActionCoverage[] {
+    const byLocation = new Map<string, ActionCoverage>();
     for (const { index, name, at } of this.#actions) {
-      const { generated = 0, distinct = 0 } = places.get(placeText(at)) ?? {};
-      places.set(placeText(at), {
+      const { generated = 0, distinct = 0 } = byLocation.get(formatLocation(at)) ?? {};
+      byLocation.set(formatLocation(at), {
         name,
         at,
         generated: generated + (this.counts[index * 2] as number),
         distinct: distinct + (this.counts[index * 2 + 1] as number),
       });
     }
-    return [...places.values()];
+    return [...byLocation.values()];
   }
 }
 
-/** The names of the actions of which no part was ever possible. */
-export function neverPossible(coverage: readonly Covered[]): string[] {
-  const idle = new Set(coverage.map(({ name }) => name));
-  for (const { name, generated } of coverage) if (generated > 0) idle.delete(name);
-  return [...idle];
+/** The names of the actions of which no disjunct was ever enabled. */
+export function neverEnabled(coverage: readonly ActionCoverage[]): string[] {
+  const names = new Set(coverage.map(({ name }) => name));
+  for (const { name, generated } of coverage) if (generated > 0) names.delete(name);
+  return [...names];
 }

@@ -1,262 +1,267 @@
 /**
- * Finds the successors of a state, and judges those that are new. What comes of it goes to a ledger: the search
- * itself, or a draft for it.
+ * Generates the successors of a state and checks them against the constraints and safety
+ * properties. The results go to a sink: the search itself, or the log of a speculative expansion.
  */
 import type { Action, Predicate } from '../compile/program.ts';
-import type { Claim } from '../model.ts';
-import { asListed, type Value } from '../values/value.ts';
-import { Stop, type Trace } from './finding.ts';
-import { Gates, isClosed } from './gates.ts';
-import type { Machine } from './machine.ts';
-import { type Outcomes, outcomesOf, Verdicts } from './memory.ts';
-import type { Space } from './space.ts';
+import type { NamedFormula } from '../model.ts';
+import { asEnumerated, type Value } from '../values/value.ts';
+import type { Evaluator } from './evaluator.ts';
+import { StopSearch, type Trace } from './finding.ts';
+import { GuardIndex, isDisabled } from './guard-index.ts';
+import { groupByReadSet, PredicateCache, type SuccessorCache } from './memoization.ts';
+import type { StateSpace } from './state-space.ts';
 import { Symmetry } from './symmetry.ts';
 
-/** A formula with what is known of its truth. */
-interface Judged {
-  readonly claim: Claim;
+/** A compiled formula with its cache. */
+interface CheckedFormula {
+  readonly formula: NamedFormula;
   readonly predicate: Predicate;
-  readonly verdicts: Verdicts | undefined;
+  readonly cache: PredicateCache | undefined;
 }
 
-/** Keeps account of successors. All that follows a `count` is about the successor that was counted. */
-export interface Ledger {
+/** Receives successors. The calls that follow `count` refer to the successor that it counted. */
+export interface SuccessorSink {
   /** @param action undefined for an initial state */
-  count(action: Action | undefined, times: number): void;
+  count(action: Action | undefined, multiplicity: number): void;
   /** The index of the state that has this key, or -1. */
   find(key: Int32Array): number;
-  /** Adds the state that `find` has just not found. @returns its index */
+  /** Adds the state that `find` has just missed, and returns its index. */
   add(key: Int32Array, state: Int32Array): number;
-  /** An edge from the current state. */
-  link(index: number): void;
-  /** The way to the current state, and on to a successor. */
+  /** Adds an edge from the current state. */
+  addEdge(index: number): void;
+  /** The trace to the current state, optionally extended by a successor. */
   trace(successor?: Int32Array): Trace;
 }
 
 export class Expander {
-  readonly machine: Machine;
-  readonly #space: Space;
-  #ledger!: Ledger;
+  readonly evaluator: Evaluator;
+  readonly #stateSpace: StateSpace;
+  #sink!: SuccessorSink;
 
-  readonly #together: readonly Outcomes[];
-  readonly #alone: readonly Action[];
-  readonly #gates: Gates;
-  readonly #constraints: readonly Judged[];
-  readonly #actionConstraints: readonly Judged[];
-  readonly #invariants: readonly Judged[];
-  readonly #steps: readonly Judged[];
-  readonly #initialClaims: readonly Judged[];
+  readonly #caches: readonly SuccessorCache[];
+  readonly #uncached: readonly Action[];
+  readonly #guardIndex: GuardIndex;
+  readonly #constraints: readonly CheckedFormula[];
+  readonly #actionConstraints: readonly CheckedFormula[];
+  readonly #invariants: readonly CheckedFormula[];
+  readonly #steps: readonly CheckedFormula[];
+  readonly #initialProperties: readonly CheckedFormula[];
   readonly #view: (() => Value) | undefined;
-  /** Of the successor that is handed over. */
+  /** The key of the successor that is being processed. */
   readonly #key: Int32Array;
   readonly #symmetry: Symmetry | undefined;
-  /** Whose successors are being found, -1 for none; its row; how many it has so far. */
+  /** The state that is being expanded: its index (-1 for none), row and successor count. */
   #current = -1;
   readonly #row: Int32Array;
   #successors = 0;
-  /** Undefined while initial states are found. */
+  /** Undefined while initial states are generated. */
   #action: Action | undefined;
-  /** Whether the program holds the current state, and the one that is handed over. */
-  #hasNow = false;
-  #hasNext = false;
-  /** Whether it holds no next state, as an action needs it. */
-  #isClear = false;
-  /** Writes down what is found. */
-  #notes: Outcomes | undefined;
-  #noted = 0;
+  /** Whether the program has loaded the current state, and the successor. */
+  #isCurrentLoaded = false;
+  #isNextLoaded = false;
+  /** Whether the program's next state is cleared, as it must be before an action runs. */
+  #isNextClear = false;
+  /** The cache that is recording successors, and the running action's index in it. */
+  #recording: SuccessorCache | undefined;
+  #recordingIndex = 0;
 
-  constructor(machine: Machine, space: Space) {
-    const { model, program, isTemporal } = machine;
+  constructor(evaluator: Evaluator, stateSpace: StateSpace) {
+    const { model, program, isTemporal } = evaluator;
     const width = model.variables.length;
-    const judged = (claims: readonly Claim[]) =>
-      claims.map((claim) => {
-        const predicate = program.predicates.get(claim.node) as Predicate;
+    const checked = (formulas: readonly NamedFormula[]) =>
+      formulas.map((formula) => {
+        const predicate = program.predicates.get(formula.node) as Predicate;
         const { reads = [] } = predicate;
-        const few = reads.length > 0 && reads.length <= Math.max(1, width - 1);
+        const isCacheable = reads.length > 0 && reads.length <= Math.max(1, width - 1);
         return {
-          claim,
+          formula,
           predicate,
-          verdicts: few ? new Verdicts(reads, machine.interner) : undefined,
+          cache: isCacheable ? new PredicateCache(reads, evaluator.interner) : undefined,
         };
       });
-    const { together, alone } = outcomesOf(program.actions, width);
-    this.machine = machine;
-    this.#space = space;
+    const { caches, uncached } = groupByReadSet(program.actions, width);
+    this.evaluator = evaluator;
+    this.#stateSpace = stateSpace;
     this.#row = new Int32Array(width);
-    this.#key = space.keyWidth === undefined ? machine.next : new Int32Array(space.keyWidth);
-    this.#together = together;
-    this.#alone = alone;
-    this.#gates = new Gates([
-      ...together.map(({ actions }) => actions),
-      ...alone.map((one) => [one]),
+    this.#key =
+      stateSpace.keyWidth === undefined ? evaluator.next : new Int32Array(stateSpace.keyWidth);
+    this.#caches = caches;
+    this.#uncached = uncached;
+    this.#guardIndex = new GuardIndex([
+      ...caches.map(({ actions }) => actions),
+      ...uncached.map((action) => [action]),
     ]);
-    this.#constraints = judged(model.constraints);
-    this.#actionConstraints = judged(model.actionConstraints);
-    this.#invariants = judged(model.invariants);
-    this.#steps = judged(model.steps);
-    this.#initialClaims = judged(model.initial);
+    this.#constraints = checked(model.constraints);
+    this.#actionConstraints = checked(model.actionConstraints);
+    this.#invariants = checked(model.invariants);
+    this.#steps = checked(model.steps);
+    this.#initialProperties = checked(model.initial);
     this.#view = model.view && program.expressions.get(model.view);
     if (model.symmetry !== undefined && !isTemporal) {
-      const permutations = asListed(machine.constant(model.symmetry)).items;
-      this.#symmetry = new Symmetry(permutations, machine.interner);
+      const permutations = asEnumerated(evaluator.constant(model.symmetry)).items;
+      this.#symmetry = new Symmetry(permutations, evaluator.interner);
     }
-    machine.found = (times) => this.#found(times);
+    evaluator.found = (multiplicity) => this.#onSuccessor(multiplicity);
   }
 
-  /** Finds the initial states. */
-  begin(ledger: Ledger): void {
-    this.#ledger = ledger;
-    this.#hasNext = true;
+  /** Generates the initial states. */
+  expandInitial(sink: SuccessorSink): void {
+    this.#sink = sink;
+    this.#isNextLoaded = true;
     try {
-      this.machine.program.init();
+      this.evaluator.program.init();
     } catch (thrown) {
-      const error = this.machine.placedInMove(thrown, { kind: 'begin' });
-      throw new Stop({ kind: 'error', error, trace: { steps: [] } });
+      const error = this.evaluator.locateMoveError(thrown, { kind: 'init' });
+      throw new StopSearch({ kind: 'error', error, trace: { steps: [] } });
     }
   }
 
-  expand(index: number, ledger: Ledger): void {
-    this.#ledger = ledger;
+  expand(index: number, sink: SuccessorSink): void {
+    this.#sink = sink;
     this.#current = index;
     this.#successors = 0;
-    this.#hasNow = false;
-    this.#isClear = false;
-    this.#space.states.read(index, this.#row);
-    const mask = this.#gates.maskOf(this.#row, this.#loadNow);
-    const together = this.#together;
-    for (let i = 0; i < together.length; i++)
-      if (!isClosed(mask, i)) this.#recallOrTake(together[i] as Outcomes);
-    const alone = this.#alone;
-    for (let i = 0; i < alone.length; i++)
-      if (!isClosed(mask, together.length + i)) this.#take(alone[i] as Action);
-    if (this.#successors === 0 && this.machine.model.checkDeadlock)
-      throw new Stop({ kind: 'deadlock', trace: ledger.trace() });
+    this.#isCurrentLoaded = false;
+    this.#isNextClear = false;
+    this.#stateSpace.states.read(index, this.#row);
+    const mask = this.#guardIndex.maskOf(this.#row, this.#loadCurrent);
+    const caches = this.#caches;
+    for (let i = 0; i < caches.length; i++)
+      if (!isDisabled(mask, i)) this.#replayOrRun(caches[i] as SuccessorCache);
+    const uncached = this.#uncached;
+    for (let i = 0; i < uncached.length; i++)
+      if (!isDisabled(mask, caches.length + i)) this.#runAction(uncached[i] as Action);
+    if (this.#successors === 0 && this.evaluator.model.checkDeadlock)
+      throw new StopSearch({ kind: 'deadlock', trace: sink.trace() });
   }
 
-  #recallOrTake(outcomes: Outcomes): void {
+  #replayOrRun(cache: SuccessorCache): void {
     const row = this.#row;
-    const known = outcomes.pays ? outcomes.find(row) : 0;
+    const known = cache.isEnabled ? cache.find(row) : 0;
     if (known > 0) {
-      outcomes.replay(known, row, this.machine.next, this.#recalled);
+      cache.replay(known, row, this.evaluator.next, this.#onCachedSuccessor);
       return;
     }
-    const notes = outcomes.pays ? outcomes : undefined;
-    notes?.begin(row);
-    for (let i = 0; i < outcomes.actions.length; i++) {
-      this.#notes = notes;
-      this.#noted = i;
-      this.#take(outcomes.actions[i] as Action);
+    const recording = cache.isEnabled ? cache : undefined;
+    recording?.begin(row);
+    for (let i = 0; i < cache.actions.length; i++) {
+      this.#recording = recording;
+      this.#recordingIndex = i;
+      this.#runAction(cache.actions[i] as Action);
     }
-    this.#notes = undefined;
-    notes?.end();
+    this.#recording = undefined;
+    recording?.end();
   }
 
-  readonly #recalled = (action: Action, times: number): void => {
+  readonly #onCachedSuccessor = (action: Action, multiplicity: number): void => {
     this.#action = action;
-    this.#hasNext = false;
-    this.#found(times);
+    this.#isNextLoaded = false;
+    this.#onSuccessor(multiplicity);
   };
 
-  readonly #loadNow = (): void => {
-    if (!this.#hasNow) this.machine.program.load(this.#row);
-    this.#hasNow = true;
+  readonly #loadCurrent = (): void => {
+    if (!this.#isCurrentLoaded) this.evaluator.program.load(this.#row);
+    this.#isCurrentLoaded = true;
   };
 
-  /** Gives the program the states that a formula is about. */
-  #settle(needsNow: boolean): void {
-    const { program, next } = this.machine;
-    if (needsNow && this.#current >= 0) this.#loadNow();
-    if (!this.#hasNext) {
+  /** Loads the states that a formula needs into the program. */
+  #loadStates(needsCurrent: boolean): void {
+    const { program, next } = this.evaluator;
+    if (needsCurrent && this.#current >= 0) this.#loadCurrent();
+    if (!this.#isNextLoaded) {
       program.loadNext(next);
-      this.#isClear = false;
-      this.#hasNext = true;
+      this.#isNextClear = false;
+      this.#isNextLoaded = true;
     }
   }
 
-  #take(action: Action): void {
-    const { program } = this.machine;
-    if (!this.#isClear) program.clearNext();
-    this.#isClear = true;
-    this.#loadNow();
+  #runAction(action: Action): void {
+    const { program } = this.evaluator;
+    if (!this.#isNextClear) program.clearNext();
+    this.#isNextClear = true;
+    this.#loadCurrent();
     this.#action = action;
-    this.#hasNext = true;
+    this.#isNextLoaded = true;
     try {
       action.run();
     } catch (thrown) {
-      const error = this.machine.placedInMove(thrown, { kind: 'act', from: this.#row, action });
-      throw new Stop({ kind: 'error', error, trace: this.#ledger.trace() });
+      const error = this.evaluator.locateMoveError(thrown, {
+        kind: 'action',
+        from: this.#row,
+        action,
+      });
+      throw new StopSearch({ kind: 'error', error, trace: this.#sink.trace() });
     }
   }
 
-  /** A successor, or an initial state, that was found in so many ways. */
-  #found(times: number): void {
-    const ledger = this.#ledger;
-    const { next, isTemporal } = this.machine;
+  /** Handles a successor or an initial state that was generated `multiplicity` times. */
+  #onSuccessor(multiplicity: number): void {
+    const sink = this.#sink;
+    const { next, isTemporal } = this.evaluator;
     this.#successors++;
-    this.#notes?.note(this.#noted, times, next);
+    this.#recording?.record(this.#recordingIndex, multiplicity, next);
     const action = this.#action;
     const isInitial = action === undefined;
-    ledger.count(action, times);
+    sink.count(action, multiplicity);
     const key = this.#key;
-    if (key !== next) this.#findKey();
-    const known = ledger.find(key);
+    if (key !== next) this.#computeKey();
+    const known = sink.find(key);
     if (known >= 0) {
       if (isInitial) return;
-      this.#demand('step', this.#steps);
-      if (isTemporal && this.#allHold(this.#actionConstraints)) ledger.link(known);
+      this.#requireAll('step', this.#steps);
+      if (isTemporal && this.#allHold(this.#actionConstraints)) sink.addEdge(known);
       return;
     }
     if (this.#allHold(this.#constraints) && (isInitial || this.#allHold(this.#actionConstraints))) {
-      const index = ledger.add(key, next);
-      if (isTemporal && !isInitial) ledger.link(index);
+      const index = sink.add(key, next);
+      if (isTemporal && !isInitial) sink.addEdge(index);
     }
-    this.#demand('invariant', this.#invariants);
-    if (isInitial) this.#demand('initial', this.#initialClaims);
-    else this.#demand('step', this.#steps);
+    this.#requireAll('invariant', this.#invariants);
+    if (isInitial) this.#requireAll('initial', this.#initialProperties);
+    else this.#requireAll('step', this.#steps);
   }
 
-  #findKey(): void {
-    const { next, id } = this.machine;
+  #computeKey(): void {
+    const { next, id } = this.evaluator;
     if (this.#view !== undefined) {
-      this.#settle(false);
+      this.#loadStates(false);
       this.#key[0] = id(this.#view());
     } else this.#symmetry?.least(next, this.#key);
   }
 
-  #allHold(claims: readonly Judged[]): boolean {
-    return claims.length === 0 || this.#broken(claims) === undefined;
+  #allHold(formulas: readonly CheckedFormula[]): boolean {
+    return formulas.length === 0 || this.#firstViolated(formulas) === undefined;
   }
 
-  #demand(kind: 'invariant' | 'initial' | 'step', claims: readonly Judged[]): void {
-    const broken = claims.length === 0 ? undefined : this.#broken(claims);
-    if (broken === undefined) return;
-    const trace = this.#ledger.trace(this.machine.next.slice());
-    throw new Stop({ kind, name: broken.name, at: broken.node.at, trace });
+  #requireAll(kind: 'invariant' | 'initial' | 'step', formulas: readonly CheckedFormula[]): void {
+    const violated = formulas.length === 0 ? undefined : this.#firstViolated(formulas);
+    if (violated === undefined) return;
+    const trace = this.#sink.trace(this.evaluator.next.slice());
+    throw new StopSearch({ kind, name: violated.name, at: violated.node.at, trace });
   }
 
-  #broken(claims: readonly Judged[]): Claim | undefined {
-    for (let i = 0; i < claims.length; i++) {
-      const judged = claims[i] as Judged;
-      if (!this.#holds(judged)) return judged.claim;
+  #firstViolated(formulas: readonly CheckedFormula[]): NamedFormula | undefined {
+    for (let i = 0; i < formulas.length; i++) {
+      const checked = formulas[i] as CheckedFormula;
+      if (!this.#holds(checked)) return checked.formula;
     }
     return undefined;
   }
 
-  #holds({ claim, predicate, verdicts }: Judged): boolean {
-    const { next } = this.machine;
+  #holds({ formula, predicate, cache }: CheckedFormula): boolean {
+    const { next } = this.evaluator;
     // The current state has passed all invariants and constraints.
-    if (this.#current >= 0 && verdicts?.isSameIn(this.#row, next)) return true;
-    const known = verdicts?.pays ? verdicts.find(next) : 0;
+    if (this.#current >= 0 && cache?.isSameIn(this.#row, next)) return true;
+    const known = cache?.isEnabled ? cache.find(next) : 0;
     if (known > 0) return known === 2;
-    this.#settle(predicate.reads === undefined);
+    this.#loadStates(predicate.reads === undefined);
     try {
       const holds = predicate.holds();
-      verdicts?.note(next, holds);
+      cache?.record(next, holds);
       return holds;
     } catch (thrown) {
       const step = { from: this.#current < 0 ? undefined : this.#row, to: next.slice() };
-      const error = this.machine.placedInClaim(thrown, claim, step);
-      throw new Stop({ kind: 'error', error, trace: this.#ledger.trace(step.to) });
+      const error = this.evaluator.locateFormulaError(thrown, formula, step);
+      throw new StopSearch({ kind: 'error', error, trace: this.#sink.trace(step.to) });
     }
   }
 }

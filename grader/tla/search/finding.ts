@@ -1,24 +1,27 @@
-/** What a search can end with: a violation and the behaviour that shows it, a mistake, or a limit. */
+/** The ways a search can end: a violation with its counterexample, an error, or a limit. */
 import type { TlaError } from '../errors.ts';
-import type { Place } from '../source.ts';
+import type { TlaLocation } from '../source.ts';
 import type { Value } from '../values/value.ts';
 
-/** How a state came about. */
-export interface Taken {
+/** An action with its arguments, as it labels a step. */
+export interface ActionInstance {
   readonly name: string;
   readonly args: readonly string[];
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export interface Step {
   /** Undefined for an initial state. */
-  readonly action: Taken | undefined;
+  readonly action: ActionInstance | undefined;
   readonly values: readonly Value[];
 }
 
 export interface Trace {
   readonly steps: readonly Step[];
-  /** From the last step it goes on at this one, forever; the last one itself when nothing happens. */
+  /**
+   * For a lasso, the index of the step that follows the last one. It is the last index itself if
+   * the behaviour ends in stuttering.
+   */
   readonly loopsTo?: number;
 }
 
@@ -26,17 +29,17 @@ export type Finding =
   | {
       readonly kind: 'invariant' | 'initial' | 'step' | 'temporal' | 'assumption' | 'postcondition';
       readonly name: string;
-      readonly at: Place;
+      readonly at: TlaLocation;
       readonly trace: Trace;
     }
   | { readonly kind: 'deadlock'; readonly trace: Trace }
   | { readonly kind: 'error'; readonly error: TlaError; readonly trace: Trace };
 
-/** Why a search ended without a verdict; `random`: it never looks at everything. */
+/** Why a search ended without a verdict. `random` is a simulation, which is never exhaustive. */
 export type Limit = 'states' | 'time' | 'memory' | 'random';
 
-/** Ends a search from within. */
-export class Stop extends Error {
+/** Thrown to end a search. */
+export class StopSearch extends Error {
   readonly finding: Finding | Limit;
 
   constructor(finding: Finding | Limit) {
@@ -45,15 +48,17 @@ export class Stop extends Error {
   }
 }
 
-/** Ends the work on a state whose turn has not come. Its message says why, for people. */
-export class OutOfTurn extends Error {}
+/** Thrown to abandon a speculative expansion. The message gives the reason, for the user. */
+export class SpeculationAborted extends Error {}
 
-/** What `look` returns, or what it is stopped with. */
-export function untilStopped(look: () => Finding | Limit | undefined): Finding | Limit | undefined {
+/** Runs a search, and returns its result or the finding of its `StopSearch`. */
+export function runUntilStopped(
+  search: () => Finding | Limit | undefined,
+): Finding | Limit | undefined {
   try {
-    return look();
+    return search();
   } catch (error) {
-    if (error instanceof Stop) return error.finding;
+    if (error instanceof StopSearch) return error.finding;
     throw error;
   }
 }

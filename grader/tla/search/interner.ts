@@ -1,9 +1,10 @@
 /**
- * Gives every value of a search a number, equal values the same one. So a state is a row of numbers,
- * two states are compared exactly, and parts that many values share are kept once.
+ * Hash-conses values: equal values get the same integer id. A state is then a row of ids, states
+ * are compared exactly, and shared substructure is stored once.
  *
- * A value is stored as a row, too: its kind, then the ids of its parts. That takes a fraction of the room of an
- * object, and all threads can read it. Each thread keeps objects only for the values that it is working with.
+ * A value is stored as a row too: its kind, then the ids of its parts. That takes a fraction of the
+ * memory of an object, and all threads can read it. Each thread keeps objects only for the values
+ * that it has used recently.
  */
 
 import { ModelValue, modelValue, StringValue, string } from '../values/atoms.ts';
@@ -17,85 +18,90 @@ import {
   type Value,
 } from '../values/value.ts';
 import { acquire, newLock, release } from './lock.ts';
-import { Rows, type RowsMemory, rowsMemory } from './rows.ts';
+import { createRowTableMemory, RowTable, type RowTableMemory } from './row-table.ts';
 
-/** What interners that give the same ids in several threads have in common. */
+/** The memory that the interners of several threads share, so that they agree on ids. */
 export interface SharedValues {
-  readonly rows: RowsMemory;
+  readonly rows: RowTableMemory;
   readonly lock: Int32Array;
-  /** As `table` has made them. */
+  /** The tables that `Interner.table` has allocated. */
   readonly tables: SharedArrayBuffer[];
 }
 
 export const sharedValues = (): SharedValues => ({
-  rows: rowsMemory(true),
+  rows: createRowTableMemory(true),
   lock: newLock(),
   tables: [],
 });
 
-// What a row begins with.
+// The tag with which a row begins.
 const BOOLEAN = 0;
 const NUMBER = 1;
 const STRING = 2;
 const MODEL_VALUE = 3;
 const SET = 4;
 const TUPLE = 5;
-/** Plus the id of its domain. */
+/** A function's tag is this plus the id of its domain. */
 const FUNCTION = 6;
 
-/** Numbers between this and its negative have their ids in an array. */
+/** The ids of integers below this magnitude are cached in an array. */
 const SMALL = 2048;
-/** The first values stay objects for good: most others are made of them. */
-const LASTING = 1 << 14;
-/** Places for the objects of all other parts. One gives way to the next that needs its place. */
-const PASSING = 1 << 16;
-/** The same for values of variables. They are seldom needed again, and cost least if they are gone soon. */
-const FLEETING = 1 << 9;
-/** Ids in a table that threads share. Room that is not written to takes no memory. */
+/** The first values are never evicted from the object cache, because most others contain them. */
+const PINNED_SLOTS = 1 << 14;
+/** The slots of a direct-mapped cache for the parts of values. */
+const PART_SLOTS = 1 << 16;
+/** The same for values of variables. They are rarely reused, and cheapest if collected young. */
+const VARIABLE_SLOTS = 1 << 9;
+/** The capacity of a shared table. Untouched pages take no memory. */
 const TABLE_IDS = 1 << 24;
 
 let interners = 0;
 
 export class Interner {
-  /** By id. FALSE is 0 and TRUE is 1. */
-  readonly rows: Rows;
+  /** The encoded values, by id. FALSE is 0 and TRUE is 1. */
+  readonly rows: RowTable;
   #lock: Int32Array | undefined;
-  /** Strings and constants outlive a search, so a value notes whose id it has. */
-  readonly #stamp = ++interners;
+  /** Strings and constants outlive a search, so a value records which interner its id is from. */
+  readonly #serial = ++interners;
   readonly #tables: SharedArrayBuffer[] | undefined;
   #tablesTaken = 0;
   readonly #small = new Int32Array(SMALL * 2);
   readonly #objects: Value[] = [false, true];
-  readonly #objectIds = new Int32Array(LASTING + FLEETING + PASSING);
-  /** The row that is being read or written, for each depth within a value. */
+  readonly #objectIds = new Int32Array(PINNED_SLOTS + VARIABLE_SLOTS + PART_SLOTS);
+  /** A scratch row for each nesting depth. */
   readonly #scratch: Int32Array[] = [];
 
   constructor(shared?: SharedValues) {
-    this.rows = new Rows(shared?.rows);
+    this.rows = new RowTable(shared?.rows);
     this.#lock = shared?.lock;
     this.#tables = shared?.tables;
     for (const truth of [0, 1]) this.idOfRow(Int32Array.of(BOOLEAN, truth), 2);
   }
 
-  /** These two are bound, since generated code calls them by themselves. */
+  /** `id` and `value` are bound, because generated code calls them without a receiver. */
   readonly id = (value: Value): number => this.#id(value, 0);
   readonly value = (id: number): Value =>
-    this.#value(id, Math.min(id, LASTING + (id & (FLEETING - 1))), 0);
+    this.#value(id, Math.min(id, PINNED_SLOTS + (id & (VARIABLE_SLOTS - 1))), 0);
 
-  /** Like `value`, for one that is likely to be needed again. */
+  /** Like `value`, for a value that is likely to be needed again. */
   part(id: number, depth = 0): Value {
-    return this.#value(id, Math.min(id, LASTING + FLEETING + (id & (PASSING - 1))), depth);
+    return this.#value(
+      id,
+      Math.min(id, PINNED_SLOTS + VARIABLE_SLOTS + (id & (PART_SLOTS - 1))),
+      depth,
+    );
   }
 
   /**
-   * Room for what is known about each value. Threads get the same tables, as they ask in the same order. They need no
-   * lock: an entry goes from 0 to the one number that is right. Who needs more room goes on with a copy of its own.
+   * Allocates a table indexed by value id. All threads get the same tables, because they allocate
+   * in the same order. No lock is needed: an entry only changes from 0 to its one correct value. A
+   * thread that outgrows a table continues with a private copy.
    */
-  table(bytesEach: number): ArrayBufferLike {
+  table(bytesPerValue: number): ArrayBufferLike {
     const tables = this.#tables;
-    if (tables === undefined) return new ArrayBuffer(1024 * bytesEach);
+    if (tables === undefined) return new ArrayBuffer(1024 * bytesPerValue);
     if (this.#tablesTaken === tables.length)
-      tables.push(new SharedArrayBuffer(TABLE_IDS * bytesEach));
+      tables.push(new SharedArrayBuffer(TABLE_IDS * bytesPerValue));
     return tables[this.#tablesTaken++] as SharedArrayBuffer;
   }
 
@@ -104,8 +110,8 @@ export class Interner {
     return known >= 0 ? known : this.#add(row, width);
   }
 
-  /** From now on no other thread adds a value, so it can be ended at any point. */
-  lockOthersOut(): void {
+  /** Takes the lock and keeps it, so that the other threads can be terminated at any point. */
+  lockPermanently(): void {
     if (this.#lock !== undefined) acquire(this.#lock);
     this.#lock = undefined;
     this.rows.catchUp();
@@ -139,7 +145,7 @@ export class Interner {
       return known > 0 ? known : this.#number(value, depth);
     }
     if (typeof value === 'boolean') return value ? 1 : 0;
-    return value.idFrom === this.#stamp ? value.id : this.#object(value, depth);
+    return value.idFrom === this.#serial ? value.id : this.#object(value, depth);
   }
 
   #number(value: number, depth: number): number {
@@ -163,7 +169,7 @@ export class Interner {
     else if (value instanceof ModelValue) id = this.#text(MODEL_VALUE, value.name, depth);
     else id = this.#id((value as LazySet | LazyFunction).list(), depth);
     value.id = id;
-    value.idFrom = this.#stamp;
+    value.idFrom = this.#serial;
     return id;
   }
 
@@ -183,28 +189,28 @@ export class Interner {
 
   // --- from ids to values
 
-  #value(id: number, place: number, depth: number): Value {
-    return this.#objectIds[place] === id
-      ? (this.#objects[place] as Value)
-      : this.#revive(id, place, depth);
+  #value(id: number, slot: number, depth: number): Value {
+    return this.#objectIds[slot] === id
+      ? (this.#objects[slot] as Value)
+      : this.#materialize(id, slot, depth);
   }
 
-  #revive(id: number, place: number, depth: number): Value {
+  #materialize(id: number, slot: number, depth: number): Value {
     const { rows } = this;
     if (id >= rows.length) rows.catchUp();
     const row = this.#rowAt(depth, rows.bytesOf(id));
-    const value = this.#made(row, rows.read(id, row), depth + 1);
+    const value = this.#decode(row, rows.read(id, row), depth + 1);
     if (typeof value === 'object') {
       value.id = id;
-      value.idFrom = this.#stamp;
+      value.idFrom = this.#serial;
     }
-    while (this.#objects.length <= place) this.#objects.push(false);
-    this.#objects[place] = value;
-    this.#objectIds[place] = id;
+    while (this.#objects.length <= slot) this.#objects.push(false);
+    this.#objects[slot] = value;
+    this.#objectIds[slot] = id;
     return value;
   }
 
-  #made(row: Int32Array, width: number, depth: number): Value {
+  #decode(row: Int32Array, width: number, depth: number): Value {
     const kind = row[0] as number;
     if (kind < SET) return atomOf(row, width);
     const parts = new Array<Value>(width - 1);

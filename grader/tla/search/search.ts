@@ -1,152 +1,171 @@
 /**
- * Explores all states that a model can reach, breadth first, so that the way to a violation is a
- * shortest one. States are rows of ids; two of them are compared exactly, not by fingerprints.
+ * Breadth-first search of the reachable states, so that a counterexample is a shortest one. States
+ * are rows of value ids and are compared exactly, not by fingerprint as in TLC.
  */
 import type { Action } from '../compile/program.ts';
 import { asProblem } from '../errors.ts';
-import { type Checkpoints, Saver } from './checkpoint.ts';
+import { type CheckpointStore, CheckpointWriter } from './checkpoint.ts';
 import { Coverage } from './coverage.ts';
-import { Expander, type Ledger } from './expander.ts';
-import { type Finding, type Limit, type Step, Stop, type Trace, untilStopped } from './finding.ts';
-import type { Machine } from './machine.ts';
-import { Space } from './space.ts';
+import type { Evaluator } from './evaluator.ts';
+import { Expander, type SuccessorSink } from './expander.ts';
+import {
+  type Finding,
+  type Limit,
+  runUntilStopped,
+  type Step,
+  StopSearch,
+  type Trace,
+} from './finding.ts';
+import { StateSpace } from './state-space.ts';
 
-/** Others who expand states for a search. */
-export interface Help {
-  /** Tells the search, as its ledger, the successors of a state. @returns false if it has to find them itself */
-  enter(index: number): boolean;
+/** Supplies expansions that were computed on other threads. */
+export interface ExpansionSource {
+  /** Feeds the successors of a state to the search. Returns false if the search must expand it. */
+  tryExpand(index: number): boolean;
 }
 
-/** States between two looks at all limits. */
-const PACE = 1024;
-/** The same for the successors of one state, which can have more of them than there is time for. */
-const PACE_WITHIN = 65_536;
-/** The clock alone is looked at more often, as some models take long for each state. */
-const PACE_OF_CLOCK = 32;
+/** The number of states between two checks of all limits. */
+const LIMIT_CHECK_STATES = 1024;
+/** The same in successors of one state, since a single expansion can exceed the time limit. */
+const LIMIT_CHECK_SUCCESSORS = 65_536;
+/** The clock is checked more often, because some models are slow on every state. */
+const CLOCK_CHECK_STATES = 32;
 
-export class Search implements Ledger {
-  readonly machine: Machine;
-  readonly space: Space;
+export class Search implements SuccessorSink {
+  readonly evaluator: Evaluator;
+  readonly stateSpace: StateSpace;
   readonly coverage: Coverage;
   expander: Expander;
 
-  /** Whose successors are being entered, -1 for none; how many it has so far; the action of the last one. */
+  /** The state that is being expanded (-1 for none), its successor count, and the last action. */
   #current = -1;
   #successors = 0;
   #action: Action | undefined;
 
-  /** A machine with temporal formulas gets the whole graph: with edges, and without symmetry. */
-  constructor(machine: Machine) {
-    this.machine = machine;
-    this.coverage = new Coverage(machine.program.actions);
-    this.space = new Space(machine);
-    this.expander = new Expander(machine, this.space);
+  /** If the evaluator has temporal formulas, the search records edges and ignores symmetry. */
+  constructor(evaluator: Evaluator) {
+    this.evaluator = evaluator;
+    this.coverage = new Coverage(evaluator.program.actions);
+    this.stateSpace = new StateSpace(evaluator);
+    this.expander = new Expander(evaluator, this.stateSpace);
   }
 
-  /** @returns what was found, a limit that was reached, or undefined: all states are known */
-  run(checkpoints?: Checkpoints, help?: Help): Finding | Limit | undefined {
-    const { space } = this;
-    const { meter } = this.machine;
-    const saver = checkpoints && new Saver(this, checkpoints);
-    return untilStopped(() => {
-      if (meter.distinct === 0) this.expander.begin(this);
+  /** @returns a finding, the limit that was reached, or undefined if all states were explored */
+  run(checkpoints?: CheckpointStore, source?: ExpansionSource): Finding | Limit | undefined {
+    const { stateSpace } = this;
+    const { stats } = this.evaluator;
+    const checkpointWriter = checkpoints && new CheckpointWriter(this, checkpoints);
+    return runUntilStopped(() => {
+      if (stats.distinct === 0) this.expander.expandInitial(this);
       let limit: Limit | undefined;
-      while (limit === undefined && meter.expanded < meter.distinct) {
-        if (meter.expanded === space.levelEnd) {
-          space.levelEnd = meter.distinct;
-          meter.level = ++meter.depth;
+      while (limit === undefined && stats.expanded < stats.distinct) {
+        if (stats.expanded === stateSpace.levelEnd) {
+          stateSpace.levelEnd = stats.distinct;
+          stats.level = ++stats.depth;
         }
-        this.#expand(meter.expanded, help);
-        const index = meter.expanded++;
-        if (index % PACE_OF_CLOCK !== 0 || (index % PACE !== 0 && !meter.isLate)) continue;
-        if (saver?.isDue) saver.save();
-        limit = meter.look();
+        this.#expand(stats.expanded, source);
+        const index = stats.expanded++;
+        if (
+          index % CLOCK_CHECK_STATES !== 0 ||
+          (index % LIMIT_CHECK_STATES !== 0 && !stats.isTimedOut)
+        )
+          continue;
+        if (checkpointWriter?.isDue) checkpointWriter.save();
+        limit = stats.checkLimits();
       }
-      saver?.save();
+      checkpointWriter?.save();
       return limit;
     });
   }
 
-  #expand(index: number, help: Help | undefined): void {
-    const { edges } = this.space;
+  #expand(index: number, source: ExpansionSource | undefined): void {
+    const { edges } = this.stateSpace;
     this.#current = index;
     this.#successors = 0;
     edges?.starts.push(edges.ends.length);
-    if (!help?.enter(index)) this.expander.expand(index, this);
+    if (!source?.tryExpand(index)) this.expander.expand(index, this);
   }
 
-  /** For one that was left in the middle of an action: it has half a note, and its program half a state. */
-  renewExpander(): void {
-    this.machine.recompile();
-    this.expander = new Expander(this.machine, this.space);
+  /** Replaces an expander that was aborted mid-action, with a partial cache entry and state. */
+  resetExpander(): void {
+    this.evaluator.recompile();
+    this.expander = new Expander(this.evaluator, this.stateSpace);
   }
 
-  // --- as a ledger
+  // --- SuccessorSink
 
-  count(action: Action | undefined, times: number): void {
-    const { meter } = this.machine;
-    if (++this.#successors % PACE_WITHIN === 0) {
-      const limit = meter.look();
-      if (limit !== undefined) throw new Stop(limit);
+  count(action: Action | undefined, multiplicity: number): void {
+    const { stats } = this.evaluator;
+    if (++this.#successors % LIMIT_CHECK_SUCCESSORS === 0) {
+      const limit = stats.checkLimits();
+      if (limit !== undefined) throw new StopSearch(limit);
     }
     this.#action = action;
-    meter.generated += times;
-    if (action !== undefined) this.coverage.generated(action, times);
+    stats.generated += multiplicity;
+    if (action !== undefined) this.coverage.generated(action, multiplicity);
   }
 
   find(key: Int32Array): number {
-    return this.space.keys.find(key, key.length);
+    return this.stateSpace.keys.find(key, key.length);
   }
 
   add(key: Int32Array, state: Int32Array): number {
-    this.machine.meter.distinct++;
+    this.evaluator.stats.distinct++;
     if (this.#action !== undefined) this.coverage.discovered(this.#action);
-    return this.space.add(key, state, this.#current);
+    return this.stateSpace.add(key, state, this.#current);
   }
 
-  link(index: number): void {
-    this.space.edges?.ends.push(index);
+  addEdge(index: number): void {
+    this.stateSpace.edges?.ends.push(index);
   }
 
   trace(successor?: Int32Array): Trace {
-    return { steps: this.stepsAlong(this.space.pathTo(this.#current), successor && [successor]) };
+    return {
+      steps: this.stepsAlong(this.stateSpace.pathTo(this.#current), successor && [successor]),
+    };
   }
 
   // --- traces
 
   #traceTo(index: number): Trace {
-    return { steps: this.stepsAlong(this.space.pathTo(index)) };
+    return { steps: this.stepsAlong(this.stateSpace.pathTo(index)) };
   }
 
-  /** @param beyond states that follow the path, and need not be stored */
-  stepsAlong(path: readonly number[], beyond: readonly Int32Array[] = []): Step[] {
-    const { machine } = this;
-    const rows = [...path.map((index) => this.space.state(index)), ...beyond];
+  /** @param extraStates states that follow the path and need not be in the state space */
+  stepsAlong(path: readonly number[], extraStates: readonly Int32Array[] = []): Step[] {
+    const { evaluator } = this;
+    const rows = [...path.map((index) => this.stateSpace.state(index)), ...extraStates];
     return rows.map((row, i) => {
       const from = rows[i - 1];
-      machine.meter.level = i;
-      return { action: from && machine.actionBetween(from, row), values: machine.valuesOf(row) };
+      evaluator.stats.level = i;
+      return {
+        action: from && evaluator.actionBetween(from, row),
+        values: evaluator.valuesOf(row),
+      };
     });
   }
 
-  // --- when all states are known
+  // --- for the liveness checker
 
-  /** Evaluates something about a stored state. Errors end the search, with the way to that state. */
-  ask(holds: () => boolean, state: number): boolean {
-    if (state % PACE_OF_CLOCK === 0 && this.machine.meter.isLate) throw new Stop('time');
+  /**
+   * Evaluates a formula in a stored state. An error stops the search with the trace to that state.
+   */
+  evaluateAt(holds: () => boolean, state: number): boolean {
+    if (state % CLOCK_CHECK_STATES === 0 && this.evaluator.stats.isTimedOut)
+      throw new StopSearch('time');
     try {
       return holds();
     } catch (error) {
-      throw new Stop({ kind: 'error', error: asProblem(error), trace: this.#traceTo(state) });
+      throw new StopSearch({ kind: 'error', error: asProblem(error), trace: this.#traceTo(state) });
     }
   }
 
-  /** Runs something that asks; a second time, if it takes that to find the place of an error. */
-  within(look: () => Finding | undefined): Finding | Limit | undefined {
-    const found = untilStopped(look);
+  /** Runs a check, and repeats it with location tracking if it fails without a location. */
+  runWithLocations(check: () => Finding | undefined): Finding | Limit | undefined {
+    const found = runUntilStopped(check);
     if (typeof found !== 'object' || found.kind !== 'error' || found.error.place !== undefined)
       return found;
-    this.machine.program = this.machine.located();
-    return untilStopped(look);
+    this.evaluator.program = this.evaluator.compileWithLocations();
+    return runUntilStopped(check);
   }
 }

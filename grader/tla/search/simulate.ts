@@ -1,77 +1,92 @@
-/** Random behaviours, for models that are too large to be explored. */
+/** Simulation mode: random behaviours, for models that are too large to explore. */
 
 import { asProblem } from '../errors.ts';
-import { randomFrom } from '../stdlib/session.ts';
-import { type Finding, type Limit, type Step, Stop, type Taken, untilStopped } from './finding.ts';
-import { type Machine, takenOf } from './machine.ts';
+import { seededRandom } from '../stdlib/tlc-context.ts';
+import { actionInstanceOf, type Evaluator } from './evaluator.ts';
+import {
+  type ActionInstance,
+  type Finding,
+  type Limit,
+  runUntilStopped,
+  type Step,
+  StopSearch,
+} from './finding.ts';
 
 export interface SimulationOptions {
-  /** How many behaviours. */
+  /** The number of behaviours. */
   readonly runs: number;
-  /** States in each, at most. */
+  /** The maximum number of states in a behaviour. */
   readonly depth: number;
   /** The same seed gives the same behaviours. */
   readonly seed: number;
 }
 
-interface Way {
+interface Successor {
   readonly row: Int32Array;
-  readonly action: Taken | undefined;
+  readonly action: ActionInstance | undefined;
   readonly isInModel: boolean;
 }
 
 export function simulate(
-  machine: Machine,
+  evaluator: Evaluator,
   options: SimulationOptions,
 ): Finding | Limit | undefined {
-  const { meter, model } = machine;
-  const random = randomFrom(options.seed);
+  const { stats, model } = evaluator;
+  const random = seededRandom(options.seed);
   const pick = <Item>(items: readonly Item[]) => items[Math.floor(random() * items.length)];
-  return untilStopped(() => {
+  return runUntilStopped(() => {
     for (let run = 0; run < options.runs; run++) {
-      const limit = meter.look();
+      const limit = stats.checkLimits();
       if (limit !== undefined) return limit;
       const steps: Step[] = [];
       let row: Int32Array | undefined;
       while (steps.length < options.depth) {
-        meter.level = steps.length;
-        const ways = waysFrom(machine, row, steps);
-        const way = pick(ways.filter(({ isInModel }) => isInModel));
-        if (ways.length === 0 && row !== undefined && model.checkDeadlock)
+        stats.level = steps.length;
+        const successors = successorsOf(evaluator, row, steps);
+        const successor = pick(successors.filter(({ isInModel }) => isInModel));
+        if (successors.length === 0 && row !== undefined && model.checkDeadlock)
           return { kind: 'deadlock', trace: { steps } };
-        if (way === undefined) break;
-        row = way.row;
-        steps.push({ action: way.action, values: machine.valuesOf(row) });
-        meter.depth = Math.max(meter.depth, steps.length);
+        if (successor === undefined) break;
+        row = successor.row;
+        steps.push({ action: successor.action, values: evaluator.valuesOf(row) });
+        stats.depth = Math.max(stats.depth, steps.length);
       }
     }
     return undefined;
   });
 }
 
-/** All ways to go on from a state, or to begin. @throws {Stop} when something is wrong with one of them */
-function waysFrom(machine: Machine, from: Int32Array | undefined, before: readonly Step[]): Way[] {
-  const ways: Way[] = [];
-  for (const move of machine.movesFrom(from)) {
-    const action = takenOf(move);
+/**
+ * The successors of a state, or the initial states.
+ * @throws {StopSearch} on a violation or an evaluation error
+ */
+function successorsOf(
+  evaluator: Evaluator,
+  from: Int32Array | undefined,
+  before: readonly Step[],
+): Successor[] {
+  const successors: Successor[] = [];
+  for (const move of evaluator.movesFrom(from)) {
+    const action = actionInstanceOf(move);
     const trace = (row: Int32Array) => ({
-      steps: [...before, { action, values: machine.valuesOf(row) }],
+      steps: [...before, { action, values: evaluator.valuesOf(row) }],
     });
-    const judge = (row: Int32Array) => {
+    const checkState = (row: Int32Array) => {
       try {
-        return machine.judge(from, row);
+        return evaluator.checkState(from, row);
       } catch (error) {
-        throw new Stop({ kind: 'error', error: asProblem(error), trace: trace(row) });
+        throw new StopSearch({ kind: 'error', error: asProblem(error), trace: trace(row) });
       }
     };
-    const error = machine.take(move, (row) => {
-      machine.meter.generated++;
-      const { broken, bound } = judge(row);
-      if (broken !== undefined) throw new Stop({ ...broken, trace: trace(row) });
-      ways.push({ row, action, isInModel: bound === undefined });
-      return 'more';
+    const error = evaluator.runMove(move, (row) => {
+      evaluator.stats.generated++;
+      const { broken, bound } = checkState(row);
+      if (broken !== undefined) throw new StopSearch({ ...broken, trace: trace(row) });
+      successors.push({ row, action, isInModel: bound === undefined });
+      return 'continue';
     });
-    if (error !== undefined) throw new Stop({ kind: 'error', error, trace: { steps: before } });
+    if (error !== undefined)
+      throw new StopSearch({ kind: 'error', error, trace: { steps: before } });
   }
-  return ways;
+  return successors;
 }

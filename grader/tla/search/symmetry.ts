@@ -1,27 +1,27 @@
 /**
- * Symmetry: states that differ only in which model value is which are explored once. Each state is
- * looked up by the least of the rows that its permutations give.
+ * Symmetry reduction: states that differ only by a permutation of model values are explored once.
+ * Each state is looked up by a canonical representative of its orbit.
  */
 import { TlaError } from '../errors.ts';
 import { ModelValue } from '../values/atoms.ts';
 import { hash, mix } from '../values/hash.ts';
 import { domainOf, FunctionValue, SetValue, setOf, type Value } from '../values/value.ts';
+import { ensureCapacity } from './int-list.ts';
 import type { Interner } from './interner.ts';
-import { withRoom } from './numbers.ts';
 
 type Permutation = ReadonlyMap<ModelValue, ModelValue>;
 
-/** Permutations whose hashes of a value fill one line of the processor's cache. */
-const TOGETHER = 16;
+/** The hashes of one value under this many permutations fill a cache line. */
+const BATCH_SIZE = 16;
 
 /**
- * The hashes of what some permutations make of each value, which cost less than those images themselves. One pass
- * over the parts of a value gives all of them.
+ * The hashes of each value's images under a batch of permutations. They are cheaper than the images
+ * themselves, and one pass over a value computes all of them.
  */
-class Hashes {
+class ImageHashes {
   readonly #permutations: readonly Permutation[];
   readonly #interner: Interner;
-  /** By id, and then by permutation; 0 when not known. */
+  /** Indexed by value id, then by permutation; 0 until computed. */
   #hashes: Int32Array = new Int32Array(1024);
 
   constructor(permutations: readonly Permutation[], interner: Interner) {
@@ -31,7 +31,7 @@ class Hashes {
 
   of(id: number, permutation: number): number {
     const at = id * this.#permutations.length;
-    if (!this.#isKnown(at)) this.#note(at, this.#interner.value(id));
+    if (!this.#isKnown(at)) this.#compute(at, this.#interner.value(id));
     return this.#hashes[at + permutation] as number;
   }
 
@@ -39,25 +39,25 @@ class Hashes {
     return at < this.#hashes.length && this.#hashes[at] !== 0;
   }
 
-  /** @returns where its hashes are */
+  /** @returns the offset of the value's hashes */
   #part(value: Value): number {
     const at = this.#interner.id(value) * this.#permutations.length;
-    if (!this.#isKnown(at)) this.#note(at, value);
+    if (!this.#isKnown(at)) this.#compute(at, value);
     return at;
   }
 
-  #note(at: number, value: Value): void {
+  #compute(at: number, value: Value): void {
     const count = this.#permutations.length;
-    this.#hashes = withRoom(this.#hashes, at + count);
-    if (value.constructor === SetValue) this.#noteSet(at, value.items);
-    else if (value.constructor === FunctionValue) this.#noteFunction(at, value);
+    this.#hashes = ensureCapacity(this.#hashes, at + count);
+    if (value.constructor === SetValue) this.#computeSet(at, value.items);
+    else if (value.constructor === FunctionValue) this.#computeFunction(at, value);
     else
       this.#permutations.forEach((permutation, i) => {
         this.#hashes[at + i] = hash(permutation.get(value as ModelValue) ?? value) || 1;
       });
   }
 
-  #noteSet(at: number, items: readonly Value[]): void {
+  #computeSet(at: number, items: readonly Value[]): void {
     const count = this.#permutations.length;
     for (let i = 0; i < items.length; i++) {
       const item = this.#part(items[i] as Value);
@@ -67,7 +67,7 @@ class Hashes {
     this.#mix(at, items.length);
   }
 
-  #noteFunction(at: number, { domain, values }: FunctionValue): void {
+  #computeFunction(at: number, { domain, values }: FunctionValue): void {
     const count = this.#permutations.length;
     for (let i = 0; i < values.length; i++) {
       const key = this.#part(domain.keys[i] as Value);
@@ -81,7 +81,7 @@ class Hashes {
     this.#mix(at, 0x27d4eb2f);
   }
 
-  /** Makes hashes of sums. */
+  /** Finalizes the accumulated sums. */
   #mix(at: number, seed: number): void {
     const hashes = this.#hashes;
     for (let j = at; j < at + this.#permutations.length; j++)
@@ -89,31 +89,36 @@ class Hashes {
   }
 }
 
-/** What one permutation makes of the values of a search, by their ids. */
+/** Maps value ids to the ids of their images under one permutation. */
 class Image {
   readonly #permutation: Permutation;
   readonly #interner: Interner;
-  readonly #hashes: Hashes;
-  /** Its place among those that share the hashes. */
-  readonly #place: number;
+  readonly #hashes: ImageHashes;
+  /** The permutation's index in its `ImageHashes`. */
+  readonly #batchIndex: number;
   readonly #ids = new Map<number, number>();
-  readonly #changesNothing: boolean;
+  readonly #isIdentity: boolean;
 
-  constructor(permutation: Permutation, interner: Interner, hashes: Hashes, place: number) {
+  constructor(
+    permutation: Permutation,
+    interner: Interner,
+    hashes: ImageHashes,
+    batchIndex: number,
+  ) {
     this.#permutation = permutation;
     this.#interner = interner;
     this.#hashes = hashes;
-    this.#place = place;
-    this.#changesNothing = [...permutation].every(([from, to]) => from === to);
+    this.#batchIndex = batchIndex;
+    this.#isIdentity = [...permutation].every(([from, to]) => from === to);
   }
 
   hash(id: number): number {
-    return this.#hashes.of(id, this.#place);
+    return this.#hashes.of(id, this.#batchIndex);
   }
 
-  /** @param known the value that has this id, if it is at hand */
+  /** @param known the value with this id, if the caller has it */
   id(id: number, known?: Value): number {
-    if (this.#changesNothing) return id;
+    if (this.#isIdentity) return id;
     let image = this.#ids.get(id);
     if (image === undefined) {
       image = this.#interner.id(this.#permuted(known ?? this.#interner.value(id)));
@@ -143,29 +148,28 @@ class Image {
 
 export class Symmetry {
   readonly #images: Image[] = [];
-  readonly #first: Image[];
+  readonly #candidates: Image[];
 
   constructor(functions: readonly Value[], interner: Interner) {
-    const all = closed(functions.map(permutationOf));
-    for (let from = 0; from < all.length; from += TOGETHER) {
-      const some = all.slice(from, from + TOGETHER);
-      const hashes = new Hashes(some, interner);
-      this.#images.push(...some.map((each, i) => new Image(each, interner, hashes, i)));
+    const all = groupGeneratedBy(functions.map(permutationOf));
+    for (let from = 0; from < all.length; from += BATCH_SIZE) {
+      const batch = all.slice(from, from + BATCH_SIZE);
+      const hashes = new ImageHashes(batch, interner);
+      this.#images.push(...batch.map((item, i) => new Image(item, interner, hashes, i)));
     }
-    this.#first = [...this.#images];
+    this.#candidates = [...this.#images];
   }
 
   /**
-   * Writes the row that stands for all states that are the same but for names: the image whose hashes come
-   * first. Should two images have the same hashes and not be equal, some states are explored twice, and none is
-   * missed.
+   * Writes the canonical form of a state: its image with the lexicographically least hashes. A hash
+   * collision can only cause states to be explored twice; none is missed.
    */
   least(row: Int32Array, into: Int32Array): void {
-    // Variable by variable, those that are first so far stay. Later variables are seldom looked at.
-    const first = this.#first;
+    // Narrow the candidates variable by variable. Later variables are rarely needed.
+    const candidates = this.#candidates;
     let count = this.#images.length;
     for (let i = 0; i < row.length && count > 1; i++) {
-      const all = i === 0 ? this.#images : first;
+      const all = i === 0 ? this.#images : candidates;
       let least = 0;
       let kept = 0;
       for (let j = 0; j < count; j++) {
@@ -175,20 +179,21 @@ export class Symmetry {
           least = hashed;
           kept = 0;
         }
-        if (hashed === least) first[kept++] = image;
+        if (hashed === least) candidates[kept++] = image;
       }
       count = kept;
     }
-    for (let i = 0; i < row.length; i++) into[i] = (first[0] as Image).id(row[i] as number);
+    for (let i = 0; i < row.length; i++) into[i] = (candidates[0] as Image).id(row[i] as number);
   }
 }
 
 function permutationOf(value: Value): Permutation {
-  const plain = value instanceof FunctionValue ? value : undefined;
-  const pairs = plain?.domain.keys.map((key, i) => [key, plain.values[i]] as const) ?? [];
+  const permutation = value instanceof FunctionValue ? value : undefined;
+  const pairs =
+    permutation?.domain.keys.map((key, i) => [key, permutation.values[i]] as const) ?? [];
   if (
-    plain === undefined ||
-    pairs.some((pair) => pair.some((each) => !(each instanceof ModelValue)))
+    permutation === undefined ||
+    pairs.some((pair) => pair.some((item) => !(item instanceof ModelValue)))
   )
     throw new TlaError(
       'meaning',
@@ -197,27 +202,27 @@ function permutationOf(value: Value): Permutation {
   return new Map(pairs as (readonly [ModelValue, ModelValue])[]);
 }
 
-/** All compositions, and the one that changes nothing. */
-function closed(generators: readonly Permutation[]): Permutation[] {
+/** The closure of the permutations under composition, including the identity. */
+function groupGeneratedBy(generators: readonly Permutation[]): Permutation[] {
   const keyOf = (permutation: Permutation) =>
     [...permutation]
       .filter(([from, to]) => from !== to)
       .map(([from, to]) => `${from.name}>${to.name}`)
       .sort()
       .join();
-  const known = new Map(generators.map((each) => [keyOf(each), each]));
+  const known = new Map(generators.map((item) => [keyOf(item), item]));
   const todo = [...known.values()];
-  for (let one = todo.pop(); one !== undefined; one = todo.pop())
+  for (let current = todo.pop(); current !== undefined; current = todo.pop())
     for (const other of generators) {
-      const both = new Map<ModelValue, ModelValue>();
-      for (const from of [...one.keys(), ...other.keys()]) {
-        const middle = one.get(from) ?? from;
-        both.set(from, other.get(middle) ?? middle);
+      const composed = new Map<ModelValue, ModelValue>();
+      for (const from of [...current.keys(), ...other.keys()]) {
+        const middle = current.get(from) ?? from;
+        composed.set(from, other.get(middle) ?? middle);
       }
-      const key = keyOf(both);
+      const key = keyOf(composed);
       if (known.has(key)) continue;
-      known.set(key, both);
-      todo.push(both);
+      known.set(key, composed);
+      todo.push(composed);
     }
   known.set('', new Map());
   return [...known.values()];

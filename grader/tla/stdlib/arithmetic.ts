@@ -1,6 +1,6 @@
 /** Naturals, Integers, Reals and Bitwise. Integers are exact up to 2^53; TLC stops at 2^31. */
 import { fail } from '../errors.ts';
-import type { Primitive } from '../meaning/core.ts';
+import type { Primitive } from '../semantic/core.ts';
 import { format } from '../values/format.ts';
 import { INT, interval, NAT, REAL } from '../values/sets.ts';
 import type { Value } from '../values/value.ts';

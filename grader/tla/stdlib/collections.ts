@@ -1,11 +1,11 @@
-/** Sequences, FiniteSets, and what the community modules compute by recursion and we by a loop. */
+/** Sequences, FiniteSets, and native loops for the recursive operators of the community modules. */
 import { fail } from '../errors.ts';
-import type { Primitive } from '../meaning/core.ts';
+import type { Primitive } from '../semantic/core.ts';
 import { StringValue, string } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import { cardinality, isFiniteSet, remove, SequenceSet, subsetsOf } from '../values/sets.ts';
 import {
-  asListed,
+  asEnumerated,
   asSet,
   FunctionValue,
   LazyFunction,
@@ -25,19 +25,19 @@ export function sequence(value: Value, operator: string): readonly Value[] {
   return fail(`${operator} needs a sequence, not ${format(value)}`);
 }
 
-function listedFunction(value: Value, operator: string): FunctionValue {
+function asEnumeratedFunction(value: Value, operator: string): FunctionValue {
   if (value instanceof FunctionValue) return value;
   if (value instanceof LazyFunction) return value.list();
   return fail(`${operator} needs a function, not ${format(value)}`);
 }
 
-function truth(value: Value, operator: string): boolean {
+function asBoolean(value: Value, operator: string): boolean {
   return typeof value === 'boolean'
     ? value
     : fail(`${operator} needs an operator that gives TRUE or FALSE, not ${format(value)}`);
 }
 
-function part(value: Value, from: Value, to: Value): Value {
+function subSeq(value: Value, from: Value, to: Value): Value {
   if (typeof from !== 'number' || typeof to !== 'number')
     return fail(`SubSeq needs two numbers, not ${format(from)} and ${format(to)}`);
   const isText = value instanceof StringValue;
@@ -74,9 +74,9 @@ export const SEQUENCES: readonly Primitive[] = [
     const all = sequence(list, 'Tail');
     return all.length === 0 ? fail('Tail of the empty sequence has no value') : tuple(all.slice(1));
   }),
-  primitive('SubSeq', [0, 0, 0], 'any', part),
+  primitive('SubSeq', [0, 0, 0], 'any', subSeq),
   primitive('SelectSeq', [0, 1], 'function', (list: Value, test: Unary) =>
-    tuple(sequence(list, 'SelectSeq').filter((item) => truth(test(item), 'SelectSeq'))),
+    tuple(sequence(list, 'SelectSeq').filter((item) => asBoolean(test(item), 'SelectSeq'))),
   ),
 ];
 
@@ -99,11 +99,11 @@ export const FOLDS: readonly Primitive[] = [
     'any',
     (op: Binary, base: Value, map: Unary, choose: Unary, set: Value) => {
       const order: Value[] = [];
-      let rest = asListed(set);
+      let rest = asEnumerated(set);
       while (rest.items.length > 0) {
         const next = choose(rest);
         order.push(map(next));
-        rest = asListed(remove(rest, next));
+        rest = asEnumerated(remove(rest, next));
       }
       return foldItems(op, base, order);
     },
@@ -122,16 +122,16 @@ export const FINITE_SETS_EXT: readonly Primitive[] = [
     return size < 0 ? setOf([]) : setOf([...subsetsOf(asSet(set), size)]);
   }),
   primitive('Quantify', [0, 1], 'number', (set: Value, test: Unary) =>
-    items(set).reduce<number>((n, item) => (truth(test(item), 'Quantify') ? n + 1 : n), 0),
+    items(set).reduce<number>((n, item) => (asBoolean(test(item), 'Quantify') ? n + 1 : n), 0),
   ),
 ];
 
 export const FUNCTIONS: readonly Primitive[] = [
   primitive('Range', [0], 'set', (value: Value) =>
-    setOf([...listedFunction(value, 'Range').values]),
+    setOf([...asEnumeratedFunction(value, 'Range').values]),
   ),
   primitive('FoldFunction', [2, 0, 0], 'any', (op: Binary, base: Value, value: Value) =>
-    foldItems(op, base, listedFunction(value, 'FoldFunction').values),
+    foldItems(op, base, asEnumeratedFunction(value, 'FoldFunction').values),
   ),
 ];
 

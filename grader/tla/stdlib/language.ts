@@ -1,6 +1,6 @@
-/** The operators that need no module. */
+/** The operators that are built into the language. */
 import { fail } from '../errors.ts';
-import type { Primitive } from '../meaning/core.ts';
+import type { Primitive } from '../semantic/core.ts';
 import { StringValue } from '../values/atoms.ts';
 import { format } from '../values/format.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from '../values/sets.ts';
 import {
   type AnySet,
-  asListed,
+  asEnumerated,
   asSet,
   equal,
   FunctionValue,
@@ -108,5 +108,5 @@ export const LANGUAGE: ReadonlyMap<string, LanguageOperator> = new Map<string, L
 
 /** @throws {TlaError} when the set is infinite */
 export function items(set: Value): readonly Value[] {
-  return asListed(set).items;
+  return asEnumerated(set).items;
 }

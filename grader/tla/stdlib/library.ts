@@ -1,5 +1,5 @@
 /** The modules that every specification can extend. */
-import type { Primitive } from '../meaning/core.ts';
+import type { Primitive } from '../semantic/core.ts';
 import type { Source } from '../source.ts';
 import { BITWISE, INTEGERS, NATURALS, REALS } from './arithmetic.ts';
 import {
@@ -10,7 +10,7 @@ import {
   SEQUENCES,
   SEQUENCES_EXT,
 } from './collections.ts';
-import { TEXTS } from './texts.ts';
+import { MODULE_SOURCES } from './module-sources.ts';
 import { CSV, IO_UTILS, JSON_MODULE, RANDOMIZATION, TLC, TLC_EXT } from './tlc.ts';
 
 const NATIVES: Readonly<Record<string, readonly Primitive[]>> = {
@@ -32,14 +32,17 @@ const NATIVES: Readonly<Record<string, readonly Primitive[]>> = {
   CSV,
 };
 
-/** Somebody's own copy of these has definitions that cannot be evaluated: ours are used all the same. */
+/**
+ * A user's copy of these modules has definitions that cannot be evaluated, so the native operators
+ * override them.
+ */
 const ALWAYS_NATIVE = new Set(['Naturals', 'Integers', 'Reals', 'Sequences', 'FiniteSets', 'TLC']);
 
 export class Library {
   readonly #sources = new Map<string, Source>();
 
   source(name: string): Source | undefined {
-    const text = TEXTS[name];
+    const text = MODULE_SOURCES[name];
     if (text === undefined) return;
     let source = this.#sources.get(name);
     if (source === undefined) {
@@ -64,10 +67,10 @@ export class Library {
       primitives.some((primitive) => primitive.name === name) ? [module] : [],
     );
     const pattern = /^\w+$/.test(name) ? new RegExp(`^${name}(?:\\(.*\\))? ==`, 'm') : undefined;
-    const written = Object.entries(TEXTS).flatMap(([module, text]) =>
+    const inlineModel = Object.entries(MODULE_SOURCES).flatMap(([module, text]) =>
       text !== undefined && pattern?.test(text) ? [module] : [],
     );
-    return [...new Set([...native, ...written])].sort(
+    return [...new Set([...native, ...inlineModel])].sort(
       (a, b) => Number(b === 'Integers') - Number(a === 'Integers'),
     );
   }

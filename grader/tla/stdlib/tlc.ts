@@ -1,11 +1,11 @@
 /** Modules TLC, TLCExt, Randomization, IOUtils and Json, as far as they do not touch files. */
 import { fail } from '../errors.ts';
-import type { Primitive } from '../meaning/core.ts';
+import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
 import { format, formatWhole } from '../values/format.ts';
 import { ANYTHING, FunctionSet, ProductSet, union } from '../values/sets.ts';
 import {
-  asListed,
+  asEnumerated,
   asSet,
   type Domain,
   domainOf,
@@ -22,20 +22,20 @@ import {
 } from '../values/value.ts';
 import { sequence } from './collections.ts';
 import { items, primitive } from './language.ts';
-import { session } from './session.ts';
+import { currentContext } from './tlc-context.ts';
 
-/** A value without anything left to compute. */
-export function evaluated(value: Value): Value {
+/** Enumerates a lazy function or a lazy set of moderate size. */
+export function forceValue(value: Value): Value {
   if (value instanceof LazyFunction) return value.list();
   return isSet(value) && !(value instanceof SetValue) && value.size < 1e6 ? value.list() : value;
 }
 
-/** `f @@ g`: where both have a value, that of `f`. */
+/** `f @@ g`. Where the domains overlap, `f` wins. */
 function merge(f: Value, g: Value): Value {
-  const [left, right] = [evaluated(f), evaluated(g)];
+  const [left, right] = [forceValue(f), forceValue(g)];
   if (!(left instanceof FunctionValue && right instanceof FunctionValue))
     return fail(`@@ needs two functions, not ${format(f)} and ${format(g)}`);
-  const whole = domainOf(asListed(union(left.domain.set, right.domain.set)));
+  const whole = domainOf(asEnumerated(union(left.domain.set, right.domain.set)));
   const value = (key: Value): Value => {
     const position = left.domain.position(key);
     return (
@@ -46,7 +46,7 @@ function merge(f: Value, g: Value): Value {
 }
 
 function permutations(set: Value): Value {
-  const listed = asListed(set);
+  const listed = asEnumerated(set);
   const whole: Domain = domainOf(listed);
   const found: Value[] = [];
   const extend = (chosen: readonly Value[], rest: readonly Value[]) => {
@@ -62,13 +62,13 @@ function permutations(set: Value): Value {
 }
 
 function pick<Item>(list: readonly Item[]): Item {
-  return list[Math.floor(session().random() * list.length)] as Item;
+  return list[Math.floor(currentContext().random() * list.length)] as Item;
 }
 
 function randomElement(value: Value): Value {
   const set = asSet(value);
   if (set instanceof FunctionSet) {
-    const from = domainOf(asListed(set.from));
+    const from = domainOf(asEnumerated(set.from));
     return new FunctionValue(
       from,
       from.keys.map(() => randomElement(set.to)),
@@ -80,14 +80,14 @@ function randomElement(value: Value): Value {
 }
 
 function get(key: Value): Value {
-  const register = session().registers.get(key);
+  const register = currentContext().registers.get(key);
   if (register !== undefined) return register;
   if (key instanceof StringValue) {
-    if (key.text === 'level') return session().level();
+    if (key.text === 'level') return currentContext().level();
     // Whether actions can be composed with \cdot.
     if (key.text.endsWith('Tool.cdot')) return string('true');
-    const known = session().statistic(key.text);
-    if (known !== undefined) return known;
+    const statistic = currentContext().statistic(key.text);
+    if (statistic !== undefined) return statistic;
   }
   return fail(`TLCGet(${format(key)}) has no value`);
 }
@@ -97,8 +97,8 @@ export const TLC: readonly Primitive[] = [
     'Print',
     [0, 0],
     'any',
-    (shown: Value, value: Value) => {
-      session().print(`${formatWhole(shown)}  ${formatWhole(value)}`);
+    (output: Value, value: Value) => {
+      currentContext().print(`${formatWhole(output)}  ${formatWhole(value)}`);
       return value;
     },
     true,
@@ -107,8 +107,8 @@ export const TLC: readonly Primitive[] = [
     'PrintT',
     [0],
     'boolean',
-    (shown: Value) => {
-      session().print(formatWhole(shown));
+    (output: Value) => {
+      currentContext().print(formatWhole(output));
       return true;
     },
     true,
@@ -127,12 +127,12 @@ export const TLC: readonly Primitive[] = [
     [0, 0],
     'boolean',
     (key: Value, value: Value) => {
-      session().registers.set(key, evaluated(value));
+      currentContext().registers.set(key, forceValue(value));
       return true;
     },
     true,
   ),
-  primitive('TLCEval', [0], 'any', evaluated),
+  primitive('TLCEval', [0], 'any', forceValue),
   primitive(
     ':>',
     [0, 0],
@@ -171,12 +171,12 @@ function number(value: Value, operator: string): number {
     : fail(`${operator} needs a number, not ${format(value)}`);
 }
 
-/** `count` different ones of a list. */
+/** Draws `count` elements without replacement. */
 function sample(list: readonly Value[], count: number): Value {
   const rest = [...list];
   const chosen: Value[] = [];
   while (chosen.length < count && rest.length > 0)
-    chosen.push(...rest.splice(Math.floor(session().random() * rest.length), 1));
+    chosen.push(...rest.splice(Math.floor(currentContext().random() * rest.length), 1));
   return setOf(chosen);
 }
 
@@ -187,10 +187,11 @@ export const RANDOMIZATION: readonly Primitive[] = [
     'set',
     (count: Value, set: Value) => {
       const size = number(count, 'RandomSubset');
-      const known = asSet(set);
-      if (known instanceof SetValue || known.size <= 1e6) return sample(items(known), size);
+      const candidates = asSet(set);
+      if (candidates instanceof SetValue || candidates.size <= 1e6)
+        return sample(items(candidates), size);
       const found: Value[] = [];
-      for (let i = 0; i < size; i++) found.push(randomElement(known));
+      for (let i = 0; i < size; i++) found.push(randomElement(candidates));
       return setOf(found);
     },
     true,
@@ -202,21 +203,23 @@ export const RANDOMIZATION: readonly Primitive[] = [
     (count: Value, mean: Value, set: Value) => {
       const all = items(set);
       const chance = number(mean, 'RandomSetOfSubsets') / Math.max(1, all.length);
-      const subset = () => new SetValue(all.filter(() => session().random() < chance));
+      const subset = () => new SetValue(all.filter(() => currentContext().random() < chance));
       return setOf(Array.from({ length: number(count, 'RandomSetOfSubsets') }, subset));
     },
     true,
   ),
 ];
 
-const noFiles = (name: string, arity: number) =>
+const unsupportedIo = (name: string, arity: number) =>
   primitive(name, new Array(arity).fill(0), 'any', () =>
     fail(`${name} works with files or programs, which a specification may not do here`),
   );
 
 export const IO_UTILS: readonly Primitive[] = [
   primitive('IOEnv', [], 'function', () => {
-    const set = Object.entries(session().environment).filter(([, value]) => value !== undefined);
+    const set = Object.entries(currentContext().environment).filter(
+      ([, value]) => value !== undefined,
+    );
     const pairs = set.sort(([a], [b]) => (a < b ? -1 : 1)) as [string, string][];
     return new FunctionValue(
       recordDomain(pairs.map(([name]) => name)),
@@ -230,14 +233,14 @@ export const IO_UTILS: readonly Primitive[] = [
   primitive('zeroPadN', [0, 0], 'string', (value: Value, width: Value) =>
     string(format(value).padStart(number(width, 'zeroPadN'), '0')),
   ),
-  noFiles('IOSerialize', 3),
-  noFiles('IODeserialize', 2),
-  noFiles('Serialize', 3),
-  noFiles('Deserialize', 2),
-  noFiles('IOExec', 1),
-  noFiles('IOEnvExec', 2),
-  noFiles('IOExecTemplate', 2),
-  noFiles('IOEnvExecTemplate', 3),
+  unsupportedIo('IOSerialize', 3),
+  unsupportedIo('IODeserialize', 2),
+  unsupportedIo('Serialize', 3),
+  unsupportedIo('Deserialize', 2),
+  unsupportedIo('IOExec', 1),
+  unsupportedIo('IOEnvExec', 2),
+  unsupportedIo('IOExecTemplate', 2),
+  unsupportedIo('IOEnvExecTemplate', 3),
 ];
 
 function json(value: Value): unknown {
@@ -258,15 +261,15 @@ export const JSON_MODULE: readonly Primitive[] = [
   toJson('ToJson'),
   toJson('ToJsonArray'),
   toJson('ToJsonObject'),
-  noFiles('JsonSerialize', 2),
-  noFiles('JsonDeserialize', 1),
-  noFiles('ndJsonSerialize', 2),
-  noFiles('ndJsonDeserialize', 1),
+  unsupportedIo('JsonSerialize', 2),
+  unsupportedIo('JsonDeserialize', 1),
+  unsupportedIo('ndJsonSerialize', 2),
+  unsupportedIo('ndJsonDeserialize', 1),
 ];
 
 export const CSV: readonly Primitive[] = [
-  noFiles('CSVWrite', 3),
-  noFiles('CSVWriteRecord', 4),
-  noFiles('CSVRead', 3),
-  noFiles('CSVRecords', 1),
+  unsupportedIo('CSVWrite', 3),
+  unsupportedIo('CSVWriteRecord', 4),
+  unsupportedIo('CSVRead', 3),
+  unsupportedIo('CSVRecords', 1),
 ];

@@ -1,6 +1,6 @@
-/** Reads a configuration: the `.cfg` file beside a specification, as TLC defines it. */
+/** Parses a configuration: the `.cfg` file of a specification, in TLC's format. */
 import { TlaError } from '../errors.ts';
-import { type Place, placeAt, type Source } from '../source.ts';
+import { locationAt, type Source, type TlaLocation } from '../source.ts';
 
 export type ConfigValue =
   | number
@@ -14,19 +14,19 @@ export interface Assignment {
   readonly value: ConfigValue;
   /** `N = [Module]3`: only the N of that module. */
   readonly module: string | undefined;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export interface Override {
   readonly name: string;
   readonly by: string;
   readonly module: string | undefined;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export interface Named {
   readonly name: string;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export interface Config {
@@ -83,8 +83,15 @@ const STATEMENTS: Readonly<Record<string, Section>> = {
   ALIAS: 'ignored',
 };
 
-/** Statements with one name. */
-const ONCE = new Set(['specification', 'init', 'next', 'symmetry', 'view', 'postcondition']);
+/** Statements that take a single name. */
+const SINGLE_NAME_SECTIONS = new Set([
+  'specification',
+  'init',
+  'next',
+  'symmetry',
+  'view',
+  'postcondition',
+]);
 
 const TOKEN = /\(\*[\s\S]*?\*\)|\\\*.*|"[^"\n]*"|<-|[\w!]+|[{}[\],=-]|\S/g;
 
@@ -94,19 +101,19 @@ export function parseConfig(source: Source): Config {
     text.startsWith('(*') || text.startsWith('\\*') ? [] : [{ text, offset: all[i]?.index ?? 0 }],
   );
   let next = 0;
-  const place = () => placeAt(source, tokens[next]?.offset ?? source.text.length);
+  const locate = () => locationAt(source, tokens[next]?.offset ?? source.text.length);
   const fail = (what: string): never => {
     const found = tokens[next]?.text;
     throw new TlaError(
       'syntax',
       `${what}, found ${found === undefined ? 'the end of the file' : `“${found}”`}`,
-      place(),
+      locate(),
     );
   };
   const word = (what: string): Named => {
     const token = tokens[next];
     if (token === undefined || !/^[\w!]+$/.test(token.text)) return fail(`expected ${what}`);
-    const at = place();
+    const at = locate();
     next++;
     return { name: token.text, at };
   };
@@ -171,41 +178,41 @@ export function parseConfig(source: Source): Config {
     } else if (section === 'checkDeadlock') checkDeadlock = name !== 'FALSE';
     else {
       const key = section as string;
-      if (ONCE.has(key) && lists[key] !== undefined) {
+      if (SINGLE_NAME_SECTIONS.has(key) && lists[key] !== undefined) {
         next--;
         fail(`expected a statement, such as ${Object.keys(STATEMENTS).slice(0, 4).join(', ')}`);
       }
       lists[key] = [...(lists[key] ?? []), { name, at }];
     }
   }
-  const one = (key: Section): Named | undefined => {
+  const single = (key: Section): Named | undefined => {
     const all = lists[key] ?? [];
     if (all.length > 1)
       throw new TlaError('syntax', `there can be one ${key}, and this is the second`, all[1]?.at);
     return all[0];
   };
-  const specification = one('specification');
-  const init = one('init');
-  const following = one('next');
-  if (specification !== undefined && (init ?? following) !== undefined)
+  const specification = single('specification');
+  const init = single('init');
+  const nextRelation = single('next');
+  if (specification !== undefined && (init ?? nextRelation) !== undefined)
     throw new TlaError(
       'syntax',
       'SPECIFICATION already says what INIT and NEXT are: keep one or the other',
-      (init ?? following)?.at,
+      (init ?? nextRelation)?.at,
     );
   return {
     assignments,
     overrides,
     specification,
     init,
-    next: following,
+    next: nextRelation,
     invariants: lists.invariants ?? [],
     properties: lists.properties ?? [],
     constraints: lists.constraints ?? [],
     actionConstraints: lists.actionConstraints ?? [],
-    symmetry: one('symmetry'),
-    view: one('view'),
-    postcondition: one('postcondition'),
+    symmetry: single('symmetry'),
+    view: single('view'),
+    postcondition: single('postcondition'),
     checkDeadlock,
     ignored: lists.ignored ?? [],
   };

@@ -1,10 +1,10 @@
-/** A place in the tokens of a text, with what all parsing needs: looking, taking, and saying what was expected. */
+/** A cursor over tokens, with the lookahead and error reporting that the parsers share. */
 import { TlaError } from '../errors.ts';
-import { adviceAt } from './habits.ts';
+import { adviceAt } from './hints.ts';
 import type { Token } from './lex.ts';
 import type { Name } from './tree.ts';
 
-/** Words that name nothing. Those of proofs may be names elsewhere. */
+/** Reserved words. Those of the proof language may be used as names outside proofs. */
 const RESERVED = new Set(
   (
     'ASSUME ASSUMPTION AXIOM CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS IF IN ' +
@@ -16,7 +16,7 @@ const RESERVED = new Set(
 export class Cursor {
   protected readonly tokens: readonly Token[];
   protected next = 0;
-  /** Of the innermost bulleted list: what stands no further right ends its item. */
+  /** The column of the innermost bulleted list. A token at or left of it ends the current item. */
   protected margin = 0;
 
   constructor(tokens: readonly Token[]) {

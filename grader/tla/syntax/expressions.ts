@@ -1,41 +1,45 @@
-/** Reads expressions: operators by their precedence, lists by their indentation. */
+/** Parses expressions: operators by precedence climbing, bulleted lists by their indentation. */
 
 import { TlaError } from '../errors.ts';
-import type { Place } from '../source.ts';
+import type { TlaLocation } from '../source.ts';
 import { Cursor, isWord, quote } from './cursor.ts';
 import type { Token } from './lex.ts';
-import { type Binding, INFIX, POSTFIX, PREFIX } from './operators.ts';
+import { INFIX, POSTFIX, PREFIX, type Precedence } from './operators.ts';
 import type { Bound, Expr, ExprOf, Field, Name, PathPart, Selector, Unit, Update } from './tree.ts';
 
-/** `left` when the first of two neighbouring operators takes the operand between them. */
-function taker(first: Binding, second: Binding, same: boolean): 'left' | 'right' | undefined {
+/** Which of two adjacent operators takes the operand between them; undefined if ambiguous. */
+function tighterSide(
+  first: Precedence,
+  second: Precedence,
+  same: boolean,
+): 'left' | 'right' | undefined {
   if (first.low > second.high) return 'left';
   if (first.high < second.low) return 'right';
   if (first.prefix && first.low === first.high) return 'left';
   return same && first.chains ? 'left' : undefined;
 }
 
-interface Outer {
+interface OuterOperator {
   readonly symbol: string;
-  readonly binding: Binding;
+  readonly precedence: Precedence;
 }
 
 export abstract class ExpressionParser extends Cursor {
-  /** Expressions in parentheses or bullets: `(a /\ b) /\ c` is no list of three. */
-  readonly #closed = new Set<Expr>();
+  /** Parenthesized expressions and bulleted lists, which are not flattened: `(a /\ b) /\ c`. */
+  readonly #delimited = new Set<Expr>();
 
-  /** What stands in a LET. */
+  /** Parses the next definition of a LET. */
   protected abstract definitions(): Unit[];
 
-  /** An expression up to the first operator that binds less tightly than the one before it. */
-  protected expression(outer?: Outer): Expr {
+  /** Parses an expression up to the first operator that binds less tightly than `outer`. */
+  protected expression(outer?: OuterOperator): Expr {
     let left = this.#operand();
     for (;;) {
       const token = this.peek();
-      const binding = token?.kind === 'symbol' ? INFIX.get(token.text) : undefined;
-      if (token === undefined || binding === undefined) return left;
+      const precedence = token?.kind === 'symbol' ? INFIX.get(token.text) : undefined;
+      if (token === undefined || precedence === undefined) return left;
       if (outer !== undefined) {
-        const side = taker(outer.binding, binding, outer.symbol === token.text);
+        const side = tighterSide(outer.precedence, precedence, outer.symbol === token.text);
         if (side === 'left') return left;
         if (side === undefined)
           throw new TlaError(
@@ -45,18 +49,18 @@ export abstract class ExpressionParser extends Cursor {
           );
       }
       this.next++;
-      left = this.#joined(token, left, this.expression({ symbol: token.text, binding }));
+      left = this.#infix(token, left, this.expression({ symbol: token.text, precedence }));
     }
   }
 
-  #joined(at: Token, left: Expr, right: Expr): Expr {
+  #infix(at: Token, left: Expr, right: Expr): Expr {
     const kind = { '/\\': 'and', '\\/': 'or', '\\X': 'times' }[at.text] as
       | 'and'
       | 'or'
       | 'times'
       | undefined;
     if (kind === undefined) return operation(at.text, [left, right], at);
-    const before = left.kind === kind && !this.#closed.has(left) ? left.items : [left];
+    const before = left.kind === kind && !this.#delimited.has(left) ? left.items : [left];
     return { kind, items: [...before, right], at: kind === 'times' ? at : left.at };
   }
 
@@ -64,10 +68,10 @@ export abstract class ExpressionParser extends Cursor {
     const token = this.peek();
     if (token === undefined) this.fail('expected an expression');
     const at = token as Token;
-    const binding = at.kind === 'symbol' || at.kind === 'name' ? PREFIX.get(at.text) : undefined;
-    if (binding === undefined) return this.#postfix(this.#primary(at));
+    const precedence = at.kind === 'symbol' || at.kind === 'name' ? PREFIX.get(at.text) : undefined;
+    if (precedence === undefined) return this.#postfix(this.#primary(at));
     this.next++;
-    const body = this.expression({ symbol: at.text, binding });
+    const body = this.expression({ symbol: at.text, precedence });
     switch (at.text) {
       case 'ENABLED':
         return { kind: 'enabled', body, at };
@@ -165,7 +169,7 @@ export abstract class ExpressionParser extends Cursor {
     this.expect('(');
     const inner = this.expression();
     this.expect(')');
-    this.#closed.add(inner);
+    this.#delimited.add(inner);
     return inner;
   }
 
@@ -180,7 +184,7 @@ export abstract class ExpressionParser extends Cursor {
     } while (this.raw().indent === at.indent && isWord(this.raw(), at.text));
     this.margin = outer;
     const list: Expr = { kind: at.text === '/\\' ? 'and' : 'or', items, at };
-    this.#closed.add(list);
+    this.#delimited.add(list);
     return list;
   }
 
@@ -314,9 +318,9 @@ export abstract class ExpressionParser extends Cursor {
     return { path, value: this.expression(), at };
   }
 
-  /** `x \in S` or `<<x, y>> \in S`, when it turns out to bind and not to ask. */
+  /** Reinterprets `x \in S` or `<<x, y>> \in S` as a binder rather than a membership test. */
   #asBound(expr: Expr): Bound | undefined {
-    if (expr.kind !== 'operation' || expr.name !== '\\in' || this.#closed.has(expr)) return;
+    if (expr.kind !== 'operation' || expr.name !== '\\in' || this.#delimited.has(expr)) return;
     const [left, set] = expr.args;
     if (left === undefined || set === undefined) return;
     const items = left.kind === 'tuple' ? left.items : [left];
@@ -404,7 +408,7 @@ export abstract class ExpressionParser extends Cursor {
     const selectors: Selector[] = [];
     let part: PathPart = { ...this.name('an expression'), args: this.#arguments() };
     if (this.accept('::')) return { ...this.expression(), label: part.name };
-    // No module defines `=`, so `x != y` is a mistake, and the place to tell of it is the `!`.
+    // No module defines `=`, so `x != y` is an error, and it should be reported at the `!`.
     while (this.is('!') && !isWord(this.raw(1), '=')) {
       this.next++;
       const token = this.raw();
@@ -447,6 +451,6 @@ export abstract class ExpressionParser extends Cursor {
   }
 }
 
-function operation(name: string, args: readonly Expr[], at: Place): ExprOf<'operation'> {
+function operation(name: string, args: readonly Expr[], at: TlaLocation): ExprOf<'operation'> {
   return { kind: 'operation', path: [], name, args, selectors: [], at };
 }

@@ -1,16 +1,16 @@
 /**
- * Turns text into tokens. PlusCal is written in the same tokens, inside of a comment: `lex` reads any
- * part of a text.
+ * The lexer. It can read any range of a source, because PlusCal uses the same tokens inside a
+ * comment.
  */
 import { TlaError } from '../errors.ts';
-import type { Place, Source } from '../source.ts';
-import { ALIASES, BY_FIRST, UNICODE, WORDS } from './operators.ts';
+import type { Source, TlaLocation } from '../source.ts';
+import { ALIASES, BACKSLASH_WORDS, SYMBOLS_BY_FIRST_CHARACTER, UNICODE } from './operators.ts';
 
 export type TokenKind =
   | 'name'
   | 'number'
   | 'string'
-  /** Spelled in one way, whatever the text has: `#` for `/=`, `<=` for `\leq`. */
+  /** Normalized to one spelling: `#` for `/=`, `<=` for `\leq`. */
   | 'symbol'
   /** `----`, which begins a module or separates parts of it. */
   | 'rule'
@@ -18,13 +18,13 @@ export type TokenKind =
   | 'end'
   | 'eof';
 
-export interface Token extends Place {
+export interface Token extends TlaLocation {
   readonly kind: TokenKind;
   /** The value of a string, without its quotes. */
   readonly text: string;
   readonly offset: number;
   readonly endOffset: number;
-  /** The column with tabs drawn up to the next multiple of 8: what bulleted lists are aligned by. */
+  /** The column with tabs expanded to multiples of 8, by which bulleted lists are aligned. */
   readonly indent: number;
   readonly firstOnLine: boolean;
 }
@@ -39,7 +39,7 @@ export interface LexOptions {
 const SPACE = /[ \t\r\f]+/y;
 const WORD = /[A-Za-z0-9_]+/y;
 const DECIMAL = /\d+\.\d+(?![.\w])/y;
-const BASED = /\\(?:[bB][01]+|[oO][0-7]+|[hH][0-9a-fA-F]+)\b/y;
+const RADIX_NUMBER = /\\(?:[bB][01]+|[oO][0-7]+|[hH][0-9a-fA-F]+)\b/y;
 const BACKSLASH_WORD = /\\[A-Za-z]+/y;
 const RULE = /-{4,}/y;
 const END = /={4,}/y;
@@ -48,7 +48,7 @@ const STEP = /<(?:\d+|[*+])>\w*\.*/y;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f' };
 const BASES: Readonly<Record<string, number>> = { b: 2, o: 8, h: 16 };
 
-/** @throws {TlaError} where the text is not made of tokens */
+/** @throws {TlaError} for an invalid token */
 export function lex(source: Source, options: LexOptions = {}): Token[] {
   const { text } = source;
   const to = options.to ?? text.length;
@@ -64,7 +64,11 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
   let lastLine = 0;
   let depth = 0;
 
-  const place = (offset: number): Place => ({ source, line, column: offset - lineStart + 1 });
+  const locate = (offset: number): TlaLocation => ({
+    source,
+    line,
+    column: offset - lineStart + 1,
+  });
   /** The first tab that is not before the current line. */
   let tabAt = text.indexOf('\t', lineStart);
   const indentOf = (offset: number) => {
@@ -94,7 +98,7 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     return pattern.exec(text)?.[0];
   };
   const blockComment = () => {
-    const opened = place(at);
+    const opened = locate(at);
     let open = 1;
     at += 2;
     while (open > 0) {
@@ -120,7 +124,7 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
     at++;
     while (text[at] !== '"') {
       if (at >= to || text[at] === '\n')
-        throw new TlaError('syntax', 'this string is never closed', place(start));
+        throw new TlaError('syntax', 'this string is never closed', locate(start));
       if (text[at] === '\\') {
         at++;
         value += ESCAPES[text[at] ?? ''] ?? text[at] ?? '';
@@ -194,15 +198,15 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
       }
       continue;
     }
-    const based = match(BASED);
-    if (based !== undefined) {
-      at += based.length;
-      const base = BASES[based.slice(1, 2).toLowerCase()];
-      push('number', `${Number.parseInt(based.slice(2), base)}`, start);
+    const radixNumber = match(RADIX_NUMBER);
+    if (radixNumber !== undefined) {
+      at += radixNumber.length;
+      const base = BASES[radixNumber.slice(1, 2).toLowerCase()];
+      push('number', `${Number.parseInt(radixNumber.slice(2), base)}`, start);
       continue;
     }
     const named = match(BACKSLASH_WORD);
-    if (named !== undefined && WORDS.has(named)) {
+    if (named !== undefined && BACKSLASH_WORDS.has(named)) {
       at += named.length;
       push('symbol', ALIASES.get(named) ?? named, start);
       continue;
@@ -218,12 +222,14 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
       push('name', char === 'ℕ' ? 'Nat' : 'Int', start);
       continue;
     }
-    const symbol = BY_FIRST.get(char)?.find((candidate) => text.startsWith(candidate, at));
+    const symbol = SYMBOLS_BY_FIRST_CHARACTER.get(char)?.find((candidate) =>
+      text.startsWith(candidate, at),
+    );
     if (symbol === undefined)
       throw new TlaError(
         'syntax',
         `${JSON.stringify(named ?? char)} is no symbol of TLA+`,
-        place(at),
+        locate(at),
       );
     at += symbol.length;
     push('symbol', ALIASES.get(symbol) ?? symbol, start);
@@ -232,7 +238,7 @@ export function lex(source: Source, options: LexOptions = {}): Token[] {
   return tokens;
 }
 
-/** Where the next module begins: text before and between modules is ignored. */
+/** The offset of the next module header. Text before and between modules is ignored. */
 export function moduleStart(text: string, from: number): number | undefined {
   const header = /-{4,}[ \t]*MODULE\b/g;
   header.lastIndex = from;

@@ -1,23 +1,23 @@
 /**
- * The symbols of TLA+ and how tightly they bind. Precedences are ranges, after table 6 of Lamport's
- * “Specifying Systems”: where the ranges of two neighbours overlap, the text needs parentheses.
+ * The symbols of TLA+ and their precedence. Precedences are ranges, as in table 6 of Lamport's
+ * “Specifying Systems”: adjacent operators whose ranges overlap need parentheses.
  */
 
-export interface Binding {
+export interface Precedence {
   readonly low: number;
   readonly high: number;
-  /** `a + b + c` needs no parentheses. */
+  /** Left-associative: `a + b + c` needs no parentheses. */
   readonly chains: boolean;
   /** `SUBSET S \ T` is `(SUBSET S) \ T`, although both bind equally. */
   readonly prefix?: boolean;
 }
 
-const infix = (range: string, chains: boolean, symbols: string): [string, Binding][] => {
+const infix = (range: string, chains: boolean, symbols: string): [string, Precedence][] => {
   const [low = 0, high = low] = range.split('-').map(Number);
   return symbols.split(' ').map((symbol) => [symbol, { low, high, chains }]);
 };
 
-export const INFIX: ReadonlyMap<string, Binding> = new Map([
+export const INFIX: ReadonlyMap<string, Precedence> = new Map([
   ...infix('1', false, '=>'),
   ...infix('2', false, '<=> ~> -+->'),
   ...infix('3', true, '/\\ \\/'),
@@ -43,14 +43,14 @@ export const INFIX: ReadonlyMap<string, Binding> = new Map([
   ...infix('14', false, '^ ^^'),
 ]);
 
-export const PREFIX: ReadonlyMap<string, Binding> = new Map(
+export const PREFIX: ReadonlyMap<string, Precedence> = new Map(
   [
     ...infix('4', true, '~'),
     ...infix('4-15', true, 'ENABLED UNCHANGED [] <>'),
     ...infix('8', true, 'SUBSET UNION'),
     ...infix('9', true, 'DOMAIN'),
     ...infix('12', true, '-'),
-  ].map(([symbol, binding]) => [symbol, { ...binding, prefix: true }]),
+  ].map(([symbol, precedence]) => [symbol, { ...precedence, prefix: true }]),
 );
 
 export const POSTFIX: ReadonlySet<string> = new Set(["'", '^+', '^*', '^#']);
@@ -118,14 +118,14 @@ export const UNICODE: ReadonlyMap<string, string> = new Map(
 );
 
 /** Symbols without letters, longest first for each first character. */
-const PLAIN =
+const PUNCTUATION =
   '-+-> ... ::= <=> |-> (+) (-) (.) (/) (\\X) == => =< =| <= >= << >>_ >> ]_ <> <- <: -> -| -. -- ~> ' +
   '/\\ /= // \\/ .. || |- |= && ++ ** ^^ ^+ ^* ^# ## $$ ?? !! %% @@ :> := :: [] ' +
   "= # < > \\ + - * / ^ | & % $ ? @ [ ] ( ) { } , : ; . ' ! ~ _";
 
-export const BY_FIRST: ReadonlyMap<string, readonly string[]> = (() => {
+export const SYMBOLS_BY_FIRST_CHARACTER: ReadonlyMap<string, readonly string[]> = (() => {
   const groups = new Map<string, string[]>();
-  for (const symbol of PLAIN.split(' ')) {
+  for (const symbol of PUNCTUATION.split(' ')) {
     const first = symbol.slice(0, 1);
     const group = groups.get(first) ?? [];
     groups.set(first, group);
@@ -136,7 +136,10 @@ export const BY_FIRST: ReadonlyMap<string, readonly string[]> = (() => {
 })();
 
 /** Symbols that are a backslash and a word. */
-export const WORDS: ReadonlySet<string> = new Set([
+export const BACKSLASH_WORDS: ReadonlySet<string> = new Set([
   ...[...INFIX.keys(), ...ALIASES.keys()].filter((symbol) => /^\\[a-zA-Z]/.test(symbol)),
-  ...['\\A', '\\E', '\\AA', '\\EE'],
+  '\\A',
+  '\\E',
+  '\\AA',
+  '\\EE',
 ]);

@@ -1,6 +1,6 @@
-/** Reads modules. Proofs are skipped, as they say nothing that a model checker could use. */
+/** Parses modules. Proofs are skipped, because a model checker has no use for them. */
 import { TlaError } from '../errors.ts';
-import type { Place, Source } from '../source.ts';
+import type { Source, TlaLocation } from '../source.ts';
 import { isWord } from './cursor.ts';
 import { ExpressionParser } from './expressions.ts';
 import { lex, moduleStart, type Token } from './lex.ts';
@@ -25,10 +25,10 @@ export function parseModules(source: Source): Module[] {
   return modules;
 }
 
-/** A single expression, as somebody types it to see its value in a state. */
+/** Parses a single expression, such as one typed into the viewer. */
 export function parseExpression(source: Source): Expr {
   const parser = new Parser(lex(source));
-  return parser.only();
+  return parser.singleExpression();
 }
 
 const UNIT_WORDS = new Set(
@@ -42,7 +42,7 @@ const ASSUME_WORDS = new Set(['ASSUME', 'ASSUMPTION', 'AXIOM']);
 const PROOF_WORDS = new Set('PROOF BY OBVIOUS OMITTED USE HIDE'.split(' '));
 
 class Parser extends ExpressionParser {
-  only(): Expr {
+  singleExpression(): Expr {
     const expr = this.expression();
     if (this.raw().kind !== 'eof') this.fail('expected one expression');
     return expr;
@@ -93,7 +93,7 @@ class Parser extends ExpressionParser {
     return this.definitions();
   }
 
-  /** What may stand in a LET, too. */
+  /** Parses a unit of a kind that is also allowed in a LET. */
   protected definitions(): Unit[] {
     if (this.accept('RECURSIVE'))
       return this.list(() => ({ kind: 'recursive', ...this.#declaration() }));
@@ -133,7 +133,7 @@ class Parser extends ExpressionParser {
     return [{ kind: 'theorem', ...name, body }];
   }
 
-  /** Up to what begins the next unit, which stands no further right than the theorem did. */
+  /** Skips to the next unit that is indented no further than the theorem. */
   #skipProof(indent: number): void {
     for (; ; this.next++) {
       const token = this.raw();
@@ -143,7 +143,7 @@ class Parser extends ExpressionParser {
     }
   }
 
-  /** Whether `Name ==`, `Name(…) ==`, `Name[…] ==` or `a + b ==` stands there. */
+  /** Whether `Name ==`, `Name(…) ==`, `Name[…] ==` or `a + b ==` begins at this token. */
   #definesAt(start: number): boolean {
     const at = (index: number) => this.tokens[index] as Token | undefined;
     if (at(start)?.kind !== 'name') return false;
@@ -174,9 +174,9 @@ class Parser extends ExpressionParser {
     }
     const name = this.name();
     if (!this.accept('(')) return { ...name, arity: 0 };
-    const places = this.list(() => this.expect('_'));
+    const placeholders = this.list(() => this.expect('_'));
     this.expect(')');
-    return { ...name, arity: places.length };
+    return { ...name, arity: placeholders.length };
   }
 
   #definition(local: boolean): Unit {
@@ -186,23 +186,23 @@ class Parser extends ExpressionParser {
     if (isWord(at, '-.') || isWord(at, '-')) {
       this.next++;
       const params = [{ ...this.name(), arity: 0 }];
-      return this.#defined('-.', params, local, at);
+      return this.#finishDefinition('-.', params, local, at);
     }
     const name = this.name('a definition, such as Name == …');
     const symbol = this.peek();
     if (symbol?.kind === 'symbol' && INFIX.has(symbol.text) && !isWord(symbol, '=')) {
       this.next++;
       const params = [name, this.name()].map((param) => ({ ...param, arity: 0 }));
-      return this.#defined(symbol.text, params, local, at);
+      return this.#finishDefinition(symbol.text, params, local, at);
     }
     if (symbol?.kind === 'symbol' && POSTFIX.has(symbol.text)) {
       this.next++;
-      return this.#defined(symbol.text, [{ ...name, arity: 0 }], local, at);
+      return this.#finishDefinition(symbol.text, [{ ...name, arity: 0 }], local, at);
     }
     if (this.accept('(')) {
       const params = this.list(() => this.#declaration());
       this.expect(')');
-      return this.#defined(name.name, params, local, at);
+      return this.#finishDefinition(name.name, params, local, at);
     }
     if (this.accept('[')) {
       const bounds = this.bounds();
@@ -212,16 +212,21 @@ class Parser extends ExpressionParser {
       const value: Expr = { kind: 'function', bounds, body, self: name.name, at };
       return { kind: 'definition', ...name, params: [], body: value, local };
     }
-    return this.#defined(name.name, [], local, at);
+    return this.#finishDefinition(name.name, [], local, at);
   }
 
-  #defined(name: string, params: readonly Param[], local: boolean, at: Place): Unit {
+  #finishDefinition(name: string, params: readonly Param[], local: boolean, at: TlaLocation): Unit {
     this.expect('==');
     if (this.is('INSTANCE')) return this.#instance(name, params, local, at);
     return { kind: 'definition', name, at, params, body: this.expression(), local };
   }
 
-  #instance(name: string | undefined, params: readonly Param[], local: boolean, at: Place): Unit {
+  #instance(
+    name: string | undefined,
+    params: readonly Param[],
+    local: boolean,
+    at: TlaLocation,
+  ): Unit {
     this.expect('INSTANCE');
     const { name: module } = this.name('a module');
     const substitutions: Field[] = [];

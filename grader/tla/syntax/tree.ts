@@ -1,9 +1,9 @@
-/** What the parser makes of a module. Names have no meaning yet: see `../meaning/`. */
-import type { Place } from '../source.ts';
+/** The abstract syntax tree. Names are still unresolved: see `../semantic/`. */
+import type { TlaLocation } from '../source.ts';
 
 export interface Name {
   readonly name: string;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 /** `x`, or `F(_, _)` with the arity 2. */
@@ -31,14 +31,14 @@ export interface Update {
   /** The keys of `![a].b`. */
   readonly path: readonly Expr[];
   readonly value: Expr;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 /** In `Init!1` the 1, in `Theorem!:` the colon. */
 export type Selector = number | ':';
 
 export type Expr = {
-  readonly at: Place;
+  readonly at: TlaLocation;
   /** `Name:: expr`, which `Definition!Name` can refer to. */
   readonly label?: string;
 } & (
@@ -69,7 +69,7 @@ export type Expr = {
       readonly kind: 'quantifier';
       readonly symbol: string;
       readonly bounds: readonly Bound[];
-      /** The names of an unbounded one. */
+      /** The variables of an unbounded quantifier. */
       readonly free: readonly Name[];
       readonly body: Expr;
     }
@@ -122,13 +122,13 @@ export interface DefinitionUnit extends Name {
 
 export interface InstanceUnit {
   readonly kind: 'instance';
-  /** Without a name, what the module defines is imported. */
+  /** Undefined if the module's definitions are imported without a prefix. */
   readonly name: string | undefined;
   readonly params: readonly Param[];
   readonly module: string;
   readonly substitutions: readonly Field[];
   readonly local: boolean;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 export interface AssumptionUnit {
@@ -137,7 +137,7 @@ export interface AssumptionUnit {
   readonly body: Expr;
   /** An AXIOM is not checked. */
   readonly axiom: boolean;
-  readonly at: Place;
+  readonly at: TlaLocation;
 }
 
 /** A named theorem, which `Name!:` can refer to. Its proof is skipped. */
@@ -155,7 +155,7 @@ export type Unit =
   | ({ readonly kind: 'recursive' } & Param)
   | ({ readonly kind: 'constant' } & Param)
   | ({ readonly kind: 'variable' } & Name)
-  | { readonly kind: 'module'; readonly module: Module; readonly at: Place };
+  | { readonly kind: 'module'; readonly module: Module; readonly at: TlaLocation };
 
 export interface Module extends Name {
   readonly extends: readonly Name[];

@@ -1,11 +1,11 @@
-/** Models for tests and benchmarks: those of `testdata/`, and those that a test writes itself. */
+/** Models for tests and benchmarks: those in `testdata/`, and inline ones. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ROOT } from '../../os/root.ts';
 import type { ModelSources } from '../model.ts';
 import type { Source } from '../source.ts';
 
-/** @param path below `tla/` */
+/** @param path relative to `grader/tla/` */
 export const sourceAt = (path: string): Source => ({
   name: basename(path),
   text: readFileSync(join(ROOT, 'grader', 'tla', path), 'utf8'),
@@ -23,8 +23,8 @@ export function sample(name: string, change = (config: string) => config): Model
   };
 }
 
-/** @param body of a module `M` */
-export function written(body: string, config = 'INIT Init\nNEXT Next'): ModelSources {
+/** @param body the body of a module named `M` */
+export function inlineModel(body: string, config = 'INIT Init\nNEXT Next'): ModelSources {
   return {
     specification: { name: 'M.tla', text: `---- MODULE M ----\n${body}\n====` },
     config: { name: 'M.cfg', text: config },

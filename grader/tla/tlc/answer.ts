@@ -1,12 +1,12 @@
 /**
- * Turns the messages of TLC into the answer that a check gives, so that it is told and drawn the same way.
- * It works for models that only TLC can load, too.
+ * Converts TLC's messages to a `CheckSummary`, so that they are reported and displayed like this
+ * checker's results. It also works for models that only TLC can load.
  */
 import { type Answer, type Counts, outcomeOf } from '../check.ts';
 import { asProblem, TlaError } from '../errors.ts';
 import { loadModel, type ModelSources } from '../model.ts';
-import type { Finding, Taken, Trace } from '../search/finding.ts';
-import type { Place } from '../source.ts';
+import type { ActionInstance, Finding, Trace } from '../search/finding.ts';
+import type { TlaLocation } from '../source.ts';
 import { parseConfig } from '../syntax/config.ts';
 import { format } from '../values/format.ts';
 import type { Value } from '../values/value.ts';
@@ -24,7 +24,8 @@ const VIOLATIONS = new Map<number | undefined, Exclude<Finding['kind'], 'error'>
   [CODES.postcondition, 'postcondition'],
 ]);
 
-const PLACE = /line (\d+), col(?:umn)? (\d+) to line \d+, col(?:umn)? \d+ (?:of module|in) (\w+)/gi;
+const LOCATION =
+  /line (\d+), col(?:umn)? (\d+) to line \d+, col(?:umn)? \d+ (?:of module|in) (\w+)/gi;
 const CLAIM =
   /^(?:Invariant|Postcondition|(?:Action |Temporal )?propert(?:y|ies)) (?!line \d)(.+?) (?:is|was|were|at) /i;
 
@@ -35,19 +36,19 @@ const CLAIM =
 export function answerOf(messages: readonly Message[], sources: ModelSources): Answer | undefined {
   const errors = messages.filter(({ kind, code }) => kind === 'error' && code !== CODES.behaviour);
   if (errors.length === 0 && last(messages, CODES.success) === undefined) return undefined;
-  const model = unlessRefused(() => loadModel(sources));
+  const model = tryOrUndefined(() => loadModel(sources));
   const { variables, trace } = traceOf(messages, sources, model?.variables ?? []);
   const findingOf = ({ code, text }: Message): Finding | 'memory' => {
     if (/^Java ran out of memory/.test(text)) return 'memory';
     const kind = VIOLATIONS.get(code);
     if (kind === undefined)
-      return { kind: 'error', error: mistakeOf(errors, messages, sources), trace };
+      return { kind: 'error', error: errorOf(errors, messages, sources), trace };
     if (kind === 'deadlock') return { kind, trace };
     const name = CLAIM.exec(text)?.[1] ?? (kind === 'assumption' ? 'an ASSUME' : 'a property');
     const defined = model?.modules.root.find(name);
     const fallback =
-      defined?.kind === 'definition' ? defined.definition.at : inConfig(name, sources);
-    return { kind, name, at: placeIn(text, sources) ?? fallback, trace };
+      defined?.kind === 'definition' ? defined.definition.at : locationInConfig(name, sources);
+    return { kind, name, at: locationIn(text, sources) ?? fallback, trace };
   };
   const outcome = outcomeOf(errors[0] && findingOf(errors[0]));
   return {
@@ -59,7 +60,7 @@ export function answerOf(messages: readonly Message[], sources: ModelSources): A
   };
 }
 
-/** The last ones that TLC has told. */
+/** The last counts that TLC reported. */
 function countsOf(messages: readonly Message[]): Counts {
   const progress = last(messages, CODES.progress);
   const counts = last(messages, CODES.counts) ?? progress;
@@ -75,11 +76,11 @@ function countsOf(messages: readonly Message[]): Counts {
 const last = (messages: readonly Message[], wanted: number) =>
   messages.findLast(({ code }) => code === wanted)?.text;
 
-/** Thousands are marked as the machine's language does it. */
+/** Ignores thousands separators, which depend on the locale. */
 const numberIn = (text: string | undefined, pattern: RegExp) =>
   Number(pattern.exec(text ?? '')?.[1]?.replace(/\D/g, '') ?? 0);
 
-function unlessRefused<Result>(attempt: () => Result): Result | undefined {
+function tryOrUndefined<Result>(attempt: () => Result): Result | undefined {
   try {
     return attempt();
   } catch (error) {
@@ -89,39 +90,39 @@ function unlessRefused<Result>(attempt: () => Result): Result | undefined {
 }
 
 function claimsOf(sources: ModelSources): Answer['claims'] {
-  const config = unlessRefused(() => parseConfig(sources.config));
+  const config = tryOrUndefined(() => parseConfig(sources.config));
   if (config === undefined) return [`all that ${sources.config.name} names`];
   if (config.specification === undefined && config.next === undefined) return undefined;
   const names = [...config.invariants, ...config.properties].map(({ name }) => name);
   return config.checkDeadlock ? [...names, 'no deadlock'] : names;
 }
 
-function inConfig(name: string, { config }: ModelSources): Place {
+function locationInConfig(name: string, { config }: ModelSources): TlaLocation {
   const line = config.text.split('\n').findIndex((text) => text.split(/\s+/).includes(name));
   return { source: config, line: Math.max(0, line) + 1, column: 1 };
 }
 
-/** The last that a text names, which is the innermost. */
-function placeIn(text: string, { specification, read }: ModelSources): Place | undefined {
-  const [, line, column, module] = [...text.matchAll(PLACE)].at(-1) ?? [];
+/** The last location that a message mentions, which is the innermost. */
+function locationIn(text: string, { specification, read }: ModelSources): TlaLocation | undefined {
+  const [, line, column, module] = [...text.matchAll(LOCATION)].at(-1) ?? [];
   if (module === undefined) return undefined;
   const name = `${module}.tla`;
   const source = name === specification.name ? specification : (read(module) ?? { name, text: '' });
   return { source, line: Number(line), column: Number(column) };
 }
 
-function mistakeOf(
+function errorOf(
   errors: readonly Message[],
   all: readonly Message[],
   sources: ModelSources,
 ): TlaError {
-  const ofParser = all.filter(
+  const parserOutput = all.filter(
     ({ kind, text }) =>
       kind === 'preamble' && !/^(Parsing file|Semantic processing|Linting|\s*$)/.test(text),
   );
   const joined = (some: readonly Message[]) => some.map(({ text }) => text).join('\n');
-  const told = joined([...errors.filter(({ code }) => code !== CODES.nested), ...ofParser]);
-  return new TlaError('evaluation', `TLC says: ${told}`, placeIn(joined(errors), sources));
+  const message = joined([...errors.filter(({ code }) => code !== CODES.nested), ...parserOutput]);
+  return new TlaError('evaluation', `TLC says: ${message}`, locationIn(joined(errors), sources));
 }
 
 function traceOf(
@@ -161,9 +162,9 @@ function traceOf(
 }
 
 /** `2: <Enter(a,1) line 11, col 18 to line 13, col 59 of module Door>` */
-function actionOf(head: string, sources: ModelSources): Taken | undefined {
+function actionOf(head: string, sources: ModelSources): ActionInstance | undefined {
   const [, name, args = ''] = /<([^\s(]+)(?:\((.*)\))? line /s.exec(head) ?? [];
-  const at = placeIn(head, sources);
+  const at = locationIn(head, sources);
   if (name === undefined || at === undefined) return undefined;
-  return { name, args: unlessRefused(() => readValues(args).map(format)) ?? [args], at };
+  return { name, args: tryOrUndefined(() => readValues(args).map(format)) ?? [args], at };
 }

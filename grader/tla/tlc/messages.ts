@@ -1,8 +1,8 @@
-/** What TLC prints with `-tool`: numbered messages between marks, and other lines between the messages. */
+/** Parses the output of TLC's `-tool` mode: coded messages between markers, and plain lines. */
 
 export type Message =
   | { readonly kind: 'error' | 'info'; readonly code: number; readonly text: string }
-  /** By `Print`, after the check has started; by the parser or by Java before that. */
+  /** A plain line: from `Print` once the check has started, from the parser or Java before. */
   | { readonly kind: 'printed' | 'preamble'; readonly code?: undefined; readonly text: string };
 
 export const CODES = {
@@ -27,11 +27,11 @@ export const CODES = {
   postcondition: 2404,
 } as const;
 
-/** TLC's classes for errors, and for bugs of its own. */
+/** TLC's message classes for errors and for internal bugs. */
 const ERROR_CLASSES = ['1', '2'];
 
 export class MessageReader {
-  /** A message can quote another, marks and all. */
+  /** A stack, because a message can quote another one including its markers. */
   readonly #open: { kind: 'error' | 'info'; code: number }[] = [];
   #lines: string[] = [];
   #hasStarted = false;

@@ -1,4 +1,4 @@
-/** Reads states and values as TLC prints them. That is TLA+, in which every name is a model value. */
+/** Parses states and values as TLC prints them: TLA+ in which every name is a model value. */
 import { TlaError } from '../errors.ts';
 import { parseExpression } from '../syntax/parse.ts';
 import type { Expr } from '../syntax/tree.ts';
@@ -17,7 +17,7 @@ const parsed = (text: string) => parseExpression({ name: 'output of TLC', text }
 
 /** `/\ x = 1 /\ y = {}`, by variable. @throws {TlaError} for other text */
 export function readState(text: string): Map<string, Value> {
-  // Split first: a long value goes on in lines that need not keep to the right of its bullet.
+  // Split first, because the continuation lines of a long value may start left of its bullet.
   const equations = text.split(/^\/\\ /m).filter((part) => part !== '');
   return new Map(
     equations.map(parsed).map((equation) => {

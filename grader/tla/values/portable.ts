@@ -5,7 +5,7 @@
 
 import { ModelValue, modelValue, StringValue, string } from './atoms.ts';
 import {
-  asListed,
+  asEnumerated,
   domainOf,
   FunctionValue,
   isSet,
@@ -28,7 +28,7 @@ export function portable(value: Value): Portable {
   if (typeof value !== 'object') return value;
   if (value instanceof StringValue) return value.text;
   if (value instanceof ModelValue) return ['model', value.name];
-  if (isSet(value)) return ['set', asListed(value).items.map(portable)];
+  if (isSet(value)) return ['set', asEnumerated(value).items.map(portable)];
   const { domain, values } = value instanceof FunctionValue ? value : value.list();
   if (domain.isSequence) return ['tuple', values.map(portable)];
   if (!domain.isRecord) return ['function', values.map(portable), portable(domain.set)];
@@ -47,6 +47,6 @@ export function revived(data: Portable): Value {
     case 'record':
       return new FunctionValue(recordDomain(data[2]), parts);
     case 'function':
-      return new FunctionValue(domainOf(asListed(revived(data[2]))), parts);
+      return new FunctionValue(domainOf(asEnumerated(revived(data[2]))), parts);
   }
 }

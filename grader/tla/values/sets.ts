@@ -4,7 +4,7 @@ import { ModelValue, StringValue } from './atoms.ts';
 import { format } from './format.ts';
 import {
   type AnySet,
-  asListed,
+  asEnumerated,
   asSet,
   compare,
   type Domain,
@@ -24,7 +24,7 @@ import {
  * Tests membership of a value of the wrong kind: false for an untyped model value.
  * @throws {TlaError} for anything else, as TLC does
  */
-function wrongElement(value: Value, set: AnySet, kind: string): false {
+function elementKindMismatch(value: Value, set: AnySet, kind: string): false {
   if (value instanceof ModelValue && value.type === '') return false;
   return fail(
     `whether ${format(value)} is in ${format(set)} cannot be asked: the elements are ${kind}`,
@@ -46,7 +46,7 @@ class IntervalSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    if (typeof value !== 'number') return wrongElement(value, this, 'integers');
+    if (typeof value !== 'number') return elementKindMismatch(value, this, 'integers');
     return value >= this.#low && value <= this.#high;
   }
 
@@ -91,8 +91,8 @@ export class PowerSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    if (!isSet(value)) return wrongElement(value, this, 'sets');
-    for (const item of each(value)) if (!this.base.has(item)) return false;
+    if (!isSet(value)) return elementKindMismatch(value, this, 'sets');
+    for (const item of elementsOf(value)) if (!this.base.has(item)) return false;
     return true;
   }
 
@@ -105,7 +105,7 @@ export class PowerSet extends LazySet {
   }
 
   protected *generate(): Iterable<Value> {
-    const { length } = asListed(this.base).items;
+    const { length } = asEnumerated(this.base).items;
     for (let size = 0; size <= length; size++) yield* subsetsOf(this.base, size);
   }
 
@@ -116,16 +116,16 @@ export class PowerSet extends LazySet {
 
 /** Yields the subsets of one size in the order of `compare`. */
 export function* subsetsOf(set: AnySet, size: number): Iterable<SetValue> {
-  const { items } = asListed(set);
+  const { items } = asEnumerated(set);
   if (size > items.length) return;
-  const picks = Array.from({ length: size }, (_, i) => i);
+  const indexes = Array.from({ length: size }, (_, i) => i);
   for (;;) {
-    yield new SetValue(picks.map((pick) => items[pick] as Value));
+    yield new SetValue(indexes.map((index) => items[index] as Value));
     let i = size - 1;
-    while (i >= 0 && picks[i] === items.length - size + i) i--;
+    while (i >= 0 && indexes[i] === items.length - size + i) i--;
     if (i < 0) return;
-    picks[i] = (picks[i] as number) + 1;
-    for (let j = i + 1; j < size; j++) picks[j] = (picks[j - 1] as number) + 1;
+    indexes[i] = (indexes[i] as number) + 1;
+    for (let j = i + 1; j < size; j++) indexes[j] = (indexes[j - 1] as number) + 1;
   }
 }
 
@@ -141,7 +141,7 @@ export class ProductSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    if (!isFunction(value)) return wrongElement(value, this, 'functions');
+    if (!isFunction(value)) return elementKindMismatch(value, this, 'functions');
     const { domain, values } = value instanceof FunctionValue ? value : value.list();
     if (domain !== this.domain && !sameDomain(domain, this.domain)) return false;
     for (let i = 0; i < values.length; i++)
@@ -176,18 +176,18 @@ export class ProductSet extends LazySet {
 }
 
 function* products(domain: Domain, sets: readonly AnySet[]): Iterable<Value> {
-  const lists = sets.map((set) => asListed(set).items);
+  const lists = sets.map((set) => asEnumerated(set).items);
   if (lists.some((list) => list.length === 0)) return;
-  const picks = lists.map(() => 0);
+  const indexes = lists.map(() => 0);
   for (;;) {
     yield new FunctionValue(
       domain,
-      picks.map((pick, i) => lists[i]?.[pick] as Value),
+      indexes.map((index, i) => lists[i]?.[index] as Value),
     );
-    let i = picks.length - 1;
-    while (i >= 0 && picks[i] === (lists[i] as readonly Value[]).length - 1) picks[i--] = 0;
+    let i = indexes.length - 1;
+    while (i >= 0 && indexes[i] === (lists[i] as readonly Value[]).length - 1) indexes[i--] = 0;
     if (i < 0) return;
-    picks[i] = (picks[i] as number) + 1;
+    indexes[i] = (indexes[i] as number) + 1;
   }
 }
 
@@ -203,13 +203,13 @@ export class FunctionSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    if (!isFunction(value)) return wrongElement(value, this, 'functions');
+    if (!isFunction(value)) return elementKindMismatch(value, this, 'functions');
     if (value instanceof LazyFunction && this.from instanceof LazySet && this.from.size > 1e6)
       return fail(`whether ${format(value)} is in ${this} cannot be found out: it is infinite`);
     const { domain, values } = value instanceof FunctionValue ? value : value.list();
     if (sizeOf(this.from) !== domain.size && !(this.from instanceof LazySet && !this.from.counted))
       return false;
-    const expected = domainOf(asListed(this.from));
+    const expected = domainOf(asEnumerated(this.from));
     if (domain !== expected && !sameDomain(domain, expected)) return false;
     for (let i = 0; i < values.length; i++) if (!this.to.has(values[i] as Value)) return false;
     return true;
@@ -225,7 +225,7 @@ export class FunctionSet extends LazySet {
   }
 
   protected *generate(): Iterable<Value> {
-    const domain = domainOf(asListed(this.from));
+    const domain = domainOf(asEnumerated(this.from));
     yield* products(
       domain,
       domain.keys.map(() => this.to),
@@ -266,7 +266,8 @@ class UnionSet extends LazySet {
   }
 
   protected generate(): Iterable<Value> {
-    return setOf([...asListed(this.#sets[0]).items, ...asListed(this.#sets[1]).items]).items;
+    return setOf([...asEnumerated(this.#sets[0]).items, ...asEnumerated(this.#sets[1]).items])
+      .items;
   }
 
   override toString(): string {
@@ -298,7 +299,7 @@ export class FilteredSet extends LazySet {
   }
 
   protected *generate(): Iterable<Value> {
-    for (const item of each(this.#base)) if (this.#test(item)) yield item;
+    for (const item of elementsOf(this.#base)) if (this.#test(item)) yield item;
   }
 
   override toString(): string {
@@ -321,7 +322,7 @@ export class InfiniteSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    return this.#test(value) ?? wrongElement(value, this, this.#kind);
+    return this.#test(value) ?? elementKindMismatch(value, this, this.#kind);
   }
 
   get size(): number {
@@ -360,9 +361,9 @@ export class SequenceSet extends LazySet {
   }
 
   has(value: Value): boolean {
-    if (!isFunction(value)) return wrongElement(value, this, 'sequences');
+    if (!isFunction(value)) return elementKindMismatch(value, this, 'sequences');
     const { domain, values } = value instanceof FunctionValue ? value : value.list();
-    if (!domain.isSequence) return wrongElement(value, this, 'sequences');
+    if (!domain.isSequence) return elementKindMismatch(value, this, 'sequences');
     return values.every((item) => this.#base.has(item));
   }
 
@@ -380,24 +381,24 @@ export class SequenceSet extends LazySet {
 }
 
 /** The elements of a set, for a loop. */
-export function each(set: Value): Iterable<Value> {
+export function elementsOf(set: Value): Iterable<Value> {
   if (set instanceof SetValue) return set.items;
   const lazy = asSet(set);
   if (lazy instanceof LazySet) return lazy.each();
   return lazy.items;
 }
 
-const LISTED_MAX = 4096;
+const ENUMERATED_MAX = 4096;
 
 export function union(a: Value, b: Value): AnySet {
   if (a.constructor !== SetValue || b.constructor !== SetValue) {
     const [x, y] = [asSet(a), asSet(b)];
     if (sizeOf(x) === 0) return y;
     if (sizeOf(y) === 0) return x;
-    if (sizeOf(x) > LISTED_MAX || sizeOf(y) > LISTED_MAX) return new UnionSet(x, y);
+    if (sizeOf(x) > ENUMERATED_MAX || sizeOf(y) > ENUMERATED_MAX) return new UnionSet(x, y);
     // For sets of functions or subsets, testing membership is cheaper than enumerating.
     if (x instanceof LazySet && y instanceof LazySet) return new UnionSet(x, y);
-    return union(asListed(x), asListed(y));
+    return union(asEnumerated(x), asEnumerated(y));
   }
   if (a.items.length === 0) return b;
   if (b.items.length === 0) return a;
@@ -442,21 +443,21 @@ export function remove(set: Value, value: Value): AnySet {
 
 export function intersection(a: Value, b: Value): AnySet {
   const [x, y] = [asSet(a), asSet(b)];
-  if (x instanceof LazySet && x.size > LISTED_MAX) {
-    if (y instanceof LazySet && y.size > LISTED_MAX)
+  if (x instanceof LazySet && x.size > ENUMERATED_MAX) {
+    if (y instanceof LazySet && y.size > ENUMERATED_MAX)
       return new FilteredSet(x, (value) => y.has(value));
     return intersection(y, x);
   }
-  const listed = asListed(x);
+  const listed = asEnumerated(x);
   const items = listed.items.filter((item) => y.has(item));
   return items.length === listed.items.length ? listed : new SetValue(items);
 }
 
 export function difference(a: Value, b: Value): AnySet {
   const [x, y] = [asSet(a), asSet(b)];
-  if (x instanceof LazySet && x.size > LISTED_MAX)
+  if (x instanceof LazySet && x.size > ENUMERATED_MAX)
     return new FilteredSet(x, (value) => !y.has(value));
-  const listed = asListed(x);
+  const listed = asEnumerated(x);
   const items = listed.items.filter((item) => !y.has(item));
   return items.length === listed.items.length ? listed : new SetValue(items);
 }
@@ -464,7 +465,7 @@ export function difference(a: Value, b: Value): AnySet {
 export function isSubset(a: Value, b: Value): boolean {
   const [x, y] = [asSet(a), asSet(b)];
   if (x instanceof PowerSet && y instanceof PowerSet) return isSubset(x.base, y.base);
-  for (const item of each(x)) if (!y.has(item)) return false;
+  for (const item of elementsOf(x)) if (!y.has(item)) return false;
   return true;
 }
 
@@ -473,11 +474,11 @@ export function unionOf(sets: Value): AnySet {
   if (sets instanceof PowerSet) return sets.base;
   let all: AnySet | undefined;
   const items: Value[] = [];
-  for (const set of each(sets)) {
-    const one = asSet(set);
-    if (one instanceof LazySet && one.size > LISTED_MAX)
-      all = all === undefined ? one : union(all, one);
-    else for (const item of asListed(one).items) items.push(item);
+  for (const set of elementsOf(sets)) {
+    const member = asSet(set);
+    if (member instanceof LazySet && member.size > ENUMERATED_MAX)
+      all = all === undefined ? member : union(all, member);
+    else for (const item of asEnumerated(member).items) items.push(item);
   }
   const listed = setOf(items);
   return all === undefined ? listed : union(listed, all);
@@ -490,7 +491,7 @@ export function cardinality(set: Value): number {
     if (known.size <= Number.MAX_SAFE_INTEGER) return known.size;
     return fail(`${known} has more elements than can be counted here (2^53)`);
   }
-  return asListed(known).items.length;
+  return asEnumerated(known).items.length;
 }
 
 export function isFiniteSet(set: Value): boolean {

@@ -63,7 +63,7 @@ export class SetValue {
       const last = items[length - 1] as Value;
       const isAlike =
         typeof value === 'number' ? typeof last === 'number' : last.constructor === StringValue;
-      return !isAlike && differentKinds(value, last);
+      return !isAlike && kindMismatch(value, last);
     }
     for (let i = 0; i < length; i++) if (equal(items[i] as Value, value)) return true;
     return false;
@@ -89,7 +89,7 @@ export class SetValue {
 export abstract class LazySet {
   id = -1;
   idFrom = 0;
-  #listed: SetValue | undefined;
+  #enumerated: SetValue | undefined;
 
   abstract has(value: Value): boolean;
   /** The number of elements or an upper bound on it; Infinity for an infinite set. */
@@ -107,20 +107,20 @@ export abstract class LazySet {
    * @throws {TlaError} if it is infinite or too large
    */
   list(): SetValue {
-    if (this.#listed === undefined) {
+    if (this.#enumerated === undefined) {
       if (this.size > 20_000_000)
         fail(
           this.size === Number.POSITIVE_INFINITY
             ? `${this} is infinite: its elements cannot be listed`
             : `${this} has ${this.size} elements: too many to be listed`,
         );
-      this.#listed = new SetValue([...this.generate()]);
+      this.#enumerated = new SetValue([...this.generate()]);
     }
-    return this.#listed;
+    return this.#enumerated;
   }
 
   each(): Iterable<Value> {
-    if (this.#listed !== undefined || this.size <= 4096) return this.list().items;
+    if (this.#enumerated !== undefined || this.size <= 4096) return this.list().items;
     if (this.size === Number.POSITIVE_INFINITY) this.list();
     return this.generate();
   }
@@ -145,7 +145,7 @@ export function asSet(value: Value): AnySet {
 }
 
 /** Like `asSet`, but enumerates a lazy set. */
-export function asListed(value: Value): SetValue {
+export function asEnumerated(value: Value): SetValue {
   if (value.constructor === SetValue) return value;
   if (value instanceof LazySet) return value.list();
   return fail(`a set is needed here, not ${format(value)}`);
@@ -331,7 +331,7 @@ export class LazyFunction {
   idFrom = 0;
   readonly #rule: (argument: Value) => Value;
   readonly #known: ValueMap<Value> | undefined;
-  #listed: FunctionValue | undefined;
+  #enumerated: FunctionValue | undefined;
 
   /** Recursive functions set `memoize`, because they need their results repeatedly. */
   constructor(set: AnySet, rule: (argument: Value) => Value, { memoize }: { memoize: boolean }) {
@@ -352,12 +352,12 @@ export class LazyFunction {
   }
 
   list(): FunctionValue {
-    if (this.#listed === undefined) {
-      const set = asListed(this.set);
+    if (this.#enumerated === undefined) {
+      const set = asEnumerated(this.set);
       const values = set.items.map((item) => this.apply(item));
-      this.#listed = new FunctionValue(domainOf(set), values);
+      this.#enumerated = new FunctionValue(domainOf(set), values);
     }
-    return this.#listed;
+    return this.#enumerated;
   }
 
   hash(): number {
@@ -397,7 +397,7 @@ function isString(value: Value): boolean {
  * Compares values of different kinds: false if either is an untyped model value.
  * @throws {TlaError} otherwise
  */
-function differentKinds(a: Value, b: Value): false {
+function kindMismatch(a: Value, b: Value): false {
   if (a instanceof ModelValue && a.type === '') return false;
   if (b instanceof ModelValue && b.type === '') return false;
   return fail(
@@ -425,7 +425,7 @@ export function equal(a: Value, b: Value): boolean {
   if (typeof a === 'object' && typeof b === 'object') return a === b || equalObjects(a, b);
   if (typeof a === 'number' && typeof b === 'number') return a === b;
   if (typeof a === 'boolean' && typeof b === 'boolean') return a ? b : !b;
-  return differentKinds(a, b);
+  return kindMismatch(a, b);
 }
 
 /** `a` and `b` must be distinct objects. */
@@ -450,17 +450,17 @@ function equalOthers(a: Value, b: Value): boolean {
         a instanceof FunctionValue ? a : a.list(),
         b instanceof FunctionValue ? b : b.list(),
       );
-    return differentKinds(a, b);
+    return kindMismatch(a, b);
   }
-  if (!isSet(a) || !isSet(b)) return differentKinds(a, b);
-  return equalItems(asListed(a).items, asListed(b).items);
+  if (!isSet(a) || !isSet(b)) return kindMismatch(a, b);
+  return equalItems(asEnumerated(a).items, asEnumerated(b).items);
 }
 
 function equalFunctions(a: FunctionValue, b: FunctionValue): boolean {
   if (a.domain !== b.domain) {
     if (a.domain.size > 0 && b.domain.size > 0)
       if (a.domain.isRecord ? b.domain.isSequence : a.domain.isSequence && b.domain.isRecord)
-        return differentKinds(a, b);
+        return kindMismatch(a, b);
     if (!equalItems(a.domain.keys, b.domain.keys)) return false;
   }
   return equalItems(a.values, b.values);
@@ -498,30 +498,30 @@ function compareStrings(a: StringValue, b: StringValue): number {
 }
 
 function compareModelValues(a: ModelValue, b: ModelValue): number {
-  if (a.type !== b.type && a.type !== '' && b.type !== '') differentKinds(a, b);
+  if (a.type !== b.type && a.type !== '' && b.type !== '') kindMismatch(a, b);
   return a.prefix - b.prefix || (a.name < b.name ? -1 : 1);
 }
 
 function compareOthers(a: Value, b: Value): number {
-  if (a instanceof ModelValue) return differentKinds(a, b) ? 0 : -1;
-  if (b instanceof ModelValue) return differentKinds(a, b) ? 0 : 1;
+  if (a instanceof ModelValue) return kindMismatch(a, b) ? 0 : -1;
+  if (b instanceof ModelValue) return kindMismatch(a, b) ? 0 : 1;
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b);
   if (typeof a === 'object' && typeof b === 'object') {
-    if (isSet(a) && isSet(b)) return compareItems(asListed(a).items, asListed(b).items);
+    if (isSet(a) && isSet(b)) return compareItems(asEnumerated(a).items, asEnumerated(b).items);
     if (isFunction(a) && isFunction(b))
       return compareFunctions(
         a instanceof FunctionValue ? a : a.list(),
         b instanceof FunctionValue ? b : b.list(),
       );
   }
-  return differentKinds(a, b) ? 0 : 0;
+  return kindMismatch(a, b) ? 0 : 0;
 }
 
 function compareFunctions(a: FunctionValue, b: FunctionValue): number {
   if (a.domain !== b.domain) {
     if (a.domain.size > 0 && b.domain.size > 0)
       if (a.domain.isRecord ? b.domain.isSequence : a.domain.isSequence && b.domain.isRecord)
-        differentKinds(a, b);
+        kindMismatch(a, b);
     const order = compareItems(a.domain.keys, b.domain.keys);
     if (order !== 0) return order;
   }

@@ -1,50 +1,56 @@
-/** What each further thread of a search does: it compiles the model for itself, and drafts the states that it claims. */
+/**
+ * The main loop of a helper thread: it compiles the model, and expands the slices that it claims.
+ */
 import { loadModel } from '../model.ts';
+import { Evaluator } from '../search/evaluator.ts';
 import { Expander } from '../search/expander.ts';
 import type { SharedValues } from '../search/interner.ts';
-import { Machine } from '../search/machine.ts';
-import type { SearchOptions } from '../search/meter.ts';
-import { Space, type SpaceMemory } from '../search/space.ts';
+import { StateSpace, type StateSpaceMemory } from '../search/state-space.ts';
+import type { SearchOptions } from '../search/stats.ts';
 import type { Source } from '../source.ts';
-import { Board } from './board.ts';
-import { type Drafted, Drafter } from './draft.ts';
+import { type SpeculationResult, Speculator } from './speculation.ts';
+import { WorkQueue } from './work-queue.ts';
 
 /** The sources of a model, as plain data. */
-export interface Texts {
+export interface ModelTexts {
   readonly specification: Source;
   readonly config: Source;
   readonly modules: ReadonlyMap<string, Source | undefined>;
 }
 
-/** All that a helper is told. */
-export interface Brief extends Pick<SearchOptions, 'seed' | 'environment'> {
-  readonly texts: Texts;
+/** The data with which a helper thread is started. */
+export interface HelperSetup extends Pick<SearchOptions, 'seed' | 'environment'> {
+  readonly texts: ModelTexts;
   readonly isTemporal: boolean;
   readonly workers: number;
-  readonly board: Int32Array;
+  readonly queue: Int32Array;
   readonly values: SharedValues | undefined;
-  readonly space: SpaceMemory;
+  readonly stateSpace: StateSpaceMemory;
 }
 
-export function drafterFor({ texts, space: memory, ...options }: Brief): Drafter {
+export function createSpeculator({
+  texts,
+  stateSpace: memory,
+  ...options
+}: HelperSetup): Speculator {
   const model = loadModel({ ...texts, read: (module) => texts.modules.get(module) });
-  const machine = new Machine(model, options);
-  const space = new Space(machine, memory);
-  return new Drafter(new Expander(machine, space), space);
+  const evaluator = new Evaluator(model, options);
+  const stateSpace = new StateSpace(evaluator, memory);
+  return new Speculator(new Expander(evaluator, stateSpace), stateSpace);
 }
 
-/** Works until it has to refuse a slice, or its thread is ended. */
-export function help(brief: Brief, send: (drafted: Drafted) => void): void {
-  const board = new Board(brief.workers, brief.board);
-  const drafter = drafterFor(brief);
-  board.join();
+/** Runs until a speculation is aborted or the thread is terminated. */
+export function runHelper(setup: HelperSetup, send: (result: SpeculationResult) => void): void {
+  const queue = new WorkQueue(setup.workers, setup.queue);
+  const speculator = createSpeculator(setup);
+  queue.join();
   for (;;) {
-    board.awaitOffer();
-    const slice = board.claim(drafter.pace.statesMax);
+    queue.awaitOffer();
+    const slice = queue.claim(speculator.sizer.statesMax);
     if (slice === undefined) continue;
-    const drafted = drafter.draft(slice);
-    send(drafted);
-    board.noteSent();
-    if (drafted.kind === 'refused') return;
+    const result = speculator.speculate(slice);
+    send(result);
+    queue.notifySent();
+    if (result.kind === 'aborted') return;
   }
 }

@@ -1,6 +1,6 @@
-/** What holds for the threads of a check. The command reads it without loading the checker. */
+/** Limits on the threads of a check. The CLI imports them without loading the checker. */
 
 export const WORKERS_MAX = 64;
 
-/** Recursive operators of a specification are recursive functions. */
+/** The stack is large because recursive operators compile to recursive functions. */
 export const STACK_MB = 64;

@@ -1,42 +1,42 @@
-/** Runs a helper in a thread of Node. A check is synchronous, so messages are fetched, not listened for. */
+/** Runs a helper in a Node worker thread. A check is synchronous, so messages are polled. */
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import type { Drafted } from './draft.ts';
-import type { Brief } from './helper.ts';
+import type { HelperSetup } from './helper.ts';
 import { STACK_MB } from './limits.ts';
+import type { SpeculationResult } from './speculation.ts';
 
-export interface Helper {
-  /** Its next message, if there is one. */
-  receive(): Drafted | undefined;
+export interface HelperThread {
+  /** The helper's next message, if there is one. */
+  receive(): SpeculationResult | undefined;
   end(): void;
 }
 
-/** A text, so that even a program that cannot be loaded is told of. */
+/** The bootstrap is inline, so that even a failure to load the helper's module is reported. */
 const PROGRAM = `
-const { program, brief, port } = require('node:worker_threads').workerData;
+const { program, setup, port } = require('node:worker_threads').workerData;
 import(program)
-  .then(({ help }) => help(brief, (drafted) => port.postMessage(drafted)))
-  .catch((error) => port.postMessage({ kind: 'refused', why: 'a worker failed: ' + error.message }));
+  .then(({ runHelper }) => runHelper(setup, (result) => port.postMessage(result)))
+  .catch((error) => port.postMessage({ kind: 'aborted', reason: 'a worker failed: ' + error.message }));
 `;
 
-/** Threads run JavaScript only, even where this one runs the sources. */
+/** Worker threads run the built JavaScript, even when this thread runs TypeScript sources. */
 function compiledHelper(): string {
   const url = pathToFileURL(createRequire(import.meta.url).resolve('faultlab/tla'));
   const folder = url.href.endsWith('.ts') ? '../../dist/grader/tla' : '.';
   return new URL(`${folder}/workers/helper.js`, url).href;
 }
 
-export function startThread(brief: Brief): Helper {
+export function startThread(setup: HelperSetup): HelperThread {
   const { port1: ours, port2: port } = new MessageChannel();
   const worker = new Worker(PROGRAM, {
     eval: true,
     execArgv: [],
-    workerData: { program: compiledHelper(), brief, port },
+    workerData: { program: compiledHelper(), setup, port },
     transferList: [port],
     resourceLimits: { stackSizeMb: STACK_MB },
   });
-  // This is heard only after the check, in which the others have done the work of a thread that died.
+  // The event arrives only after the check, in which other threads did the dead thread's work.
   worker.on('error', () => {});
   return {
     receive: () => receiveMessageOnPort(ours)?.message,

@@ -1,0 +1,314 @@
+/**
+ * Binds parameters, LET definitions and bound variables. Arguments and LET definitions are
+ * evaluated lazily, as in TLC, unless eager evaluation cannot be observed.
+ */
+
+import { TlaError } from '../errors.ts';
+import {
+  type Binder,
+  type Core,
+  type CoreOf,
+  type Definition,
+  type Local,
+  type Pattern,
+  partsOf,
+} from '../semantic/core.ts';
+import { type Analysis, type Dependencies, isClosed } from './analysis.ts';
+import type { Env, Fragment, Mode } from './code.ts';
+import type { Emitter } from './emitter.ts';
+import type { ValueCompiler } from './interfaces.ts';
+
+const SHORT = new Set<Core['kind']>(['literal', 'local', 'variable', 'apply', 'primitive']);
+const SHORT_STEPS_MAX = 12;
+
+interface Setup {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly expressions: ValueCompiler;
+}
+
+export class BindingCompiler {
+  readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #expressions: ValueCompiler;
+
+  constructor(setup: Setup) {
+    this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#expressions = setup.expressions;
+  }
+
+  /** Compiles an operator argument to a JavaScript function, and returns its name. */
+  compileOperator(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    if (node.kind !== 'operator')
+      throw new TlaError('meaning', 'an operator is needed here', node.at);
+    const { params, body } = node;
+    const forwardsParams = (args: readonly Core[]) =>
+      args.length === params.length &&
+      args.every((arg, i) => arg.kind === 'local' && arg.local === params[i]);
+    if (body.kind === 'primitive' && forwardsParams(body.args))
+      return this.#emitter.constant(body.primitive.run);
+    if (body.kind === 'invoke' && forwardsParams(body.args)) {
+      const binding = env.find(body.local);
+      if (binding?.kind === 'operator') return binding.js;
+      if (binding?.kind === 'expression')
+        return this.compileOperator(binding.node, binding.env, mode, out);
+    }
+    const name = this.#emitter.freshName('f');
+    const inner: Fragment[] = [];
+    const scope = this.#emitter.openScope(inner);
+    let outerEnv = env;
+    const names = params.map((param) => {
+      const js = this.#emitter.freshName('a');
+      outerEnv = outerEnv.with(param, { kind: 'value', js, type: 'any', scope });
+      return js;
+    });
+    const value = this.#expressions.compileValue(body, outerEnv, mode, inner);
+    out.push(`const ${name}=(${names})=>{`, inner, `return ${value.js};};`);
+    return name;
+  }
+
+  /**
+   * Compiles the arguments of a call. The calling convention has one letter per argument: `v` for a
+   * value, `l` for a lazy thunk, `o` for an operator.
+   */
+  compileArguments(
+    definition: Definition,
+    args: readonly Core[],
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+  ): { convention: string; values: string[] } {
+    let convention = '';
+    const values = definition.params.map((param, i) => {
+      const arg = args[i] as Core;
+      if (param.arity > 0) {
+        convention += 'o';
+        return this.compileOperator(arg, env, mode, out);
+      }
+      if (this.#isTrivial(arg, env, mode) || this.#analysis.isStrict(definition, param)) {
+        convention += 'v';
+        return this.#expressions.compileValue(arg, env, mode, out).js;
+      }
+      convention += 'l';
+      return this.#compileThunk(arg, env, mode, out);
+    });
+    return { convention, values };
+  }
+
+  #compileThunk(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    const name = this.#emitter.freshName('z');
+    const inner: Fragment[] = [];
+    const { js } = this.#expressions.compileValue(node, env, mode, inner);
+    out.push(`const ${name}=lazy(()=>{`, inner, `return ${js};});`);
+    return name;
+  }
+
+  /** Binds a parameter of an inlined operator: compiles `arg` in `env`, and extends `inner`. */
+  bindArgument(
+    param: Local,
+    arg: Core,
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+    inner: Env,
+    definition?: Definition,
+  ): Env {
+    const primed = definition !== undefined && this.#analysis.primedParams(definition).has(param);
+    if (param.arity > 0 || (primed && this.#dependsOnState(arg, env)))
+      return inner.with(param, { kind: 'expression', node: arg, env });
+    const strict = definition === undefined || this.#analysis.isStrict(definition, param);
+    if (this.#isTrivial(arg, env, mode) || strict) {
+      const code = this.#emitter.toTemporary(
+        this.#expressions.compileValue(arg, env, mode, out),
+        out,
+      );
+      const scope = this.#emitter.openScope(out);
+      return inner.with(param, { kind: 'value', js: code.js, type: code.type, scope });
+    }
+    const js = this.#compileThunk(arg, env, mode, out);
+    return inner.with(param, { kind: 'lazy', js, scope: this.#emitter.openScope(out) });
+  }
+
+  /** Returns the parameter names of a generated function and the environment of its body. */
+  bindParameters(
+    definition: Definition,
+    convention: string,
+    env: Env,
+    out: Fragment[],
+  ): { names: string[]; inner: Env } {
+    const scope = this.#emitter.openScope(out);
+    let inner = env;
+    const names = definition.params.map((param, i) => {
+      const js = this.#emitter.freshName('a');
+      const passing = convention[i];
+      inner = inner.with(
+        param,
+        passing === 'v'
+          ? { kind: 'value', js, type: 'any', scope }
+          : { kind: passing === 'o' ? 'operator' : 'lazy', js, scope },
+      );
+      return js;
+    });
+    return { names, inner };
+  }
+
+  #dependsOnState(node: Core, env: Env): boolean {
+    const { current, next, locals } = this.#analysis.of(node);
+    if (current.size + next.size > 0) return true;
+    return [...locals].some((local) => {
+      const binding = env.find(local);
+      return binding?.kind === 'expression' && this.#dependsOnState(binding.node, binding.env);
+    });
+  }
+
+  /** Whether a call must be inlined, because the definition uses something passed by name. */
+  mustInline(definition: Definition, args: readonly Core[], env: Env): boolean {
+    const primed = this.#analysis.primedParams(definition);
+    if (primed.size > 0)
+      for (let i = 0; i < args.length; i++)
+        if (primed.has(definition.params[i] as Local) && this.#dependsOnState(args[i] as Core, env))
+          return true;
+    for (const local of this.#analysis.definition(definition).locals)
+      if (env.find(local)?.kind === 'expression') return true;
+    return false;
+  }
+
+  /** Whether an expression is cheap and cannot fail, so that it may be evaluated eagerly. */
+  #isTrivial(node: Core, env: Env, mode: Mode): boolean {
+    switch (node.kind) {
+      case 'literal':
+        return true;
+      case 'variable':
+        return mode !== 'partialNext' && mode !== 'enabledNext';
+      case 'local': {
+        const binding = env.find(node.local);
+        if (binding?.kind === 'expression') return this.#isTrivial(binding.node, binding.env, mode);
+        return binding?.kind === 'value';
+      }
+      case 'call':
+        return env.find(node.definition)?.kind === 'letValue';
+      case 'tuple':
+        return node.items.every((item) => this.#isTrivial(item, env, mode));
+      case 'record':
+        return node.values.every((value) => this.#isTrivial(value, env, mode));
+      default:
+        return false;
+    }
+  }
+
+  /** Returns the environment of the body of a LET. */
+  bindLet(node: CoreOf<'let'>, env: Env, mode: Mode, out: Fragment[]): Env {
+    const openConstants = new Set(
+      node.definitions.filter(
+        (definition) =>
+          definition.params.length === 0 && !isClosed(this.#analysis.definition(definition)),
+      ),
+    );
+    let inner = env;
+    const scope = this.#emitter.openScope(out);
+    for (const definition of node.definitions) {
+      const dependencies = this.#analysis.definition(definition);
+      if (isClosed(dependencies)) continue;
+      const stable = this.isStable(dependencies, inner, mode);
+      if (
+        openConstants.has(definition) &&
+        stable &&
+        this.#analysis.demands(node.body, definition)
+      ) {
+        const { js, type } = this.#emitter.toTemporary(
+          this.#expressions.compileValue(definition.body, inner, mode, out),
+          out,
+        );
+        const known = {
+          kind: 'letValue',
+          js,
+          type,
+          mode,
+          scope: this.#emitter.openScope(out),
+        } as const;
+        inner = inner.with(definition, known);
+      } else if (openConstants.has(definition) && stable && this.#isShort(definition)) {
+        // A closure would be allocated each time the LET is entered.
+        const js = this.#emitter.freshName('m');
+        out.push(`let ${js};`);
+        inner = inner.with(definition, { kind: 'letFunction', scope, inlineCache: { js, mode } });
+      } else if (
+        openConstants.has(definition) ||
+        dependencies.locals.size > 0 ||
+        this.#analysis.reaches(definition, openConstants)
+      )
+        inner = inner.with(definition, { kind: 'letFunction', scope });
+    }
+    return inner;
+  }
+
+  /** Whether a definition, with all that it calls, is small enough to inline: `log[n].term`. */
+  #isShort({ body }: Definition): boolean {
+    let steps = 0;
+    const fits = (node: Core): boolean => {
+      if (++steps > SHORT_STEPS_MAX) return false;
+      if (this.#analysis.isConstant(node)) return true;
+      if (node.kind === 'call') return node.args.length === 0 && fits(node.definition.body);
+      return SHORT.has(node.kind) && partsOf(node).every(({ part }) => fits(part));
+    };
+    return fits(body);
+  }
+
+  /** Whether a value cannot change while the next state is being built. */
+  isStable(dependencies: Dependencies, env: Env, mode: Mode): boolean {
+    if ((mode === 'partialNext' || mode === 'enabledNext') && dependencies.current.size > 0)
+      return false;
+    if ((mode === 'current' || mode === 'enabledCurrent') && dependencies.next.size > 0)
+      return false;
+    if (dependencies.impure) return false;
+    return [...dependencies.locals].every((local) => {
+      const binding = env.find(local);
+      return (
+        binding?.kind !== 'expression' ||
+        this.isStable(this.#analysis.of(binding.node), binding.env, mode)
+      );
+    });
+  }
+
+  /** Destructures the value named `js` and binds the pattern's variables. */
+  bindPattern(pattern: Pattern, js: string, env: Env, out: Fragment[]): Env {
+    if ('name' in pattern)
+      return env.with(pattern, {
+        kind: 'value',
+        js,
+        type: 'any',
+        scope: this.#emitter.openScope(out),
+      });
+    let inner = env;
+    pattern.forEach((part, i) => {
+      const name = this.#emitter.freshName('x');
+      out.push(`const ${name}=tupleElement(${js},${i},${pattern.length});`);
+      inner = this.bindPattern(part, name, inner, out);
+    });
+    return inner;
+  }
+
+  /** Builds nested loops around `body`. All sets are evaluated before the outermost loop. */
+  bindInLoops(
+    binders: readonly Binder[],
+    env: Env,
+    mode: Mode,
+    out: Fragment[],
+    body: Fragment[],
+  ): [Fragment[], Env] {
+    const sets = new Map<Core, string>();
+    const heads: string[] = [];
+    let inner = env;
+    for (const { pattern, set } of binders) {
+      const js =
+        sets.get(set) ??
+        this.#emitter.toTemporary(this.#expressions.compileValue(set, env, mode, out), out).js;
+      sets.set(set, js);
+      const item = this.#emitter.freshName('x');
+      heads.push(this.#emitter.openLoop(`const ${item}`, js));
+      inner = this.bindPattern(pattern, item, inner, body);
+    }
+    return [[...heads, '{', body, '}'.repeat(heads.length + 1)], inner];
+  }
+}

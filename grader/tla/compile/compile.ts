@@ -1,0 +1,97 @@
+/** Compiles a model to one JavaScript program and loads it. */
+
+import { TlaError } from '../errors.ts';
+import type { Core } from '../semantic/core.ts';
+import type { TlaLocation } from '../source.ts';
+import { format } from '../values/format.ts';
+import type { Value } from '../values/value.ts';
+import { Analysis } from './analysis.ts';
+import type { Effects } from './effects.ts';
+import { generate } from './generate.ts';
+import type { Action, Formula, Host, Predicate, Program, ProgramParts } from './program.ts';
+import { RUNTIME } from './runtime.ts';
+
+type AddAction = (
+  info: { readonly name: string; readonly at: TlaLocation; readonly effects: Effects },
+  args: readonly Value[],
+  run: () => void,
+  guard: Action['guard'],
+) => void;
+
+interface ProgramExports {
+  load: Program['load'];
+  loadNext: Program['loadNext'];
+  clearNext: Program['clearNext'];
+  init: Program['init'];
+  actions(add: AddAction): void;
+  predicates: (() => boolean)[];
+  formulas: (() => Formula)[];
+  expressions: (() => Value)[];
+}
+
+/**
+ * With `trackLocations`, evaluation errors carry their source location. Such a program is slow, so
+ * it is only compiled to repeat an evaluation that has failed.
+ */
+export function compile(parts: ProgramParts, host: Host, { trackLocations = false } = {}): Program {
+  const analysis = new Analysis();
+  const { source, constants } = generate(parts, analysis, { trackLocations });
+  const incomplete = (names: readonly string[], at: TlaLocation) =>
+    new TlaError(
+      'evaluation',
+      `${names.join(' and ')} ${names.length === 1 ? 'has' : 'have'} no value in the new state: the action has to say what happens to every variable, if only UNCHANGED ${names[0]}`,
+      at,
+    );
+  const instantiate = new Function(
+    'runtime',
+    'constants',
+    'host',
+    'variableNames',
+    'incompleteError',
+    source,
+  ) as (
+    runtime: typeof RUNTIME,
+    constants: readonly unknown[],
+    host: Host,
+    names: readonly string[],
+    incomplete: unknown,
+  ) => ProgramExports;
+  const program = instantiate(RUNTIME, constants, host, parts.variables, incomplete);
+  const actions: Action[] = [];
+  program.actions(({ name, at, effects }, args, run, guard) => {
+    // With a spread, V8 would give each action its own hidden class.
+    actions.push({ name, at, effects, index: actions.length, args: args.map(format), run, guard });
+  });
+  const predicates = new Map<Core, Predicate>();
+  [...parts.states, ...parts.steps].forEach(({ name, node }, i) => {
+    const { current, next, impure } = analysis.of(node);
+    const reads =
+      impure || next.size > 0 || i >= parts.states.length
+        ? undefined
+        : [...current].sort((a, b) => a - b);
+    predicates.set(node, {
+      name,
+      at: node.at,
+      reads,
+      holds: program.predicates[i] as () => boolean,
+    });
+  });
+  const { load, loadNext, clearNext, init } = program;
+  return {
+    load,
+    loadNext,
+    clearNext,
+    init,
+    actions,
+    predicates,
+    source,
+    formulas() {
+      return new Map(
+        parts.temporal.map((node, i) => [node, (program.formulas[i] as () => Formula)()]),
+      );
+    },
+    expressions: new Map(
+      parts.values.map((node, i) => [node, program.expressions[i] as () => Value]),
+    ),
+  };
+}

@@ -1,0 +1,79 @@
+/**
+ * What is threaded through the compilation of an action: which variables are assigned so far, and
+ * the continuation that generates the rest.
+ */
+import type { Fragment, Mode } from './code.ts';
+import type { Emitter } from './emitter.ts';
+
+/** One character per variable: `-` unassigned, `=` assigned, `?` known only at run time. */
+export type AssignmentStatus = string;
+
+/** Generates the rest of an action, given which variables are assigned. */
+export type Continuation = (status: AssignmentStatus) => Fragment;
+
+export interface ActionContext {
+  /** Whether this is the initial predicate, which assigns unprimed variables. */
+  readonly isInit: boolean;
+  /** Whether the code only tests that a successor exists, and returns at the first one. */
+  readonly isEnabledCheck: boolean;
+}
+
+function mergeStatus(a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus {
+  return a === b ? a : [...a].map((known, i) => (known === b[i] ? known : '?')).join('');
+}
+
+export function withStatus(
+  status: AssignmentStatus,
+  index: number,
+  known: string,
+): AssignmentStatus {
+  return status.slice(0, index) + known + status.slice(index + 1);
+}
+
+/** The context of a subaction of `Next`. */
+export const NEXT_STATE: ActionContext = { isInit: false, isEnabledCheck: false };
+
+export function modeOf(context: ActionContext): Mode {
+  return context.isInit ? 'partialNext' : context.isEnabledCheck ? 'enabledCurrent' : 'current';
+}
+
+/**
+ * Lets several branches share a continuation (a join point). Each branch emits `proceed(status)`.
+ * `finish()` then declares a function for it, or inlines it if there was only one branch.
+ */
+export function shareContinuation(
+  emitter: Emitter,
+  context: ActionContext,
+  then: Continuation,
+): { proceed: Continuation; finish: () => Fragment } {
+  const jumps: { readonly status: AssignmentStatus; readonly fragment: Fragment[] }[] = [];
+  const code: Fragment[] = [];
+  return {
+    proceed: (status) => {
+      const fragment: Fragment[] = [];
+      jumps.push({ status, fragment });
+      return fragment;
+    },
+    finish: () => {
+      const [first, ...others] = jumps;
+      if (first === undefined) return code;
+      if (others.length === 0) {
+        first.fragment.push(then(first.status));
+        return code;
+      }
+      const status = others.reduce(
+        (known, other) => mergeStatus(known, other.status),
+        first.status,
+      );
+      const name = emitter.freshName('g');
+      code.push(
+        `const ${name}=()=>{`,
+        then(status),
+        context.isEnabledCheck ? 'return false;};' : '};',
+      );
+      for (const { fragment } of jumps)
+        fragment.push(context.isEnabledCheck ? `if(${name}())return true;` : `${name}();`);
+      return code;
+    },
+  };
+}

@@ -1,0 +1,106 @@
+/** Connects the compilers and assembles the source of the program. */
+
+import type { Core } from '../semantic/core.ts';
+import { ActionCompiler } from './actions.ts';
+import type { Analysis } from './analysis.ts';
+import { AssignmentCompiler } from './assignments.ts';
+import { BindingCompiler } from './bindings.ts';
+import { Env, type Fragment, type Mode, renderFragment } from './code.ts';
+import type { ActionContext } from './continuations.ts';
+import { DefinitionCompiler } from './definitions.ts';
+import { Emitter } from './emitter.ts';
+import { ExpressionCompiler } from './expressions.ts';
+import type { EnabledCompiler, ValueCompiler } from './interfaces.ts';
+import { MultiplicityCompiler } from './multiplicity.ts';
+import { NextStateCompiler } from './next-state.ts';
+import { preludeFor } from './prelude.ts';
+import type { ProgramParts } from './program.ts';
+import { TemporalCompiler } from './temporal.ts';
+import { TypeInference } from './type-inference.ts';
+
+interface GenerateOptions {
+  readonly trackLocations: boolean;
+}
+
+/** Returns the body of the program's function, and the objects that it refers to as `constants`. */
+export function generate(
+  parts: ProgramParts,
+  analysis: Analysis,
+  options: GenerateOptions,
+): { source: string; constants: readonly unknown[] } {
+  const { variables } = parts;
+  const emitter = new Emitter();
+  const { expressions, actions, nextState, temporal } = createCompilers({
+    ...options,
+    emitter,
+    analysis,
+    variables,
+  });
+  /** Appends a function without parameters to one of the program's lists. */
+  const append = (list: string, compileBody: (out: Fragment[]) => string): Fragment => {
+    const out: Fragment[] = [];
+    const js = compileBody(out);
+    return [`${list}.push(()=>{`, out, `return ${js};});\n`];
+  };
+  const predicate = (node: Core, mode: Mode) =>
+    append('predicates', (out) => expressions.compileCondition(node, Env.EMPTY, mode, out));
+  const valueMode = parts.areValuesOfSteps ? 'step' : 'completeNext';
+  const functions = [
+    compileInit(parts, actions),
+    nextState.compileNext(parts.next),
+    'const predicates=[];const formulas=[];const expressions=[];',
+    parts.states.map(({ node }) => predicate(node, 'completeNext')),
+    parts.steps.map(({ node }) => predicate(node, 'step')),
+    parts.temporal.map((node) =>
+      append('formulas', (out) => temporal.compileFormula(node, Env.EMPTY, out)),
+    ),
+    parts.values.map((node) =>
+      append('expressions', (out) => expressions.compileValue(node, Env.EMPTY, valueMode, out).js),
+    ),
+  ];
+  const clearSlots = [...emitter.slots.values()].map((slot) => `${slot}=undefined;`).join('');
+  const source = renderFragment([
+    preludeFor(variables),
+    emitter.globals.functions,
+    functions,
+    `function clearSlots(){${clearSlots}}\n`,
+    'return {load,loadNext,clearNext,init,actions,predicates,formulas,expressions};',
+  ]);
+  return { source, constants: emitter.constants };
+}
+
+interface SharedSetup extends GenerateOptions {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly variables: readonly string[];
+}
+
+/** Each compiler uses only those created before it, except through the two forward references. */
+function createCompilers(shared: SharedSetup) {
+  const values: ValueCompiler = { compileValue: (...args) => expressions.compileValue(...args) };
+  const enabled: EnabledCompiler = { compileEnabled: (...args) => actions.compileEnabled(...args) };
+  const types = new TypeInference();
+  const bindings = new BindingCompiler({ ...shared, expressions: values });
+  const definitions = new DefinitionCompiler({ ...shared, types, bindings, expressions: values });
+  const expressions = new ExpressionCompiler({ ...shared, types, bindings, definitions, enabled });
+  const base = { ...shared, bindings, definitions, expressions };
+  const multiplicity = new MultiplicityCompiler(base);
+  const assignments = new AssignmentCompiler(base);
+  const actions = new ActionCompiler({ ...base, multiplicity, assignments });
+  const nextState = new NextStateCompiler({ ...base, actions });
+  const temporal = new TemporalCompiler({ ...base, actions });
+  return { expressions, actions, nextState, temporal };
+}
+
+function compileInit({ init: nodes, variables }: ProgramParts, actions: ActionCompiler): Fragment {
+  const context: ActionContext = { isInit: true, isEnabledCheck: false };
+  const at = nodes[0]?.at;
+  const from = (i: number, status: string): Fragment => {
+    const node = nodes[i];
+    if (node !== undefined)
+      return actions.compileAction(node, Env.EMPTY, status, context, (after) => from(i + 1, after));
+    return [at === undefined ? '' : actions.requireAllAssigned(status, at), 'emit();'];
+  };
+  const set = variables.map((_, i) => `c${i}=-1;v${i}=undefined;`).join('');
+  return [`function init(){${set}`, nodes.length === 0 ? '' : from(0, actions.unassigned), '}\n'];
+}

@@ -1,0 +1,242 @@
+/**
+ * Compiles code that counts the ways in which a guard is true. TLC generates a state for each way
+ * to satisfy an action, so two true disjuncts count twice; counting reproduces its numbers without
+ * running the rest of the action twice.
+ */
+
+import { type Core, type CoreOf, type Local, localsOf } from '../semantic/core.ts';
+import type { Analysis } from './analysis.ts';
+import type { BindingCompiler } from './bindings.ts';
+import { Env, type Fragment, type Mode } from './code.ts';
+import type { DefinitionCompiler } from './definitions.ts';
+import type { Emitter } from './emitter.ts';
+import type { ExpressionCompiler } from './expressions.ts';
+
+interface Setup {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly bindings: BindingCompiler;
+  readonly definitions: DefinitionCompiler;
+  readonly expressions: ExpressionCompiler;
+}
+
+export class MultiplicityCompiler {
+  readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #bindings: BindingCompiler;
+  readonly #definitions: DefinitionCompiler;
+  readonly #expressions: ExpressionCompiler;
+  readonly #canBranchCache = new Map<Core, boolean>();
+  /** For the name by which a recursive function refers to itself, the call of its definition. */
+  readonly #selfReferences = new Map<Local, CoreOf<'call'>>();
+
+  constructor(setup: Setup) {
+    this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#bindings = setup.bindings;
+    this.#definitions = setup.definitions;
+    this.#expressions = setup.expressions;
+  }
+
+  /** Whether there can be more than one way to make a formula true. */
+  canBranch(node: Core): boolean {
+    const cached = this.#canBranchCache.get(node);
+    if (cached !== undefined) return cached;
+    this.#canBranchCache.set(node, false);
+    const compute = (): boolean => {
+      switch (node.kind) {
+        case 'or':
+          return node.items.length > 1;
+        case 'and':
+          return node.items.some((item) => this.canBranch(item));
+        case 'quantifier':
+          return !node.all || this.canBranch(node.body);
+        case 'if':
+          return this.canBranch(node.whenTrue) || this.canBranch(node.whenFalse);
+        case 'case':
+          return [...node.arms.map(({ value }) => value), ...(node.other ? [node.other] : [])].some(
+            (value) => this.canBranch(value),
+          );
+        case 'let':
+          return this.canBranch(node.body);
+        case 'implies':
+          return this.canBranch(node.right);
+        case 'call':
+          return this.canBranch(node.definition.body);
+        case 'apply': {
+          const of = this.#recursiveFunctionOf(node);
+          const rule = of?.definition.body as CoreOf<'function'> | undefined;
+          if (of === undefined || rule?.self === undefined) return false;
+          this.#selfReferences.set(rule.self, of);
+          return this.canBranch(rule.body);
+        }
+        default:
+          return false;
+      }
+    };
+    const result = compute();
+    this.#canBranchCache.set(node, result);
+    return result;
+  }
+
+  /**
+   * The applied function, if it is recursive. TLC expands the body of such a function like an
+   * action, whereas it evaluates other applications.
+   */
+  #recursiveFunctionOf(node: CoreOf<'apply'>): CoreOf<'call'> | undefined {
+    const of = node.of.kind === 'local' ? this.#selfReferences.get(node.of.local) : node.of;
+    if (of?.kind !== 'call' || of.args.length > 0) return undefined;
+    const { body } = of.definition;
+    return body.kind === 'function' && body.self !== undefined ? of : undefined;
+  }
+
+  /** Compiles the number of ways in which a formula is true. */
+  compileCount(node: Core, env: Env, mode: Mode, out: Fragment[]): string {
+    if (!this.canBranch(node))
+      return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
+    const sum = this.#emitter.freshName('w');
+    switch (node.kind) {
+      case 'or':
+        out.push(`let ${sum}=0;`);
+        for (const item of node.items) {
+          const inner: Fragment[] = [];
+          const js = this.compileCount(item, env, mode, inner);
+          out.push('{', inner, `${sum}+=${js};}`);
+        }
+        return sum;
+      case 'and':
+        out.push(`let ${sum}=1;`);
+        for (const item of node.items) {
+          const inner: Fragment[] = [];
+          const js = this.compileCount(item, env, mode, inner);
+          out.push(`if(${sum}>0){`, inner, `${sum}*=${js};}`);
+        }
+        return sum;
+      case 'implies': {
+        const inner: Fragment[] = [];
+        const test = this.#expressions.compileCondition(node.left, env, mode, out);
+        const js = this.compileCount(node.right, env, mode, inner);
+        out.push(`let ${sum}=1;if(${test}){`, inner, `${sum}=${js};}`);
+        return sum;
+      }
+      case 'if':
+      case 'case': {
+        const arms = node.kind === 'if' ? [{ test: node.test, value: node.whenTrue }] : node.arms;
+        const other = node.kind === 'if' ? node.whenFalse : node.other;
+        const from = (i: number): Fragment => {
+          const arm = arms[i];
+          const inner: Fragment[] = [];
+          if (arm === undefined) {
+            if (other === undefined) return 'failNoCase();';
+            const js = this.compileCount(other, env, mode, inner);
+            return [inner, `${sum}=${js};`];
+          }
+          const test = this.#expressions.compileCondition(arm.test, env, mode, inner);
+          const yes: Fragment[] = [];
+          const js = this.compileCount(arm.value, env, mode, yes);
+          return [inner, `if(${test}){`, yes, `${sum}=${js};}else{`, from(i + 1), '}'];
+        };
+        out.push(`let ${sum}=0;`, from(0));
+        return sum;
+      }
+      case 'let':
+        return this.compileCount(
+          node.body,
+          this.#bindings.bindLet(node, env, mode, out),
+          mode,
+          out,
+        );
+      case 'quantifier': {
+        const label = this.#emitter.freshName('L');
+        const body: Fragment[] = [];
+        const [loops, inner] = this.#bindings.bindInLoops(node.binders, env, mode, out, body);
+        const js = this.compileCount(node.body, inner, mode, body);
+        body.push(node.all ? `${sum}*=${js};if(${sum}===0)break ${label};` : `${sum}+=${js};`);
+        out.push(`let ${sum}=${node.all ? 1 : 0};${label}:{`, loops, '}');
+        return sum;
+      }
+      case 'call': {
+        const { definition, args } = node;
+        if (!this.#analysis.isRecursive(definition)) {
+          let inner = env;
+          definition.params.forEach((param, i) => {
+            inner = this.#bindings.bindArgument(
+              param,
+              args[i] as Core,
+              env,
+              mode,
+              out,
+              inner,
+              definition,
+            );
+          });
+          return this.compileCount(definition.body, inner, mode, out);
+        }
+        if (
+          definition.params.some(({ arity }) => arity > 0) ||
+          this.#bindings.mustInline(definition, args, env)
+        )
+          return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
+        const values = args.map((arg) => this.#expressions.compileValue(arg, env, mode, out).js);
+        const kind = `ways:${this.#definitions.modeFor(definition, mode)}`;
+        const name = this.#definitions.declareFunction(
+          definition,
+          kind,
+          env,
+          (functionName, scope) => {
+            const body: Fragment[] = [];
+            const outerEnv = scope === this.#emitter.globals ? Env.EMPTY : env;
+            const all = 'v'.repeat(definition.params.length);
+            const { names, inner } = this.#bindings.bindParameters(definition, all, outerEnv, body);
+            const js = this.compileCount(
+              definition.body,
+              inner,
+              this.#definitions.modeFor(definition, mode),
+              body,
+            );
+            return [`function ${functionName}(${names}){`, body, `return ${js};}`];
+          },
+        );
+        return `${name}(${values})`;
+      }
+      case 'apply': {
+        const of = this.#recursiveFunctionOf(node) as CoreOf<'call'>;
+        const { definition } = of;
+        const rule = definition.body as CoreOf<'function'>;
+        const argument = this.#expressions.compileValue(node.argument, env, mode, out).js;
+        const kind = `ways:${this.#definitions.modeFor(definition, mode)}`;
+        const name = this.#definitions.declareFunction(
+          definition,
+          kind,
+          env,
+          (functionName, declaringScope) => {
+            const body: Fragment[] = [];
+            const item = this.#emitter.freshName('a');
+            const scope = this.#emitter.openScope(body);
+            let inner = declaringScope === this.#emitter.globals ? Env.EMPTY : env;
+            inner = inner.with(rule.self as Local, { kind: 'expression', node: of, env: inner });
+            const { pattern } = rule.binder;
+            if ('name' in pattern)
+              inner = inner.with(pattern, { kind: 'value', js: item, type: 'any', scope });
+            else
+              localsOf(pattern).forEach((local, i) => {
+                const js = this.#emitter.freshName('x');
+                body.push(`const ${js}=tupleElement(${item},${i},${pattern.length});`);
+                inner = inner.with(local, { kind: 'value', js, type: 'any', scope });
+              });
+            const js = this.compileCount(
+              rule.body,
+              inner,
+              this.#definitions.modeFor(definition, mode),
+              body,
+            );
+            return [`function ${functionName}(${item}){`, body, `return ${js};}`];
+          },
+        );
+        return `${name}(${argument})`;
+      }
+      default:
+        return `(${this.#expressions.compileCondition(node, env, mode, out)}?1:0)`;
+    }
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Splits the next-state relation into subactions, as TLC does, so that a trace can name each step
+ * and the search knows each step's read and write sets.
+ */
+
+import { type Binder, type Core, type Definition, localsOf } from '../semantic/core.ts';
+import type { TlaLocation } from '../source.ts';
+import type { ActionCompiler } from './actions.ts';
+import { type Analysis, isClosed } from './analysis.ts';
+import { Env, type Fragment } from './code.ts';
+import { NEXT_STATE } from './continuations.ts';
+import { effectsOf, guardOf } from './effects.ts';
+import type { Emitter } from './emitter.ts';
+import type { ExpressionCompiler } from './expressions.ts';
+
+interface Subaction {
+  readonly definition: Definition | undefined;
+  readonly at: TlaLocation;
+  readonly node: Core;
+  readonly env: Env;
+  readonly binders: readonly { readonly binder: Binder; readonly js: string; readonly env: Env }[];
+  readonly argCodes: readonly string[];
+}
+
+interface Setup {
+  readonly emitter: Emitter;
+  readonly analysis: Analysis;
+  readonly expressions: ExpressionCompiler;
+  readonly actions: ActionCompiler;
+}
+
+export class NextStateCompiler {
+  readonly #emitter: Emitter;
+  readonly #analysis: Analysis;
+  readonly #expressions: ExpressionCompiler;
+  readonly #actions: ActionCompiler;
+  readonly #subactions: Subaction[] = [];
+
+  constructor(setup: Setup) {
+    this.#emitter = setup.emitter;
+    this.#analysis = setup.analysis;
+    this.#expressions = setup.expressions;
+    this.#actions = setup.actions;
+  }
+
+  compileNext(node: Core | undefined): Fragment {
+    if (node === undefined) return 'function actions(){}\n';
+    this.#split({
+      definition: undefined,
+      at: node.at,
+      node,
+      env: Env.EMPTY,
+      binders: [],
+      argCodes: [],
+    });
+    const functions: Fragment[] = [];
+    const registrations: Fragment[] = [];
+    for (const subaction of this.#subactions) {
+      const name = this.#emitter.freshName('action');
+      const params = subaction.binders.map(({ js }) => js);
+      const body = this.#actions.compileAction(
+        subaction.node,
+        subaction.env,
+        this.#actions.unassigned,
+        NEXT_STATE,
+        (status) => [this.#actions.requireAllAssigned(status, subaction.at), 'emit();'],
+      );
+      functions.push(`function ${name}(${params}){`, body, '}\n');
+      const effects = effectsOf(subaction.node, subaction.env, this.#analysis);
+      const info = this.#emitter.constant({
+        name: subaction.definition?.name ?? 'Next',
+        at: subaction.at,
+        effects,
+      });
+      const guard = this.#compileGuard(subaction, params, functions);
+      const loops: Fragment[] = [];
+      const ends: string[] = [];
+      for (const { binder, js, env } of subaction.binders) {
+        const out: Fragment[] = [];
+        const set = this.#expressions.compileValue(binder.set, env, 'current', out);
+        loops.push(out, `for(const ${js} of elementsOf(${set.js})){`);
+        ends.push('}');
+      }
+      registrations.push(
+        '{',
+        loops,
+        `add(${info},[${subaction.argCodes}],${name}.bind(${['null', ...params]}),${guard});`,
+        ends,
+        '}',
+      );
+    }
+    return [functions, 'function actions(add){', registrations, '}\n'];
+  }
+
+  /** Returns code that builds `Action.guard`. */
+  #compileGuard(
+    { node, env }: Subaction,
+    params: readonly string[],
+    functions: Fragment[],
+  ): string {
+    const guard = guardOf(node, env, this.#analysis);
+    if (guard === undefined) return 'undefined';
+    const name = this.#emitter.freshName('guard');
+    const out: Fragment[] = [];
+    const holds = this.#expressions.compileCondition(guard.node, env, 'current', out);
+    functions.push(`function ${name}(${params}){`, out, `return ${holds};}\n`);
+    return `{variable:${guard.variable},holds:${name}.bind(${['null', ...params]})}`;
+  }
+
+  /** Splits at disjunctions, at `\E` over constant sets and at calls with constant arguments. */
+  #split(subaction: Subaction): void {
+    const { node, env, binders } = subaction;
+    switch (node.kind) {
+      case 'or':
+        for (const item of node.items) this.#split({ ...subaction, node: item, at: item.at });
+        return;
+      case 'quantifier': {
+        const closed = node.binders.every(({ pattern, set }) => {
+          const { current, next, impure, locals } = this.#analysis.of(set);
+          const fixed = [...locals].every((local) => env.find(local)?.kind === 'value');
+          return 'name' in pattern && current.size + next.size === 0 && !impure && fixed;
+        });
+        if (node.all || !closed || binders.length > 3) break;
+        let inner = env;
+        const added = node.binders.map((binder) => {
+          const js = this.#emitter.freshName('p');
+          const before = env;
+          const [local] = localsOf(binder.pattern);
+          if (local !== undefined)
+            inner = inner.with(local, {
+              kind: 'value',
+              js,
+              type: 'any',
+              scope: this.#emitter.globals,
+            });
+          return { binder, js, env: before };
+        });
+        this.#split({ ...subaction, node: node.body, env: inner, binders: [...binders, ...added] });
+        return;
+      }
+      case 'call': {
+        const { definition, args } = node;
+        const isSplittable = args.every((arg) => this.#isStateIndependent(arg, env));
+        if (!isSplittable || this.#analysis.isRecursive(definition)) break;
+        let inner = env;
+        const argCodes = args.map((arg, i) => {
+          const out: Fragment[] = [];
+          const code = this.#expressions.compileValue(arg, env, 'current', out);
+          inner = inner.with(definition.params[i] as Definition['params'][number], {
+            kind: 'expression',
+            node: arg,
+            env,
+          });
+          return code.js;
+        });
+        this.#split({
+          ...subaction,
+          definition,
+          at: definition.at,
+          node: definition.body,
+          env: inner,
+          argCodes,
+        });
+        return;
+      }
+      default:
+        break;
+    }
+    this.#subactions.push(subaction);
+  }
+
+  /** Whether an argument has the same value in all states. */
+  #isStateIndependent(node: Core, env: Env): boolean {
+    if (node.kind === 'operator') return false;
+    if (node.kind !== 'local') return node.kind === 'literal' || isClosed(this.#analysis.of(node));
+    const binding = env.find(node.local);
+    if (binding?.kind === 'expression') return this.#isStateIndependent(binding.node, binding.env);
+    return binding?.kind === 'value';
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Detects a missing or stale translation. The checker explores the translation, so a change to the
+ * algorithm has no effect until it is translated again.
+ */
+import { TlaError } from '../errors.ts';
+import { formatLocation, locationAt, type Source, type TlaLocation } from '../source.ts';
+import { translationChecksum } from './checksum.ts';
+import { findAlgorithm } from './find.ts';
+import type { TranslationOptions } from './options.ts';
+import {
+  ALGORITHM_CHECKSUM,
+  existingLines,
+  isSameTranslation,
+  TRANSLATION_CHECKSUM,
+  translateAlgorithm,
+} from './translate.ts';
+
+export type TranslationStatus =
+  /** There is no algorithm, or its translation is up to date. */
+  | { readonly kind: 'current' }
+  | { readonly kind: 'missing'; readonly at: TlaLocation }
+  | { readonly kind: 'outdated'; readonly at: TlaLocation; readonly why: string };
+
+const FINE: TranslationStatus = { kind: 'current' };
+
+/** Fairness affects the checksum but may have been a command-line option, so each one is tried. */
+const FAIRNESS: readonly TranslationOptions['fairness'][] = [undefined, 'wf', 'sf', 'wfNext'];
+
+export function translationStatusOf(source: Source): TranslationStatus {
+  if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return FINE;
+  const span = findAlgorithm(source);
+  if (span === undefined) return FINE;
+  const { translation, start } = span;
+  if (translation === undefined) return { kind: 'missing', at: locationAt(source, start) };
+  const begin = source.text.slice(translation.begin, translation.from);
+  if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(begin)) return FINE;
+  const lines = existingLines(source, span);
+  const sums = {
+    algorithm: ALGORITHM_CHECKSUM.exec(begin)?.[2],
+    translation: TRANSLATION_CHECKSUM.exec(begin)?.[2],
+  };
+  const isUntouched = sums.translation === translationChecksum(lines);
+  const at = locationAt(source, translation.begin);
+  try {
+    for (const fairness of FAIRNESS) {
+      const now = translateAlgorithm(source, span, { fairness, label: true });
+      if (isSameTranslation(now.lines, lines)) return FINE;
+      // Another translator version may lay out the same translation differently. The checksum of a
+      // fair algorithm proves nothing, because it is a constant.
+      if (isUntouched && sums.algorithm === now.checksum && !span.isFair) return FINE;
+    }
+  } catch (error) {
+    if (!(error instanceof TlaError)) throw error;
+    return { kind: 'outdated', at, why: 'the algorithm has a mistake now' };
+  }
+  const why = isUntouched
+    ? 'the algorithm was changed after it'
+    : sums.translation === undefined
+      ? 'one of them was changed'
+      : 'it was changed by hand, or the algorithm was';
+  return { kind: 'outdated', at, why };
+}
+
+/** Notes for the user who checks this module. */
+export function translationNotes(source: Source): string[] {
+  const status = translationStatusOf(source);
+  if (status.kind === 'current') return [];
+  const what =
+    status.kind === 'missing'
+      ? 'this algorithm has no translation, so it is not checked'
+      : `this translation is not that of its algorithm: ${status.why}`;
+  return [`${formatLocation(status.at)}: ${what}; do: lab tla translate ${source.name}`];
+}

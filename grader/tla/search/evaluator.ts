@@ -1,0 +1,319 @@
+/**
+ * A compiled model with its interner, like TLC's `Tool`. It evaluates actions and formulas on
+ * single states. The breadth-first search, the simulator and the explorer choose the states.
+ */
+import { compile } from '../compile/compile.ts';
+import type { Action, Host, Program, ProgramParts } from '../compile/program.ts';
+import { asProblem, TlaError } from '../errors.ts';
+import type { Model, NamedFormula } from '../model.ts';
+import type { Core } from '../semantic/core.ts';
+import type { TlaLocation } from '../source.ts';
+import { setContext } from '../stdlib/tlc-context.ts';
+import { string } from '../values/atoms.ts';
+import type { Value } from '../values/value.ts';
+import { DefinitionCache } from './definition-cache.ts';
+import { type ActionInstance, type Finding, SpeculationAborted } from './finding.ts';
+import { Interner, type SharedValues } from './interner.ts';
+import { type SearchOptions, SearchStats } from './stats.ts';
+
+/** Something that generates states: the initial predicate, or an action in a state. */
+export type Move =
+  | { readonly kind: 'init' }
+  | { readonly kind: 'action'; readonly from: Int32Array; readonly action: Action };
+
+/** The result of checking a state, and the step to it, against the configuration. */
+export interface StateCheck {
+  /** The first property that is violated. */
+  readonly broken?: {
+    readonly kind: 'invariant' | 'initial' | 'step';
+    readonly name: string;
+    readonly at: TlaLocation;
+  };
+  /** If none is violated, the name of the first constraint that excludes the state. */
+  readonly bound?: string;
+}
+
+interface Assertion extends NamedFormula {
+  readonly at: TlaLocation;
+}
+
+interface EvaluatorOptions extends SearchOptions {
+  readonly isTemporal?: boolean;
+  /** The shared interner memory of a multi-threaded search. */
+  readonly values?: SharedValues;
+}
+
+/** The only key that `TLCGet` may read during a speculative expansion. */
+const LEVEL = string('level');
+
+/** Thrown to break out of the loops of an action. */
+const STOP_VISITING = Symbol('stop');
+
+const ignore = () => {};
+
+export class Evaluator implements Host {
+  readonly model: Model;
+  /** Whether the program includes the temporal formulas. */
+  readonly isTemporal: boolean;
+  readonly stats: SearchStats;
+  readonly sharedValues: SharedValues | undefined;
+  readonly interner: Interner;
+  readonly value: Interner['value'];
+  readonly id: Interner['id'];
+  readonly next: Int32Array;
+  /** The registers of `TLCSet` and `TLCGet`. */
+  readonly registers = new Map<Value, Value>();
+  program: Program;
+  /** Called for each state that the program emits. */
+  found: (multiplicity: number) => void = ignore;
+  /** While set, operators that depend on the order of expansion throw `SpeculationAborted`. */
+  isSpeculating = false;
+
+  readonly #parts: ProgramParts;
+  readonly #assumptions: readonly Assertion[];
+  /** While set, evaluation neither prints nor counts states. */
+  #isSilent = false;
+
+  /** @throws {TlaError} with a location, if a constant cannot be evaluated */
+  constructor(model: Model, options: EvaluatorOptions) {
+    const { variables, view, symmetry } = model;
+    const { isTemporal = false, environment = {}, onPrint, random = Math.random } = options;
+    this.model = model;
+    this.isTemporal = isTemporal;
+    this.sharedValues = options.values;
+    this.interner = new Interner(options.values);
+    this.value = this.interner.value;
+    this.id = this.interner.id;
+    this.stats = new SearchStats(options);
+    this.next = new Int32Array(variables.length);
+    // `body` resolves to a new node on each access, so read it once.
+    this.#assumptions = model.assumptions.map(({ name = 'an ASSUME', body, at }) => ({
+      name,
+      node: body,
+      at,
+    }));
+    this.#parts = {
+      variables,
+      init: model.init,
+      next: model.next,
+      states: [...model.constraints, ...model.invariants, ...model.initial],
+      steps: [...model.actionConstraints, ...model.steps],
+      temporal: isTemporal ? [...model.assumed, ...model.temporal.map(({ node }) => node)] : [],
+      values: [
+        ...[view, symmetry, model.postcondition?.node].flatMap((node) => node ?? []),
+        ...this.#assumptions.map(({ node }) => node),
+      ],
+    };
+    setContext({
+      level: () => Math.max(1, this.stats.level),
+      statistic: (name) => this.stats.statistic(name, model),
+      print: (text) => {
+        this.#abortIfSpeculating('Print or PrintT');
+        if (!this.#isSilent) onPrint?.(text);
+      },
+      random: () => {
+        this.#abortIfSpeculating('random values');
+        return random();
+      },
+      seed: options.seed ?? 1,
+      registers: {
+        get: (key) => {
+          if (key !== LEVEL) this.#abortIfSpeculating('TLCGet');
+          return this.registers.get(key);
+        },
+        set: (key, value) => {
+          this.#abortIfSpeculating('TLCSet');
+          return this.registers.set(key, value);
+        },
+      },
+      environment,
+    });
+    try {
+      this.program = compile(this.#parts, this);
+    } catch (error) {
+      throw this.locateError(error, ignore);
+    }
+  }
+
+  recompile(): void {
+    this.program = compile(this.#parts, this);
+  }
+
+  #abortIfSpeculating(what: string): void {
+    if (this.isSpeculating) throw new SpeculationAborted(`the steps use ${what}`);
+  }
+
+  readonly countIntermediate = (count: number): void => {
+    if (!this.#isSilent) this.stats.generated += count;
+  };
+
+  createCache(): DefinitionCache {
+    return new DefinitionCache(this.interner);
+  }
+
+  valuesOf(row: Int32Array): Value[] {
+    return [...row].map(this.value);
+  }
+
+  #runSilently(found: () => void, run: () => void): void {
+    const before = { found: this.found, isAside: this.#isSilent };
+    this.found = found;
+    this.#isSilent = true;
+    try {
+      run();
+    } finally {
+      this.found = before.found;
+      this.#isSilent = before.isAside;
+    }
+  }
+
+  // --- error locations
+
+  /** Compiles the program again with location tracking, which is slow. */
+  compileWithLocations(): Program {
+    return compile(this.#parts, this, { trackLocations: true });
+  }
+
+  /**
+   * Finds the location of an error by running `retry` on a program that tracks locations. Rethrows
+   * errors of the checker itself.
+   */
+  locateError(error: unknown, retry: (program: Program) => void): TlaError {
+    const tlaError = asProblem(error);
+    try {
+      if (tlaError.place === undefined)
+        this.#runSilently(ignore, () => retry(this.compileWithLocations()));
+      return tlaError;
+    } catch (retryError) {
+      return asProblem(retryError);
+    }
+  }
+
+  locateMoveError(error: unknown, move: Move): TlaError {
+    return this.locateError(error, (program) => executeMove(move, program));
+  }
+
+  locateFormulaError(
+    error: unknown,
+    { node }: NamedFormula,
+    step: { from: Int32Array | undefined; to: Int32Array },
+  ): TlaError {
+    return this.locateError(error, (program) => {
+      if (step.from !== undefined) program.load(step.from);
+      program.loadNext(step.to);
+      program.predicates.get(node)?.holds();
+    });
+  }
+
+  // --- single states
+
+  /** @param from undefined for the initial predicate */
+  movesFrom(from: Int32Array | undefined): Move[] {
+    if (from === undefined) return [{ kind: 'init' }];
+    return this.program.actions.map((action) => ({ kind: 'action', from, action }));
+  }
+
+  /** Calls `visit` for each state that a move generates. Returns its evaluation error, if any. */
+  runMove(move: Move, visit: (row: Int32Array) => 'continue' | 'stop'): TlaError | undefined {
+    const found = () => {
+      if (visit(this.next.slice()) === 'stop') throw STOP_VISITING;
+    };
+    try {
+      this.#runSilently(found, () => executeMove(move, this.program));
+      return undefined;
+    } catch (error) {
+      return error === STOP_VISITING ? undefined : this.locateMoveError(error, move);
+    }
+  }
+
+  /**
+   * Checks the state that `runMove` is visiting.
+   * @throws {TlaError} with a location
+   */
+  checkState(from: Int32Array | undefined, to: Int32Array): StateCheck {
+    const { model, program } = this;
+    const isFalse = (claim: NamedFormula) => {
+      try {
+        return !program.predicates.get(claim.node)?.holds();
+      } catch (error) {
+        throw this.locateFormulaError(error, claim, { from, to });
+      }
+    };
+    const claims = { invariant: model.invariants, initial: model.initial, step: model.steps };
+    for (const kind of ['invariant', from === undefined ? 'initial' : 'step'] as const) {
+      const claim = claims[kind].find(isFalse);
+      if (claim !== undefined) return { broken: { kind, name: claim.name, at: claim.node.at } };
+    }
+    const bound =
+      model.constraints.find(isFalse) ?? (from && model.actionConstraints.find(isFalse));
+    return bound === undefined ? {} : { bound: bound.name };
+  }
+
+  /** The first action that leads from one state to another. */
+  actionBetween(from: Int32Array, to: Int32Array): ActionInstance | undefined {
+    let isReached = false;
+    for (const move of this.movesFrom(from)) {
+      this.runMove(move, (row) => {
+        isReached = row.every((id, i) => id === to[i]);
+        return isReached ? 'stop' : 'continue';
+      });
+      if (isReached) return actionInstanceOf(move);
+    }
+    return undefined;
+  }
+
+  // --- constant formulas
+
+  /** @throws {TlaError} with a location */
+  constant(node: Core): Value {
+    const value = (program: Program) => program.expressions.get(node)?.() as Value;
+    try {
+      return value(this.program);
+    } catch (error) {
+      throw this.locateError(error, value);
+    }
+  }
+
+  assumptions(): Finding | undefined {
+    for (const assumed of this.#assumptions) {
+      const finding = this.#checkAssertion('assumption', assumed);
+      if (finding !== undefined) return finding;
+    }
+    return undefined;
+  }
+
+  /** Call this after the search has finished. */
+  postcondition(): Finding | undefined {
+    const { postcondition: claim } = this.model;
+    return claim && this.#checkAssertion('postcondition', { ...claim, at: claim.node.at });
+  }
+
+  #checkAssertion(
+    kind: 'assumption' | 'postcondition',
+    { name, node, at }: Assertion,
+  ): Finding | undefined {
+    const trace = { steps: [] };
+    try {
+      const value = this.constant(node);
+      if (typeof value === 'boolean') return value ? undefined : { kind, name, at, trace };
+      throw new TlaError('evaluation', `${name} has to be TRUE or FALSE`, at);
+    } catch (error) {
+      return { kind: 'error', error: asProblem(error), trace };
+    }
+  }
+}
+
+function executeMove(move: Move, program: Program): void {
+  program.clearNext();
+  if (move.kind === 'init') program.init();
+  else {
+    program.load(move.from);
+    program.actions[move.action.index]?.run();
+  }
+}
+
+export function actionInstanceOf(move: Move): ActionInstance | undefined {
+  if (move.kind === 'init') return undefined;
+  const { name, args, at } = move.action;
+  return { name, args, at };
+}

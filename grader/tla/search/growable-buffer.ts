@@ -1,0 +1,37 @@
+/** A growable buffer, either private to a thread or shared. */
+import { StopSearch } from './finding.ts';
+
+/** The maximum size of a typed array in Node 20. */
+const BYTES_MAX = 2 ** 32;
+const INITIAL_BYTES = 4096;
+
+/** Node 20 has this part of ES2024. */
+type Growable = SharedArrayBuffer & { grow(bytes: number): void };
+type GrowableClass = new (bytes: number, options: { maxByteLength: number }) => Growable;
+
+export type GrowableBuffer = ArrayBuffer | Growable;
+
+export function createBuffer(isShared: boolean): GrowableBuffer {
+  if (!isShared) return new ArrayBuffer(INITIAL_BYTES);
+  const Shared = SharedArrayBuffer as unknown as GrowableClass;
+  return new Shared(INITIAL_BYTES, { maxByteLength: BYTES_MAX });
+}
+
+/**
+ * Grows a buffer to at least `bytes`, by doubling. A shared buffer grows in place, so the views of
+ * other threads stay valid. Untouched pages take no memory.
+ * @throws {StopSearch} if the maximum size is exceeded
+ */
+export function growBuffer(old: GrowableBuffer, bytes: number): GrowableBuffer {
+  let size = old.byteLength;
+  if (bytes <= size) return old;
+  if (bytes >= BYTES_MAX) throw new StopSearch('memory');
+  while (size < bytes) size *= 2;
+  if ('grow' in old) {
+    old.grow(size);
+    return old;
+  }
+  const larger = new Uint8Array(size);
+  larger.set(new Uint8Array(old));
+  return larger.buffer;
+}

@@ -1,0 +1,203 @@
+/**
+ * The core language: a specification after name resolution, and the input of the compiler. Each
+ * instance of a module has its own copy of the definitions, with its substitutions applied.
+ */
+import type { TlaLocation } from '../source.ts';
+import type { Value } from '../values/value.ts';
+
+/** A bound variable or a parameter. It is identified by the object, not by its name. */
+export interface Local {
+  readonly name: string;
+  /** Above 0 for an operator parameter. */
+  readonly arity: number;
+}
+
+/** What a binder binds: `x`, or `<<x, y>>`. */
+export type Pattern = Local | readonly Pattern[];
+
+export interface Binder {
+  readonly pattern: Pattern;
+  readonly set: Core;
+}
+
+export type Type = 'boolean' | 'number' | 'string' | 'set' | 'function' | 'any';
+
+/** An operator that is written in TypeScript. */
+export interface Primitive {
+  readonly name: string;
+  /** The arity of each parameter: 0 for a value. */
+  readonly params: readonly number[];
+  readonly result: Type;
+  /** The implementation. Operator arguments are passed as functions. */
+  readonly run: (...args: never[]) => Value;
+  /** Has side effects or hidden inputs, so it is never cached or evaluated eagerly. */
+  readonly impure?: boolean;
+}
+
+export interface Definition {
+  readonly name: string;
+  readonly at: TlaLocation;
+  readonly params: readonly Local[];
+  /**
+   * Whether this is the substitution for a variable of an instantiated module. Under ENABLED its
+   * next value is unconstrained, rather than that of the substituted expression.
+   */
+  readonly isVariable?: boolean;
+  /** Resolved lazily. */
+  readonly body: Core;
+}
+
+export type Core = { readonly at: TlaLocation } & (
+  | { readonly kind: 'literal'; readonly value: Value }
+  | { readonly kind: 'variable'; readonly index: number }
+  | { readonly kind: 'local'; readonly local: Local }
+  | { readonly kind: 'call'; readonly definition: Definition; readonly args: readonly Core[] }
+  /** A call of an operator parameter. */
+  | { readonly kind: 'invoke'; readonly local: Local; readonly args: readonly Core[] }
+  /** An operator as an argument. */
+  | { readonly kind: 'operator'; readonly params: readonly Local[]; readonly body: Core }
+  | { readonly kind: 'primitive'; readonly primitive: Primitive; readonly args: readonly Core[] }
+  | { readonly kind: 'and' | 'or' | 'set' | 'tuple'; readonly items: readonly Core[] }
+  | { readonly kind: 'not'; readonly body: Core }
+  | {
+      readonly kind: 'implies' | 'equivalent' | 'leadsTo' | 'compose';
+      readonly left: Core;
+      readonly right: Core;
+    }
+  | { readonly kind: 'if'; readonly test: Core; readonly whenTrue: Core; readonly whenFalse: Core }
+  | {
+      readonly kind: 'case';
+      readonly arms: readonly { readonly test: Core; readonly value: Core }[];
+      readonly other: Core | undefined;
+    }
+  | { readonly kind: 'let'; readonly definitions: readonly Definition[]; readonly body: Core }
+  | {
+      readonly kind: 'quantifier';
+      readonly all: boolean;
+      readonly binders: readonly Binder[];
+      readonly body: Core;
+    }
+  | { readonly kind: 'choose' | 'filter'; readonly binder: Binder; readonly body: Core }
+  | { readonly kind: 'map'; readonly binders: readonly Binder[]; readonly body: Core }
+  | {
+      readonly kind: 'record' | 'records';
+      readonly names: readonly string[];
+      readonly values: readonly Core[];
+    }
+  | { readonly kind: 'times'; readonly items: readonly Core[] }
+  | {
+      readonly kind: 'function';
+      readonly binder: Binder;
+      readonly body: Core;
+      /** The name by which a recursive function refers to itself. */
+      readonly self: Local | undefined;
+    }
+  | { readonly kind: 'apply'; readonly of: Core; readonly argument: Core }
+  | {
+      readonly kind: 'except';
+      readonly of: Core;
+      readonly path: readonly Core[];
+      /** `@` in the value. */
+      readonly old: Local;
+      readonly value: Core;
+    }
+  | {
+      readonly kind: 'prime' | 'enabled' | 'unchanged' | 'always' | 'eventually';
+      readonly body: Core;
+    }
+  | { readonly kind: 'box' | 'angle'; readonly action: Core; readonly subscript: Core }
+  | {
+      readonly kind: 'fair';
+      readonly strong: boolean;
+      readonly action: Core;
+      readonly subscript: Core;
+    }
+  /** Fails with `message` if it is evaluated, as an unbounded quantifier does. */
+  | { readonly kind: 'failure'; readonly message: string }
+);
+
+/** A node of one kind. */
+export type CoreOf<Kind extends Core['kind'], Node = Core> = Node extends {
+  readonly kind: infer Kinds;
+}
+  ? Kind extends Kinds
+    ? Node & { readonly kind: Kind }
+    : never
+  : never;
+
+export function localsOf(pattern: Pattern): Local[] {
+  return 'name' in pattern ? [pattern] : pattern.flatMap(localsOf);
+}
+
+/** The children of a node, each with the local variables that the node binds in it. */
+export function partsOf(node: Core): { readonly part: Core; readonly binds: readonly Local[] }[] {
+  const free = (parts: readonly Core[]) => parts.map((part) => ({ part, binds: [] }));
+  /** The bound variables are not in scope in the binders' sets. */
+  const bound = (binders: readonly Binder[], body: Core) => [
+    ...free(binders.map(({ set }) => set)),
+    { part: body, binds: binders.flatMap(({ pattern }) => localsOf(pattern)) },
+  ];
+  switch (node.kind) {
+    case 'literal':
+    case 'variable':
+    case 'local':
+    case 'failure':
+      return [];
+    case 'call':
+    case 'invoke':
+    case 'primitive':
+      return free(node.args);
+    case 'operator':
+      return [{ part: node.body, binds: node.params }];
+    case 'and':
+    case 'or':
+    case 'set':
+    case 'tuple':
+    case 'times':
+      return free(node.items);
+    case 'implies':
+    case 'equivalent':
+    case 'leadsTo':
+    case 'compose':
+      return free([node.left, node.right]);
+    case 'if':
+      return free([node.test, node.whenTrue, node.whenFalse]);
+    case 'case':
+      return free([
+        ...node.arms.flatMap(({ test, value }) => [test, value]),
+        ...(node.other === undefined ? [] : [node.other]),
+      ]);
+    case 'quantifier':
+    case 'map':
+      return bound(node.binders, node.body);
+    case 'choose':
+    case 'filter':
+      return bound([node.binder], node.body);
+    case 'function': {
+      const binds = [
+        ...localsOf(node.binder.pattern),
+        ...(node.self === undefined ? [] : [node.self]),
+      ];
+      return [...free([node.binder.set]), { part: node.body, binds }];
+    }
+    case 'record':
+    case 'records':
+      return free(node.values);
+    case 'apply':
+      return free([node.of, node.argument]);
+    case 'except':
+      return [...free([node.of, ...node.path]), { part: node.value, binds: [node.old] }];
+    case 'box':
+    case 'angle':
+    case 'fair':
+      return free([node.action, node.subscript]);
+    case 'not':
+    case 'prime':
+    case 'enabled':
+    case 'unchanged':
+    case 'always':
+    case 'eventually':
+    case 'let':
+      return free([node.body]);
+  }
+}

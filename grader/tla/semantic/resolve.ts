@@ -1,0 +1,473 @@
+/** Name resolution: translates a syntax tree to the core language. */
+import { TlaError } from '../errors.ts';
+import type { TlaLocation } from '../source.ts';
+import { LANGUAGE, type LanguageOperator } from '../stdlib/language.ts';
+import type { Bound, Expr, ExprOf, Name, PathPart } from '../syntax/tree.ts';
+import { string } from '../values/atoms.ts';
+import type { Value } from '../values/value.ts';
+import {
+  type Binder,
+  type Core,
+  type CoreOf,
+  type Definition,
+  type Local,
+  type Pattern,
+  partsOf,
+} from './core.ts';
+import { type Entity, type InstanceParam, Scope } from './scope.ts';
+import { selectSubexpression } from './subexpressions.ts';
+import { didYouMean, programmerHintAt } from './suggestions.ts';
+
+/** What the resolver needs from the module loader. */
+export interface ResolverHost {
+  /** Applies the overrides of the configuration to an entity. */
+  replaced(entity: Entity): Entity;
+  /** Adds the definitions of a LET. */
+  declare(units: ExprOf<'let'>['units'], scope: Scope): Definition[];
+  /** The modules of the library that define a name. */
+  libraryOf(name: string): readonly string[];
+}
+
+export class Resolver {
+  readonly #host: ResolverHost;
+  readonly #labels = new WeakMap<Core, string>();
+
+  constructor(host: ResolverHost) {
+    this.#host = host;
+  }
+
+  resolve(expr: Expr, scope: Scope): Core {
+    const node = this.#resolveUnlabelled(expr, scope);
+    if (expr.label !== undefined) this.#labels.set(node, expr.label);
+    return node;
+  }
+
+  #resolveUnlabelled(expr: Expr, scope: Scope): Core {
+    const { at } = expr;
+    const resolvePart = (part: Expr) => this.resolve(part, scope);
+    switch (expr.kind) {
+      case 'number':
+        return { kind: 'literal', value: expr.value, at };
+      case 'string':
+        return { kind: 'literal', value: string(expr.value), at };
+      case 'operation':
+        return this.#operation(expr, scope);
+      case 'and':
+      case 'or':
+      case 'set':
+      case 'tuple':
+      case 'times':
+        return { kind: expr.kind, items: expr.items.map(resolvePart), at };
+      case 'if':
+        return {
+          kind: 'if',
+          test: resolvePart(expr.test),
+          whenTrue: resolvePart(expr.whenTrue),
+          whenFalse: resolvePart(expr.whenFalse),
+          at,
+        };
+      case 'case':
+        return {
+          kind: 'case',
+          arms: expr.arms.map(({ test, value }) => ({
+            test: resolvePart(test),
+            value: resolvePart(value),
+          })),
+          other: expr.other === undefined ? undefined : resolvePart(expr.other),
+          at,
+        };
+      case 'let': {
+        const inner = new Scope(scope);
+        const definitions = this.#host.declare(expr.units, inner);
+        return { kind: 'let', definitions, body: this.resolve(expr.body, inner), at };
+      }
+      case 'quantifier': {
+        if (expr.symbol === '\\AA' || expr.symbol === '\\EE')
+          return failure(`${expr.symbol} hides variables, which no model checker can evaluate`, at);
+        if (expr.bounds.length === 0)
+          return failure(
+            `${expr.symbol} ${expr.free[0]?.name} without a set cannot be evaluated: write ${expr.symbol} ${expr.free[0]?.name} \\in S : …`,
+            at,
+          );
+        const { binders, inner } = this.#binders(expr.bounds, scope);
+        const body = this.resolve(expr.body, inner);
+        return { kind: 'quantifier', all: expr.symbol === '\\A', binders, body, at };
+      }
+      case 'choose': {
+        const { names, tuple, set } = expr;
+        if (set === undefined)
+          return failure(
+            `CHOOSE ${names[0]?.name} without a set cannot be evaluated: write CHOOSE ${names[0]?.name} \\in S : …, or give the definition a value in the configuration`,
+            at,
+          );
+        const { binders, inner } = this.#binders([{ names, tuple, set }], scope);
+        const [binder] = binders as [Binder];
+        return { kind: 'choose', binder, body: this.resolve(expr.body, inner), at };
+      }
+      case 'filter': {
+        const { binders, inner } = this.#binders([expr.bound], scope);
+        const [binder] = binders as [Binder];
+        return { kind: 'filter', binder, body: this.resolve(expr.body, inner), at };
+      }
+      case 'map': {
+        const { binders, inner } = this.#binders(expr.bounds, scope);
+        return { kind: 'map', binders, body: this.resolve(expr.body, inner), at };
+      }
+      case 'lambda':
+        throw new TlaError('meaning', 'LAMBDA can only be an argument of an operator', at);
+      case 'record':
+      case 'records': {
+        const fields = [...expr.fields].sort((a, b) => (a.name < b.name ? -1 : 1));
+        const duplicate = fields.find((field, i) => field.name === fields[i + 1]?.name);
+        if (duplicate !== undefined)
+          throw new TlaError('meaning', `the field ${duplicate.name} is given twice`, duplicate.at);
+        return {
+          kind: expr.kind,
+          names: fields.map(({ name }) => name),
+          values: fields.map(({ value }) => resolvePart(value)),
+          at,
+        };
+      }
+      case 'functions':
+        return primitive('[->]', [resolvePart(expr.from), resolvePart(expr.to)], at);
+      case 'function':
+        return this.#function(expr, scope);
+      case 'apply': {
+        const args = expr.args.map(resolvePart);
+        const argument: Core =
+          args.length === 1 ? (args[0] as Core) : { kind: 'tuple', items: args, at };
+        return { kind: 'apply', of: resolvePart(expr.of), argument, at };
+      }
+      case 'field': {
+        const argument: Core = { kind: 'literal', value: string(expr.name), at };
+        return { kind: 'apply', of: resolvePart(expr.of), argument, at };
+      }
+      case 'except':
+        return expr.updates.reduce<Core>((of, update) => {
+          const old: Local = { name: '@', arity: 0 };
+          const inner = new Scope(scope);
+          inner.add('@', { kind: 'local', local: old });
+          const value = this.resolve(update.value, inner);
+          return {
+            kind: 'except',
+            of,
+            path: update.path.map(resolvePart),
+            old,
+            value,
+            at: update.at,
+          };
+        }, resolvePart(expr.of));
+      case 'old': {
+        const entity = scope.find('@');
+        if (entity?.kind !== 'local')
+          throw new TlaError('meaning', '@ means the old value, and only EXCEPT has one', at);
+        return { kind: 'local', local: entity.local, at };
+      }
+      case 'prime':
+      case 'enabled':
+      case 'unchanged':
+      case 'always':
+      case 'eventually':
+        return { kind: expr.kind, body: resolvePart(expr.body), at };
+      case 'box':
+      case 'angle':
+        return {
+          kind: expr.kind,
+          action: resolvePart(expr.action),
+          subscript: resolvePart(expr.subscript),
+          at,
+        };
+      case 'fair': {
+        const { strong } = expr;
+        return {
+          kind: 'fair',
+          strong,
+          action: resolvePart(expr.action),
+          subscript: resolvePart(expr.subscript),
+          at,
+        };
+      }
+    }
+  }
+
+  /** Resolves an operator argument: `LAMBDA x: …`, the name of an operator, or a symbol. */
+  operator(expr: Expr, arity: number, scope: Scope): Core {
+    const { at } = expr;
+    if (expr.kind === 'lambda') {
+      if (expr.params.length !== arity)
+        throw new TlaError(
+          'meaning',
+          `an operator with ${count(arity, 'argument')} is needed here, and this LAMBDA has ${expr.params.length}`,
+          at,
+        );
+      const inner = new Scope(scope);
+      const params = expr.params.map((param) => this.bind(param, inner));
+      return { kind: 'operator', params, body: this.resolve(expr.body, inner), at };
+    }
+    if (expr.kind !== 'operation' || expr.args.length > 0)
+      throw new TlaError(
+        'meaning',
+        `an operator with ${count(arity, 'argument')} is needed here, not a value`,
+        at,
+      );
+    const params = Array.from({ length: arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
+    const args = params.map((local): Core => ({ kind: 'local', local, at }));
+    const { entity, instanceArgs } = this.#find(expr.path, expr.name, scope, at);
+    const body =
+      entity === undefined
+        ? this.#language(expr.name, args, scope, at)
+        : this.refer(entity, expr.name, args, instanceArgs, scope, at);
+    return { kind: 'operator', params, body, at };
+  }
+
+  bind({ name, at, arity = 0 }: Name & { arity?: number }, scope: Scope): Local {
+    if (scope.own(name) !== undefined)
+      throw new TlaError('meaning', `${name} is bound twice here`, at);
+    const kind = scope.find(name)?.kind;
+    if (kind === 'variable' || kind === 'constant')
+      throw new TlaError('meaning', `${name} is a ${kind} already: bind another name`, at);
+    const local = { name, arity };
+    scope.add(name, { kind: 'local', local });
+    return local;
+  }
+
+  #binders(bounds: readonly Bound[], scope: Scope): { binders: Binder[]; inner: Scope } {
+    const inner = new Scope(scope);
+    // The sets are resolved in the outer scope: they cannot refer to earlier bound variables.
+    const sets = bounds.map(({ set }) => this.resolve(set, scope));
+    const binders = bounds.flatMap(({ names, tuple }, i): Binder[] => {
+      const set = sets[i] as Core;
+      const locals = names.map((name) => this.bind(name, inner));
+      return tuple ? [{ pattern: locals, set }] : locals.map((pattern) => ({ pattern, set }));
+    });
+    return { binders, inner };
+  }
+
+  #function(expr: ExprOf<'function'>, scope: Scope): Core {
+    const { at } = expr;
+    const { binders, inner } = this.#binders(expr.bounds, scope);
+    const uses = expr.self !== undefined && mentions(expr.body, expr.self);
+    const self = uses ? { name: expr.self as string, arity: 0 } : undefined;
+    if (self !== undefined) inner.add(self.name, { kind: 'local', local: self });
+    const body = this.resolve(expr.body, inner);
+    const [first] = binders as [Binder];
+    const binder: Binder =
+      binders.length === 1
+        ? first
+        : {
+            pattern: binders.map(({ pattern }): Pattern => pattern),
+            set: { kind: 'times', items: binders.map(({ set }) => set), at },
+          };
+    return { kind: 'function', binder, body, self, at };
+  }
+
+  #operation(expr: ExprOf<'operation'>, scope: Scope): Core {
+    const { at, name, path, selectors } = expr;
+    const [owner] = path;
+    if (owner !== undefined && path.length === 1 && scope.find(owner.name)?.kind === 'definition')
+      return this.#labelled(expr, owner, scope);
+    const { entity, instanceArgs } = this.#find(path, name, scope, at);
+    if (entity === undefined) {
+      if (path.length === 0 && selectors.length === 0) {
+        const args = expr.args.map((arg) => this.resolve(arg, scope));
+        return this.#language(name, args, scope, at);
+      }
+      this.#unknown(name, scope, at);
+    }
+    const known = entity as Entity;
+    const params = paramsOf(known);
+    const args = expr.args.map((arg, i) => {
+      const arity = params[i] ?? 0;
+      return arity > 0 ? this.operator(arg, arity, scope) : this.resolve(arg, scope);
+    });
+    const whole = this.refer(known, name, args, instanceArgs, scope, at);
+    return selectors.length === 0 ? whole : selectSubexpression(whole, selectors, at);
+  }
+
+  /** Resolves `Inv!Bound`, where Inv has a labelled subexpression `Bound:: …`. */
+  #labelled(expr: ExprOf<'operation'>, owner: PathPart, scope: Scope): Core {
+    const { at, name } = expr;
+    const whole = this.#operation({ ...expr, path: [], name: owner.name, args: owner.args }, scope);
+    const search = (node: Core): Core | undefined => {
+      if (this.#labels.get(node) === name) return node;
+      for (const { part } of partsOf(node)) {
+        const found = search(part);
+        if (found !== undefined) return found;
+      }
+      return undefined;
+    };
+    const body = whole.kind === 'call' ? search(whole.definition.body) : undefined;
+    if (whole.kind !== 'call' || body === undefined)
+      throw new TlaError('meaning', `${owner.name} has no part with the label ${name}`, at);
+    const { params } = whole.definition;
+    return { kind: 'call', definition: { name, params, at, body }, args: whole.args, at };
+  }
+
+  /** Follows a path such as `I(x)!J!Op`, and collects the arguments of its instances. */
+  #find(path: readonly PathPart[], name: string, scope: Scope, at: TlaLocation) {
+    const instanceArgs = new Map<string, Core>();
+    let inside = scope;
+    for (const part of path) {
+      const found = inside.find(part.name);
+      const instance = found === undefined ? undefined : this.#host.replaced(found);
+      if (instance === undefined) this.#unknown(part.name, scope, part.at);
+      if (instance?.kind !== 'instance')
+        throw new TlaError(
+          'meaning',
+          `${part.name} is no instance of a module, so there is no ${part.name}!${name}`,
+          part.at,
+        );
+      if (instance.params.length !== part.args.length)
+        throw new TlaError(
+          'meaning',
+          `${part.name} takes ${count(instance.params.length, 'argument')}, not ${part.args.length}`,
+          part.at,
+        );
+      instance.params.forEach((param, i) => {
+        const arg = part.args[i] as Expr;
+        instanceArgs.set(
+          param.key,
+          param.arity > 0 ? this.operator(arg, param.arity, scope) : this.resolve(arg, scope),
+        );
+      });
+      inside = instance.open();
+    }
+    const found = path.length === 0 ? inside.find(name) : inside.own(name);
+    if (found === undefined && path.length > 0)
+      throw new TlaError(
+        'meaning',
+        `${path.at(-1)?.name} has no ${name}${didYouMean(name, inside.names())}`,
+        at,
+      );
+    return { entity: found === undefined ? undefined : this.#host.replaced(found), instanceArgs };
+  }
+
+  /** Builds the node that applies an entity to its arguments. */
+  refer(
+    entity: Entity,
+    name: string,
+    args: readonly Core[],
+    instanceArgs: ReadonlyMap<string, Core>,
+    scope: Scope,
+    at: TlaLocation,
+  ): Core {
+    const params = paramsOf(entity);
+    if (entity.kind === 'variable' && args.length > 0)
+      throw new TlaError('meaning', `${name} is a variable: a part of it is ${name}[…]`, at);
+    if (entity.kind !== 'instance' && params.length !== args.length)
+      throw new TlaError(
+        'meaning',
+        `${name} takes ${count(params.length, 'argument')}, and has ${args.length} here`,
+        at,
+      );
+    switch (entity.kind) {
+      case 'variable':
+        return { kind: 'variable', index: entity.index, at };
+      case 'value':
+        return { kind: 'literal', value: entity.value, at };
+      case 'local':
+        return args.length === 0
+          ? { kind: 'local', local: entity.local, at }
+          : { kind: 'invoke', local: entity.local, args, at };
+      case 'primitive':
+        return { kind: 'primitive', primitive: entity.primitive, args, at };
+      case 'definition': {
+        const passed = entity.hidden.map(
+          (hidden) => instanceArgs.get(hidden.key) ?? forwardInstanceParam(hidden, scope, at),
+        );
+        return { kind: 'call', definition: entity.definition, args: [...passed, ...args], at };
+      }
+      case 'constant':
+        return failure(
+          `the constant ${entity.name} has no value: add ${entity.name} = … to the configuration`,
+          at,
+        );
+      case 'instance':
+        throw new TlaError('meaning', `${name} is an instance: write ${name}!Something`, at);
+    }
+  }
+
+  /** Resolves an operator that is built into the language. */
+  #language(name: string, args: readonly Core[], scope: Scope, at: TlaLocation): Core {
+    const operator: LanguageOperator | undefined = LANGUAGE.get(name);
+    if (operator === undefined) return this.#unknown(name, scope, at);
+    const [left, right] = args as [Core, Core];
+    const arity =
+      'value' in operator ? 0 : 'arity' in operator ? operator.arity : operator.params.length;
+    if (args.length !== arity)
+      throw new TlaError('meaning', `${name} takes ${count(arity, 'argument')}`, at);
+    if ('value' in operator) return { kind: 'literal', value: operator.value as Value, at };
+    if ('run' in operator) return { kind: 'primitive', primitive: operator, args, at };
+    if (operator.kind === 'not') return { kind: 'not', body: left, at };
+    if (operator.kind === 'and' || operator.kind === 'or')
+      return { kind: operator.kind, items: args, at };
+    return { kind: operator.kind, left, right, at };
+  }
+
+  #unknown(name: string, scope: Scope, at: TlaLocation): never {
+    const later = scope.later(name);
+    if (later?.kind === 'definition') {
+      const { line } = later.definition.at;
+      throw new TlaError(
+        'meaning',
+        `${name} is only defined in line ${line}: move it up, or announce it with RECURSIVE`,
+        at,
+      );
+    }
+    const libraries = this.#host.libraryOf(name);
+    const hint =
+      libraries.length > 0
+        ? `: it is defined by ${libraries.join(' and ')}; add ${libraries[0]} to EXTENDS`
+        : didYouMean(name, scope.names()) || programmerHintAt(name, at);
+    throw new TlaError('meaning', `there is no ${name} here${hint}`, at);
+  }
+}
+
+export function paramsOf(entity: Entity): readonly number[] {
+  switch (entity.kind) {
+    case 'definition':
+      return entity.definition.params.slice(entity.hidden.length).map(({ arity }) => arity);
+    case 'primitive':
+      return entity.primitive.params;
+    case 'local':
+      return new Array(entity.local.arity).fill(0);
+    case 'constant':
+      return new Array(entity.arity).fill(0);
+    default:
+      return [];
+  }
+}
+
+/** Forwards a parameter of an instance to a call within that instance. */
+function forwardInstanceParam(hidden: InstanceParam, scope: Scope, at: TlaLocation): Core {
+  const entity = scope.find(hidden.key);
+  if (entity?.kind !== 'local')
+    throw new TlaError('meaning', `${hidden.name} has no value here`, at);
+  const { local } = entity;
+  if (local.arity === 0) return { kind: 'local', local, at };
+  const params = Array.from({ length: local.arity }, (_, i) => ({ name: `a${i + 1}`, arity: 0 }));
+  const args = params.map((param): Core => ({ kind: 'local', local: param, at }));
+  return { kind: 'operator', params, body: { kind: 'invoke', local, args, at }, at };
+}
+
+function primitive(name: string, args: readonly Core[], at: TlaLocation): Core {
+  const operator = LANGUAGE.get(name);
+  if (operator === undefined || !('run' in operator)) throw new Error(`no operator ${name}`);
+  return { kind: 'primitive', primitive: operator, args, at };
+}
+
+function failure(message: string, at: TlaLocation): CoreOf<'failure'> {
+  return { kind: 'failure', message, at };
+}
+
+/** Whether the name occurs anywhere in an expression. */
+function mentions(part: unknown, name: string): boolean {
+  if (typeof part !== 'object' || part === null) return false;
+  if ('kind' in part && part.kind === 'operation' && 'name' in part && part.name === name)
+    return true;
+  return Object.entries(part).some(([key, inner]) => key !== 'at' && mentions(inner, name));
+}
+
+function count(number: number, what: string): string {
+  return number === 0 ? `no ${what}s` : number === 1 ? `one ${what}` : `${number} ${what}s`;
+}

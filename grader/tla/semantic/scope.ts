@@ -1,0 +1,106 @@
+/** Symbol tables: the entities that names denote, and where they are visible. */
+import type { TlaLocation } from '../source.ts';
+import type { Value } from '../values/value.ts';
+import type { Definition, Local, Primitive } from './core.ts';
+
+/**
+ * A parameter of `I(x) == INSTANCE M …`. Every definition of the instance takes it as a hidden
+ * leading parameter. Within the instance it is looked up by `key`.
+ */
+export interface InstanceParam {
+  readonly key: string;
+  readonly name: string;
+  readonly arity: number;
+}
+
+export interface ConstantEntity {
+  readonly kind: 'constant';
+  readonly name: string;
+  readonly arity: number;
+  readonly at: TlaLocation;
+}
+
+export interface InstanceEntity {
+  readonly kind: 'instance';
+  readonly name: string;
+  readonly params: readonly InstanceParam[];
+  readonly open: () => Scope;
+}
+
+export type Entity =
+  | { readonly kind: 'variable'; readonly index: number; readonly name: string }
+  | {
+      readonly kind: 'definition';
+      readonly definition: Definition;
+      readonly hidden: readonly InstanceParam[];
+    }
+  | { readonly kind: 'local'; readonly local: Local }
+  | { readonly kind: 'primitive'; readonly primitive: Primitive }
+  | { readonly kind: 'value'; readonly value: Value }
+  | ConstantEntity
+  | InstanceEntity;
+
+interface Entry {
+  readonly entity: Entity;
+  /** The position in its module. Only later units see the entry; -1 makes it visible to all. */
+  readonly order: number;
+  readonly local: boolean;
+  /** Whether it is a constant or variable, which an INSTANCE substitutes and does not export. */
+  readonly declared: boolean;
+}
+
+export class Scope {
+  readonly #parent: Scope | undefined;
+  /** Only the parent's entries with a lower `order` are visible. */
+  readonly #before: number;
+  readonly #entries = new Map<string, Entry>();
+
+  /** The enclosing modules, outermost first. Instantiating one of them would be a cycle. */
+  readonly within: readonly string[];
+
+  constructor(
+    parent?: Scope,
+    before = Number.POSITIVE_INFINITY,
+    within: readonly string[] = parent?.within ?? [],
+  ) {
+    this.within = within;
+    this.#parent = parent;
+    this.#before = before;
+  }
+
+  find(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
+    const entry = this.#entries.get(name);
+    if (entry !== undefined && entry.order < before) return entry.entity;
+    return this.#parent?.find(name, this.#before);
+  }
+
+  /** Finds an entity that is not visible because it is defined too late. */
+  later(name: string, before = Number.POSITIVE_INFINITY): Entity | undefined {
+    const entry = this.#entries.get(name);
+    return entry !== undefined && entry.order >= before
+      ? entry.entity
+      : this.#parent?.later(name, this.#before);
+  }
+
+  /** Looks a name up in this scope only. */
+  own(name: string): Entity | undefined {
+    return this.#entries.get(name)?.entity;
+  }
+
+  add(name: string, entity: Entity, order = -1, local = false, declared = false): void {
+    this.#entries.set(name, { entity, order, local, declared });
+  }
+
+  /** The entries that an extending module inherits. */
+  exported(): { name: string; entity: Entity; declared: boolean }[] {
+    return [...this.#entries].flatMap(([name, { entity, local, declared }]) =>
+      local ? [] : [{ name, entity, declared }],
+    );
+  }
+
+  /** The names in this and the enclosing scopes, for spelling suggestions. */
+  names(): string[] {
+    const own = [...this.#entries.keys()].filter((name) => !name.startsWith('\0'));
+    return [...own, ...(this.#parent?.names() ?? [])];
+  }
+}

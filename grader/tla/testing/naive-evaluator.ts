@@ -1,0 +1,269 @@
+/**
+ * A naive evaluator for differential tests. It interprets the syntax tree, uses no hashing or
+ * sharing, and compares values by their text. It is slow and obvious on purpose.
+ */
+import type { Bound, DefinitionUnit, Expr, Module } from '../syntax/tree.ts';
+
+type NaiveValue =
+  | number
+  | boolean
+  | string
+  | { readonly set: readonly NaiveValue[] }
+  | { readonly keys: readonly NaiveValue[]; readonly values: readonly NaiveValue[] };
+
+/** Arguments are passed by name, as in TLA+. */
+type Thunk = () => NaiveValue;
+type Operator = (...args: readonly (Thunk | Operator)[]) => NaiveValue;
+type Scope = ReadonlyMap<string, Thunk | Operator>;
+
+class NoValue extends Error {}
+
+const none = (why: string): never => {
+  throw new NoValue(why);
+};
+
+/** Equal values have the same canonical text. */
+export function canonicalText(value: NaiveValue): string {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value !== 'object') return `${value}`.toUpperCase();
+  if ('set' in value) return `{${value.set.map(canonicalText).sort().join()}}`;
+  const pairs = value.keys.map(
+    (key, i) => `${canonicalText(key)}:${canonicalText(value.values[i] as NaiveValue)}`,
+  );
+  return `(${pairs.sort().join()})`;
+}
+
+const setOf = (items: readonly NaiveValue[]): NaiveValue => {
+  const known = new Map(items.map((item) => [canonicalText(item), item]));
+  return { set: [...known.values()] };
+};
+const sequence = (values: readonly NaiveValue[]): NaiveValue => ({
+  keys: values.map((_, i) => i + 1),
+  values,
+});
+const same = (a: NaiveValue, b: NaiveValue) => canonicalText(a) === canonicalText(b);
+const items = (value: NaiveValue) =>
+  typeof value === 'object' && 'set' in value ? value.set : none('no set');
+const pairs = (value: NaiveValue) =>
+  typeof value === 'object' && 'keys' in value ? value : none('no function');
+const number = (value: NaiveValue) => (typeof value === 'number' ? value : none('no number'));
+const asBoolean = (value: NaiveValue) => (typeof value === 'boolean' ? value : none('no boolean'));
+
+function at(of: NaiveValue, key: NaiveValue): NaiveValue {
+  const { keys, values } = pairs(of);
+  const found = keys.findIndex((element) => same(element, key));
+  return found < 0 ? none('outside the domain') : (values[found] as NaiveValue);
+}
+
+/** The elements of a sequence in their order. */
+function listOf(value: NaiveValue): NaiveValue[] {
+  const { keys } = pairs(value);
+  return keys.map((_, i) => at(value, i + 1));
+}
+
+function subsets(all: readonly NaiveValue[]): NaiveValue[][] {
+  const [first, ...rest] = all;
+  if (first === undefined) return [[]];
+  return subsets(rest).flatMap((subset) => [subset, [first, ...subset]]);
+}
+
+function functions(keys: readonly NaiveValue[], range: readonly NaiveValue[]): NaiveValue[] {
+  const lists = keys.reduce<NaiveValue[][]>(
+    (found) => found.flatMap((values) => range.map((value) => [...values, value])),
+    [[]],
+  );
+  return lists.map((values) => ({ keys, values }));
+}
+
+const eager =
+  (run: (...args: readonly NaiveValue[]) => NaiveValue): Operator =>
+  (...args) =>
+    run(...args.map((arg) => (arg as Thunk)()));
+
+const BUILT_IN: Readonly<Record<string, Operator>> = {
+  TRUE: () => true,
+  FALSE: () => false,
+  BOOLEAN: () => ({ set: [true, false] }),
+  '+': eager((a, b) => number(a as NaiveValue) + number(b as NaiveValue)),
+  '-': eager((a, b) => number(a as NaiveValue) - number(b as NaiveValue)),
+  '*': eager((a, b) => number(a as NaiveValue) * number(b as NaiveValue)),
+  '-.': eager((a) => -number(a as NaiveValue)),
+  '%': eager((a, b) => {
+    const [x, y] = [number(a as NaiveValue), number(b as NaiveValue)];
+    return y > 0 ? x - y * Math.floor(x / y) : none('modulo');
+  }),
+  '<': eager((a, b) => number(a as NaiveValue) < number(b as NaiveValue)),
+  '<=': eager((a, b) => number(a as NaiveValue) <= number(b as NaiveValue)),
+  '=': eager((a, b) => same(a as NaiveValue, b as NaiveValue)),
+  '#': eager((a, b) => !same(a as NaiveValue, b as NaiveValue)),
+  '..': eager((a, b) => {
+    const [low, high] = [number(a as NaiveValue), number(b as NaiveValue)];
+    return { set: Array.from({ length: Math.max(0, high - low + 1) }, (_, i) => low + i) };
+  }),
+  '\\in': eager((a, s) => items(s as NaiveValue).some((item) => same(item, a as NaiveValue))),
+  '\\notin': eager((a, s) => !items(s as NaiveValue).some((item) => same(item, a as NaiveValue))),
+  '\\cup': eager((a, b) => setOf([...items(a as NaiveValue), ...items(b as NaiveValue)])),
+  '\\cap': eager((a, b) => ({
+    set: items(a as NaiveValue).filter((item) =>
+      items(b as NaiveValue).some((other) => same(item, other)),
+    ),
+  })),
+  '\\': eager((a, b) => ({
+    set: items(a as NaiveValue).filter(
+      (item) => !items(b as NaiveValue).some((other) => same(item, other)),
+    ),
+  })),
+  '\\subseteq': eager((a, b) =>
+    items(a as NaiveValue).every((item) =>
+      items(b as NaiveValue).some((other) => same(item, other)),
+    ),
+  ),
+  SUBSET: eager((s) => setOf(subsets(items(s as NaiveValue)).map((set) => ({ set })))),
+  UNION: eager((s) => setOf(items(s as NaiveValue).flatMap((element) => [...items(element)]))),
+  DOMAIN: eager((f) => ({ set: pairs(f as NaiveValue).keys })),
+  Cardinality: eager((s) => items(s as NaiveValue).length),
+  Len: eager((s) => pairs(s as NaiveValue).keys.length),
+  Append: eager((s, x) => sequence([...listOf(s as NaiveValue), x as NaiveValue])),
+  '\\o': eager((s, t) => sequence([...listOf(s as NaiveValue), ...listOf(t as NaiveValue)])),
+  Head: eager((s) => listOf(s as NaiveValue)[0] ?? none('Head')),
+  Tail: eager((s) =>
+    listOf(s as NaiveValue).length > 0 ? sequence(listOf(s as NaiveValue).slice(1)) : none('Tail'),
+  ),
+  '~': (a) => !asBoolean((a as Thunk)()),
+  '=>': (a, b) => !asBoolean((a as Thunk)()) || asBoolean((b as Thunk)()),
+  '<=>': eager((a, b) => asBoolean(a as NaiveValue) === asBoolean(b as NaiveValue)),
+};
+
+/** Every way to bind names to elements of their sets. */
+function bindings(bounds: readonly Bound[], scope: Scope): Scope[] {
+  const sets = bounds.map(({ set }) => items(evaluateNaively(set, scope)));
+  let scopes = [scope];
+  bounds.forEach(({ names, tuple }, i) => {
+    for (const name of tuple ? [undefined] : names)
+      scopes = scopes.flatMap((outer) =>
+        (sets[i] as readonly NaiveValue[]).map((item) => {
+          const inner = new Map(outer);
+          if (name !== undefined) inner.set(name.name, () => item);
+          else for (const [j, part] of names.entries()) inner.set(part.name, () => at(item, j + 1));
+          return inner;
+        }),
+      );
+  });
+  return scopes;
+}
+
+function keyOf({ names, tuple }: Bound, scope: Scope): NaiveValue[] {
+  const values = names.map(({ name }) => (scope.get(name) as Thunk)());
+  return tuple ? [sequence(values)] : values;
+}
+
+export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
+  const go = (part: Expr, inner = scope) => evaluateNaively(part, inner);
+  switch (expr.kind) {
+    case 'number':
+    case 'string':
+      return expr.value;
+    case 'operation': {
+      const operator = scope.get(expr.name) ?? BUILT_IN[expr.name] ?? none(`no ${expr.name}`);
+      return (operator as Operator)(...expr.args.map((arg) => argument(arg, scope)));
+    }
+    case 'and':
+      return expr.items.every((item) => asBoolean(go(item)));
+    case 'or':
+      return expr.items.some((item) => asBoolean(go(item)));
+    case 'if':
+      return asBoolean(go(expr.test)) ? go(expr.whenTrue) : go(expr.whenFalse);
+    case 'case': {
+      const arm = expr.arms.find(({ test }) => asBoolean(go(test)))?.value ?? expr.other;
+      return arm === undefined ? none('CASE') : go(arm);
+    }
+    case 'let':
+      return go(expr.body, withDefinitions(expr.units as readonly DefinitionUnit[], scope));
+    case 'quantifier': {
+      const scopes = bindings(expr.bounds, scope);
+      const holds = (inner: Scope) => asBoolean(go(expr.body, inner));
+      return expr.symbol === '\\A' ? scopes.every(holds) : scopes.some(holds);
+    }
+    case 'set':
+      return setOf(expr.items.map((item) => go(item)));
+    case 'tuple':
+      return sequence(expr.items.map((item) => go(item)));
+    case 'filter': {
+      const { bound, body } = expr;
+      const scopes = bindings([bound], scope).filter((inner) => asBoolean(go(body, inner)));
+      return { set: scopes.flatMap((inner) => keyOf(bound, inner)) };
+    }
+    case 'map':
+      return setOf(bindings(expr.bounds, scope).map((inner) => go(expr.body, inner)));
+    case 'function': {
+      const scopes = bindings(expr.bounds, scope);
+      const keys = scopes.map((inner) => {
+        const parts = expr.bounds.flatMap((bound) => keyOf(bound, inner));
+        return parts.length === 1 ? (parts[0] as NaiveValue) : sequence(parts);
+      });
+      return { keys, values: scopes.map((inner) => go(expr.body, inner)) };
+    }
+    case 'functions':
+      return setOf(functions(items(go(expr.from)), items(go(expr.to))));
+    case 'record':
+      return {
+        keys: expr.fields.map(({ name }) => name),
+        values: expr.fields.map(({ value }) => go(value)),
+      };
+    case 'field':
+      return at(go(expr.of), expr.name);
+    case 'apply': {
+      const args = expr.args.map((arg) => go(arg));
+      return at(go(expr.of), args.length === 1 ? (args[0] as NaiveValue) : sequence(args));
+    }
+    case 'except':
+      return expr.updates.reduce<NaiveValue>((of, { path, value }) => {
+        const update = (old: NaiveValue, depth: number): NaiveValue => {
+          if (depth === path.length) return go(value, new Map([...scope, ['@', () => old]]));
+          const key = go(path[depth] as Expr);
+          const { keys, values } = pairs(old);
+          const next = (element: NaiveValue, i: number) =>
+            same(keys[i] as NaiveValue, key) ? update(element, depth + 1) : element;
+          return { keys, values: values.map(next) };
+        };
+        return update(of, 0);
+      }, go(expr.of));
+    case 'old':
+      return (scope.get('@') as Thunk)();
+    default:
+      return none(`the plain evaluator knows no ${expr.kind}`);
+  }
+}
+
+function argument(expr: Expr, scope: Scope): Thunk | Operator {
+  if (expr.kind === 'lambda')
+    return (...args: readonly (Thunk | Operator)[]) =>
+      evaluateNaively(expr.body, new Map([...scope, ...bindParams(expr.params, args)]));
+  if (expr.kind === 'operation' && expr.args.length === 0) {
+    const known = scope.get(expr.name) ?? BUILT_IN[expr.name];
+    if (known !== undefined) return known;
+  }
+  return () => evaluateNaively(expr, scope);
+}
+
+function bindParams(
+  params: readonly { readonly name: string }[],
+  args: readonly (Thunk | Operator)[],
+): [string, Thunk | Operator][] {
+  return params.map(({ name }, i) => [name, args[i] as Thunk]);
+}
+
+function withDefinitions(units: readonly DefinitionUnit[], outer: Scope): Scope {
+  const scope = new Map(outer);
+  for (const { kind, name, params, body } of units)
+    if (kind === 'definition')
+      scope.set(name, (...args: readonly (Thunk | Operator)[]) =>
+        evaluateNaively(body, new Map([...scope, ...bindParams(params, args)])),
+      );
+  return scope;
+}
+
+/** The definitions of a module. */
+export function scopeOf(module: Module): Scope {
+  return withDefinitions(module.units as readonly DefinitionUnit[], new Map());
+}
