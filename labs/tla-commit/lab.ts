@@ -1,12 +1,12 @@
 /**
- * Two-phase commit, as a specification: students write it, say what it promises, let the coordinator die, and find
- * out how little a backup may decide.
+ * Two-phase commit in TLA+: students specify it and its properties, let the coordinator crash, and
+ * find out how little a backup may decide.
  */
 import { defineLab } from 'faultlab';
-import { backup } from './scenarios/backup.ts';
-import { claims } from './scenarios/claims.ts';
-import { death } from './scenarios/death.ts';
-import { phases } from './scenarios/phases.ts';
+import { phases } from './scenarios/a-phases.ts';
+import { claims } from './scenarios/b-claims.ts';
+import { coordinatorCrash } from './scenarios/c-coordinator-crash.ts';
+import { backup } from './scenarios/d-backup.ts';
 
 export default defineLab({
   on: 'specification',
@@ -21,5 +21,5 @@ export default defineLab({
   constants: { Participant: '{"a", "b"}', Impatient: 'TRUE', Mortal: 'FALSE', Backup: 'FALSE' },
   claims: 'LabClaims',
   constraint: 'Small',
-  parts: [phases, claims, death, backup],
+  parts: [phases, claims, coordinatorCrash, backup],
 });

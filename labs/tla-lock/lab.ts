@@ -1,11 +1,11 @@
 /**
- * A lock with a lease, as a specification: students find the interleaving in which a sleeping holder overwrites the
- * work of the next one, say in TLA+ what must never happen, and specify the fence.
+ * A lock with a lease in TLA+: students find the interleaving in which a paused holder overwrites
+ * the next holder's work, state the invariant that it breaks, and specify fencing.
  */
 import { defineLab } from 'faultlab';
-import { claims } from './scenarios/claims.ts';
-import { fence } from './scenarios/fence.ts';
-import { interleaving } from './scenarios/interleaving.ts';
+import { interleaving } from './scenarios/a-interleaving.ts';
+import { claims } from './scenarios/b-claims.ts';
+import { fence } from './scenarios/c-fence.ts';
 
 export default defineLab({
   on: 'specification',

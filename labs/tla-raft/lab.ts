@@ -1,12 +1,12 @@
 /**
- * Raft, as a specification: students write elections and the log, let the checker find Figure 8, and write mistakes
- * of implementations as actions.
+ * Raft in TLA+: students specify elections and replication, let the checker find Figure 8, and
+ * model implementation bugs as actions.
  */
 import { defineLab } from 'faultlab';
-import { commitment } from './scenarios/commitment.ts';
-import { elections } from './scenarios/elections.ts';
-import { logs } from './scenarios/logs.ts';
-import { mistakes } from './scenarios/mistakes.ts';
+import { elections } from './scenarios/a-elections.ts';
+import { logs } from './scenarios/b-logs.ts';
+import { commitment } from './scenarios/c-commitment.ts';
+import { mistakes } from './scenarios/d-mistakes.ts';
 
 export default defineLab({
   on: 'specification',

@@ -61,7 +61,7 @@ Die ==
   /\ alive' = FALSE
   /\ UNCHANGED <<state, decision, verdict, said, told>>
 
-\* The backup chooses nothing. It finds out what is settled already.
+\* The backup makes no choice of its own: it infers an outcome that is already determined.
 Conclude(o) ==
   /\ Backup /\ verdict = "none"
   /\ \/ SomeSaid(o)

@@ -1,4 +1,6 @@
-/** Mistakes in two-phase commit, and in what is claimed of it. Each must be found by the scenario it names. */
+/**
+ * Bugs in two-phase commit and in its claims. Each must be killed by the scenario that it names.
+ */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const plant = mutantsIn('Commit.tla');

@@ -1,4 +1,4 @@
-/** Two-phase commit and its claims in other words than those of the solution. None may be accused. */
+/** Other correct formulations of two-phase commit and its claims. No scenario may fail them. */
 import type { Variant } from 'faultlab';
 import { copiesOfIndependent } from '../edits.ts';
 

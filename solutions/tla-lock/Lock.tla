@@ -7,9 +7,9 @@ CONSTANTS
   Fenced    \* whether the storage has a fence
 
 VARIABLES
-  holder,   \* who has the lock by the books of the lock service, or "nobody"
+  holder,   \* who has the lock according to the lock service, or "nobody"
   granted,  \* how many leases the lock service has granted so far
-  lease,    \* lease[c] is the number of the lease that c believes to have, or 0
+  lease,    \* lease[c] is the number of the lease that c believes it has, or 0
   writes    \* what the storage has accepted: the lease number of each write, in order
 
 Init ==
@@ -33,14 +33,14 @@ Release(c) ==
   /\ lease' = [lease EXCEPT ![c] = 0]
   /\ UNCHANGED <<granted, writes>>
 
-\* The lease ends by time. Its holder may sleep, and goes on believing in it.
+\* The lease expires. Its holder may be paused, and still believes that it has the lease.
 Expire ==
   /\ holder # "nobody"
   /\ holder' = "nobody"
   /\ UNCHANGED <<granted, lease, writes>>
 
-\* A client writes with the lease that it believes to have. A fence refuses a lease that is older than one with
-\* which somebody has written: that is all that a storage can know.
+\* A client writes with the lease that it believes it has. A fence rejects a lease that is older
+\* than that of an accepted write, which is all that the storage can know.
 Write(c) ==
   /\ lease[c] > 0
   /\ Fenced => \A i \in 1..Len(writes) : writes[i] <= lease[c]
@@ -64,6 +64,6 @@ NoLateWrite == \A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]
 \* A fence tells leases apart by their numbers.
 OwnNumber == \A c, d \in Client : c # d /\ lease[c] > 0 => lease[c] # lease[d]
 
-\* Where the checker stops: without an end there would be no last state.
+\* Where the checker stops: without a bound the state space is infinite.
 Small == granted <= 3 /\ Len(writes) <= 3
 =============================================================================

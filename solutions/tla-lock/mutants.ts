@@ -1,4 +1,4 @@
-/** Mistakes that people make in a first specification, and in its invariants. Each must be found by the scenario it names. */
+/** Typical bugs in a first specification. Each must be killed by the scenario that it names. */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const lock = mutantsIn('Lock.tla');
@@ -49,7 +49,7 @@ export default defineMutants([
     find: 'Fenced => ',
     put: '',
   }),
-  // ── What the invariants are worth ──
+  // ── The invariants ──
   config('invariant-not-named', {
     bug: 'The invariant is written, but Lock.cfg does not name it.',
     by: 'B1',

@@ -1,4 +1,6 @@
-/** Right specifications and invariants that differ from the solution. None may be accused. */
+/**
+ * Correct specifications and invariants that differ from the solution. No scenario may fail them.
+ */
 import type { Variant } from 'faultlab';
 
 const lock = (find: string, replace: string) => ({ file: 'Lock.tla', find, replace });

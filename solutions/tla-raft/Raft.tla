@@ -14,7 +14,7 @@ VARIABLES
   votedFor,  \* on the disk: the vote in this term, or "nobody"
   log,       \* on the disk: the term of each entry, such as <<1, 1, 3>>
   role,      \* in memory: "follower", "candidate" or "leader"
-  commit     \* in memory: so many entries of its log the node knows to be committed
+  commit     \* in memory: how many entries of its log the node knows to be committed
 
 vars == <<term, votedFor, log, role, commit>>
 

@@ -1,4 +1,6 @@
-/** Mistakes in a specification of Raft, and in its invariants. Each must be found by the scenario it names. */
+/**
+ * Bugs in a specification of Raft and its invariants. Each must be killed by the scenario it names.
+ */
 import { defineMutants, mutantsIn } from 'faultlab';
 
 const plant = mutantsIn('Raft.tla');

@@ -1,4 +1,4 @@
-/** Raft and its invariants in other words than those of the solution. None may be accused. */
+/** Other correct formulations of Raft and its invariants. No scenario may fail them. */
 import type { Variant } from 'faultlab';
 import { copiesOfIndependent } from '../edits.ts';
 

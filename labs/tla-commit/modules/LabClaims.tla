@@ -1,9 +1,9 @@
 ------------------------------ MODULE LabClaims -----------------------------
-\* What the lab claims of a submission. Those whose names begin with Never are to be broken: a specification has to
-\* allow what they deny.
+\* What the lab claims of a submission. Claims named Never… must be violated:
+\* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
-\* One transaction has an end by itself.
+\* A single transaction has finitely many states, so no bound is needed.
 Small == TRUE
 
 Moves(p) == state'[p] # state[p]

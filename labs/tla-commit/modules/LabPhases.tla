@@ -1,5 +1,5 @@
 ------------------------------ MODULE LabPhases -----------------------------
-\* The steps of two-phase commit, from which the protocols of this lab are made.
+\* The steps of two-phase commit, from which the lab's protocols are built.
 EXTENDS LabState
 
 Init ==

@@ -1,5 +1,5 @@
 ----------------------------- MODULE LabTwoPhase ----------------------------
-\* Never has two outcomes. Whether it ends depends on the constants.
+\* Always safe. Whether it terminates depends on the constants.
 EXTENDS LabPhases
 
 Next == Work \/ Die

@@ -1,11 +1,11 @@
 ------------------------------ MODULE LabClaims ------------------------------
-\* What the lab claims of a submission. Those whose names begin with Never are to be broken: a specification has to
-\* allow what they deny.
+\* What the lab claims of a submission. Claims named Never… must be violated:
+\* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
 Small == granted <= 3 /\ Len(writes) <= 3
 
-\* Of the submission's writes, leases and fence.
+\* Claims about the submission's writes, leases and fence.
 OnlyWithLease ==
   [][writes' # writes => \E c \in Client : lease[c] > 0 /\ writes' = Append(writes, lease[c])]_vars
 EachLeaseIsNew ==
@@ -19,6 +19,6 @@ NeverUnaware == [](\A c \in Client : lease[c] > 0 => holder = c)
 NeverFromTwo == [](\A i, j \in 1..Len(writes) : writes[i] = writes[j])
 NeverFromOld == [][writes' # writes => writes'[Len(writes')] = granted]_vars
 
-\* Shows what is wrong where the lock service gives a number twice.
+\* Shows what is wrong where the lock service reuses a number.
 OwnNumber == [](\A c, d \in Client : c # d /\ lease[c] > 0 => lease[c] # lease[d])
 =============================================================================

@@ -1,5 +1,5 @@
 ---------------------------- MODULE LabSameNumber ----------------------------
-\* Wrong: the lock service counts its leases in memory. A restart forgets them, and it gives a number once more. The
+\* Wrong: the lock service counts its leases in memory. A restart forgets them, and it reuses a number. The
 \* storage has a fence, which does not help.
 EXTENDS LabLease
 

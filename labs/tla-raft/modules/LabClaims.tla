@@ -1,6 +1,6 @@
 ------------------------------ MODULE LabClaims -----------------------------
-\* What the lab claims of a submission. Those whose names begin with Never are to be broken: a specification has to
-\* allow what they deny.
+\* What the lab claims of a submission. Claims named Never… must be violated:
+\* a specification has to allow the behaviour that they deny.
 EXTENDS LabState
 
 \* Elections are explored in full where there are no logs. With logs, a and b campaign in turns. With more than two
@@ -14,7 +14,7 @@ Small ==
 
 Votes(n, c) == n # c /\ votedFor'[n] = c /\ (votedFor[n] # c \/ term'[n] # term[n])
 
-\* Each Mistake is excused from one of these.
+\* Each Mistake is exempt from one of these claims.
 OneVote ==
   [][\A n \in Node :
        \/ term'[n] > term[n]

@@ -1,5 +1,5 @@
 ------------------------------ MODULE LabState ------------------------------
-\* What the protocols of this lab have in common with the submissions.
+\* The declarations that the lab's protocols share with submissions.
 EXTENDS Naturals, Sequences, LabRules
 
 CONSTANTS MaxTerm, MaxLog, OwnTermOnly, Mistake

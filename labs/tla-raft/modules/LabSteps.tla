@@ -1,5 +1,5 @@
 ------------------------------ MODULE LabSteps ------------------------------
-\* The steps of Raft, from which the protocols of this lab are made.
+\* The steps of Raft, from which the lab's protocols are built.
 EXTENDS LabState
 
 All(value) == [n \in Node |-> value]

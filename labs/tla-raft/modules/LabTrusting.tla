@@ -1,5 +1,5 @@
 ----------------------------- MODULE LabTrusting ----------------------------
-\* Wrong: a follower appends an entry without a look at the one before. Nothing is ever committed.
+\* Wrong: a follower appends an entry without checking the previous one. Nothing is ever committed.
 EXTENDS LabSteps
 
 Trust(n, l) ==

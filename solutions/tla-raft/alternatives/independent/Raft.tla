@@ -14,7 +14,7 @@ VARIABLES
   votedFor,  \* on the disk: the vote in this term, or "nobody"
   log,       \* on the disk: the term of each entry, such as <<1, 1, 3>>
   role,      \* in memory: "follower", "candidate" or "leader"
-  commit     \* in memory: so many entries of its log the node knows to be committed
+  commit     \* in memory: how many entries of its log the node knows to be committed
 
 vars == <<term, votedFor, log, role, commit>>
 
@@ -76,7 +76,7 @@ Grant(n) ==
        /\ votedFor' = [votedFor EXCEPT ![n] = c]
   /\ UNCHANGED <<term, log, role, commit>>
 
-TakeOffice(c) ==
+BecomeLeader(c) ==
   /\ role[c] = "candidate"
   /\ \E q \in Quorums : q \subseteq Peers(c) /\ \A n \in q : votedFor[n] = c
   /\ role' = [role EXCEPT ![c] = "leader"]
@@ -117,7 +117,7 @@ Amnesia(n) ==
 Next ==
   \E n \in Node :
     \/ Campaign(n) \/ Restart(n) \/ Propose(n) \/ (\E m \in Node : Notice(n, m))
-    \/ Grant(n) \/ TakeOffice(n) \/ Follow(n) \/ Advance(n) \/ Amnesia(n)
+    \/ Grant(n) \/ BecomeLeader(n) \/ Follow(n) \/ Advance(n) \/ Amnesia(n)
 
 -----------------------------------------------------------------------------
 \* What must hold in every state. Raft.cfg names what is checked.
@@ -132,13 +132,13 @@ TypeOK ==
 \* There are as many terms with a leader as there are leaders.
 LeadersHaveOwnTerms == Cardinality({term[l] : l \in Leaders}) = Cardinality(Leaders)
 
-\* Two logs that have parted do not meet again.
-PartedForGood ==
+\* Two logs that differ at an index differ at every later index.
+DivergedLogsStayApart ==
   \A n, m \in Node :
     LET same == {i \in DOMAIN log[n] \intersect DOMAIN log[m] : log[n][i] = log[m][i]}
     IN same = 1..Cardinality(same)
 
-\* Who lacks what n has committed is no leader, or one of an earlier term.
+\* A leader that lacks an entry committed by n must be of an earlier term.
 Lacks(m, n) == \E i \in 1..commit[n] : TermAt(m, i) = 0 \/ TermAt(m, i) # TermAt(n, i)
 NoLeaderLacks == \A n \in Node, l \in Leaders : Lacks(l, n) => term[l] < term[n]
 =============================================================================

@@ -1,4 +1,4 @@
-/** Part B: how entries spread, and what logs mean for votes. */
+/** Part B: log replication and the election restriction. */
 import type { Part, SpecificationScenario } from 'faultlab';
 
 /** Only in the third term can two logs end in different terms at an election. */

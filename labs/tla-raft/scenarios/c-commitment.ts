@@ -1,7 +1,10 @@
-/** Part C: commitment. No message of C1 and C2 shows Figure 8: the invariant of the student is to find it. */
+/**
+ * Part C: commitment. C1 and C2 never show Figure 8, because the student's invariant should find
+ * it.
+ */
 import type { Part, SpecificationScenario } from 'faultlab';
 
-const counting = { OwnTermOnly: 'FALSE' };
+const countsAnyTerm = { OwnTermOnly: 'FALSE' };
 /** The smallest model that has Figure 8. */
 const fourTerms = { MaxTerm: '4', MaxLog: '1' };
 
@@ -18,7 +21,7 @@ export const commitment: Part<SpecificationScenario> = {
       checks: [
         {
           claims: ['NeverCommits'],
-          constants: counting,
+          constants: countsAnyTerm,
           expect: 'break',
           ruleId: 'can-commit',
           rule: 'A leader can commit an entry that two nodes of three have (contract)',
@@ -26,7 +29,7 @@ export const commitment: Part<SpecificationScenario> = {
         },
         {
           claims: ['CommitsByMajority'],
-          constants: counting,
+          constants: countsAnyTerm,
           expect: 'hold',
           ruleId: 'commits-by-majority',
           rule: 'A leader raises commit to an entry that a majority in its term has. Only a restart lowers it (contract)',
@@ -34,7 +37,7 @@ export const commitment: Part<SpecificationScenario> = {
         },
         {
           claims: ['LeaderCompleteness'],
-          constants: { ...fourTerms, ...counting },
+          constants: { ...fourTerms, ...countsAnyTerm },
           expect: 'break',
           ruleId: 'counts-any-term',
           rule: 'Without OwnTermOnly, a leader copies and counts entries of any term (contract)',
@@ -51,7 +54,7 @@ export const commitment: Part<SpecificationScenario> = {
       checks: [
         {
           protocol: 'LabRaft',
-          constants: { ...fourTerms, ...counting },
+          constants: { ...fourTerms, ...countsAnyTerm },
           expect: 'break',
           ruleId: 'finds-lost-entry',
           rule: 'Your invariants find a later leader that lacks a committed entry (contract)',

@@ -1,10 +1,10 @@
 /** Part C: the fence, in the submission's own specification. */
 import type { Part, SpecificationScenario } from 'faultlab';
-import { findsLateWrite } from './claims.ts';
+import { findsLateWrite } from '../checks/late-write.ts';
 
 const constants = { Fenced: 'TRUE' };
 
-const fenced: SpecificationScenario = {
+const rejectsLateWrites: SpecificationScenario = {
   id: 'C1',
   title: 'with the fence, no write comes after one with a later lease',
   points: 15,
@@ -29,7 +29,7 @@ const fenced: SpecificationScenario = {
   ],
 };
 
-const fair: SpecificationScenario = {
+const rejectsOnlyLateWrites: SpecificationScenario = {
   id: 'C2',
   title: 'the fence refuses late writes only, and asks nobody',
   points: 10,
@@ -56,7 +56,7 @@ const fair: SpecificationScenario = {
   ],
 };
 
-const proven: SpecificationScenario = {
+const invariantsNeedFence: SpecificationScenario = {
   id: 'C3',
   title: 'your invariants hold with your fence, and fail without it',
   points: 5,
@@ -85,5 +85,5 @@ export const fence: Part<SpecificationScenario> = {
   id: 'C',
   title: 'Specify the fence',
   needs: ['B'],
-  scenarios: [fenced, fair, proven],
+  scenarios: [rejectsLateWrites, rejectsOnlyLateWrites, invariantsNeedFence],
 };

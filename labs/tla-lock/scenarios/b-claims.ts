@@ -1,28 +1,14 @@
 /**
- * Part B: what the invariants of a submission are worth. They judge protocols of the lab. `Fenced` is TRUE there, so
- * that an invariant cannot excuse itself with a missing fence.
+ * Part B: tests the submission's invariants on the lab's protocols. `Fenced` is TRUE in all of
+ * them, so that an invariant of the form `Fenced => …` is not vacuous.
  */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
+import { findsLateWrite } from '../checks/late-write.ts';
 
 const constants = { Fenced: 'TRUE' };
 
-/**
- * Comes before whatever shows a late write. It shows none: the student's own invariant is to find it, in the
- * student's own specification.
- */
-export const findsLateWrite: ModelCheck = {
-  protocol: 'LabSleeper',
-  constants,
-  expect: 'break',
-  ruleId: 'finds-late-write',
-  rule: 'Your invariants find a write that comes after one with a later lease (contract)',
-  evidence: 'they accept a storage that takes every write',
-  lookAt:
-    'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
-};
-
-/** In each scenario: an invariant that forbids everything finds every mistake. */
-const acceptsRight: ModelCheck = {
+/** Part of every scenario, because an invariant that forbids everything would find every bug. */
+const acceptsCorrectProtocol: ModelCheck = {
   protocol: 'LabFence',
   constants,
   expect: 'hold',
@@ -32,16 +18,16 @@ const acceptsRight: ModelCheck = {
   lookAt: 'is what you see here a harm to anybody, or does it only look untidy?',
 };
 
-const noticed: SpecificationScenario = {
+const lateWrite: SpecificationScenario = {
   id: 'B1',
   title: 'your invariants tell a late write from a harmless one',
   points: 20,
   lookAt:
     'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
-  checks: [findsLateWrite, acceptsRight],
+  checks: [findsLateWrite, acceptsCorrectProtocol],
 };
 
-const twice: SpecificationScenario = {
+const duplicateNumber: SpecificationScenario = {
   id: 'B2',
   title: 'your invariants notice a lock service that gives a number twice',
   points: 10,
@@ -56,11 +42,11 @@ const twice: SpecificationScenario = {
       rule: 'Your invariants find two clients whose leases have the same number (contract)',
       evidence: 'they accept a lock service that forgets its count in a restart',
     },
-    acceptsRight,
+    acceptsCorrectProtocol,
   ],
 };
 
-const later: SpecificationScenario = {
+const lateWriteAnywhere: SpecificationScenario = {
   id: 'B3',
   title: 'your invariants find a late write wherever it is in the order',
   points: 5,
@@ -76,7 +62,7 @@ const later: SpecificationScenario = {
       rule: 'Your invariants find a late write, however many writes came before (contract)',
       evidence: 'they accept a fence that forgets what it has seen in a restart',
     },
-    acceptsRight,
+    acceptsCorrectProtocol,
   ],
 };
 
@@ -84,5 +70,5 @@ export const claims: Part<SpecificationScenario> = {
   id: 'B',
   title: 'Say what must hold',
   needs: ['A'],
-  scenarios: [noticed, twice, later],
+  scenarios: [lateWrite, duplicateNumber, lateWriteAnywhere],
 };

@@ -1,4 +1,7 @@
-/** Part A: the protocol while nobody dies. Each scenario asks for what must be possible, and for what must not. */
+/**
+ * Part A: the protocol without crashes. Each scenario checks both what must and what must not
+ * happen.
+ */
 import type { Part, SpecificationScenario } from 'faultlab';
 
 export const phases: Part<SpecificationScenario> = {

@@ -1,4 +1,7 @@
-/** Part D: a backup, first beside a coordinator that may abort by itself, then beside one that may not. */
+/**
+ * Part D: a backup coordinator, first with a coordinator that may time out, then with one that may
+ * not.
+ */
 import type { Part, SpecificationScenario } from 'faultlab';
 
 const impatient = { Mortal: 'TRUE', Backup: 'TRUE' };

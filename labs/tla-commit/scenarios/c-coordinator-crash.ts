@@ -1,9 +1,9 @@
-/** Part C: a coordinator that dies, and the claim that notices who waits for it. */
+/** Part C: the coordinator crashes, and a liveness claim must detect the blocked participants. */
 import type { Part, SpecificationScenario } from 'faultlab';
 
 const constants = { Mortal: 'TRUE' };
 
-export const death: Part<SpecificationScenario> = {
+export const coordinatorCrash: Part<SpecificationScenario> = {
   id: 'C',
   title: 'The coordinator dies',
   needs: ['B'],

@@ -1,8 +1,11 @@
-/** Part B: what the claims of a submission are worth. All protocols here end, so only safety tells them apart. */
+/**
+ * Part B: tests the submission's claims. All these protocols terminate, so they differ only in
+ * safety.
+ */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
-/** In each scenario: a claim that forbids everything finds every mistake. */
-const acceptsRight: ModelCheck = {
+/** Part of every scenario, because a claim that forbids everything would find every bug. */
+const acceptsCorrectProtocol: ModelCheck = {
   protocol: 'LabTwoPhase',
   expect: 'hold',
   ruleId: 'accepts-right',
@@ -31,7 +34,7 @@ export const claims: Part<SpecificationScenario> = {
           rule: 'Your claims find a transaction that is both committed and aborted (contract)',
           evidence: 'they accept a prepared participant that gives up waiting',
         },
-        acceptsRight,
+        acceptsCorrectProtocol,
       ],
     },
     {
@@ -48,7 +51,7 @@ export const claims: Part<SpecificationScenario> = {
           rule: 'Your claims find a commit while somebody has not prepared (contract)',
           evidence: 'they accept a coordinator that commits after one vote',
         },
-        acceptsRight,
+        acceptsCorrectProtocol,
       ],
     },
     {
@@ -66,7 +69,7 @@ export const claims: Part<SpecificationScenario> = {
           rule: 'Your claims find a decision that changes (contract)',
           evidence: 'they accept a coordinator that changes its mind',
         },
-        acceptsRight,
+        acceptsCorrectProtocol,
       ],
     },
   ],

@@ -1,8 +1,8 @@
-/** Part D: mistakes of implementations. Each must do its harm, and by no other means than that mistake. */
+/** Part D: implementation bugs. Each must violate safety, through that one bug and no other. */
 import type { ModelCheck, Part, SpecificationScenario } from 'faultlab';
 
-/** The claims about steps excuse the mistake that is switched on. */
-const STEPS = [
+/** The action properties. Each exempts the bug that `Mistake` switches on. */
+const STEP_CLAIMS = [
   'OneVote',
   'VotesInTerm',
   'WinsByMajority',
@@ -13,23 +13,26 @@ const STEPS = [
   'CommitsOwnTerm',
 ];
 
-const HARMS = {
+const VIOLATIONS = {
   ElectionSafety: 'a term has two leaders',
   LeaderCompleteness: 'a later leader lacks a committed entry',
 };
 
-function causes(harm: keyof typeof HARMS, constants: Record<string, string>): ModelCheck[] {
+function checksFor(
+  invariant: keyof typeof VIOLATIONS,
+  constants: Record<string, string>,
+): ModelCheck[] {
   return [
     {
-      claims: [harm],
+      claims: [invariant],
       constants,
       expect: 'break',
       ruleId: 'mistake-does-harm',
-      rule: `With this mistake, it can happen that ${HARMS[harm]} (contract)`,
+      rule: `With this mistake, it can happen that ${VIOLATIONS[invariant]} (contract)`,
       evidence: 'in your specification it cannot',
     },
     {
-      claims: STEPS,
+      claims: STEP_CLAIMS,
       constants,
       expect: 'hold',
       ruleId: 'one-mistake-only',
@@ -50,14 +53,14 @@ export const mistakes: Part<SpecificationScenario> = {
       title: 'a vote that a restart forgets makes two leaders',
       points: 5,
       lookAt: 'what does a node come back with if its vote was only in memory?',
-      checks: causes('ElectionSafety', { Mistake: '"forgets-vote"', MaxLog: '0' }),
+      checks: checksFor('ElectionSafety', { Mistake: '"forgets-vote"', MaxLog: '0' }),
     },
     {
       id: 'D2',
       title: 'a vote by the length of the log loses a committed entry',
       points: 5,
       lookAt: 'can a log of the same length, with an older last term, get a vote?',
-      checks: causes('LeaderCompleteness', {
+      checks: checksFor('LeaderCompleteness', {
         Mistake: '"votes-by-length"',
         MaxTerm: '3',
         MaxLog: '1',
@@ -68,7 +71,7 @@ export const mistakes: Part<SpecificationScenario> = {
       title: 'a cut without a conflict loses a committed entry',
       points: 5,
       lookAt: 'can entry 1 arrive once more at a follower that has entry 2?',
-      checks: causes('LeaderCompleteness', { Mistake: '"always-cuts"' }),
+      checks: checksFor('LeaderCompleteness', { Mistake: '"always-cuts"' }),
     },
   ],
 };

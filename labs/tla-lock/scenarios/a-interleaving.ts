@@ -1,7 +1,9 @@
-/** Part A: a specification that allows what happens in practice. Each is judged as it is without a fence. */
+/**
+ * Part A: the specification must allow what happens in practice. All checks run without fencing.
+ */
 import type { Part, SpecificationScenario } from 'faultlab';
 
-const written: SpecificationScenario = {
+const repeatedWrites: SpecificationScenario = {
   id: 'A1',
   title: 'a client writes with its lease, as often as it likes',
   points: 10,
@@ -24,7 +26,7 @@ const written: SpecificationScenario = {
   ],
 };
 
-const asleep: SpecificationScenario = {
+const leaseExpiry: SpecificationScenario = {
   id: 'A2',
   title: 'a lease ends by time, and its holder does not know',
   points: 15,
@@ -47,7 +49,7 @@ const asleep: SpecificationScenario = {
   ],
 };
 
-const believing: SpecificationScenario = {
+const staleHolderWrites: SpecificationScenario = {
   id: 'A3',
   title: 'a client writes as long as it believes to have a lease',
   points: 10,
@@ -74,5 +76,5 @@ const believing: SpecificationScenario = {
 export const interleaving: Part<SpecificationScenario> = {
   id: 'A',
   title: 'Find the interleaving',
-  scenarios: [written, asleep, believing],
+  scenarios: [repeatedWrites, leaseExpiry, staleHolderWrites],
 };

@@ -1,0 +1,17 @@
+/** The check that parts B and C share. */
+import type { ModelCheck } from 'faultlab';
+
+/**
+ * Must precede any check whose failure would show a late write. It shows none itself, because
+ * students should discover that counterexample with their own invariant and specification.
+ */
+export const findsLateWrite: ModelCheck = {
+  protocol: 'LabSleeper',
+  constants: { Fenced: 'TRUE' },
+  expect: 'break',
+  ruleId: 'finds-late-write',
+  rule: 'Your invariants find a write that comes after one with a later lease (contract)',
+  evidence: 'they accept a storage that takes every write',
+  lookAt:
+    'what may the storage never have accepted? Does Lock.cfg name the invariant that says so?',
+};
