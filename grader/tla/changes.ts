@@ -4,7 +4,7 @@ import { StringValue } from './values/atoms.ts';
 import { format, formatWhole } from './values/format.ts';
 import { FunctionValue, SetValue, type Value } from './values/value.ts';
 
-export interface Change {
+export interface StateChange {
   /** `rmState[r1]` or `msg.type` */
   readonly what: string;
   readonly text: string;
@@ -20,12 +20,12 @@ export function changesBetween(
   variables: readonly string[],
   before: readonly Value[] | undefined,
   after: readonly Value[],
-): Change[] {
+): StateChange[] {
   if (before === undefined) return variables.map((what, i) => ({ what, text: format(after[i]) }));
   return variables.flatMap((name, i) => changesOf(name, before[i] as Value, after[i] as Value));
 }
 
-function changesOf(name: string, before: Value, after: Value, depth = 0): Change[] {
+function changesOf(name: string, before: Value, after: Value, depth = 0): StateChange[] {
   if (isSame(before, after)) return [];
   const whole = [{ what: name, text: `${format(before)} → ${format(after)}` }];
   if (before instanceof SetValue && after instanceof SetValue) {

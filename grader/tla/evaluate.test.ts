@@ -94,15 +94,15 @@ function expression(
   depth: number,
   scope: readonly string[],
 ): string {
-  const go = (other: Kind, inner = scope) => `(${expression(pick, other, depth - 1, inner)})`;
+  const recurse = (other: Kind, inner = scope) => `(${expression(pick, other, depth - 1, inner)})`;
   const x = `x${scope.length}`;
   const bound = [...scope, x];
   const choose = (choices: readonly (() => string)[]) =>
     (choices[pick(choices.length - 1)] as () => string)();
   const any = [
-    () => `IF ${go('boolean')} THEN ${go(kind)} ELSE ${go(kind)}`,
-    () => `LET v == ${go(kind)} IN ${choose([() => 'v', () => go(kind)])}`,
-    () => `Choice(${go('boolean')}, ${go(kind)}, ${go(kind)})`,
+    () => `IF ${recurse('boolean')} THEN ${recurse(kind)} ELSE ${recurse(kind)}`,
+    () => `LET v == ${recurse(kind)} IN ${choose([() => 'v', () => recurse(kind)])}`,
+    () => `Choice(${recurse('boolean')}, ${recurse(kind)}, ${recurse(kind)})`,
   ];
   const leaf: Record<Kind, () => string> = {
     number: () =>
@@ -115,53 +115,53 @@ function expression(
   if (depth <= 0) return leaf[kind]();
   const choices: Record<Kind, readonly (() => string)[]> = {
     number: [
-      () => `${go('number')} + ${go('number')}`,
-      () => `${go('number')} - ${go('number')}`,
-      () => `${go('number')} % ${go('number')}`,
-      () => `Cardinality(${go('set')})`,
-      () => `Len(${go('sequence')})`,
-      () => `Head(${go('sequence')})`,
-      () => `${go('sequence')}[${go('number')}]`,
-      () => `Twice(LAMBDA ${x} : ${go('number', bound)}, ${go('number')})`,
-      () => `Squares(3)[${go('number')}]`,
-      () => `[a |-> ${go('number')}, b |-> ${go('set')}].a`,
+      () => `${recurse('number')} + ${recurse('number')}`,
+      () => `${recurse('number')} - ${recurse('number')}`,
+      () => `${recurse('number')} % ${recurse('number')}`,
+      () => `Cardinality(${recurse('set')})`,
+      () => `Len(${recurse('sequence')})`,
+      () => `Head(${recurse('sequence')})`,
+      () => `${recurse('sequence')}[${recurse('number')}]`,
+      () => `Twice(LAMBDA ${x} : ${recurse('number', bound)}, ${recurse('number')})`,
+      () => `Squares(3)[${recurse('number')}]`,
+      () => `[a |-> ${recurse('number')}, b |-> ${recurse('set')}].a`,
     ],
     boolean: [
-      () => `${go('number')} = ${go('number')}`,
-      () => `${go('number')} < ${go('number')}`,
-      () => `${go('set')} = ${go('set')}`,
-      () => `${go('sequence')} # ${go('sequence')}`,
-      () => `${go('number')} \\in ${go('set')}`,
-      () => `${go('set')} \\subseteq ${go('set')}`,
-      () => `${go('set')} \\in ${go('sets')}`,
-      () => `${go('boolean')} /\\ ${go('boolean')}`,
-      () => `${go('boolean')} \\/ ${go('boolean')}`,
-      () => `${go('boolean')} => ${go('boolean')}`,
-      () => `~${go('boolean')}`,
-      () => `\\A ${x} \\in ${go('set')} : ${go('boolean', bound)}`,
-      () => `\\E ${x} \\in ${go('set')} : ${go('boolean', bound)}`,
+      () => `${recurse('number')} = ${recurse('number')}`,
+      () => `${recurse('number')} < ${recurse('number')}`,
+      () => `${recurse('set')} = ${recurse('set')}`,
+      () => `${recurse('sequence')} # ${recurse('sequence')}`,
+      () => `${recurse('number')} \\in ${recurse('set')}`,
+      () => `${recurse('set')} \\subseteq ${recurse('set')}`,
+      () => `${recurse('set')} \\in ${recurse('sets')}`,
+      () => `${recurse('boolean')} /\\ ${recurse('boolean')}`,
+      () => `${recurse('boolean')} \\/ ${recurse('boolean')}`,
+      () => `${recurse('boolean')} => ${recurse('boolean')}`,
+      () => `~${recurse('boolean')}`,
+      () => `\\A ${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}`,
+      () => `\\E ${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}`,
     ],
     set: [
-      () => `${go('set')} \\cup ${go('set')}`,
-      () => `${go('set')} \\cap ${go('set')}`,
-      () => `${go('set')} \\ ${go('set')}`,
-      () => `{${go('number')}, ${go('number')}}`,
-      () => `UNION ${go('sets')}`,
-      () => `DOMAIN ${go('sequence')}`,
-      () => `{${x} \\in ${go('set')} : ${go('boolean', bound)}}`,
-      () => `{${go('number', bound)} : ${x} \\in ${go('set')}}`,
+      () => `${recurse('set')} \\cup ${recurse('set')}`,
+      () => `${recurse('set')} \\cap ${recurse('set')}`,
+      () => `${recurse('set')} \\ ${recurse('set')}`,
+      () => `{${recurse('number')}, ${recurse('number')}}`,
+      () => `UNION ${recurse('sets')}`,
+      () => `DOMAIN ${recurse('sequence')}`,
+      () => `{${x} \\in ${recurse('set')} : ${recurse('boolean', bound)}}`,
+      () => `{${recurse('number', bound)} : ${x} \\in ${recurse('set')}}`,
     ],
     sequence: [
-      () => `Append(${go('sequence')}, ${go('number')})`,
-      () => `Tail(${go('sequence')})`,
-      () => `${go('sequence')} \\o ${go('sequence')}`,
-      () => `[${go('sequence')} EXCEPT ![${go('number')}] = @ + ${go('number')}]`,
-      () => `[${x} \\in 1..3 |-> ${go('number', bound)}]`,
+      () => `Append(${recurse('sequence')}, ${recurse('number')})`,
+      () => `Tail(${recurse('sequence')})`,
+      () => `${recurse('sequence')} \\o ${recurse('sequence')}`,
+      () => `[${recurse('sequence')} EXCEPT ![${recurse('number')}] = @ + ${recurse('number')}]`,
+      () => `[${x} \\in 1..3 |-> ${recurse('number', bound)}]`,
     ],
     sets: [
-      () => `SUBSET ({${go('number')}, ${go('number')}})`,
-      () => `{${go('set')}, ${go('set')}}`,
-      () => `{{${x}} : ${x} \\in ${go('set')}}`,
+      () => `SUBSET ({${recurse('number')}, ${recurse('number')}})`,
+      () => `{${recurse('set')}, ${recurse('set')}}`,
+      () => `{{${x}} : ${x} \\in ${recurse('set')}}`,
     ],
   };
   return choose([...choices[kind], ...any]);

@@ -68,7 +68,7 @@ function join(all: readonly DirectDependencies[]): DirectDependencies {
 }
 
 /** The dependencies of the same expression under a prime. */
-function primed(dependencies: DirectDependencies): DirectDependencies {
+function underPrime(dependencies: DirectDependencies): DirectDependencies {
   if (dependencies.current.size === 0 && dependencies.calls.size === 0) return dependencies;
   return {
     ...dependencies,
@@ -80,20 +80,20 @@ function primed(dependencies: DirectDependencies): DirectDependencies {
 
 export class Analysis {
   readonly #direct = new WeakMap<Core, DirectDependencies>();
-  readonly #facts = new WeakMap<Core, Dependencies>();
+  readonly #dependencies = new WeakMap<Core, Dependencies>();
   readonly #definitions = new Map<Definition, Dependencies>();
   readonly #primedParams = new Map<Definition, ReadonlySet<Local>>();
-  readonly #recursive = new Map<Definition, boolean>();
+  readonly #isRecursiveCache = new Map<Definition, boolean>();
   readonly #strict = new Map<Local, boolean>();
   readonly #costly = new Map<Definition, boolean>();
   readonly #locals = new WeakMap<Core, ReadonlySet<Local>>();
   readonly #captures = new Map<Definition, ReadonlySet<Local>>();
 
   of(node: Core): Dependencies {
-    let dependencies = this.#facts.get(node);
+    let dependencies = this.#dependencies.get(node);
     if (dependencies === undefined) {
       dependencies = { ...this.#transitive(this.#directOf(node)), locals: this.#localsOf(node) };
-      this.#facts.set(node, dependencies);
+      this.#dependencies.set(node, dependencies);
     }
     return dependencies;
   }
@@ -144,10 +144,10 @@ export class Analysis {
 
   /** Whether the definition can reach itself. */
   isRecursive(definition: Definition): boolean {
-    let cached = this.#recursive.get(definition);
+    let cached = this.#isRecursiveCache.get(definition);
     if (cached === undefined) {
       cached = this.#reachable(this.#directOf(definition.body)).has(definition);
-      this.#recursive.set(definition, cached);
+      this.#isRecursiveCache.set(definition, cached);
     }
     return cached;
   }
@@ -199,7 +199,7 @@ export class Analysis {
     for (const [definition, states] of this.#reachable(direct)) {
       const own = { ...this.#directOf(definition.body), calls: NO_DEPENDENCIES.calls };
       if (states & 1) all.push(own);
-      if (states & 2) all.push(primed(own));
+      if (states & 2) all.push(underPrime(own));
     }
     return join(all);
   }
@@ -223,14 +223,14 @@ export class Analysis {
       case 'primitive':
         return node.primitive.impure ? { ...inner, impure: true } : inner;
       case 'prime':
-        return primed(inner);
+        return underPrime(inner);
       case 'unchanged':
-        return join([inner, primed(inner)]);
+        return join([inner, underPrime(inner)]);
       case 'box':
       case 'angle':
-        return join([inner, primed(this.#directOf(node.subscript))]);
+        return join([inner, underPrime(this.#directOf(node.subscript))]);
       case 'compose':
-        return { ...join([inner, primed(inner)]), impure: true };
+        return { ...join([inner, underPrime(inner)]), impure: true };
       case 'enabled': {
         // ENABLED quantifies over its own next state.
         const dependencies = this.#transitive(inner);
@@ -288,7 +288,7 @@ export class Analysis {
 
   /** Whether evaluating `node` always evaluates `wanted`, which may then be evaluated eagerly. */
   demands(node: Core, wanted: Local | Definition): boolean {
-    const go = (part: Core) => this.demands(part, wanted);
+    const recurse = (part: Core) => this.demands(part, wanted);
     switch (node.kind) {
       case 'local':
         return node.local === wanted;
@@ -297,29 +297,29 @@ export class Analysis {
         if (definition === wanted) return true;
         return definition.params.some(
           (param, i) =>
-            param.arity === 0 && go(args[i] as Core) && this.isStrict(definition, param),
+            param.arity === 0 && recurse(args[i] as Core) && this.isStrict(definition, param),
         );
       }
       case 'and':
       case 'or':
-        return node.items.length > 0 && go(node.items[0] as Core);
+        return node.items.length > 0 && recurse(node.items[0] as Core);
       case 'implies':
-        return go(node.left);
+        return recurse(node.left);
       case 'if':
-        return go(node.test) || (go(node.whenTrue) && go(node.whenFalse));
+        return recurse(node.test) || (recurse(node.whenTrue) && recurse(node.whenFalse));
       case 'case':
-        return node.arms[0] !== undefined && go(node.arms[0].test);
+        return node.arms[0] !== undefined && recurse(node.arms[0].test);
       case 'quantifier':
       case 'map':
-        return node.binders[0] !== undefined && go(node.binders[0].set);
+        return node.binders[0] !== undefined && recurse(node.binders[0].set);
       case 'choose':
       case 'filter':
       case 'function':
-        return go(node.binder.set);
+        return recurse(node.binder.set);
       case 'except':
-        return go(node.of) || (node.path[0] !== undefined && go(node.path[0]));
+        return recurse(node.of) || (node.path[0] !== undefined && recurse(node.path[0]));
       case 'primitive':
-        return node.args.some((arg) => arg.kind !== 'operator' && go(arg));
+        return node.args.some((arg) => arg.kind !== 'operator' && recurse(arg));
       case 'invoke':
       case 'operator':
       case 'enabled':
@@ -330,7 +330,7 @@ export class Analysis {
       case 'compose':
         return false;
       default:
-        return partsOf(node).some(({ part }) => go(part));
+        return partsOf(node).some(({ part }) => recurse(part));
     }
   }
 

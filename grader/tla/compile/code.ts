@@ -4,13 +4,13 @@ import type { Core, Definition, Local, Type } from '../semantic/core.ts';
 /** A tree of strings. An array can be extended after it is emitted, to add a declaration above. */
 export type Fragment = string | Fragment[];
 
-export function renderFragment(piece: Fragment): string {
+export function renderFragment(fragment: Fragment): string {
   const parts: string[] = [];
   const collect = (part: Fragment): void => {
     if (typeof part === 'string') parts.push(part);
     else for (const inner of part) collect(inner);
   };
-  collect(piece);
+  collect(fragment);
   return parts.join('');
 }
 

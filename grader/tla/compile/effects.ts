@@ -60,27 +60,27 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       pure = false;
       return;
     }
-    const go = (inner: Core) => visit(inner, outerEnv, depth + 1);
+    const recurse = (inner: Core) => visit(inner, outerEnv, depth + 1);
     switch (part.kind) {
       case 'and':
       case 'or':
-        part.items.forEach(go);
+        part.items.forEach(recurse);
         return;
       case 'if':
         read(part.test, outerEnv);
-        go(part.whenTrue);
-        go(part.whenFalse);
+        recurse(part.whenTrue);
+        recurse(part.whenFalse);
         return;
       case 'implies':
         read(part.left, outerEnv);
-        go(part.right);
+        recurse(part.right);
         return;
       case 'case':
         for (const { test, value } of part.arms) {
           read(test, outerEnv);
-          go(value);
+          recurse(value);
         }
-        if (part.other !== undefined) go(part.other);
+        if (part.other !== undefined) recurse(part.other);
         return;
       case 'local': {
         const binding = outerEnv.find(part.local);
@@ -91,10 +91,10 @@ export function effectsOf(node: Core, env: Env, analysis: Analysis): Effects {
       case 'quantifier':
         if (part.all) break;
         for (const { set } of part.binders) read(set, outerEnv);
-        go(part.body);
+        recurse(part.body);
         return;
       case 'let':
-        go(part.body);
+        recurse(part.body);
         return;
       case 'unchanged':
         markUnchanged(part.body, outerEnv);

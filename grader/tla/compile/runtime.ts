@@ -132,10 +132,10 @@ function filter(set: Value, test: (item: Value) => boolean): Value {
 }
 
 function filterLazySet(set: Value, test: (item: Value) => boolean): Value {
-  const known = asSet(set);
-  if (known instanceof LazySet && (known.size > EAGER_MAX || known instanceof ProductSet))
-    return new FilteredSet(known, test);
-  return filter(new SetValue(items(known)), test);
+  const base = asSet(set);
+  if (base instanceof LazySet && (base.size > EAGER_MAX || base instanceof ProductSet))
+    return new FilteredSet(base, test);
+  return filter(new SetValue(items(base)), test);
 }
 
 /** Destructures a tuple that is bound by `<<x, y>> \in S`. */
@@ -169,15 +169,15 @@ function failNoCase(): never {
 
 /** Rethrows an error with the innermost source location and a stack frame attached. */
 function rethrowAt(error: unknown, at: TlaLocation, name?: string): never {
-  const known =
+  const thrown =
     error instanceof RangeError
       ? new TlaError('evaluation', 'this recursion does not end, or is too deep')
       : error;
-  if (known instanceof TlaError) {
-    known.place ??= at;
-    if (name !== undefined) (known.frames as Frame[]).push({ name, at });
+  if (thrown instanceof TlaError) {
+    thrown.place ??= at;
+    if (name !== undefined) (thrown.frames as Frame[]).push({ name, at });
   }
-  throw known;
+  throw thrown;
 }
 
 export const RUNTIME = {

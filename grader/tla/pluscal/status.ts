@@ -21,33 +21,33 @@ export type TranslationStatus =
   | { readonly kind: 'missing'; readonly at: TlaLocation }
   | { readonly kind: 'outdated'; readonly at: TlaLocation; readonly why: string };
 
-const FINE: TranslationStatus = { kind: 'current' };
+const CURRENT: TranslationStatus = { kind: 'current' };
 
 /** Fairness affects the checksum but may have been a command-line option, so each one is tried. */
 const FAIRNESS: readonly TranslationOptions['fairness'][] = [undefined, 'wf', 'sf', 'wfNext'];
 
 export function translationStatusOf(source: Source): TranslationStatus {
-  if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return FINE;
+  if (!source.text.includes('TRANSLATION') && !source.text.includes('--')) return CURRENT;
   const span = findAlgorithm(source);
-  if (span === undefined) return FINE;
+  if (span === undefined) return CURRENT;
   const { translation, start } = span;
   if (translation === undefined) return { kind: 'missing', at: locationAt(source, start) };
   const begin = source.text.slice(translation.begin, translation.from);
-  if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(begin)) return FINE;
+  if (/ksum\([^)]*\)\s*\\in\s*STRING/i.test(begin)) return CURRENT;
   const lines = existingLines(source, span);
-  const sums = {
+  const checksums = {
     algorithm: ALGORITHM_CHECKSUM.exec(begin)?.[2],
     translation: TRANSLATION_CHECKSUM.exec(begin)?.[2],
   };
-  const isUntouched = sums.translation === translationChecksum(lines);
+  const isUntouched = checksums.translation === translationChecksum(lines);
   const at = locationAt(source, translation.begin);
   try {
     for (const fairness of FAIRNESS) {
       const now = translateAlgorithm(source, span, { fairness, label: true });
-      if (isSameTranslation(now.lines, lines)) return FINE;
+      if (isSameTranslation(now.lines, lines)) return CURRENT;
       // Another translator version may lay out the same translation differently. The checksum of a
       // fair algorithm proves nothing, because it is a constant.
-      if (isUntouched && sums.algorithm === now.checksum && !span.isFair) return FINE;
+      if (isUntouched && checksums.algorithm === now.checksum && !span.isFair) return CURRENT;
     }
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -55,7 +55,7 @@ export function translationStatusOf(source: Source): TranslationStatus {
   }
   const why = isUntouched
     ? 'the algorithm was changed after it'
-    : sums.translation === undefined
+    : checksums.translation === undefined
       ? 'one of them was changed'
       : 'it was changed by hand, or the algorithm was';
   return { kind: 'outdated', at, why };

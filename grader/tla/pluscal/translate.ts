@@ -169,7 +169,7 @@ function withAllCalls(algorithm: Algorithm): Algorithm {
       }
     return procedures.flatMap(({ name }) => (seen.has(name) ? name : []));
   };
-  const whole = <Kind extends Routine>(routine: Kind): Kind => {
+  const withTransitiveCalls = <Kind extends Routine>(routine: Kind): Kind => {
     const calls = new Set(routine.calls);
     // Iterating a Set also visits the names that are added meanwhile.
     for (const name of calls) for (const next of reached(name)) calls.add(next);
@@ -178,6 +178,6 @@ function withAllCalls(algorithm: Algorithm): Algorithm {
   return {
     ...algorithm,
     procedures: procedures.map((procedure) => ({ ...procedure, calls: reached(procedure.name) })),
-    threads: (algorithm.threads as readonly Process[]).map(whole),
+    threads: (algorithm.threads as readonly Process[]).map(withTransitiveCalls),
   };
 }

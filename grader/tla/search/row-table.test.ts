@@ -35,16 +35,16 @@ it('interners that share their values agree on the ids', () => {
   ];
   const values = [false, true, ...numbers, modelValue('a'), ...texts.map((text) => evaluate(text))];
   const shared = sharedValues();
-  const [one, other] = [new Interner(shared), new Interner(shared)];
-  const ids = values.map(one.id);
-  expect(values.map(other.id)).toEqual(ids);
-  expect(ids.map(other.value).map(portable)).toEqual(values.map(portable));
-  expect(other.id(evaluate('[k \\in {"a"} |-> 1..1]'))).toBe(ids.at(-2));
+  const [first, second] = [new Interner(shared), new Interner(shared)];
+  const ids = values.map(first.id);
+  expect(values.map(second.id)).toEqual(ids);
+  expect(ids.map(second.value).map(portable)).toEqual(values.map(portable));
+  expect(second.id(evaluate('[k \\in {"a"} |-> 1..1]'))).toBe(ids.at(-2));
 });
 
 it('a value that was evicted from the object cache is rebuilt', () => {
   const { id, value } = new Interner();
   const ids = Array.from({ length: 45_000 }, (_, i) => id(tuple([i])));
-  for (const each of ids) value(each);
+  for (const valueId of ids) value(valueId);
   expect(portable(value(ids[9000] as number))).toEqual(['tuple', [9000]]);
 });

@@ -35,29 +35,29 @@ function merge(f: Value, g: Value): Value {
   const [left, right] = [forceValue(f), forceValue(g)];
   if (!(left instanceof FunctionValue && right instanceof FunctionValue))
     return fail(`@@ needs two functions, not ${format(f)} and ${format(g)}`);
-  const whole = domainOf(asEnumerated(union(left.domain.set, right.domain.set)));
+  const domain = domainOf(asEnumerated(union(left.domain.set, right.domain.set)));
   const value = (key: Value): Value => {
     const position = left.domain.position(key);
     return (
       position >= 0 ? left.values[position] : right.values[right.domain.position(key)]
     ) as Value;
   };
-  return new FunctionValue(whole, whole.keys.map(value));
+  return new FunctionValue(domain, domain.keys.map(value));
 }
 
 function permutations(set: Value): Value {
-  const listed = asEnumerated(set);
-  const whole: Domain = domainOf(listed);
+  const enumerated = asEnumerated(set);
+  const domain: Domain = domainOf(enumerated);
   const found: Value[] = [];
   const extend = (chosen: readonly Value[], rest: readonly Value[]) => {
-    if (rest.length === 0) found.push(new FunctionValue(whole, chosen));
+    if (rest.length === 0) found.push(new FunctionValue(domain, chosen));
     for (const item of rest)
       extend(
         [...chosen, item],
         rest.filter((other) => other !== item),
       );
   };
-  extend([], whole.keys);
+  extend([], domain.keys);
   return setOf(found);
 }
 

@@ -18,7 +18,7 @@ type Scope = ReadonlyMap<string, Thunk | Operator>;
 
 class NoValue extends Error {}
 
-const none = (why: string): never => {
+const fail = (why: string): never => {
   throw new NoValue(why);
 };
 
@@ -43,22 +43,22 @@ const sequence = (values: readonly NaiveValue[]): NaiveValue => ({
 });
 const same = (a: NaiveValue, b: NaiveValue) => canonicalText(a) === canonicalText(b);
 const items = (value: NaiveValue) =>
-  typeof value === 'object' && 'set' in value ? value.set : none('no set');
+  typeof value === 'object' && 'set' in value ? value.set : fail('no set');
 const pairs = (value: NaiveValue) =>
-  typeof value === 'object' && 'keys' in value ? value : none('no function');
-const number = (value: NaiveValue) => (typeof value === 'number' ? value : none('no number'));
-const asBoolean = (value: NaiveValue) => (typeof value === 'boolean' ? value : none('no boolean'));
+  typeof value === 'object' && 'keys' in value ? value : fail('no function');
+const number = (value: NaiveValue) => (typeof value === 'number' ? value : fail('no number'));
+const asBoolean = (value: NaiveValue) => (typeof value === 'boolean' ? value : fail('no boolean'));
 
-function at(of: NaiveValue, key: NaiveValue): NaiveValue {
+function applyFunction(of: NaiveValue, key: NaiveValue): NaiveValue {
   const { keys, values } = pairs(of);
   const found = keys.findIndex((element) => same(element, key));
-  return found < 0 ? none('outside the domain') : (values[found] as NaiveValue);
+  return found < 0 ? fail('outside the domain') : (values[found] as NaiveValue);
 }
 
 /** The elements of a sequence in their order. */
 function listOf(value: NaiveValue): NaiveValue[] {
   const { keys } = pairs(value);
-  return keys.map((_, i) => at(value, i + 1));
+  return keys.map((_, i) => applyFunction(value, i + 1));
 }
 
 function subsets(all: readonly NaiveValue[]): NaiveValue[][] {
@@ -90,7 +90,7 @@ const BUILT_IN: Readonly<Record<string, Operator>> = {
   '-.': eager((a) => -number(a as NaiveValue)),
   '%': eager((a, b) => {
     const [x, y] = [number(a as NaiveValue), number(b as NaiveValue)];
-    return y > 0 ? x - y * Math.floor(x / y) : none('modulo');
+    return y > 0 ? x - y * Math.floor(x / y) : fail('modulo');
   }),
   '<': eager((a, b) => number(a as NaiveValue) < number(b as NaiveValue)),
   '<=': eager((a, b) => number(a as NaiveValue) <= number(b as NaiveValue)),
@@ -125,9 +125,9 @@ const BUILT_IN: Readonly<Record<string, Operator>> = {
   Len: eager((s) => pairs(s as NaiveValue).keys.length),
   Append: eager((s, x) => sequence([...listOf(s as NaiveValue), x as NaiveValue])),
   '\\o': eager((s, t) => sequence([...listOf(s as NaiveValue), ...listOf(t as NaiveValue)])),
-  Head: eager((s) => listOf(s as NaiveValue)[0] ?? none('Head')),
+  Head: eager((s) => listOf(s as NaiveValue)[0] ?? fail('Head')),
   Tail: eager((s) =>
-    listOf(s as NaiveValue).length > 0 ? sequence(listOf(s as NaiveValue).slice(1)) : none('Tail'),
+    listOf(s as NaiveValue).length > 0 ? sequence(listOf(s as NaiveValue).slice(1)) : fail('Tail'),
   ),
   '~': (a) => !asBoolean((a as Thunk)()),
   '=>': (a, b) => !asBoolean((a as Thunk)()) || asBoolean((b as Thunk)()),
@@ -144,7 +144,9 @@ function bindings(bounds: readonly Bound[], scope: Scope): Scope[] {
         (sets[i] as readonly NaiveValue[]).map((item) => {
           const inner = new Map(outer);
           if (name !== undefined) inner.set(name.name, () => item);
-          else for (const [j, part] of names.entries()) inner.set(part.name, () => at(item, j + 1));
+          else
+            for (const [j, part] of names.entries())
+              inner.set(part.name, () => applyFunction(item, j + 1));
           return inner;
         }),
       );
@@ -158,80 +160,91 @@ function keyOf({ names, tuple }: Bound, scope: Scope): NaiveValue[] {
 }
 
 export function evaluateNaively(expr: Expr, scope: Scope): NaiveValue {
-  const go = (part: Expr, inner = scope) => evaluateNaively(part, inner);
+  const evaluatePart = (part: Expr, inner = scope) => evaluateNaively(part, inner);
   switch (expr.kind) {
     case 'number':
     case 'string':
       return expr.value;
     case 'operation': {
-      const operator = scope.get(expr.name) ?? BUILT_IN[expr.name] ?? none(`no ${expr.name}`);
+      const operator = scope.get(expr.name) ?? BUILT_IN[expr.name] ?? fail(`no ${expr.name}`);
       return (operator as Operator)(...expr.args.map((arg) => argument(arg, scope)));
     }
     case 'and':
-      return expr.items.every((item) => asBoolean(go(item)));
+      return expr.items.every((item) => asBoolean(evaluatePart(item)));
     case 'or':
-      return expr.items.some((item) => asBoolean(go(item)));
+      return expr.items.some((item) => asBoolean(evaluatePart(item)));
     case 'if':
-      return asBoolean(go(expr.test)) ? go(expr.whenTrue) : go(expr.whenFalse);
+      return asBoolean(evaluatePart(expr.test))
+        ? evaluatePart(expr.whenTrue)
+        : evaluatePart(expr.whenFalse);
     case 'case': {
-      const arm = expr.arms.find(({ test }) => asBoolean(go(test)))?.value ?? expr.other;
-      return arm === undefined ? none('CASE') : go(arm);
+      const arm = expr.arms.find(({ test }) => asBoolean(evaluatePart(test)))?.value ?? expr.other;
+      return arm === undefined ? fail('CASE') : evaluatePart(arm);
     }
     case 'let':
-      return go(expr.body, withDefinitions(expr.units as readonly DefinitionUnit[], scope));
+      return evaluatePart(
+        expr.body,
+        withDefinitions(expr.units as readonly DefinitionUnit[], scope),
+      );
     case 'quantifier': {
       const scopes = bindings(expr.bounds, scope);
-      const holds = (inner: Scope) => asBoolean(go(expr.body, inner));
+      const holds = (inner: Scope) => asBoolean(evaluatePart(expr.body, inner));
       return expr.symbol === '\\A' ? scopes.every(holds) : scopes.some(holds);
     }
     case 'set':
-      return setOf(expr.items.map((item) => go(item)));
+      return setOf(expr.items.map((item) => evaluatePart(item)));
     case 'tuple':
-      return sequence(expr.items.map((item) => go(item)));
+      return sequence(expr.items.map((item) => evaluatePart(item)));
     case 'filter': {
       const { bound, body } = expr;
-      const scopes = bindings([bound], scope).filter((inner) => asBoolean(go(body, inner)));
+      const scopes = bindings([bound], scope).filter((inner) =>
+        asBoolean(evaluatePart(body, inner)),
+      );
       return { set: scopes.flatMap((inner) => keyOf(bound, inner)) };
     }
     case 'map':
-      return setOf(bindings(expr.bounds, scope).map((inner) => go(expr.body, inner)));
+      return setOf(bindings(expr.bounds, scope).map((inner) => evaluatePart(expr.body, inner)));
     case 'function': {
       const scopes = bindings(expr.bounds, scope);
       const keys = scopes.map((inner) => {
         const parts = expr.bounds.flatMap((bound) => keyOf(bound, inner));
         return parts.length === 1 ? (parts[0] as NaiveValue) : sequence(parts);
       });
-      return { keys, values: scopes.map((inner) => go(expr.body, inner)) };
+      return { keys, values: scopes.map((inner) => evaluatePart(expr.body, inner)) };
     }
     case 'functions':
-      return setOf(functions(items(go(expr.from)), items(go(expr.to))));
+      return setOf(functions(items(evaluatePart(expr.from)), items(evaluatePart(expr.to))));
     case 'record':
       return {
         keys: expr.fields.map(({ name }) => name),
-        values: expr.fields.map(({ value }) => go(value)),
+        values: expr.fields.map(({ value }) => evaluatePart(value)),
       };
     case 'field':
-      return at(go(expr.of), expr.name);
+      return applyFunction(evaluatePart(expr.of), expr.name);
     case 'apply': {
-      const args = expr.args.map((arg) => go(arg));
-      return at(go(expr.of), args.length === 1 ? (args[0] as NaiveValue) : sequence(args));
+      const args = expr.args.map((arg) => evaluatePart(arg));
+      return applyFunction(
+        evaluatePart(expr.of),
+        args.length === 1 ? (args[0] as NaiveValue) : sequence(args),
+      );
     }
     case 'except':
       return expr.updates.reduce<NaiveValue>((of, { path, value }) => {
         const update = (old: NaiveValue, depth: number): NaiveValue => {
-          if (depth === path.length) return go(value, new Map([...scope, ['@', () => old]]));
-          const key = go(path[depth] as Expr);
+          if (depth === path.length)
+            return evaluatePart(value, new Map([...scope, ['@', () => old]]));
+          const key = evaluatePart(path[depth] as Expr);
           const { keys, values } = pairs(old);
           const next = (element: NaiveValue, i: number) =>
             same(keys[i] as NaiveValue, key) ? update(element, depth + 1) : element;
           return { keys, values: values.map(next) };
         };
         return update(of, 0);
-      }, go(expr.of));
+      }, evaluatePart(expr.of));
     case 'old':
       return (scope.get('@') as Thunk)();
     default:
-      return none(`the plain evaluator knows no ${expr.kind}`);
+      return fail(`the plain evaluator knows no ${expr.kind}`);
   }
 }
 

@@ -73,12 +73,12 @@ export function interval(low: Value, high: Value): AnySet {
   if (size > 256) return new IntervalSet(low, high);
   if (low === 1) return sequenceDomain(high).set;
   const key = low * 512 + size;
-  let known = intervals.get(key);
-  if (known === undefined) {
-    known = new SetValue(Array.from({ length: size }, (_, i) => low + i));
-    if (intervals.size < 4096) intervals.set(key, known);
+  let cached = intervals.get(key);
+  if (cached === undefined) {
+    cached = new SetValue(Array.from({ length: size }, (_, i) => low + i));
+    if (intervals.size < 4096) intervals.set(key, cached);
   }
-  return known;
+  return cached;
 }
 
 /** `SUBSET S` */
@@ -448,18 +448,18 @@ export function intersection(a: Value, b: Value): AnySet {
       return new FilteredSet(x, (value) => y.has(value));
     return intersection(y, x);
   }
-  const listed = asEnumerated(x);
-  const items = listed.items.filter((item) => y.has(item));
-  return items.length === listed.items.length ? listed : new SetValue(items);
+  const enumerated = asEnumerated(x);
+  const items = enumerated.items.filter((item) => y.has(item));
+  return items.length === enumerated.items.length ? enumerated : new SetValue(items);
 }
 
 export function difference(a: Value, b: Value): AnySet {
   const [x, y] = [asSet(a), asSet(b)];
   if (x instanceof LazySet && x.size > ENUMERATED_MAX)
     return new FilteredSet(x, (value) => !y.has(value));
-  const listed = asEnumerated(x);
-  const items = listed.items.filter((item) => !y.has(item));
-  return items.length === listed.items.length ? listed : new SetValue(items);
+  const enumerated = asEnumerated(x);
+  const items = enumerated.items.filter((item) => !y.has(item));
+  return items.length === enumerated.items.length ? enumerated : new SetValue(items);
 }
 
 export function isSubset(a: Value, b: Value): boolean {
@@ -480,18 +480,18 @@ export function unionOf(sets: Value): AnySet {
       all = all === undefined ? member : union(all, member);
     else for (const item of asEnumerated(member).items) items.push(item);
   }
-  const listed = setOf(items);
-  return all === undefined ? listed : union(listed, all);
+  const enumerated = setOf(items);
+  return all === undefined ? enumerated : union(enumerated, all);
 }
 
 /** @throws {TlaError} when the set is infinite */
 export function cardinality(set: Value): number {
-  const known = asSet(set);
-  if (known instanceof LazySet && known.counted && known.size < Number.POSITIVE_INFINITY) {
-    if (known.size <= Number.MAX_SAFE_INTEGER) return known.size;
-    return fail(`${known} has more elements than can be counted here (2^53)`);
+  const operand = asSet(set);
+  if (operand instanceof LazySet && operand.counted && operand.size < Number.POSITIVE_INFINITY) {
+    if (operand.size <= Number.MAX_SAFE_INTEGER) return operand.size;
+    return fail(`${operand} has more elements than can be counted here (2^53)`);
   }
-  return asEnumerated(known).items.length;
+  return asEnumerated(operand).items.length;
 }
 
 export function isFiniteSet(set: Value): boolean {

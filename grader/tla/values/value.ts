@@ -330,23 +330,23 @@ export class LazyFunction {
   id = -1;
   idFrom = 0;
   readonly #rule: (argument: Value) => Value;
-  readonly #known: ValueMap<Value> | undefined;
+  readonly #cache: ValueMap<Value> | undefined;
   #enumerated: FunctionValue | undefined;
 
   /** Recursive functions set `memoize`, because they need their results repeatedly. */
   constructor(set: AnySet, rule: (argument: Value) => Value, { memoize }: { memoize: boolean }) {
     this.set = set;
     this.#rule = rule;
-    this.#known = memoize ? new ValueMap() : undefined;
+    this.#cache = memoize ? new ValueMap() : undefined;
   }
 
   /** The argument must be in the domain. */
   apply(argument: Value): Value {
-    if (this.#known === undefined) return this.#rule(argument);
-    let value = this.#known.get(argument);
+    if (this.#cache === undefined) return this.#rule(argument);
+    let value = this.#cache.get(argument);
     if (value === undefined) {
       value = this.#rule(argument);
-      this.#known.set(argument, value);
+      this.#cache.set(argument, value);
     }
     return value;
   }

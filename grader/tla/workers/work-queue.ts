@@ -95,7 +95,7 @@ export class SliceSizer {
   }
 
   end(): void {
-    const fitting = (this.#states * SLICE_MS) / (performance.now() - this.#startedAtMs);
-    this.statesMax = Math.min(Math.ceil(fitting), this.statesMax * 2, SLICE_STATES_MAX);
+    const targetSize = (this.#states * SLICE_MS) / (performance.now() - this.#startedAtMs);
+    this.statesMax = Math.min(Math.ceil(targetSize), this.statesMax * 2, SLICE_STATES_MAX);
   }
 }
