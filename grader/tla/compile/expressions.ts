@@ -212,7 +212,7 @@ export class ExpressionCompiler implements ValueCompiler {
         const holds = this.compileCondition(node.body, inner, mode, body);
         out.push(`let ${js};${label}:`, this.#emitter.openLoop(`const ${item}`, set.js), body);
         out.push(`if(${holds}){${js}=${item};break ${label};}}`);
-        out.push(`if(${js}===undefined)noChoice(${set.js});`);
+        out.push(`if(${js}===undefined)failNoChoice(${set.js});`);
         return typed(js, true);
       }
       case 'filter': {
