@@ -1,17 +1,16 @@
 /** Amazon DynamoDB, 20 September 2015, in miniature: a retry storm that outlives its cause. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { questions } from './questions.ts';
-import { calmIsCheap, comesBack, oneAlone } from './scenarios/fix.ts';
-import { capacityAlone, pauseAndCapacity, staysDown } from './scenarios/reproduce.ts';
+import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import type { RetryStormContract } from './checks/types.ts';
+import { questions } from './feedback/questions.ts';
+import { normalOperation, oneServerCutOff, recoversFromCut } from './scenarios/f-fix.ts';
+import { capacityAlone, pauseAndCapacity, staysDown } from './scenarios/r-reproduce.ts';
 
 const REGION = { s: 100, m: 1 };
-const TWICE = { s: 200, m: 1 };
-const REPRODUCE = { test: 2, grade: 5 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
+const DOUBLE_SIZE = { s: 200, m: 1 };
 
-export default defineOutage({
+export default defineOutage<RetryStormContract>({
   slug: 'aws-dynamodb-2015',
   title: 'The retry storm: DynamoDB, 20 September 2015',
   summary: 'Servers lose the network for seconds; hours later they are still asking.',
@@ -33,7 +32,7 @@ export default defineOutage({
       title: 'the disturbance is over, and the region stays down, busy with useless work',
       points: 18,
       nodes: REGION,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'who asks when, and how long does an answer take by then?',
       run: staysDown,
     },
@@ -42,7 +41,7 @@ export default defineOutage({
       title: 'four times the capacity alone does not bring it back',
       points: 6,
       nodes: REGION,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'how many questions arrive a second, and how many can be answered in time?',
       run: capacityAlone,
     },
@@ -51,7 +50,7 @@ export default defineOutage({
       title: 'capacity that is added during a pause brings it back',
       points: 6,
       nodes: REGION,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the region down when nothing is broken?',
       run: pauseAndCapacity,
     },
@@ -63,15 +62,15 @@ export default defineOutage({
       points: 8,
       nodes: REGION,
       lookAt: 'what do 100 servers do when none of them is answered?',
-      run: comesBack(),
+      run: recoversFromCut(),
     },
     {
       id: 'F2',
       title: 'twice as many servers are back within a minute, too',
       points: 7,
-      nodes: TWICE,
+      nodes: DOUBLE_SIZE,
       lookAt: 'which constant in your repair is really a number of servers?',
-      run: comesBack({ settings: { renewEveryMs: 60_000 } }),
+      run: recoversFromCut({ settings: { renewEveryMs: 60_000 } }),
     },
     {
       id: 'F3',
@@ -79,15 +78,15 @@ export default defineOutage({
       points: 7,
       nodes: REGION,
       lookAt: 'which constant in your repair is really the time an answer takes?',
-      run: comesBack({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
+      run: recoversFromCut({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
     },
     {
       id: 'F4',
       title: 'twice as many servers with memberships twice as large are back within a minute, too',
       points: 7,
-      nodes: TWICE,
+      nodes: DOUBLE_SIZE,
       lookAt: 'how long does it take to answer everybody once, and who asks twice meanwhile?',
-      run: comesBack({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
+      run: recoversFromCut({ settings: { renewEveryMs: 60_000, answerMs: 240 } }),
     },
     {
       id: 'F5',
@@ -95,7 +94,7 @@ export default defineOutage({
       points: 5,
       nodes: REGION,
       lookAt: 'where has your repair got to after 30 s of failures, and how does it get back?',
-      run: comesBack({ forMs: 30_000 }),
+      run: recoversFromCut({ forMs: 30_000 }),
     },
     {
       id: 'F6',
@@ -104,7 +103,7 @@ export default defineOutage({
       points: 6,
       nodes: REGION,
       lookAt: 'what is a membership for?',
-      run: oneAlone,
+      run: oneServerCutOff,
     },
     {
       id: 'F7',
@@ -113,7 +112,7 @@ export default defineOutage({
       points: 6,
       nodes: REGION,
       lookAt: 'what does your repair do when nothing is wrong?',
-      run: calmIsCheap,
+      run: normalOperation,
     },
     {
       id: 'F8',
@@ -121,9 +120,9 @@ export default defineOutage({
         'in a cut of four minutes all servers stop serving in time, and are back a minute after it',
       points: 4,
       nodes: REGION,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what grows while a server gets no answer, and what limits it?',
-      run: comesBack({ forMs: 240_000 }),
+      run: recoversFromCut({ forMs: 240_000 }),
     },
   ],
 });

@@ -1,13 +1,16 @@
 /** Amazon DynamoDB's DNS, 19 October 2025, in miniature: a control-plane race that empties a record. */
 import { defineOutage } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
+import type { DnsRaceContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
-  calmIsCheap,
   catchesUp,
-  changes,
-  looks,
-  mendsRecords,
+  isChange,
+  isRead,
+  normalOperation,
+  repairsRecords,
   survivesLateChanges,
   survivesLongStall,
   survivesLoss,
@@ -15,15 +18,12 @@ import {
   survivesStalls,
   survivesTwoStalls,
   survivesWithoutPlanner,
-} from './scenarios/fix.ts';
-import { repairedByHand, staysEmpty } from './scenarios/reproduce.ts';
+} from './scenarios/f-fix.ts';
+import { repairedByHand, staysEmpty } from './scenarios/r-reproduce.ts';
 
-const CREW = { d: 1, p: 1, e: 3 };
-const SEEDS = { test: 5, grade: 20 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
+const NODES = { d: 1, p: 1, e: 3 };
 
-export default defineOutage({
+export default defineOutage<DnsRaceContract>({
   slug: 'aws-dynamodb-dns-2025',
   title: 'The race for a DNS record: DynamoDB, 19 October 2025',
   summary: 'One of three redundant processes is late, and a record is left without addresses.',
@@ -36,22 +36,8 @@ export default defineOutage({
   given: ['contract.ts', 'system/dns.ts', 'system/planner.ts', 'system/enactor.ts'],
   methods: { d: ['removePlan', 'repairByHand'], p: [], e: [], o: ['trigger'] },
   peers: { d: [], p: ['d'], e: ['d'], o: [] },
-  outputFormatters: {
-    published: (value) => `has plan ${(value as { plan: number }).plan}`,
-    changed(value) {
-      const { endpoint, plan, by } = value as { endpoint: string; plan: number; by: string };
-      return `gives ${endpoint} plan ${plan} for ${by}`;
-    },
-    refused(value) {
-      const { endpoint, outcome, by } = value as Record<string, string>;
-      return `refuses ${by} a change of ${endpoint}: ${outcome}`;
-    },
-    removed(value) {
-      const { plan, by } = value as { plan: number; by: string };
-      return `removes plan ${plan} for ${by}`;
-    },
-  },
-  diagnose: closeUp,
+  outputFormatters,
+  diagnose,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -59,7 +45,7 @@ export default defineOutage({
       id: 'R1',
       title: 'one late process leaves endpoints without addresses, and no process can repair them',
       points: 24,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'who writes, who removes, and what does neither of them know?',
       run: staysEmpty,
     },
@@ -67,7 +53,7 @@ export default defineOutage({
       id: 'R2',
       title: 'once the records are repaired by hand, everything works again',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what was broken: the processes, or what they had written?',
       run: repairedByHand,
     },
@@ -77,26 +63,26 @@ export default defineOutage({
       id: 'F1',
       title: 'an enactor that stalls after its check does no harm when it continues',
       points: 6,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'how out of date may an enactor be by the time it writes?',
-      run: survivesStalls(looks),
+      run: survivesStalls(isRead),
     },
     {
       id: 'F2',
       title: 'an enactor that stalls in the middle of its changes does no harm either',
       points: 6,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'which changes of a round know that time has passed?',
-      run: survivesStalls(changes),
+      run: survivesStalls(isChange),
     },
     {
       id: 'F3',
       title: 'an enactor that stalls for up to ten minutes does no harm either',
       points: 6,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'which constant in your repair is a length of time, or a number of plans?',
       run: survivesLongStall,
     },
@@ -104,7 +90,7 @@ export default defineOutage({
       id: 'F4',
       title: 'while two of three stall, and afterwards, endpoints are up to date',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'who is the third enactor waiting for?',
       run: survivesTwoStalls,
     },
@@ -112,7 +98,7 @@ export default defineOutage({
       id: 'F5',
       title: 'without one enactor, and while another stalls, endpoints are up to date',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what if the enactor that your repair relies on is the one that is gone?',
       run: survivesLoss,
     },
@@ -120,25 +106,25 @@ export default defineOutage({
       id: 'F6',
       title: 'a record whose plan somebody has deleted is repaired',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'who notices that a record is empty, and what can be done about it?',
-      run: mendsRecords,
+      run: repairsRecords,
     },
     {
       id: 'F7',
       title:
         'in normal operation plans arrive, old ones are removed, and requests are few; then a stall',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what does your repair do when nothing is wrong?',
-      run: calmIsCheap,
+      run: normalOperation,
     },
     {
       id: 'F8',
       title: 'an enactor that stalls before a repair does no harm when it continues',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'is the record still empty when the repair arrives?',
       run: survivesStalledRepair,
     },
@@ -146,8 +132,8 @@ export default defineOutage({
       id: 'F9',
       title: 'without new plans the last one gets everywhere, and stays; then a deleted plan',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'which part of your repair relies on the next plan?',
       run: survivesWithoutPlanner,
     },
@@ -155,8 +141,8 @@ export default defineOutage({
       id: 'F10',
       title: 'enactors that were all away for five minutes catch up; then a deleted plan',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what does the first round after a long pause find?',
       run: catchesUp,
     },
@@ -164,8 +150,8 @@ export default defineOutage({
       id: 'F11',
       title: 'a change that arrives long after it was sent does no harm',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'who can still stop a change once it has been sent?',
       run: survivesLateChanges,
     },

@@ -1,9 +1,11 @@
 /** Cloudflare, 2 November 2020, in miniature: a switch half fails, and a store elects leaders without end. */
 import { defineOutage } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { questions } from './questions.ts';
+import { LONG_RUN_SEEDS, SEEDS } from './checks/seeds.ts';
+import type { PartialPartitionContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
-  atNight,
   badNetwork,
   bareMajority,
   deafLeader,
@@ -11,17 +13,17 @@ import {
   leadersDie,
   longestLogIsOld,
   neededAgain,
-  oneHearsAll,
+  noWrites,
   ownRaft,
+  starTopology,
   threeDeadLinks,
-  twoHangOn,
-} from './scenarios/fix.ts';
-import { everyLinkCounts, nobodyLeadsForLong } from './scenarios/reproduce.ts';
+  twoBarelyConnected,
+} from './scenarios/f-fix.ts';
+import { everyLinkCounts, nobodyLeadsForLong } from './scenarios/r-reproduce.ts';
 
-const CREW = { n: 5, d: 2, r: 0 };
-const SEEDS = { test: 2, grade: 5 };
+const NODES = { n: 5, d: 2, r: 0 };
 
-export default defineOutage({
+export default defineOutage<PartialPartitionContract>({
   slug: 'cloudflare-2020',
   title: 'Half a switch: Cloudflare, 2 November 2020',
   summary: 'A switch drops some links; a majority elects leaders, and nobody leads.',
@@ -40,19 +42,8 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { n: ['n'], d: ['n'], r: ['r'], o: [] },
-  outputFormatters: {
-    campaigns: (value) => `campaigns in term ${termOf(value)}`,
-    leads: (value) => `leads in term ${termOf(value)}`,
-    deposed: (value) => `leads no more: term ${termOf(value)}`,
-    reported(value) {
-      const { report, to } = value as { report: string; to: string };
-      return `has ${report} written by ${to}`;
-    },
-    failed: (value) => `cannot write ${(value as { report: string }).report}`,
-    promoted: (value) =>
-      `promotes its replica: ${(value as { writtenPercent: number }).writtenPercent} % of its reports were written`,
-  },
-  diagnose: closeUp,
+  outputFormatters,
+  diagnose,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -60,7 +51,7 @@ export default defineOutage({
       id: 'R1',
       title: 'every member runs, and no leader stays for long',
       points: 20,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who does not hear the leader?',
       run: nobodyLeadsForLong,
@@ -69,8 +60,8 @@ export default defineOutage({
       id: 'R2',
       title: 'with any one of the dead links intact, a leader stays',
       points: 10,
-      nodes: CREW,
-      seeds: { ...SEEDS, test: 1 },
+      nodes: NODES,
+      seeds: LONG_RUN_SEEDS,
       lookAt: 'which of your dead links does nobody miss?',
       run: everyLinkCounts,
     },
@@ -80,7 +71,7 @@ export default defineOutage({
       id: 'F1',
       title: 'with three dead links the leader stays leader',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who deposed the leader, and what did that member know of it?',
       run: threeDeadLinks,
@@ -89,25 +80,25 @@ export default defineOutage({
       id: 'F2',
       title: 'the leader stays leader when two members reach only one other each',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'through whom does a member that hears nobody depose the leader?',
-      run: twoHangOn,
+      run: twoBarelyConnected,
     },
     {
       id: 'F3',
       title: 'when one member alone reaches a majority, it leads soon',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who could win an election now, and what keeps it from trying?',
-      run: oneHearsAll,
+      run: starTopology,
     },
     {
       id: 'F4',
       title: 'a leader that is heard and hears nothing is replaced',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does a leader know that its followers do not?',
       run: deafLeader,
@@ -116,7 +107,7 @@ export default defineOutage({
       id: 'F5',
       title: 'a leader that dies is replaced, and so is the next one',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
       run: leadersDie,
@@ -125,7 +116,7 @@ export default defineOutage({
       id: 'F6',
       title: 'lost messages are no reason for an election',
       points: 4,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how many lost messages make a leader give up?',
       run: badNetwork,
@@ -134,17 +125,17 @@ export default defineOutage({
       id: 'F7',
       title: 'dead links are no reason for an election when nothing is written',
       points: 4,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what protects the leader when nobody has a newer log?',
-      run: atNight,
+      run: noWrites,
     },
     {
       id: 'F8',
       title: 'your own Raft keeps its leader, too',
       points: 5,
-      nodes: { ...CREW, r: 5 },
-      seeds: { ...SEEDS, test: 1 },
+      nodes: { ...NODES, r: 5 },
+      seeds: LONG_RUN_SEEDS,
       lookAt: 'what have you built in part E of the Raft lab that was missing here?',
       run: ownRaft,
     },
@@ -152,7 +143,7 @@ export default defineOutage({
       id: 'F9',
       title: 'a leader that only two others hear stays leader',
       points: 3,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who counts for a majority, and who does not?',
       run: bareMajority,
@@ -161,7 +152,7 @@ export default defineOutage({
       id: 'F10',
       title: 'a member that has resigned, and has long asked in vain, leads when it is needed',
       points: 2,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does a member remember of its failures?',
       run: neededAgain,
@@ -170,7 +161,7 @@ export default defineOutage({
       id: 'F11',
       title: 'three members elect a leader when the longest of their logs is outdated',
       points: 2,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'does a member that is asked compare logs as it does in a vote?',
       run: longestLogIsOld,
@@ -179,12 +170,10 @@ export default defineOutage({
       id: 'F12',
       title: 'a candidate that has lost its election does not disturb the next leader',
       points: 2,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'for how many elections is the consent of a majority good?',
       run: failedCandidate,
     },
   ],
 });
-
-const termOf = (value: unknown) => (value as { term: number }).term;

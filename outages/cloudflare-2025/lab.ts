@@ -1,27 +1,27 @@
 /** Cloudflare, 18 November 2025, in miniature: a generated file that nobody expected to be wrong. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { closeUp } from './close-up.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import type { FeatureFileContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
+  detectsNewBots,
+  foreignFeatures,
   judgesByEffect,
-  knowsNewBots,
-  nothing,
-  ofAnotherProduct,
+  noFeatures,
+  survivesBadFiles,
+  survivesDuplicates,
+  survivesLostEdges,
+  survivesRestarts,
   tooHeavy,
-  withstandsCopies,
-  withstandsFiles,
-  withstandsLostEdges,
-  withstandsRestarts,
-} from './scenarios/fix.ts';
-import { comesAndGoes, oldFileHelps } from './scenarios/reproduce.ts';
+} from './scenarios/f-fix.ts';
+import { flapsThenStaysDown, oldFileHelps } from './scenarios/r-reproduce.ts';
 
 const NETWORK = { e: 70, g: 1, d: 1 };
-const REPRODUCE = { test: 2, grade: 5 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
 
-export default defineOutage({
+export default defineOutage<FeatureFileContract>({
   slug: 'cloudflare-2025',
   title: 'The file that did not fit: Cloudflare, 18 November 2025',
   summary: 'A query finds everything twice, and every edge that loads the result goes down.',
@@ -30,7 +30,7 @@ export default defineOutage({
     date: '2025-11-18',
     source: 'https://blog.cloudflare.com/18-november-2025-outage/',
   },
-  diagnose: closeUp,
+  diagnose,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('load', 'health')]),
   open: ['bots.ts', 'rollout.ts'],
   given: ['contract.ts', 'system/edge.ts', 'system/generator.ts', 'system/database.ts'],
@@ -41,21 +41,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { e: [], g: ['e', 'd'], d: [], o: [] },
-  outputFormatters: {
-    made(value) {
-      const { version, shard, features } = value as Record<string, number>;
-      return `makes file ${version} from shard ${shard}: ${features} features`;
-    },
-    down(value) {
-      const { version, error } = value as Record<string, string | number>;
-      return `goes down with file ${version}: ${error}`;
-    },
-    up: (value) => `is up with file ${(value as { version: number }).version}`,
-    served(value) {
-      const { rightly, botsPassed, peopleBlocked, failed } = value as Record<string, number>;
-      return `judges ${rightly} rightly, lets ${botsPassed} bots pass, blocks ${peopleBlocked} people, fails ${failed}`;
-    },
-  },
+  outputFormatters,
   hours: '2–4',
   explain: { points: 20, questions },
   reproduce: [
@@ -64,16 +50,16 @@ export default defineOutage({
       title: 'the network fails and recovers by itself, and then stays down',
       points: 24,
       nodes: NETWORK,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'which of the ten shards makes a file that does not fit?',
-      run: comesAndGoes,
+      run: flapsThenStaysDown,
     },
     {
       id: 'R2',
       title: 'without new files, and with an old one everywhere, the network works again',
       points: 6,
       nodes: NETWORK,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what is broken: the edges, or what they are given?',
       run: oldFileHelps,
     },
@@ -85,7 +71,7 @@ export default defineOutage({
       points: 8,
       nodes: NETWORK,
       lookAt: 'what does a file say when every feature is in it twice?',
-      run: withstandsCopies(2),
+      run: survivesDuplicates(2),
     },
     {
       id: 'F2',
@@ -93,7 +79,7 @@ export default defineOutage({
       points: 6,
       nodes: NETWORK,
       lookAt: 'which number of yours is larger than twelve, and why?',
-      run: withstandsCopies(4),
+      run: survivesDuplicates(4),
     },
     {
       id: 'F3',
@@ -101,7 +87,7 @@ export default defineOutage({
       points: 6,
       nodes: NETWORK,
       lookAt: 'what does one feature of twelve weigh, and who shows it?',
-      run: withstandsFiles('a weight is a million', tooHeavy),
+      run: survivesBadFiles('a weight is a million', tooHeavy),
     },
     {
       id: 'F4',
@@ -109,7 +95,7 @@ export default defineOutage({
       points: 6,
       nodes: NETWORK,
       lookAt: 'how many features must a file have to be better than the one before?',
-      run: withstandsFiles('the database has lost all features', nothing),
+      run: survivesBadFiles('the database has lost all features', noFeatures),
     },
     {
       id: 'F5',
@@ -117,7 +103,7 @@ export default defineOutage({
       points: 7,
       nodes: NETWORK,
       lookAt: 'who notices that a file judges wrongly, before every edge has it?',
-      run: withstandsFiles('the database has features of another product', ofAnotherProduct),
+      run: survivesBadFiles('the database has features of another product', foreignFeatures),
     },
     {
       id: 'F6',
@@ -125,7 +111,7 @@ export default defineOutage({
       points: 6,
       nodes: NETWORK,
       lookAt: 'what is left of your repair in an edge that has just started?',
-      run: withstandsRestarts,
+      run: survivesRestarts,
     },
     {
       id: 'F7',
@@ -133,7 +119,7 @@ export default defineOutage({
       points: 5,
       nodes: NETWORK,
       lookAt: 'what are files for, and which good ones does your repair refuse?',
-      run: knowsNewBots,
+      run: detectsNewBots,
     },
     {
       id: 'F8',
@@ -141,7 +127,7 @@ export default defineOutage({
         'a file that blocks everybody affects few visitors, and a good one with twenty features is used',
       points: 3,
       nodes: NETWORK,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'by what do you tell a bad file from one that is only unusual?',
       run: judgesByEffect,
     },
@@ -150,9 +136,9 @@ export default defineOutage({
       title: 'edges that are gone keep no file from the others',
       points: 3,
       nodes: NETWORK,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what does your rollout do when an edge does not answer?',
-      run: withstandsLostEdges,
+      run: survivesLostEdges,
     },
   ],
 });

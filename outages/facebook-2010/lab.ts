@@ -1,29 +1,24 @@
 /** Facebook, 23 September 2010, in miniature: a cache that is kept empty by those who repair it. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import { keysOf } from './checks/site.ts';
+import type { CacheRepairContract } from './checks/types.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
-  calmIsCheap,
-  mendsCache,
-  withstands,
-  withstandsLongFault,
-  withstandsLoss,
-} from './scenarios/fix.ts';
-import { capacityAlone, staysDown, withoutVisitors } from './scenarios/reproduce.ts';
-import { keysOf } from './site.ts';
+  normalOperation,
+  refillsCache,
+  survivesCrashes,
+  survivesInvalidValue,
+  survivesLongFault,
+} from './scenarios/f-fix.ts';
+import { capacityAlone, staysDown, withoutVisitors } from './scenarios/r-reproduce.ts';
 
 const SITE = { w: 100, m: 1, d: 1 };
-const TWICE = { w: 200, m: 1, d: 1 };
-const REPRODUCE = { test: 2, grade: 5 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
+const DOUBLE_SIZE = { w: 200, m: 1, d: 1 };
 
-type Words = Record<'key' | 'by', string> & {
-  readonly value: { readonly version: number; readonly limit: number } | null;
-  readonly tookMs: number;
-};
-
-export default defineOutage({
+export default defineOutage<CacheRepairContract>({
   slug: 'facebook-2010',
   title: 'The cache that was repaired to death: Facebook, 23 September 2010',
   summary: 'Web servers replace a wrong value in the cache, and carry on once it is right.',
@@ -43,26 +38,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { w: ['m', 'd'], m: [], d: [], o: [] },
-  outputFormatters: {
-    page(output) {
-      const { key, value } = output as Words;
-      return value === null
-        ? `cannot make a page without ${key}`
-        : `makes a page with ${key} = ${value.limit} (version ${value.version})`;
-    },
-    answered(output) {
-      const { key, tookMs } = output as Words;
-      return `has ${key} from the database after ${tookMs} ms`;
-    },
-    removed(output) {
-      const { key, value, by } = output as Words;
-      return `removes ${key} = ${value?.limit} (version ${value?.version}) for ${by}`;
-    },
-    filled(output) {
-      const { key, value, by } = output as Words;
-      return `has ${key} = ${value?.limit} (version ${value?.version}) from ${by}`;
-    },
-  },
+  outputFormatters,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -71,7 +47,7 @@ export default defineOutage({
       title: 'with a valid value published again, no page can be made',
       points: 18,
       nodes: SITE,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'who removes a key from the cache, and what has it seen?',
       run: staysDown,
     },
@@ -80,7 +56,7 @@ export default defineOutage({
       title: 'four times the capacity of the database alone does not help',
       points: 6,
       nodes: SITE,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'how many queries arrive a second, and how long is the line?',
       run: capacityAlone,
     },
@@ -89,7 +65,7 @@ export default defineOutage({
       title: 'without visitors for a minute, and then with more and more, the site comes back',
       points: 6,
       nodes: SITE,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the site down when all values are valid?',
       run: withoutVisitors,
     },
@@ -101,7 +77,7 @@ export default defineOutage({
       points: 8,
       nodes: SITE,
       lookAt: 'what does a web server know while neither cache nor database has a valid value?',
-      run: withstands(),
+      run: survivesInvalidValue(),
     },
     {
       id: 'F2',
@@ -109,7 +85,7 @@ export default defineOutage({
       points: 7,
       nodes: SITE,
       lookAt: 'how does the new value get from the database into the cache?',
-      run: withstands({ inCache: false }),
+      run: survivesInvalidValue({ inCache: false }),
     },
     {
       id: 'F3',
@@ -117,15 +93,15 @@ export default defineOutage({
       points: 6,
       nodes: SITE,
       lookAt: 'what does your repair limit for each key, and what for all of them?',
-      run: withstands({ settings: { keys: keysOf(20) }, inCache: false }),
+      run: survivesInvalidValue({ settings: { keys: keysOf(20) }, inCache: false }),
     },
     {
       id: 'F4',
       title: 'an invalid value in a site with twice the web servers',
       points: 5,
-      nodes: TWICE,
+      nodes: DOUBLE_SIZE,
       lookAt: 'what in your repair grows with the number of web servers?',
-      run: withstands({ inCache: false }),
+      run: survivesInvalidValue({ inCache: false }),
     },
     {
       id: 'F5',
@@ -133,7 +109,7 @@ export default defineOutage({
       points: 5,
       nodes: SITE,
       lookAt: 'how long does a query take, and who asks again meanwhile?',
-      run: withstands({ settings: { queryMs: 800 }, inCache: false }),
+      run: survivesInvalidValue({ settings: { queryMs: 800 }, inCache: false }),
     },
     {
       id: 'F6',
@@ -141,7 +117,7 @@ export default defineOutage({
       points: 5,
       nodes: SITE,
       lookAt: 'who repairs when the one who was about to is gone?',
-      run: withstandsLoss,
+      run: survivesCrashes,
     },
     {
       id: 'F7',
@@ -149,7 +125,7 @@ export default defineOutage({
       points: 5,
       nodes: SITE,
       lookAt: 'what was the repair for?',
-      run: mendsCache,
+      run: refillsCache,
     },
     {
       id: 'F8',
@@ -157,7 +133,7 @@ export default defineOutage({
       points: 5,
       nodes: SITE,
       lookAt: 'what does your repair do when nothing is wrong?',
-      run: calmIsCheap,
+      run: normalOperation,
     },
     {
       id: 'F9',
@@ -165,9 +141,9 @@ export default defineOutage({
         'an invalid value stays for minutes, the database stops meanwhile, and no visitor notices',
       points: 4,
       nodes: SITE,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what does your repair conclude from an error, or from the time that has passed?',
-      run: withstandsLongFault,
+      run: survivesLongFault,
     },
   ],
 });

@@ -1,25 +1,25 @@
 /** Facebook, 4 October 2021, in miniature: every site takes itself off the internet, for a good reason. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import type { BackboneContract } from './checks/types.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
   aloneAmongSilentOthers,
-  calmIsCalm,
   fewWithdraw,
+  normalOperation,
   othersChange,
+  survivesCommand,
+  survivesGradualCut,
   withOneDataCentre,
   withSilentOthers,
-  withstandsCommand,
-  withstandsSteps,
-} from './scenarios/fix.ts';
-import { allWithdraw, toolsAreGone } from './scenarios/reproduce.ts';
+} from './scenarios/f-fix.ts';
+import { allWithdraw, toolsAreGone } from './scenarios/r-reproduce.ts';
 
 const SITES = { s: 30, d: 3 };
-const REPRODUCE = { test: 2, grade: 5 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
 
-export default defineOutage({
+export default defineOutage<BackboneContract>({
   slug: 'facebook-2021',
   title: 'Everybody withdraws: Facebook, 4 October 2021',
   summary: 'Each site that cannot reach a data centre leaves the internet; none can.',
@@ -33,12 +33,7 @@ export default defineOutage({
   given: ['contract.ts', 'system/site.ts', 'system/data-centre.ts'],
   methods: { s: [], d: [], o: ['trigger'] },
   peers: { s: ['s', 'd'], d: [], o: [] },
-  outputFormatters: {
-    advertised: () => 'is advertised again',
-    withdrawn: () => 'withdraws',
-    reached: (value) =>
-      `now reaches ${(value as { dataCentres: number }).dataCentres} data centres`,
-  },
+  outputFormatters,
   hours: '2–3',
   explain: { points: 20, questions },
   reproduce: [
@@ -47,7 +42,7 @@ export default defineOutage({
       title: 'every DNS server runs, and for twenty minutes none is found',
       points: 16,
       nodes: SITES,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what does a site that reaches no data centre do, and how many such sites are there?',
       run: allWithdraw,
     },
@@ -56,7 +51,7 @@ export default defineOutage({
       title: 'without DNS the backbone is repaired on site; then all sites come back',
       points: 8,
       nodes: SITES,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what do the people who repair the backbone need?',
       run: toolsAreGone,
     },
@@ -69,7 +64,7 @@ export default defineOutage({
       points: 8,
       nodes: SITES,
       lookAt: 'what does a site that reaches no data centre know, and whom could it ask?',
-      run: withstandsCommand,
+      run: survivesCommand,
     },
     {
       id: 'F2',
@@ -77,7 +72,7 @@ export default defineOutage({
       points: 8,
       nodes: SITES,
       lookAt: 'what does a site that withdrew as one of few do once it no longer is?',
-      run: withstandsSteps,
+      run: survivesGradualCut,
     },
     {
       id: 'F3',
@@ -118,14 +113,14 @@ export default defineOutage({
       points: 6,
       nodes: SITES,
       lookAt: 'what does your repair do when nothing is wrong?',
-      run: calmIsCalm,
+      run: normalOperation,
     },
     {
       id: 'F8',
       title: 'with one data centre left, only a site that is cut off withdraws; then all of them',
       points: 4,
       nodes: SITES,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'how many data centres does a site need to be of use?',
       run: withOneDataCentre,
     },
@@ -134,7 +129,7 @@ export default defineOutage({
       title: 'sites stay when nobody answers, and decide anew when the others change',
       points: 5,
       nodes: SITES,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what does a site remember of the others, and for how long is that true?',
       run: othersChange,
     },

@@ -1,24 +1,24 @@
 /** Google Cloud's Service Control, 12 June 2025, in miniature: poison data, and the herd after it. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { closeUp } from './close-up.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import type { ServiceControlContract } from './checks/types.ts';
+import { diagnose } from './feedback/diagnosis.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
   blankIsCorrected,
   blankPolicy,
-  comesBack,
-  comesBackTwice,
-  oneIsBackSoon,
-} from './scenarios/fix.ts';
-import { staysDown, throttled } from './scenarios/reproduce.ts';
+  recoversFromCrash,
+  recoversTwice,
+  singleCrash,
+} from './scenarios/f-fix.ts';
+import { staysDown, throttled } from './scenarios/r-reproduce.ts';
 
 const REGION = { t: 100, d: 1 };
 const LARGE = { t: 250, d: 1 };
-const REPRODUCE = { test: 2, grade: 5 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
 
-export default defineOutage({
+export default defineOutage<ServiceControlContract>({
   slug: 'gcp-service-control-2025',
   title: 'Bad data, then a restart storm: Google Cloud, 12 June 2025',
   summary: 'A policy with blank fields crashes every task; good data does not bring them back.',
@@ -27,18 +27,13 @@ export default defineOutage({
     date: '2025-06-12',
     source: 'https://status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW',
   },
-  diagnose: closeUp,
+  diagnose,
   invariants: ({ shipped }) => (shipped ? [] : [keepCalls('mayStart', 'started')]),
   open: ['check.ts', 'start.ts', 'admit.ts'],
   given: ['contract.ts', 'system/task.ts', 'system/datastore.ts'],
   methods: { t: ['begin', 'kill', 'policyChanged'], d: ['configure', 'write'], o: ['trigger'] },
   peers: { t: ['d'], d: [], o: [] },
-  outputFormatters: {
-    up: () => 'serves',
-    starting: () => 'begins to start',
-    judged: () => 'judges its requests',
-    down: (value) => `is down: ${(value as { reason?: string }).reason}`,
-  },
+  outputFormatters,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -47,7 +42,7 @@ export default defineOutage({
       title: 'bad data crashes all tasks, and with good data none of them comes back',
       points: 22,
       nodes: REGION,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what do a hundred tasks do when they start at the same time?',
       run: staysDown,
     },
@@ -56,7 +51,7 @@ export default defineOutage({
       title: 'started in small groups, the tasks come back',
       points: 8,
       nodes: REGION,
-      seeds: REPRODUCE,
+      seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the region down when the data is good?',
       run: throttled,
     },
@@ -77,7 +72,7 @@ export default defineOutage({
       points: 7,
       nodes: REGION,
       lookAt: 'how many may start at the same time, and who decides?',
-      run: comesBack(),
+      run: recoversFromCrash(),
     },
     {
       id: 'F3',
@@ -86,7 +81,7 @@ export default defineOutage({
       nodes: LARGE,
       lookAt:
         'which constant in your repair is a number of tasks, or a time that all of them need?',
-      run: comesBack({ withinMs: 320_000 }),
+      run: recoversFromCrash({ withinMs: 320_000 }),
     },
     {
       id: 'F4',
@@ -94,7 +89,7 @@ export default defineOutage({
       points: 7,
       nodes: REGION,
       lookAt: 'which constant in your repair is really the time a read takes?',
-      run: comesBack({ settings: { readMs: 400 }, withinMs: 300_000 }),
+      run: recoversFromCrash({ settings: { readMs: 400 }, withinMs: 300_000 }),
     },
     {
       id: 'F5',
@@ -102,7 +97,7 @@ export default defineOutage({
       points: 7,
       nodes: REGION,
       lookAt: 'who gives back what a task held once it is gone?',
-      run: comesBack({ lostAfterMs: 20_000, withinMs: 220_000 }),
+      run: recoversFromCrash({ lostAfterMs: 20_000, withinMs: 220_000 }),
     },
     {
       id: 'F6',
@@ -110,14 +105,14 @@ export default defineOutage({
       points: 6,
       nodes: REGION,
       lookAt: 'what does your repair do when nothing is wrong with the others?',
-      run: oneIsBackSoon,
+      run: singleCrash,
     },
     {
       id: 'F7',
       title: 'tasks start with a blank policy, and follow its corrections, even a quota of 0',
       points: 4,
       nodes: REGION,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'on which ways does a policy get into a task, and which values make sense?',
       run: blankIsCorrected,
     },
@@ -127,10 +122,10 @@ export default defineOutage({
         'a region is back after a crash with a silent datastore, and after another that loses waiting tasks',
       points: 4,
       nodes: REGION,
-      seeds: STAGED,
+      seeds: DIRECTED_SEEDS,
       lookAt:
         'what is left over from a question without an answer, an earlier start, or a task that is gone?',
-      run: comesBackTwice,
+      run: recoversTwice,
     },
   ],
 });

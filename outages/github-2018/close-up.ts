@@ -1,4 +1,7 @@
-/** What the controller has ordered, and what it had been told when it promoted, or should have. */
+/**
+ * The controller's commands, and the statuses that it had seen when it promoted a database, or
+ * should have.
+ */
 import type { Diagnosis, FailedRun } from 'faultlab';
 import {
   between,
@@ -8,30 +11,36 @@ import {
   withoutRepeats,
 } from '../../labs/kit/exchanges.ts';
 
-const ORDERS = ['promote', 'setAside', 'rejoin'];
-const ABOUT_A_CHOICE = ['needless-failover', 'needless-set-aside', 'far-primary', 'two-primaries'];
-const ABOUT_NOW = ['no-primary', 'east-stops'];
+const COMMANDS = ['promote', 'setAside', 'rejoin'];
+const RULES_ABOUT_PROMOTION = [
+  'needless-failover',
+  'needless-set-aside',
+  'far-primary',
+  'two-primaries',
+];
+const RULES_ABOUT_AVAILABILITY = ['no-primary', 'east-stops'];
 
-export function closeUp({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
-  const orders = exchangesOf(trace, (method) => ORDERS.includes(method));
-  const told = (some: typeof orders) => withoutRepeats(some.map((order) => toldExchange(order)));
+export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
+  const commands = exchangesOf(trace, (method) => COMMANDS.includes(method));
+  const entriesOf = (exchanges: typeof commands) =>
+    withoutRepeats(exchanges.map((command) => toldExchange(command)));
   if (ruleId === 'lost-writes' || ruleId === 'does-not-follow')
-    return { title: 'Orders of the controller', moments: told(orders) };
-  if (![...ABOUT_A_CHOICE, ...ABOUT_NOW].includes(ruleId)) return undefined;
-  const promotions = orders.filter(({ method }) => method === 'promote');
-  const choice = ABOUT_A_CHOICE.includes(ruleId) ? promotions[0] : undefined;
+    return { title: 'Orders of the controller', moments: entriesOf(commands) };
+  if (![...RULES_ABOUT_PROMOTION, ...RULES_ABOUT_AVAILABILITY].includes(ruleId)) return undefined;
+  const promotions = commands.filter(({ method }) => method === 'promote');
+  const choice = RULES_ABOUT_PROMOTION.includes(ruleId) ? promotions[0] : undefined;
   const isBefore = between(0, choice?.atMs ?? atMs);
   const answers = exchangesOf(trace, (method) => method === 'status').filter(
     ({ reply, isLost }) => reply && !isLost && isBefore(reply),
   );
-  const lastOfEach = new Map(answers.map((one) => [one.to, one]));
+  const lastOfEach = new Map(answers.map((status) => [status.to, status]));
   return {
     title: `The last answer of each database${choice ? ' before the first promotion' : ''}, and promotions`,
     moments: [
-      ...[...lastOfEach.values()].map((one) =>
-        toldExchange(one, undefined, outcomeWords(one).replace(/\.\d+,/g, ',')),
+      ...[...lastOfEach.values()].map((status) =>
+        toldExchange(status, undefined, outcomeWords(status).replace(/\.\d+,/g, ',')),
       ),
-      ...told(promotions),
+      ...entriesOf(promotions),
     ],
   };
 }

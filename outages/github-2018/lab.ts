@@ -1,7 +1,10 @@
 /** GitHub, 21 October 2018, in miniature: a failover across regions, and no way back. */
 import { defineOutage } from 'faultlab';
-import { closeUp } from './close-up.ts';
-import { questions } from './questions.ts';
+import { SEEDS } from './checks/seeds.ts';
+import type { RegionFailoverContract } from './checks/types.ts';
+import { diagnose } from './close-up.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
   controllerAlone,
   eastDies,
@@ -11,13 +14,12 @@ import {
   primaryDies,
   primaryDiesLateReplica,
   survivesCut,
-} from './scenarios/fix.ts';
-import { noWayBack, repairedByHand } from './scenarios/reproduce.ts';
+} from './scenarios/f-fix.ts';
+import { noWayBack, repairedByHand } from './scenarios/r-reproduce.ts';
 
-const CREW = { e: 3, w: 2, k: 1, a: 2 };
-const SEEDS = { test: 2, grade: 5 };
+const NODES = { e: 3, w: 2, k: 1, a: 2 };
 
-export default defineOutage({
+export default defineOutage<RegionFailoverContract>({
   slug: 'github-2018',
   title: 'No way back: GitHub, 21 October 2018',
   summary: 'The network fails for 43 seconds, and the writes of two regions have parted.',
@@ -36,18 +38,8 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { e: ['e', 'w'], w: ['e', 'w'], k: ['e', 'w'], a: ['e', 'w', 'k'], o: [] },
-  outputFormatters: {
-    promoted: (value) => `is promoted, epoch ${(value as { epoch: number }).epoch}`,
-    diverged: (value) => `cannot follow ${(value as { from: string }).from}: it has other writes`,
-    'set-aside': (value) => `sets ${count(value)} writes aside`,
-    discarded: (value) => `forgets ${count(value)} writes`,
-    written(value) {
-      const { write, by, tookMs } = value as { write: string; by: string; tookMs: number };
-      return `has ${write} written by ${by} in ${tookMs} ms`;
-    },
-    failed: (value) => `cannot write ${(value as { write: string }).write}`,
-  },
-  diagnose: closeUp,
+  outputFormatters,
+  diagnose,
   hours: '3–5',
   explain: { points: 20, questions },
   reproduce: [
@@ -55,7 +47,7 @@ export default defineOutage({
       id: 'R1',
       title: 'each region has writes that the other lacks, and there is no way back',
       points: 22,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'who was promoted, and who did not know?',
       run: noWayBack,
@@ -64,7 +56,7 @@ export default defineOutage({
       id: 'R2',
       title: 'once people have set the writes aside, all databases follow again',
       points: 8,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what kept the databases in the East from following?',
       run: repairedByHand,
@@ -75,7 +67,7 @@ export default defineOutage({
       id: 'F1',
       title: 'a cut of 43 s changes nothing',
       points: 7,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'for whom is the primary gone?',
       run: survivesCut(43_000),
@@ -84,7 +76,7 @@ export default defineOutage({
       id: 'F2',
       title: 'a cut of 100 s changes nothing either',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how long is too long, and who says so?',
       run: survivesCut(100_000),
@@ -93,7 +85,7 @@ export default defineOutage({
       id: 'F3',
       title: 'a primary that dies is replaced within half a minute, in its region',
       points: 7,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what do you know about a primary whose neighbours answer?',
       run: primaryDies,
@@ -102,7 +94,7 @@ export default defineOutage({
       id: 'F4',
       title: 'a primary that dies is replaced by a database that has all its writes',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'which of the replicas has what was acknowledged?',
       run: primaryDiesLateReplica,
@@ -111,7 +103,7 @@ export default defineOutage({
       id: 'F5',
       title: 'when the whole East dies, the West takes over',
       points: 6,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what is the West for?',
       run: eastDies,
@@ -121,7 +113,7 @@ export default defineOutage({
       title:
         'in a cut of five minutes the West takes over; no write is forgotten, and the East follows',
       points: 8,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'when must the East have stopped, and what does it have that nobody else has?',
       run: longCut,
@@ -130,7 +122,7 @@ export default defineOutage({
       id: 'F7',
       title: 'twenty short cuts do not count as a long one',
       points: 4,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does your failover remember of the last cut?',
       run: flaps,
@@ -139,7 +131,7 @@ export default defineOutage({
       id: 'F8',
       title: 'a primary that only the controller cannot hear is not replaced',
       points: 3,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'whom else can a controller ask?',
       run: controllerAlone,
@@ -148,12 +140,10 @@ export default defineOutage({
       id: 'F9',
       title: 'primaries that die one after another are replaced, down to the last database',
       points: 4,
-      nodes: CREW,
+      nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does your failover assume that is true only the first time?',
       run: oneAfterAnother,
     },
   ],
 });
-
-const count = (value: unknown) => (value as { writes: readonly string[] }).writes.length;

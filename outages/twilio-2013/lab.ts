@@ -1,12 +1,15 @@
 /** Twilio's billing, 18 July 2013, in miniature: a store that answers wrongly, and a charge without a key. */
 import { defineOutage } from 'faultlab';
 import { keepCalls } from '../../labs/kit/calls.ts';
-import { questions } from './questions.ts';
+import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
+import type { BillingContract } from './checks/types.ts';
+import { outputFormatters } from './feedback/format.ts';
+import { questions } from './feedback/questions.ts';
 import {
   answersLost,
-  calmIsCheap,
   chargesLate,
   gatewayIsSilent,
+  normalOperation,
   restartsBetweenSteps,
   restartsEmpty,
   restartsOld,
@@ -14,17 +17,12 @@ import {
   storeUnreachable,
   survives,
   workersCrash,
-} from './scenarios/fix.ts';
-import { chargesAgain, staysCharged } from './scenarios/reproduce.ts';
+} from './scenarios/f-fix.ts';
+import { chargesAgain, staysCharged } from './scenarios/r-reproduce.ts';
 
-const CREW = { j: 1, w: 3, s: 1, g: 1 };
-const SEEDS = { test: 5, grade: 20 };
-/** For faults that leave little to chance. */
-const STAGED = { test: 2, grade: 10 };
+const NODES = { j: 1, w: 3, s: 1, g: 1 };
 
-const accountOf = (value: unknown) => (value as { account: string }).account;
-
-export default defineOutage({
+export default defineOutage<BillingContract>({
   slug: 'twilio-2013',
   title: 'Charged again and again: Twilio, 18 July 2013',
   summary: 'A store of balances comes back read-only, and the customers pay for it.',
@@ -51,24 +49,7 @@ export default defineOutage({
     o: ['trigger'],
   },
   peers: { j: ['w'], w: ['s', 'g'], s: [], g: [], o: [] },
-  outputFormatters: {
-    priced: (value) =>
-      `knows that ${(value as { usage: string }).usage} of ${accountOf(value)} is done`,
-    charged(value) {
-      const { account, by, charge } = value as Record<string, string>;
-      return `charges the card of ${account} for ${by}: ${charge}`;
-    },
-    added(value) {
-      const { amount, balance } = value as { amount: number; balance: number };
-      if (amount >= 0) return `adds ${amount} to ${accountOf(value)}, which has ${balance} then`;
-      return `deducts ${-amount} from ${accountOf(value)}, which leaves ${balance}`;
-    },
-    refused(value) {
-      const { amount } = value as { amount: number };
-      if (amount >= 0) return `refuses to add ${amount} to ${accountOf(value)}`;
-      return `refuses to deduct ${-amount} from ${accountOf(value)}`;
-    },
-  },
+  outputFormatters,
   hours: '2–4',
   explain: { points: 20, questions },
   reproduce: [
@@ -76,7 +57,7 @@ export default defineOutage({
       id: 'R1',
       title: 'everybody is charged again and again, for the first thing they use',
       points: 22,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'after which answers is a card charged, and what must follow?',
       run: chargesAgain,
     },
@@ -84,7 +65,7 @@ export default defineOutage({
       id: 'R2',
       title: 'once the configuration is right it ends, but the money is gone',
       points: 8,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what was broken: a process, or what others believed of it?',
       run: staysCharged,
     },
@@ -94,7 +75,7 @@ export default defineOutage({
       id: 'F1',
       title: 'a store that comes back empty and read-only costs nobody anything',
       points: 7,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what may be believed of a store that cannot be written?',
       run: survives(restartsEmpty),
     },
@@ -102,7 +83,7 @@ export default defineOutage({
       id: 'F2',
       title: 'a store that comes back read-only, with old balances, costs nobody anything',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what does a wrong balance that is not 0 look like?',
       run: restartsOld,
     },
@@ -110,8 +91,8 @@ export default defineOutage({
       id: 'F3',
       title: 'when answers of the gateway are lost, nobody is charged twice',
       points: 6,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'what has happened when no answer comes?',
       run: survives(answersLost),
     },
@@ -119,8 +100,8 @@ export default defineOutage({
       id: 'F4',
       title: 'when the store is slow, nothing is added twice',
       points: 5,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'once you no longer wait for a write, may it still happen?',
       run: survives(storeIsSlow),
     },
@@ -128,8 +109,8 @@ export default defineOutage({
       id: 'F5',
       title: 'a worker that is killed between two steps forgets nothing that matters',
       points: 6,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'what does the next life of this worker know?',
       run: survives(workersCrash),
     },
@@ -137,8 +118,8 @@ export default defineOutage({
       id: 'F6',
       title: 'a request to charge that arrives late is not a second charge',
       points: 5,
-      nodes: CREW,
-      seeds: SEEDS,
+      nodes: NODES,
+      seeds: RANDOM_SEEDS,
       lookAt: 'what may still be on its way to a gateway that has not charged anything yet?',
       run: survives(chargesLate),
     },
@@ -146,7 +127,7 @@ export default defineOutage({
       id: 'F7',
       title: 'after the store was out of reach, everybody is recharged; then the restart',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'who notices that an account has been low for two minutes?',
       run: storeUnreachable,
     },
@@ -154,16 +135,16 @@ export default defineOutage({
       id: 'F8',
       title: 'in normal operation cards are charged in time, with few requests; then the restart',
       points: 5,
-      nodes: CREW,
+      nodes: NODES,
       lookAt: 'what does your repair do when nothing is wrong?',
-      run: calmIsCheap,
+      run: normalOperation,
     },
     {
       id: 'F9',
       title: 'a gateway that is silent for two minutes gives nobody money, and takes none twice',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'what do you know about a charge without an answer?',
       run: survives(gatewayIsSilent),
     },
@@ -171,8 +152,8 @@ export default defineOutage({
       id: 'F10',
       title: 'a store that restarts between two steps of a usage costs nobody anything',
       points: 3,
-      nodes: CREW,
-      seeds: STAGED,
+      nodes: NODES,
+      seeds: DIRECTED_SEEDS,
       lookAt: 'which step relies on the store being as it was at the step before?',
       run: survives(restartsBetweenSteps),
     },

@@ -1,23 +1,23 @@
 /**
- * Which questions the metadata service answers. An answer to somebody who has stopped waiting is work
- * for nobody: such questions are dropped unread, and the line is no longer than what can be answered in
- * time. The latter follows from the former, whatever an answer costs.
+ * Which questions the metadata service answers. An answer to a server that has stopped waiting is
+ * wasted work, so such questions are dropped. That also bounds the queue to what can be answered in
+ * time, whatever an answer costs.
  */
 import type { Question } from './contract.ts';
 
-/** Set aside for the answer itself, and for its way back. */
+/** The time reserved for computing the answer, and for sending it back. */
 const ANSWER_MS = 350;
 
 export class Admission<Q extends Question> {
-  readonly #line: Q[] = [];
+  readonly #queue: Q[] = [];
 
   offer(question: Q): void {
-    this.#line.push(question);
+    this.#queue.push(question);
   }
 
   next(): Q | undefined {
     for (;;) {
-      const question = this.#line.shift();
+      const question = this.#queue.shift();
       if (question === undefined) return undefined;
       const waitedMs = Date.now() - question.arrivedAtMs;
       if (waitedMs + ANSWER_MS <= question.waitMs) return question;

@@ -32,12 +32,12 @@ const answersAll = {
   find: CHECK,
   replace: 'if (waitedMs >= 0) return question;',
 };
-const line = (max: number) => ({
+const queueMax = (max: number) => ({
   file: 'admit.ts',
-  find: 'this.#line.push(question);',
-  replace: `if (this.#line.length < ${max}) this.#line.push(question);`,
+  find: 'this.#queue.push(question);',
+  replace: `if (this.#queue.length < ${max}) this.#queue.push(question);`,
 });
-const AS_SHIPPED = [answersAll, line(1000)];
+const AS_SHIPPED = [answersAll, queueMax(1000)];
 
 function repair(
   name: string,
@@ -50,8 +50,8 @@ function repair(
 }
 
 const LEAVES = 'this.#server.leave();';
-const OFFERS = 'this.#line.push(question);';
-const LINE = 'readonly #line: Q[] = [];';
+const OFFERS = 'this.#queue.push(question);';
+const QUEUE = 'readonly #queue: Q[] = [];';
 
 export default defineMutants([
   plantTrigger('few-servers', {
@@ -125,7 +125,7 @@ export default defineMutants([
   ),
   repair('short-line', 'F3', 'The line holds 12 questions, however long an answer takes.', [
     answersAll,
-    line(12),
+    queueMax(12),
   ]),
   repair('too-patient', 'F5', 'Pauses quadruple with each failure, up to ten minutes.', [
     { file: 'renew.ts', find: 'Math.min(2 * limitMs', replace: 'Math.min(4 * limitMs' },
@@ -153,8 +153,8 @@ export default defineMutants([
   plantAdmission('newest-waits', {
     bug: 'A question is answered only when six more have come: nobody is served at once.',
     by: 'F7',
-    find: 'const question = this.#line.shift();',
-    put: 'const question = this.#line.length > 6 ? this.#line.shift() : undefined;',
+    find: 'const question = this.#queue.shift();',
+    put: 'const question = this.#queue.length > 6 ? this.#queue.shift() : undefined;',
   }),
   plantRenewal('leaves-when-too-old', {
     bug: 'A server looks at the age of its membership only after a failure, and sleeps past the limit.',
@@ -259,7 +259,7 @@ export default defineMutants([
       {
         file: 'admit.ts',
         find: OFFERS,
-        replace: `if (!this.#line.some(({ from }) => from === question.from)) ${OFFERS}`,
+        replace: `if (!this.#queue.some(({ from }) => from === question.from)) ${OFFERS}`,
       },
       answersAll,
     ],
@@ -269,7 +269,7 @@ export default defineMutants([
     bug: 'A server with a question in the line is refused, and stays listed when that question is dropped.',
     killedBy: 'F1',
     edit: [
-      { file: 'admit.ts', find: LINE, replace: `${LINE}\nreadonly #listed = new Set<string>();` },
+      { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\nreadonly #listed = new Set<string>();` },
       {
         file: 'admit.ts',
         find: OFFERS,
@@ -288,7 +288,7 @@ export default defineMutants([
     bug: 'The service takes five questions a second, and refuses the others even when it is idle.',
     killedBy: 'F2',
     edit: [
-      { file: 'admit.ts', find: LINE, replace: `${LINE}\n#takenAtMs: number[] = [];` },
+      { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\n#takenAtMs: number[] = [];` },
       {
         file: 'admit.ts',
         find: OFFERS,

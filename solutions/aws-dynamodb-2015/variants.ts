@@ -1,4 +1,4 @@
-/** Other correct repairs: on the side of those who ask, on the side of those who answer, or on both. */
+/** Other correct repairs: in the storage servers, in the metadata service, or in both. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
@@ -21,7 +21,7 @@ const variants: readonly Variant[] = [
   {
     name: 'newest-first',
     what: 'The newest question is answered first, so that most answers find somebody waiting.',
-    edit: [admit('const question = this.#line.shift();', 'const question = this.#line.pop();')],
+    edit: [admit('const question = this.#queue.shift();', 'const question = this.#queue.pop();')],
   },
   {
     name: 'asks-by-turns',

@@ -1,11 +1,11 @@
 /**
- * What an enactor does in a round. Whatever it has read may be out of date by the time it writes, by any
- * length of time: so each change says what was read, and is refused when that is no longer true. A plan
- * that an endpoint still has is not removed; and an endpoint without addresses is repaired.
+ * What an enactor does in a round. Anything that it has read may be arbitrarily stale by the time
+ * it writes, so each change is a compare-and-set on the plan that was read. A plan that an endpoint
+ * still has is not removed, and an endpoint without addresses is repaired.
  */
 import type { Dns, Plan } from './contract.ts';
 
-const KEPT = 10;
+const GENERATIONS_KEPT = 10;
 
 export class Enactor {
   readonly #dns: Dns;
@@ -19,16 +19,17 @@ export class Enactor {
     const newest = plans.at(-1) ?? 0;
     const inUse = new Set<Plan>();
     for (const endpoint of this.#dns.endpoints) {
-      inUse.add(await this.#bring(endpoint, newest));
+      inUse.add(await this.#advance(endpoint, newest));
     }
-    // Endpoints only move forward: an old plan that none had in this round, none will have again.
+    // Endpoints only move forward, so an old plan that none had in this round will never be used
+    // again.
     for (const plan of plans) {
-      if (plan < newest - KEPT && !inUse.has(plan)) await this.#dns.remove(plan);
+      if (plan < newest - GENERATIONS_KEPT && !inUse.has(plan)) await this.#dns.remove(plan);
     }
   }
 
   /** Brings an endpoint to the newest plan; returns the plan that it had before. */
-  async #bring(endpoint: string, newest: Plan): Promise<Plan> {
+  async #advance(endpoint: string, newest: Plan): Promise<Plan> {
     const { plan: current } = await this.#dns.record(endpoint);
     if (current >= newest) return current;
     const change = { endpoint, plan: newest, ifPlan: current };

@@ -13,13 +13,13 @@ const CHANGE = 'const change = { endpoint, plan: newest, ifPlan: current };';
 const UNCONDITIONAL = 'const change = { endpoint, plan: newest };';
 const CHECK = 'if (current >= newest) return current;';
 const PLANS = 'const plans = await this.#dns.plans();';
-const KEPT = 'const KEPT = 10;';
+const KEPT = 'const GENERATIONS_KEPT = 10;';
 
 const MEMBER = 'readonly #dns: Dns;';
 const WRITES = 'const outcome = await this.#dns.change(change);';
 const REPAIRS =
   "if (outcome === 'inconsistent') await this.#dns.change({ ...change, repair: true });";
-const IS_OLD = 'plan < newest - KEPT && !inUse.has(plan)';
+const IS_OLD = 'plan < newest - GENERATIONS_KEPT && !inUse.has(plan)';
 const NEWEST = 'const newest = plans.at(-1) ?? 0;';
 
 export default defineMutants([
@@ -98,7 +98,7 @@ export default defineMutants([
     bug: 'A hundred generations are kept, so that no stall is long enough; old plans pile up.',
     killedBy: 'F7',
     edit: [
-      { file: 'enact.ts', find: KEPT, replace: 'const KEPT = 100;' },
+      { file: 'enact.ts', find: KEPT, replace: 'const GENERATIONS_KEPT = 100;' },
       { file: 'enact.ts', find: CHANGE, replace: UNCONDITIONAL },
     ],
   },
@@ -237,13 +237,13 @@ export default defineMutants([
     bug: 'A round begins by removing all plans but the last ten, before the endpoints have left them.',
     by: 'F10',
     find: NEWEST,
-    put: `${NEWEST}\nfor (const plan of plans.slice(0, -KEPT)) await this.#dns.remove(plan);`,
+    put: `${NEWEST}\nfor (const plan of plans.slice(0, -GENERATIONS_KEPT)) await this.#dns.remove(plan);`,
   }),
   plant('removes-one-a-generation', {
     bug: 'Clean-up removes only the plan that has just become too old: those that nobody was there for stay.',
     by: 'F10',
     find: IS_OLD,
-    put: 'plan === newest - KEPT - 1',
+    put: 'plan === newest - GENERATIONS_KEPT - 1',
   }),
   {
     name: 'remembers-the-records',

@@ -6,8 +6,8 @@ const edit = (find: string, replace: string) => ({ file: 'enact.ts', find, repla
 
 const PLANS = 'const plans = await this.#dns.plans();';
 const CHANGE = 'const change = { endpoint, plan: newest, ifPlan: current };';
-const BRINGS =
-  'for (const endpoint of this.#dns.endpoints) {\n      inUse.add(await this.#bring(endpoint, newest));\n    }';
+const ADVANCES =
+  'for (const endpoint of this.#dns.endpoints) {\n      inUse.add(await this.#advance(endpoint, newest));\n    }';
 
 const variants: readonly Variant[] = [
   {
@@ -18,10 +18,10 @@ const variants: readonly Variant[] = [
         PLANS,
         `const token = await this.#dns.lease(8000);\n    if (token === undefined) return;\n    ${PLANS}`,
       ),
-      edit('await this.#bring(endpoint, newest)', 'await this.#bring(endpoint, newest, token)'),
+      edit('await this.#advance(endpoint, newest)', 'await this.#advance(endpoint, newest, token)'),
       edit(
-        'async #bring(endpoint: string, newest: Plan)',
-        'async #bring(endpoint: string, newest: Plan, token: number)',
+        'async #advance(endpoint: string, newest: Plan)',
+        'async #advance(endpoint: string, newest: Plan, token: number)',
       ),
       edit(CHANGE, 'const change = { endpoint, plan: newest, token };'),
       edit('await this.#dns.remove(plan);', 'await this.#dns.remove(plan, token);'),
@@ -32,15 +32,15 @@ const variants: readonly Variant[] = [
     what: 'All endpoints of a round are changed at the same time, each on its own condition.',
     edit: [
       edit(
-        BRINGS,
-        'const had = await Promise.all(\n      this.#dns.endpoints.map((endpoint) => this.#bring(endpoint, newest)),\n    );\n    for (const plan of had) inUse.add(plan);',
+        ADVANCES,
+        'const had = await Promise.all(\n      this.#dns.endpoints.map((endpoint) => this.#advance(endpoint, newest)),\n    );\n    for (const plan of had) inUse.add(plan);',
       ),
     ],
   },
   {
     name: 'keeps-twenty',
     what: 'Twice as many generations are kept.',
-    edit: [edit('const KEPT = 10;', 'const KEPT = 20;')],
+    edit: [edit('const GENERATIONS_KEPT = 10;', 'const GENERATIONS_KEPT = 20;')],
   },
   {
     name: 'condition-alone',

@@ -1,7 +1,8 @@
 /**
- * A member campaigns when it could win: when a majority hears no leader and has no newer log (pre-vote,
- * Ongaro's thesis §9.6). A leader that does not hear a majority resigns (check-quorum, §6.2). Each of the two
- * needs the other: with the first alone, a leader that works for nobody is never replaced.
+ * A member campaigns only if it could win: a majority hears no leader and has no newer log
+ * (pre-vote, Ongaro's thesis §9.6). A leader that does not hear a majority resigns (check-quorum,
+ * §6.2). Each rule needs the other: with pre-vote alone, a leader that cannot commit is never
+ * replaced.
  */
 import type { LogEnd, RequestVoteArgs, Rules, Self } from './contract.ts';
 
@@ -40,7 +41,7 @@ export class Election implements Rules {
     if (answering.length + 1 < majority) this.#self.resign();
   }
 
-  /** Would this member vote for whoever asks? */
+  /** Whether this member would vote for the one that asks. */
   answer(question: unknown): boolean {
     return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);
   }

@@ -18,10 +18,10 @@ const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(questio
 const TIMEOUT = '= [1000, 2000];';
 const AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
 
-/** As it was: whoever hears nobody campaigns. */
-const asItWas = { file: 'election.ts', find: CAMPAIGN, replace: AT_ONCE };
+/** As shipped: a member that hears no leader campaigns at once. */
+const asShipped = { file: 'election.ts', find: CAMPAIGN, replace: AT_ONCE };
 const noCheckQuorum = { file: 'election.ts', find: RESIGN, replace: 'void [answering, majority];' };
-/** Whoever hears a leader leaves requests for votes unread. */
+/** A member that hears a leader ignores vote requests. */
 const sticky = {
   file: 'election.ts',
   find: CONSIDERS,
@@ -101,13 +101,13 @@ export default defineMutants([
     bug: 'Only the election timeout is five times as long: leaders change less often, and it takes longer each time.',
     killedBy: 'F1',
     common: true,
-    edit: [asItWas, timeouts('[5000, 10_000]')],
+    edit: [asShipped, timeouts('[5000, 10_000]')],
   },
   {
     name: 'more-chance',
     bug: 'Nothing but election timeouts from a wider range.',
     killedBy: 'F1',
-    edit: [asItWas, timeouts('[1000, 8000]')],
+    edit: [asShipped, timeouts('[1000, 8000]')],
   },
   {
     name: 'check-quorum-alone',
@@ -115,7 +115,7 @@ export default defineMutants([
     killedBy: 'F1',
     common: true,
     shown: true,
-    edit: [asItWas],
+    edit: [asShipped],
   },
   plant('everybody-says-yes', {
     bug: 'A member that is asked whether it would vote says yes, though it hears the leader and its log is newer.',
@@ -135,7 +135,7 @@ export default defineMutants([
     bug: 'A member that hears a leader reads no request for a vote, but a leader without a majority never resigns.',
     killedBy: 'F4',
     common: true,
-    edit: [asItWas, sticky, noCheckQuorum],
+    edit: [asShipped, sticky, noCheckQuorum],
   },
   plant('resigns-late', {
     bug: 'A leader resigns only when it has not heard a majority for a minute.',

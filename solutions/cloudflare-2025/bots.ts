@@ -1,7 +1,7 @@
 /**
- * How an edge tells bots from people. A file is input, even when it comes from the next building: what says
- * nothing is left out, a file that makes no sense is not used, and the last one that did stays in force,
- * even after a restart.
+ * How an edge tells bots from people. A file is untrusted input, even from an internal source:
+ * invalid features are left out, an unusable file is rejected, and the last good file stays in
+ * force, even across a restart.
  */
 import {
   BOT_SCORE,
@@ -13,11 +13,11 @@ import {
 } from './contract.ts';
 
 export class Bots {
-  readonly #kept: Kept;
+  readonly #disk: Kept;
   #weights: ReadonlyMap<string, number> = new Map();
 
   constructor(kept: Kept) {
-    this.#kept = kept;
+    this.#disk = kept;
     if (kept.file !== undefined) this.#weights = weightsOf(kept.file.features);
   }
 
@@ -25,7 +25,7 @@ export class Bots {
     const weights = weightsOf(file.features);
     if (weights.size === 0 || weights.size > FEATURES_MAX) return;
     this.#weights = weights;
-    this.#kept.keep(file);
+    this.#disk.keep(file);
   }
 
   isBot({ shows }: Request): boolean {
@@ -35,7 +35,7 @@ export class Bots {
   }
 }
 
-/** What is there twice counts once, and what cannot be a weight not at all. */
+/** Counts a duplicate feature once, and drops a feature whose weight is out of range. */
 function weightsOf(features: readonly Feature[]): Map<string, number> {
   const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);
   return new Map(sane.map(({ name, weight }) => [name, weight]));

@@ -14,9 +14,9 @@ const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, repl
 const REFUSES = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';
 const SANE = 'const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);';
 const MAP = 'return new Map(sane.map(({ name, weight }) => [name, weight]));';
-const KEEPS = 'this.#kept.keep(file);';
+const KEEPS = 'this.#disk.keep(file);';
 
-/** What is there twice counts twice. */
+/** Duplicate features count twice. */
 const ADDS_UP = inBots(
   MAP,
   'const weights = new Map<string, number>();\n  for (const { name, weight } of sane) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
@@ -196,7 +196,7 @@ export default defineMutants([
     bug: 'A file is kept on disk before it is checked, and all edges get it at once.',
     killedBy: 'F6',
     edit: [
-      { file: 'bots.ts', find: REFUSES, replace: `this.#kept.keep({ ...file });\n${REFUSES}` },
+      { file: 'bots.ts', find: REFUSES, replace: `this.#disk.keep({ ...file });\n${REFUSES}` },
       ALL_AT_ONCE,
     ],
   },
@@ -240,8 +240,8 @@ export default defineMutants([
   plantRollout('asks-the-wrong-edges', {
     bug: 'Health is averaged over all edges, most of which still have the old file.',
     by: 'F5',
-    find: 'await this.#doWell(canaries)',
-    put: 'await this.#doWell(edges)',
+    find: 'await this.#areHealthy(canaries)',
+    put: 'await this.#areHealthy(edges)',
   }),
   {
     name: 'stops-for-good',

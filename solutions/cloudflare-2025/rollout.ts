@@ -1,6 +1,6 @@
 /**
- * How a new feature file gets to the edges: to a few at first, and to all when these do well. When they do
- * not, they get back the last file that did.
+ * How a new feature file gets to the edges: first to a few canaries, and to all if these stay
+ * healthy. Otherwise the canaries are rolled back to the last good file.
  */
 import { RpcError, sleep } from 'faultlab/node';
 import type { FeatureFile, Fleet, Health } from './contract.ts';
@@ -24,13 +24,13 @@ export class Rollout {
     const canaries = edges.slice(0, CANARIES);
     await this.#sendAll(canaries, file);
     await sleep(WATCH_MS);
-    if (await this.#doWell(canaries)) {
+    if (await this.#areHealthy(canaries)) {
       this.#lastGood = file;
       await this.#sendAll(edges.slice(CANARIES), file);
     } else if (this.#lastGood !== undefined) await this.#sendAll(canaries, this.#lastGood);
   }
 
-  async #doWell(canaries: readonly string[]): Promise<boolean> {
+  async #areHealthy(canaries: readonly string[]): Promise<boolean> {
     let [passed, blocked, failed] = [0, 0, 0];
     for (const health of await Promise.all(canaries.map((edge) => this.#health(edge)))) {
       passed += health?.passed ?? 0;

@@ -55,7 +55,7 @@ const variants: readonly Variant[] = [
         file: 'rollout.ts',
         find: TO_THE_REST,
         replace:
-          'const wave = edges.slice(CANARIES, edges.length / 3);\nawait this.#sendAll(wave, file);\nawait sleep(2500);\nif (await this.#doWell(wave)) await this.#sendAll(edges.slice(edges.length / 3), file);',
+          'const wave = edges.slice(CANARIES, edges.length / 3);\nawait this.#sendAll(wave, file);\nawait sleep(2500);\nif (await this.#areHealthy(wave)) await this.#sendAll(edges.slice(edges.length / 3), file);',
       },
     ],
   },

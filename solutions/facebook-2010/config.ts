@@ -1,13 +1,13 @@
 /**
- * How a web server comes by a configuration value. While there is no valid one to be had, it goes on with
- * the last one that it has seen; one server at a time asks the database; and an error says nothing about
- * a value, so nothing is concluded from it.
+ * How a web server gets a configuration value. While no valid one is available, it keeps the last
+ * valid one that it has seen. Only one server at a time queries the database, and an error is not
+ * taken as evidence about the value.
  */
 import { RpcError } from 'faultlab/node';
 import { type Cache, isValid, type Store, type Value } from './contract.ts';
 
 const WAIT_MS = 3000;
-/** A server that has not repaired a key by then is taken for lost. */
+/** A server that has not repaired a key by then is presumed dead. */
 const CLAIM_MS = 5000;
 
 export class Config {

@@ -16,7 +16,7 @@ const CLAIM_MS = 'const CLAIM_MS = 5000;';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
-/** Nobody asks whether somebody else is repairing already. */
+/** Repairs without checking whether another server is already repairing. */
 const unclaimed = (repairs: string) => edit(CLAIMS, repairs);
 
 const CHECKS = 'if (!isValid(value)) return;';

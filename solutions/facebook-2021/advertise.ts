@@ -1,6 +1,6 @@
 /**
- * Whether a site tells the internet that it is there. Without a data centre it is worse than the others –
- * if the others have one. So it asks them, again and again; and one that does not answer says nothing.
+ * Whether a site advertises itself. A site without a data centre should withdraw only if the others
+ * still have one. So it keeps asking them, and ignores those that do not answer.
  */
 import type { Site } from './contract.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Judges requests by their policies. Policies are input: one that makes no sense is left out, and the one
- * before it stays in force. Where there is none, requests pass: nobody has forbidden them.
+ * Judges requests by their policies. Policies are untrusted input: an invalid one is ignored, and
+ * its previous version stays in force. Without any version, the check fails open.
  */
 import type { Policy, Request } from './contract.ts';
 

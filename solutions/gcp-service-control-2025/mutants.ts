@@ -13,8 +13,8 @@ const plantAdmission = mutantsIn('admit.ts');
 const ASKS = 'if (await this.#region.mayStart()) return;';
 const PAUSE = 'await sleep(Math.random() * ASK_EVERY_MS);';
 
-/** Nobody is asked; the pause alone has to do it. */
-const alone = (pause: string): Mutant['edit'] => [
+/** The task never asks for admission, and relies on the pause alone. */
+const pauseOnly = (pause: string): Mutant['edit'] => [
   { file: 'start.ts', find: ASKS, replace: 'return;' },
   { file: 'start.ts', find: PAUSE, replace: pause },
   { file: 'start.ts', find: '_attempt: Attempt', replace: '{ failures }: Attempt' },
@@ -24,7 +24,7 @@ const IS_SANE = 'if (Number.isFinite(quota?.perMinute))';
 const QUOTAS = 'readonly #perMinute = new Map<string, number>();';
 const LOADS = 'for (const policy of policies) this.update(policy);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
-const IS_FULL = 'if (this.#sinceMs.size >= PLACES && !this.#sinceMs.has(task)) return false;';
+const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
 const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
 
 export default defineMutants([
@@ -77,7 +77,7 @@ export default defineMutants([
     name: 'pause-of-30s',
     bug: 'Tasks wait 30 s before they start again: all of them, together.',
     killedBy: 'F2',
-    edit: alone('await sleep(30_000 + 0 * failures);'),
+    edit: pauseOnly('await sleep(30_000 + 0 * failures);'),
     common: true,
     shown: true,
   },
@@ -85,39 +85,39 @@ export default defineMutants([
     name: 'exponential-without-jitter',
     bug: 'Pauses double up to a minute, but are the same in each task.',
     killedBy: 'F2',
-    edit: alone('await sleep(Math.min(60_000, 1000 * 2 ** failures));'),
+    edit: pauseOnly('await sleep(Math.min(60_000, 1000 * 2 ** failures));'),
     common: true,
   },
   {
     name: 'jitter-up-to-a-minute',
     bug: 'Pauses are random, up to a minute: less than the region needs to start.',
     killedBy: 'F2',
-    edit: alone('await sleep(Math.random() * Math.min(60_000, 1000 * 2 ** failures));'),
+    edit: pauseOnly('await sleep(Math.random() * Math.min(60_000, 1000 * 2 ** failures));'),
     common: true,
   },
   {
     name: 'spread-over-two-minutes',
     bug: 'Each task starts at a random moment within two minutes: right for a hundred tasks.',
     killedBy: 'F3',
-    edit: alone('await sleep(Math.random() * (failures > 0 ? 120_000 : 110_000));'),
+    edit: pauseOnly('await sleep(Math.random() * (failures > 0 ? 120_000 : 110_000));'),
   },
   plantAdmission('too-many-places', {
     bug: 'Sixty tasks may start at the same time: still too many for 30 s.',
     by: 'F2',
-    find: 'const PLACES = 8;',
-    put: 'const PLACES = 60;',
+    find: 'const SLOTS = 8;',
+    put: 'const SLOTS = 60;',
   }),
   plantAdmission('thirty-places', {
     bug: 'Thirty tasks may start at the same time, which is right for one speed of the datastore.',
     by: 'F4',
-    find: 'const PLACES = 8;',
-    put: 'const PLACES = 30;',
+    find: 'const SLOTS = 8;',
+    put: 'const SLOTS = 30;',
   }),
   plantAdmission('places-are-kept', {
     bug: 'A task that is lost while it starts never gives its place back.',
     by: 'F5',
-    find: 'if (nowMs - sinceMs > PLACE_MS) this.#sinceMs.delete(holder);',
-    put: 'void [holder, sinceMs, PLACE_MS, nowMs];',
+    find: 'if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);',
+    put: 'void [holder, sinceMs, SLOT_TTL_MS, nowMs];',
     common: true,
   }),
   {
@@ -221,8 +221,8 @@ export default defineMutants([
   plantAdmission('one-at-a-time', {
     bug: 'One task starts at a time, and most CPUs of the datastore are idle.',
     by: 'F2',
-    find: 'const PLACES = 8;',
-    put: 'const PLACES = 1;',
+    find: 'const SLOTS = 8;',
+    put: 'const SLOTS = 1;',
   }),
   plantAdmission('places-only-expire', {
     bug: 'A task that has started keeps its place until that expires.',
@@ -233,14 +233,14 @@ export default defineMutants([
   plantAdmission('places-expire-early', {
     bug: 'A place expires after five seconds, while its task is still reading.',
     by: 'F4',
-    find: 'const PLACE_MS = 30_000;',
-    put: 'const PLACE_MS = 5000;',
+    find: 'const SLOT_TTL_MS = 30_000;',
+    put: 'const SLOT_TTL_MS = 5000;',
   }),
   plantAdmission('refused-hold-places', {
     bug: 'A task is entered before the places are counted, so those that are refused hold places, too.',
     by: 'F2',
     find: IS_FULL,
-    put: 'this.#sinceMs.set(task, nowMs);\nif (this.#sinceMs.size > PLACES) return false;',
+    put: 'this.#sinceMs.set(task, nowMs);\nif (this.#sinceMs.size > SLOTS) return false;',
   }),
   {
     name: 'admitted-for-good',
@@ -273,7 +273,7 @@ export default defineMutants([
         file: 'admit.ts',
         find: IS_FULL,
         replace:
-          'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= PLACES - this.#sinceMs.size) return false;\nthis.#line.delete(task);',
+          'this.#line.add(task);\nif ([...this.#line].indexOf(task) >= SLOTS - this.#sinceMs.size) return false;\nthis.#line.delete(task);',
       },
     ],
   },

@@ -2,14 +2,14 @@
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
-const IS_FULL = 'if (this.#sinceMs.size >= PLACES && !this.#sinceMs.has(task)) return false;';
+const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
 const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
 
 const variants: readonly Variant[] = [
   {
     name: 'five-places',
     what: 'Five tasks start at the same time, one for each CPU of the datastore.',
-    edit: [{ file: 'admit.ts', find: 'const PLACES = 8;', replace: 'const PLACES = 5;' }],
+    edit: [{ file: 'admit.ts', find: 'const SLOTS = 8;', replace: 'const SLOTS = 5;' }],
   },
   {
     name: 'waits-at-the-door',
@@ -23,9 +23,9 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'admit.ts',
-        find: 'if (this.#sinceMs.size >= PLACES && !this.#sinceMs.has(task)) return false;',
+        find: 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;',
         replace:
-          'this.#line.set(task, nowMs);\n    for (const [other, askedMs] of this.#line) if (nowMs - askedMs > 10_000) this.#line.delete(other);\n    const free = PLACES - this.#sinceMs.size;\n    const isFirst = [...this.#line.keys()].slice(0, free).includes(task);\n    if (!isFirst && !this.#sinceMs.has(task)) return false;\n    this.#line.delete(task);',
+          'this.#line.set(task, nowMs);\n    for (const [other, askedMs] of this.#line) if (nowMs - askedMs > 10_000) this.#line.delete(other);\n    const free = SLOTS - this.#sinceMs.size;\n    const isFirst = [...this.#line.keys()].slice(0, free).includes(task);\n    if (!isFirst && !this.#sinceMs.has(task)) return false;\n    this.#line.delete(task);',
       },
     ],
   },

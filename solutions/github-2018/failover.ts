@@ -1,8 +1,8 @@
 /**
- * Who is the primary. Within a region a failover is quick: neighbours of the primary say that it is gone.
- * Across regions silence says nothing, so it waits for longer than networks usually fail; and by then a
- * primary that is only cut off has stopped of its own accord. What it took until then is set aside before
- * it may return.
+ * Which database is the primary. Within a region failover is quick, because the primary's
+ * neighbours confirm that it is gone. Across regions silence proves nothing, so the controller
+ * waits longer than partitions usually last, and by then the lease of a primary that is only cut
+ * off has expired. The writes that it took until then are set aside before it rejoins.
  */
 import type { Fleet, Seen, View } from './contract.ts';
 
@@ -22,13 +22,13 @@ export class Failover {
   async look({ primary, replicas }: View): Promise<void> {
     const answering = replicas.filter(({ silentMs }) => silentMs < ANSWERS_MS);
     for (const { name } of answering.filter(({ isDiverged }) => isDiverged)) {
-      const kept = await this.#fleet.setAside(name);
-      if (kept !== undefined) await this.#fleet.rejoin(name);
+      const setAsideCount = await this.#fleet.setAside(name);
+      if (setAsideCount !== undefined) await this.#fleet.rejoin(name);
     }
     const goneMs = goneForMs(primary, answering);
-    const near = answering.filter(({ region }) => region === primary.region);
-    const candidates = near.length > 0 ? near : answering;
-    if (goneMs < (near.length > 0 ? GONE_IN_REGION_MS : GONE_ACROSS_MS)) return;
+    const neighbours = answering.filter(({ region }) => region === primary.region);
+    const candidates = neighbours.length > 0 ? neighbours : answering;
+    if (goneMs < (neighbours.length > 0 ? GONE_IN_REGION_MS : GONE_ACROSS_MS)) return;
     const [best] = candidates
       .filter(({ isDiverged }) => !isDiverged)
       .sort((a, b) => b.position - a.position);
@@ -36,7 +36,9 @@ export class Failover {
   }
 }
 
-/** How long since anybody who can be asked heard the primary: a controller alone may be wrong. */
+/**
+ * The time since any reachable database last heard the primary. The controller alone may be wrong.
+ */
 function goneForMs(primary: Seen, answering: readonly Seen[]): number {
   return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));
 }

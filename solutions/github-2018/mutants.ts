@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most of them
- * mend the 43 seconds of that day, and not those of the next.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most
+ * of them survive a cut of 43 seconds, and not the next fault.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
@@ -13,11 +13,11 @@ const ACROSS = 'const GONE_ACROSS_MS = 120_000;';
 const IN_REGION = 'const GONE_IN_REGION_MS = 10_000;';
 
 const MEMBER = 'readonly #fleet: Fleet;';
-const NEAR = 'const near = answering.filter(({ region }) => region === primary.region);';
+const NEAR = 'const neighbours = answering.filter(({ region }) => region === primary.region);';
 const PROMOTES = 'if (best !== undefined) await this.#fleet.promote(best.name);';
-const SETS_ASIDE = 'const kept = await this.#fleet.setAside(name);';
-const REJOINS = 'if (kept !== undefined) await this.#fleet.rejoin(name);';
-const CANDIDATES = 'const candidates = near.length > 0 ? near : answering;';
+const SETS_ASIDE = 'const setAsideCount = await this.#fleet.setAside(name);';
+const REJOINS = 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);';
+const CANDIDATES = 'const candidates = neighbours.length > 0 ? neighbours : answering;';
 const GONE = 'const goneMs = goneForMs(primary, answering);';
 
 export default defineMutants([
@@ -77,7 +77,7 @@ export default defineMutants([
   plant('most-writes-anywhere', {
     bug: 'A database of the West becomes the primary, even when the neighbours of the old one answer.',
     by: 'F3',
-    find: 'const candidates = near.length > 0 ? near : answering;',
+    find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
     put: "const candidates = [...answering].sort((a) => (a.region === 'west' ? -1 : 1)).slice(0, 1);",
   }),
   plant('first-of-the-list', {
@@ -90,8 +90,8 @@ export default defineMutants([
   plant('never-across', {
     bug: 'No database of another region is ever promoted.',
     by: 'F5',
-    find: 'const candidates = near.length > 0 ? near : answering;',
-    put: 'const candidates = near;',
+    find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
+    put: 'const candidates = neighbours;',
     common: true,
   }),
   plant('waits-without-a-lease', {
@@ -110,15 +110,15 @@ export default defineMutants([
   plant('forgets', {
     bug: 'The East rejoins at once, and its writes of the first minute are gone.',
     by: 'F6',
-    find: 'const kept = await this.#fleet.setAside(name);',
-    put: 'const kept: number | undefined = 0;',
+    find: 'const setAsideCount = await this.#fleet.setAside(name);',
+    put: 'const setAsideCount: number | undefined = 0;',
     common: true,
   }),
   plant('leaves-it-to-people', {
     bug: 'Databases that have diverged are left as they are.',
     by: 'F6',
-    find: 'if (kept !== undefined) await this.#fleet.rejoin(name);',
-    put: 'void kept;',
+    find: 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);',
+    put: 'void setAsideCount;',
   }),
   {
     name: 'adds-up',
@@ -149,7 +149,7 @@ export default defineMutants([
     bug: '"Its region" is always the East, even when the primary is in the West.',
     by: 'F9',
     find: NEAR,
-    put: "const near = answering.filter(({ region }) => region === 'east');",
+    put: "const neighbours = answering.filter(({ region }) => region === 'east');",
   }),
   {
     name: 'fails-over-once',
@@ -204,13 +204,13 @@ export default defineMutants([
     bug: 'Neighbours count whether they answer or not, so a dead region is never left.',
     by: 'F5',
     find: NEAR,
-    put: 'const near = replicas.filter(({ region }) => region === primary.region);',
+    put: 'const neighbours = replicas.filter(({ region }) => region === primary.region);',
   }),
   plant('promotes-the-dead', {
     bug: 'The neighbour that had the most writes is chosen, even when it no longer answers.',
     by: 'F9',
     find: CANDIDATES,
-    put: 'const candidates = near.length > 0 ? replicas.filter(({ region }) => region === primary.region) : answering;',
+    put: 'const candidates = neighbours.length > 0 ? replicas.filter(({ region }) => region === primary.region) : answering;',
   }),
   plant('old-witnesses', {
     bug: 'What a silent replica last said about the primary counts as if it were said now.',

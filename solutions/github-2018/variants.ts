@@ -44,8 +44,8 @@ const variants: readonly Variant[] = [
     what: 'Within a region, a replica that is the only one left waits twice as long before it is promoted.',
     edit: [
       edit(
-        'const candidates = near.length > 0 ? near : answering;',
-        'const candidates = near.length > 0 ? near : answering;\n    if (near.length === 1 && goneMs < 2 * GONE_IN_REGION_MS) return;',
+        'const candidates = neighbours.length > 0 ? neighbours : answering;',
+        'const candidates = neighbours.length > 0 ? neighbours : answering;\n    if (neighbours.length === 1 && goneMs < 2 * GONE_IN_REGION_MS) return;',
       ),
     ],
   },

@@ -13,7 +13,9 @@ const ENOUGH = 'if (balance >= THRESHOLD) return;';
 const CHARGE = 'await this.#billing.charge(account, id);';
 const CREDIT = 'await this.#billing.add(account, RECHARGE, `recharge-${id}`);';
 
-/** The order of steps as it was shipped, on the store's word, with `charge` in place of the shipped one. */
+/**
+ * The shipped order of steps, which trusts the store's balance, with `charge` as the charging step.
+ */
 const inShippedOrder = (charge: string, enough = 'if (balance < THRESHOLD) {'): Mutant['edit'] => [
   {
     file: 'recharge.ts',

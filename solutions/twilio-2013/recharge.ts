@@ -1,7 +1,7 @@
 /**
- * Deducts what was used, and recharges. The deduction comes first: a store that refuses it has nothing to
- * say about balances either. Every step carries the usage's id, so that all of them can be repeated, in
- * this life or the next, as often as it takes.
+ * Deducts what was used, and recharges. The deduction comes first, because a store that refuses it
+ * cannot be trusted about balances either. Every step carries the usage's id as an idempotency key,
+ * so it can be repeated any number of times, even after a restart.
  */
 import { type Billing, RECHARGE, THRESHOLD, type Usage } from './contract.ts';
 

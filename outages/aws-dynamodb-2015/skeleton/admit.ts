@@ -4,18 +4,18 @@
  */
 import type { Question } from './contract.ts';
 
-const LINE_MAX = 1000;
+const QUEUE_MAX = 1000;
 
 export class Admission<Q extends Question> {
-  readonly #line: Q[] = [];
+  readonly #queue: Q[] = [];
 
   /** A question has arrived. A question that is not kept here is never answered. */
   offer(question: Q): void {
-    if (this.#line.length < LINE_MAX) this.#line.push(question);
+    if (this.#queue.length < QUEUE_MAX) this.#queue.push(question);
   }
 
   /** A CPU is free: the question to answer now, or undefined when there is none. */
   next(): Q | undefined {
-    return this.#line.shift();
+    return this.#queue.shift();
   }
 }

@@ -5,7 +5,7 @@
 import type { Dns, Plan } from './contract.ts';
 
 /** Nobody needs a plan that is more than this many generations older than the one just applied. */
-const KEPT = 10;
+const GENERATIONS_KEPT = 10;
 
 export class Enactor {
   readonly #dns: Dns;
@@ -29,7 +29,7 @@ export class Enactor {
 
   async #cleanUp(applied: Plan): Promise<void> {
     for (const plan of await this.#dns.plans()) {
-      if (plan < applied - KEPT) await this.#dns.remove(plan);
+      if (plan < applied - GENERATIONS_KEPT) await this.#dns.remove(plan);
     }
   }
 }

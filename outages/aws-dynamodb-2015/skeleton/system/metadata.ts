@@ -6,13 +6,13 @@
 import { Admission } from '../admit.ts';
 import type { MetadataContext, Question, Settings } from '../contract.ts';
 
-interface Waiting extends Question {
+interface PendingQuestion extends Question {
   readonly answer: () => void;
 }
 
 export class Metadata {
   readonly #node: MetadataContext;
-  readonly #admission: Admission<Waiting> = new Admission();
+  readonly #admission: Admission<PendingQuestion> = new Admission();
   #settings: Settings = { renewEveryMs: 0, answerMs: 0, receiveMs: 0 };
   /** Workers that found nothing to do. */
   #idle: (() => void)[] = [];

@@ -17,7 +17,7 @@ export class Database {
   #member = 0;
   #count = 0;
   /** How the last reports ended, oldest first. */
-  readonly #ended: { readonly atMs: number; readonly ok: boolean }[] = [];
+  readonly #results: { readonly atMs: number; readonly ok: boolean }[] = [];
   #begunAtMs = 0;
   #isPromoted = false;
 
@@ -56,9 +56,9 @@ export class Database {
 
   #end(ok: boolean): void {
     const nowMs = performance.now();
-    this.#ended.push({ atMs: nowMs, ok });
-    while ((this.#ended[0]?.atMs ?? nowMs) < nowMs - LAST_MS) this.#ended.shift();
-    const written = this.#ended.filter((each) => each.ok).length / this.#ended.length;
+    this.#results.push({ atMs: nowMs, ok });
+    while ((this.#results[0]?.atMs ?? nowMs) < nowMs - LAST_MS) this.#results.shift();
+    const written = this.#results.filter((result) => result.ok).length / this.#results.length;
     if (this.#isPromoted || nowMs < this.#begunAtMs + LAST_MS || written >= WRITTEN_MIN) return;
     this.#isPromoted = true;
     this.#node.emit('promoted', { writtenPercent: Math.round(100 * written) });

@@ -27,7 +27,7 @@ interface Follower {
   answeredAtMs: number;
 }
 
-interface Waiting {
+interface PendingWrite {
   readonly index: number;
   readonly done: (ok: boolean) => void;
 }
@@ -47,7 +47,7 @@ export class Member {
   #heartbeats: ReturnType<typeof setInterval> | undefined;
   /** A leader's; undefined elsewhere. */
   #followers: Map<string, Follower> | undefined;
-  #waiting: Waiting[] = [];
+  #waiting: PendingWrite[] = [];
 
   constructor(node: MemberContext) {
     this.#node = node;
@@ -258,13 +258,14 @@ export class Member {
 
   #commit(): void {
     const matches = [...(this.#followers?.values() ?? [])].map(({ matchIndex }) => matchIndex);
-    const ofMajority =
+    const majorityIndex =
       [this.#log.length, ...matches].sort((a, b) => b - a)[this.#majority - 1] ?? 0;
-    if (ofMajority <= this.#commitIndex || this.#log[ofMajority - 1]?.term !== this.#term) return;
-    this.#commitIndex = ofMajority;
-    const done = this.#waiting.filter(({ index }) => index <= ofMajority);
-    this.#waiting = this.#waiting.filter(({ index }) => index > ofMajority);
-    for (const each of done) each.done(true);
+    if (majorityIndex <= this.#commitIndex || this.#log[majorityIndex - 1]?.term !== this.#term)
+      return;
+    this.#commitIndex = majorityIndex;
+    const done = this.#waiting.filter(({ index }) => index <= majorityIndex);
+    this.#waiting = this.#waiting.filter(({ index }) => index > majorityIndex);
+    for (const write of done) write.done(true);
   }
 
   /** Undefined when no answer came in time. */

@@ -19,7 +19,7 @@ export class Edge implements Kept {
   /** What arrived last; on disk. */
   #file: FeatureFile | undefined;
   #kept: FeatureFile | undefined;
-  #known: readonly string[] = [];
+  #botFeatures: readonly string[] = [];
   #atMs = 0;
   #passed = 0;
   #blocked = 0;
@@ -41,8 +41,8 @@ export class Edge implements Kept {
   }
 
   /** Called by the grader: what bots show from now on, whether anybody knows it or not. */
-  bots(known: readonly string[]): void {
-    this.#known = known;
+  bots(features: readonly string[]): void {
+    this.#botFeatures = features;
   }
 
   /** Called by the grader: the edge loses power for a moment. */
@@ -54,7 +54,7 @@ export class Edge implements Kept {
   load(file: FeatureFile): void {
     this.#file = file;
     [this.#atMs, this.#passed, this.#blocked, this.#failed] = [performance.now(), 0, 0, 0];
-    this.#tryIt(() => this.#bots?.load(file));
+    this.#crashOnError(() => this.#bots?.load(file));
   }
 
   get file(): FeatureFile | undefined {
@@ -66,14 +66,14 @@ export class Edge implements Kept {
   }
 
   #boot(): void {
-    this.#tryIt(() => {
+    this.#crashOnError(() => {
       this.#bots = new Bots(this);
       if (this.#file !== undefined) this.#bots.load(this.#file);
       this.#node.emit('up', { version: this.#file?.version ?? 0 });
     });
   }
 
-  #tryIt(action: () => void): void {
+  #crashOnError(action: () => void): void {
     try {
       action();
     } catch (error) {
@@ -104,7 +104,7 @@ export class Edge implements Kept {
   #serve(isBot: boolean): keyof EdgeOutputs['served'] {
     const request = this.#requestOf(isBot);
     let isBlocked: boolean | undefined;
-    this.#tryIt(() => {
+    this.#crashOnError(() => {
       isBlocked = this.#bots?.isBot(request);
     });
     if (isBlocked === undefined) {
@@ -119,10 +119,10 @@ export class Edge implements Kept {
 
   #requestOf(isBot: boolean): Request {
     const shown = isBot ? SHOWN_BY_BOTS : SHOWN_BY_PEOPLE;
-    const from = Math.floor(this.#known.length * Math.random());
+    const from = Math.floor(this.#botFeatures.length * Math.random());
     const shows = new Set<string>();
     for (let i = 0; i < shown; i++)
-      shows.add(this.#known[(from + i) % this.#known.length] as string);
+      shows.add(this.#botFeatures[(from + i) % this.#botFeatures.length] as string);
     return { shows };
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Settings, StoreContext, Value } from '../contract.ts';
 
-const LINE_MAX = 200;
+const QUEUE_MAX = 200;
 
 export class Database {
   readonly #node: StoreContext;
@@ -28,7 +28,7 @@ export class Database {
   }
 
   async #query(key: string): Promise<Value> {
-    if (this.#waiting >= LINE_MAX) await new Promise(() => {});
+    if (this.#waiting >= QUEUE_MAX) await new Promise(() => {});
     this.#waiting++;
     await this.#node.work(this.#queryMs);
     this.#waiting--;

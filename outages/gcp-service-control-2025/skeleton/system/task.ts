@@ -18,8 +18,8 @@ export class Task implements Region {
   readonly #store: string;
   readonly #start: Start;
   #settings: Settings = { rows: 0, readMs: 0, startWithinMs: 0 };
-  /** Counts lives. Results from an earlier life are ignored. */
-  #life = 0;
+  /** Counts restarts. Results that belong to an earlier incarnation are ignored. */
+  #incarnation = 0;
   #failures = 0;
   #check: Check | undefined;
 
@@ -32,49 +32,49 @@ export class Task implements Region {
   /** Called by the grader: the run begins, with all tasks up. */
   begin(settings: Settings, policies: readonly Policy[]): void {
     this.#settings = settings;
-    void this.#serve(++this.#life, new Check(policies));
+    void this.#serve(++this.#incarnation, new Check(policies));
   }
 
   /** Called by the grader: this row was changed; changes are everywhere within seconds. */
   async policyChanged(row: number): Promise<void> {
-    const life = this.#life;
+    const incarnation = this.#incarnation;
     try {
       const policy = await this.#node.call(this.#store, 'read', { row }, READ);
-      if (life === this.#life) this.#check?.update(policy);
+      if (incarnation === this.#incarnation) this.#check?.update(policy);
     } catch (error) {
-      if (!(error instanceof RpcError)) this.#fail(life, 'crashed');
+      if (!(error instanceof RpcError)) this.#fail(incarnation, 'crashed');
     }
   }
 
   /** Called by the grader: the process is killed. */
   kill(): void {
-    this.#fail(this.#life, 'crashed');
+    this.#fail(this.#incarnation, 'crashed');
   }
 
   mayStart(): Promise<boolean> {
     return this.#node.call(this.#store, 'mayStart', {}, ASK);
   }
 
-  #fail(life: number, reason: 'crashed' | 'too-slow'): void {
-    if (life !== this.#life) return;
+  #fail(incarnation: number, reason: 'crashed' | 'too-slow'): void {
+    if (incarnation !== this.#incarnation) return;
     this.#check = undefined;
     this.#node.emit('down', { reason });
-    this.#boot(++this.#life, this.#failures++);
+    this.#boot(++this.#incarnation, this.#failures++);
   }
 
-  async #boot(life: number, failures: number): Promise<void> {
+  async #boot(incarnation: number, failures: number): Promise<void> {
     await this.#start.before({ failures });
-    if (life !== this.#life) return;
+    if (incarnation !== this.#incarnation) return;
     this.#node.emit('starting', {});
     const { rows, startWithinMs } = this.#settings;
     const beganAtMs = performance.now();
     let isUp = false;
     setTimeout(() => {
-      if (!isUp) this.#fail(life, 'too-slow');
+      if (!isUp) this.#fail(incarnation, 'too-slow');
     }, startWithinMs);
     const policies: Policy[] = [];
     try {
-      for (let row = 0; row < rows && life === this.#life; row++) {
+      for (let row = 0; row < rows && incarnation === this.#incarnation; row++) {
         policies.push(await this.#node.call(this.#store, 'read', { row }, READ));
       }
     } catch (error) {
@@ -82,27 +82,27 @@ export class Task implements Region {
       return;
     }
     // A task that was killed says nothing any more.
-    if (life !== this.#life) return;
+    if (incarnation !== this.#incarnation) return;
     this.#node.call(this.#store, 'started', {}, ASK).catch(() => {});
     isUp = true;
     this.#node.emit('up', { afterMs: Math.round(performance.now() - beganAtMs) });
     try {
-      void this.#serve(life, new Check(policies));
+      void this.#serve(incarnation, new Check(policies));
     } catch {
-      this.#fail(life, 'crashed');
+      this.#fail(incarnation, 'crashed');
     }
   }
 
-  async #serve(life: number, check: Check): Promise<void> {
+  async #serve(incarnation: number, check: Check): Promise<void> {
     const upAtMs = performance.now();
     this.#check = check;
     await sleep(JUDGE_EVERY_MS * Math.random());
-    while (life === this.#life) {
+    while (incarnation === this.#incarnation) {
       if (performance.now() - upAtMs > HEALTHY_MS) this.#failures = 0;
       try {
         this.#judge(check);
       } catch {
-        this.#fail(life, 'crashed');
+        this.#fail(incarnation, 'crashed');
         return;
       }
       await sleep(JUDGE_EVERY_MS);

@@ -15,7 +15,7 @@ export class Controller implements Fleet {
   readonly #node: ControllerContext;
   readonly #failover: Failover;
   readonly #databases: readonly string[];
-  readonly #seen = new Map<string, Status & { readonly atMs: number }>();
+  readonly #statuses = new Map<string, Status & { readonly atMs: number }>();
   #primary = 'e1';
   #epoch: Epoch = 1;
 
@@ -29,8 +29,8 @@ export class Controller implements Fleet {
   async start(): Promise<void> {
     for (;;) {
       const round = sleep(EVERY_MS);
-      await Promise.all(this.#databases.map((name) => this.#see(name)));
-      const all = this.#databases.map((name) => this.#seenOf(name));
+      await Promise.all(this.#databases.map((name) => this.#poll(name)));
+      const all = this.#databases.map((name) => this.#viewOf(name));
       const [primary] = all.filter(({ name }) => name === this.#primary);
       const replicas = all.filter(({ name }) => name !== this.#primary);
       if (primary !== undefined) await this.#failover.look({ primary, replicas });
@@ -40,7 +40,7 @@ export class Controller implements Fleet {
 
   /** Called by the grader: what people did, after a day. */
   async repairByHand(): Promise<void> {
-    for (const name of this.#databases.filter((one) => one !== this.#primary)) {
+    for (const name of this.#databases.filter((database) => database !== this.#primary)) {
       await this.setAside(name);
       await this.rejoin(name);
     }
@@ -65,17 +65,17 @@ export class Controller implements Fleet {
   }
 
   /** Asks a database how it is, and tells it whom to follow when it does not know. */
-  async #see(name: string): Promise<void> {
+  async #poll(name: string): Promise<void> {
     const leaseMs = this.#failover.leaseMs ?? null;
     const status = await this.#ask(name, 'status', { leaseMs });
     if (status === undefined) return;
-    this.#seen.set(name, { ...status, atMs: performance.now() });
-    const isLeft = status.epoch < this.#epoch || (status.isPrimary && name !== this.#primary);
-    if (isLeft) await this.#ask(name, 'follow', { source: this.#primary, epoch: this.#epoch });
+    this.#statuses.set(name, { ...status, atMs: performance.now() });
+    const isOutdated = status.epoch < this.#epoch || (status.isPrimary && name !== this.#primary);
+    if (isOutdated) await this.#ask(name, 'follow', { source: this.#primary, epoch: this.#epoch });
   }
 
-  #seenOf(name: string): Seen {
-    const { atMs, ...status } = this.#seen.get(name) ?? { ...UNKNOWN, atMs: 0 };
+  #viewOf(name: string): Seen {
+    const { atMs, ...status } = this.#statuses.get(name) ?? { ...UNKNOWN, atMs: 0 };
     const region = name.startsWith('e') ? 'east' : 'west';
     return { ...status, name, region, silentMs: performance.now() - atMs };
   }

@@ -1,4 +1,6 @@
-/** One place for each server. The server whose last answer is the oldest comes first. */
+/**
+ * Keeps one question for each server, and serves the server whose last answer is the oldest first.
+ */
 import type { Question } from './contract.ts';
 
 export class Admission<Q extends Question> {

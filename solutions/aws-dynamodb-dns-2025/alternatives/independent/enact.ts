@@ -2,7 +2,7 @@
 import type { Dns } from './contract.ts';
 
 const LEASE_MS = 12_000;
-const KEPT = 3;
+const PLANS_KEPT = 3;
 
 export class Enactor {
   readonly round: () => Promise<void>;
@@ -22,5 +22,5 @@ async function enact(dns: Dns): Promise<void> {
     dns.endpoints.map((endpoint) => dns.change({ endpoint, plan, token, repair: true })),
   );
   if (outcomes.some((outcome) => outcome !== 'done')) return;
-  await Promise.all(plans.slice(0, -KEPT).map((old) => dns.remove(old, token)));
+  await Promise.all(plans.slice(0, -PLANS_KEPT).map((old) => dns.remove(old, token)));
 }

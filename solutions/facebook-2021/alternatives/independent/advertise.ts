@@ -1,7 +1,7 @@
 /** Counts no majority: a site stays away for as long as it knows one witness that serves visitors. */
 import type { Site } from './contract.ts';
 
-const PATIENCE_MS = 35_000;
+const CUT_OFF_AFTER_MS = 35_000;
 const ASKED_AT_ONCE = 6;
 
 export class Advertising {
@@ -14,7 +14,7 @@ export class Advertising {
 
   async check(): Promise<void> {
     if (this.#site.reached > 0) this.#reachedAtMs = performance.now();
-    const isCutOff = performance.now() - this.#reachedAtMs > PATIENCE_MS;
+    const isCutOff = performance.now() - this.#reachedAtMs > CUT_OFF_AFTER_MS;
     if (isCutOff && (await this.#hasWitness())) this.#site.withdraw();
     else this.#site.advertise();
   }

@@ -1,17 +1,19 @@
-/** A queue in the order of arrival. A task that stops asking, or never reports, loses its place. */
-const PLACES = 12;
+/**
+ * A queue in the order of arrival. A task that stops asking, or never reports, is dropped from it.
+ */
+const SLOTS = 12;
 const WAITS_MS = 10_000;
 const READS_MS = 31_000;
 
 export class Admission {
-  /** When each place in the queue expires. The first few may read. */
+  /** When each entry of the queue expires. The first few may read. */
   readonly #untilMs = new Map<string, number>();
 
   mayStart(task: string): boolean {
     const nowMs = Date.now();
     for (const [other, untilMs] of this.#untilMs) if (untilMs < nowMs) this.#untilMs.delete(other);
     this.#untilMs.set(task, nowMs + WAITS_MS);
-    if ([...this.#untilMs.keys()].indexOf(task) >= PLACES) return false;
+    if ([...this.#untilMs.keys()].indexOf(task) >= SLOTS) return false;
     this.#untilMs.set(task, nowMs + READS_MS);
     return true;
   }

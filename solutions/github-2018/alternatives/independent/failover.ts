@@ -3,44 +3,53 @@ import type { Fleet, Seen, View } from './contract.ts';
 
 const WITHIN_REGION_MS = 24_000;
 const ACROSS_REGIONS_MS = 185_000;
-const STEADY_LOOKS = 10;
+const STEADY_ROUNDS = 10;
 
 export class Failover {
   readonly leaseMs = 50_000;
   readonly #fleet: Fleet;
-  #looksWithEastReady = 0;
+  #roundsWithEastReady = 0;
 
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
   }
 
   async look({ primary, replicas }: View): Promise<void> {
-    const awake = replicas.filter(isAwake).sort((a, b) => b.position - a.position);
-    const fit = awake.filter((one) => !one.isDiverged && one.epoch === primary.epoch);
-    if (isAwake(primary)) {
-      await Promise.all(awake.filter((one) => one.isDiverged).map((one) => this.#mend(one)));
+    const reachable = replicas.filter(isReachable).sort((a, b) => b.position - a.position);
+    const eligible = reachable.filter(
+      (replica) => !replica.isDiverged && replica.epoch === primary.epoch,
+    );
+    if (isReachable(primary)) {
+      await Promise.all(
+        reachable.filter((replica) => replica.isDiverged).map((replica) => this.#rejoin(replica)),
+      );
     }
-    const next = isAwake(primary) ? this.#wayHome(primary, fit) : heirOf(primary, fit);
+    const next = isReachable(primary)
+      ? this.#failBackTarget(primary, eligible)
+      : successorOf(primary, eligible);
     if (next !== undefined) await this.#fleet.promote(next.name);
   }
 
-  async #mend({ name }: Seen): Promise<void> {
+  async #rejoin({ name }: Seen): Promise<void> {
     if ((await this.#fleet.setAside(name)) !== undefined) await this.#fleet.rejoin(name);
   }
 
-  #wayHome(primary: Seen, fit: readonly Seen[]): Seen | undefined {
-    const home = fit.find((one) => one.region === 'east' && one.position > primary.position - 20);
-    const isReady = primary.region === 'west' && home !== undefined;
-    this.#looksWithEastReady = isReady ? this.#looksWithEastReady + 1 : 0;
-    return this.#looksWithEastReady >= STEADY_LOOKS ? home : undefined;
+  #failBackTarget(primary: Seen, eligible: readonly Seen[]): Seen | undefined {
+    const inEast = eligible.find(
+      (replica) => replica.region === 'east' && replica.position > primary.position - 20,
+    );
+    const isReady = primary.region === 'west' && inEast !== undefined;
+    this.#roundsWithEastReady = isReady ? this.#roundsWithEastReady + 1 : 0;
+    return this.#roundsWithEastReady >= STEADY_ROUNDS ? inEast : undefined;
   }
 }
 
-const isAwake = ({ silentMs }: Seen) => silentMs < 1000;
+const isReachable = ({ silentMs }: Seen) => silentMs < 1000;
 
-function heirOf(primary: Seen, fit: readonly Seen[]): Seen | undefined {
-  const neighbour = fit.find(({ region }) => region === primary.region);
+function successorOf(primary: Seen, eligible: readonly Seen[]): Seen | undefined {
+  const neighbour = eligible.find(({ region }) => region === primary.region);
   const waitMs = neighbour === undefined ? ACROSS_REGIONS_MS : WITHIN_REGION_MS;
-  const isGone = primary.silentMs > waitMs && fit.every((one) => one.sourceSilentMs > waitMs);
-  return isGone ? (neighbour ?? fit[0]) : undefined;
+  const isGone =
+    primary.silentMs > waitMs && eligible.every((replica) => replica.sourceSilentMs > waitMs);
+  return isGone ? (neighbour ?? eligible[0]) : undefined;
 }

@@ -1,4 +1,7 @@
-/** Recharges first, as early as the limits allow. A charge is named by its place in the gateway's list. */
+/**
+ * Recharges first, as early as the limits allow. The key of a charge is its index in the gateway's
+ * list.
+ */
 import { type Billing, RECHARGE, type Usage } from './contract.ts';
 
 const LOW = 20;

@@ -1,0 +1,181 @@
+/**
+ * The questions of `lab explain` about the run of the student's own trigger: how many servers it
+ * took down, what one server did from then on, what its requests cost and achieved, and what would
+ * have ended the outage.
+ */
+import {
+  type Cluster,
+  nearlyHowMany,
+  question,
+  type RunEvent,
+  type RunRecord,
+  seconds,
+} from 'faultlab';
+import { MARKS } from '../checks/region.ts';
+
+const METADATA = 'm1';
+/** Requests and replies are counted over a window of this length. */
+const WINDOW_MS = 10_000;
+const LATER_MS = 60_000;
+
+interface KeyEvents {
+  /** The last event of the disturbance. */
+  readonly back: RunEvent;
+  /** The first time a server left after that. */
+  readonly left: RunEvent;
+  readonly server: string;
+}
+
+function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+  const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
+  const back = run.all('note').findLast(({ facts }) => facts.words === MARKS.back);
+  const left = departures.find(({ number }) => number > (back?.number ?? Number.POSITIVE_INFINITY));
+  if (back === undefined || left?.node === undefined) return undefined;
+  return { back, left, server: left.node };
+}
+
+const requestsOf = (run: RunRecord, server?: string) =>
+  run.all('send', server).filter(({ facts }) => facts.wire?.kind === 'request');
+const within = (events: readonly RunEvent[], fromMs: number, ms: number) =>
+  events.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + ms);
+
+/**
+ * How many servers are in service at the end: those that have not left since their last
+ * confirmation.
+ */
+function inServiceAtEnd(run: RunRecord): number {
+  const outOfService = new Set<string>();
+  for (const { node = '', facts } of run.all('emit')) {
+    if (facts.emitted?.name === 'left') outOfService.add(node);
+    if (facts.emitted?.name === 'confirmed') outOfService.delete(node);
+  }
+  return run.nodes.filter((node) => node.startsWith('s')).length - outOfService.size;
+}
+
+const leftLater = question('left-later', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
+  const names = new Set(within(departures, keyEvents.back.atMs, WINDOW_MS).map(({ node }) => node));
+  return {
+    text: `At ${seconds(keyEvents.back.atMs)} the network was back. How many servers left the service in the ten seconds after that?`,
+    fact: `${names.size}: nothing was broken any more, yet these got no answer within a second.`,
+    about: [keyEvents.back, keyEvents.left],
+    answer: { number: names.size, tolerance: 1, unit: '' },
+  };
+});
+
+const requestsOfOneServer = question('ones-questions', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const count = within(requestsOf(run, keyEvents.server), keyEvents.left.atMs, LATER_MS).length;
+  return {
+    text: `${keyEvents.server} left at ${seconds(keyEvents.left.atMs)}. How many questions did it ask in the minute that followed?`,
+    fact: `${count}, instead of the usual two: it waits for a second, pauses for a tenth of one, and asks again.`,
+    about: [keyEvents.left],
+    answer: { number: count, tolerance: 1, unit: '' },
+  };
+});
+
+/** The start of a window in the middle of the outage. All counts use the same one. */
+const windowStartMs = ({ left }: KeyEvents) => Math.ceil((left.atMs + LATER_MS) / 1000) * 1000;
+
+const requestsInWindow = question('asked', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const fromMs = windowStartMs(keyEvents);
+  const count = within(requestsOf(run), fromMs, WINDOW_MS).length;
+  const before = requestsOf(run).filter(({ atMs }) => atMs >= 30_000 && atMs < 60_000).length / 3;
+  const [first] = within(requestsOf(run), fromMs, WINDOW_MS);
+  if (first === undefined) return undefined;
+  return {
+    text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} nothing was broken. How many questions did all servers together ask in these ten seconds?`,
+    fact: `${count}. Before the disturbance it was ${before.toFixed(0)} in ten seconds, and ${METADATA} can answer 167.`,
+    about: [first],
+    answer: { number: count, tolerance: 10, unit: '' },
+  };
+});
+
+const usefulAnswers = question('answers', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const fromMs = windowStartMs(keyEvents);
+  const sent = within(run.all('send', METADATA), fromMs, WINDOW_MS);
+  const inTime = within(
+    run.all('emit').filter(({ facts }) => facts.emitted?.name === 'confirmed'),
+    fromMs,
+    WINDOW_MS,
+  );
+  const [first] = sent;
+  if (first === undefined) return undefined;
+  return {
+    text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} ${METADATA} sent ${sent.length} answers. How many servers did those answers confirm?`,
+    fact: `${inTime.length}. The service was as busy as it can be: an answer costs the same when nobody is waiting for it.`,
+    about: [first],
+    answer: { number: inTime.length, tolerance: 0, unit: '' },
+  };
+});
+
+/**
+ * Makes a question that reruns with an intervention during the outage, and asks how the region ends
+ * up.
+ */
+function whatIf(
+  name: string,
+  describeChange: (atMs: number) => string,
+  explanation: string,
+  intervene: Intervention,
+) {
+  return question(name, async (run) => {
+    const keyEvents = keyEventsOf(run);
+    if (keyEvents === undefined) return undefined;
+    const atMs = windowStartMs(keyEvents);
+    const other = await run.again({ before: (cluster) => intervene(cluster, atMs) });
+    const servers = run.nodes.filter((node) => node.startsWith('s')).length;
+    const inService = inServiceAtEnd(other);
+    return {
+      text: `${describeChange(atMs)} roughly how many of the ${servers} servers would have been in service at the end?`,
+      fact: `Run again that way: ${inService}. ${explanation}`,
+      about: [keyEvents.back],
+      answer: nearlyHowMany(inService / servers),
+    };
+  });
+}
+
+type Intervention = (cluster: Cluster, atMs: number) => void;
+
+const moreCpus = whatIf(
+  'more-cpus',
+  (atMs) =>
+    `If ${METADATA} had had six CPUs instead of two from ${seconds(atMs)} on, and nothing else had changed:`,
+  'All servers together ask about ninety times a second, and six CPUs answer fifty.',
+  (cluster, atMs) =>
+    cluster.after(atMs, () => {
+      cluster.cpu(METADATA, { workers: 6 });
+      for (let more = 0; more < 4; more++) cluster.invoke(METADATA, 'work');
+    }),
+);
+
+const pause = whatIf(
+  'pause',
+  (atMs) =>
+    `If all questions had been lost from ${seconds(atMs)} on for a minute, and nothing else had changed:`,
+  'The line was empty then, but all of them still asked, ninety times a second.',
+  (cluster, atMs) => {
+    cluster.after(atMs, () =>
+      cluster.filter(({ kind, to }) =>
+        kind === 'request' && to === METADATA ? 'drop' : undefined,
+      ),
+    );
+    cluster.after(atMs + 60_000, () => cluster.filter(undefined));
+  },
+);
+
+export const questions = [
+  leftLater,
+  requestsOfOneServer,
+  requestsInWindow,
+  usefulAnswers,
+  moreCpus,
+  pause,
+];

@@ -1,0 +1,124 @@
+/**
+ * Part R: the trigger. Any failure makes servers leave. The signature of this outage is that the
+ * region stays down with nothing broken, busy with replies that nobody waits for.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
+import { at, percent } from '../../../labs/kit/words.ts';
+import { Region } from '../checks/region.ts';
+import type { RetryStormContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: {
+    'cut-network': { share: [0, 0.6], atMs: [60_000, 90_000], forMs: [0, 10_000] },
+    'stop-metadata': { atMs: [60_000, 90_000], forMs: [0, 60_000] },
+    'grow-memberships': { times: [1, 6], atMs: [60_000, 90_000], forMs: [0, 60_000] },
+  },
+};
+
+/** Down means that at most this share of the servers is in service. */
+const DOWN_SHARE = 0.05;
+const CAPACITY_FACTOR = 4;
+
+/** Runs until a minute after the trigger is over, and checks that the region is down. */
+function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; askedPerS: number } {
+  const region = new Region(cluster);
+  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => region.disturb(event));
+  const [first] = events;
+  cluster.run(first.atMs - 1);
+  const usualRequestsPerS = region.requests / (cluster.nowMs / 1000);
+  cluster.sometimes('the region is well before the trigger', region.inService >= 0.99);
+  // Servers that have just been confirmed must fail too, which takes a period plus the wait for a
+  // reply.
+  cluster.run(overAtMs(events) + 60_000 - cluster.nowMs);
+  expectDown(cluster, region, 'collapse', 'The trigger takes the region down');
+  return { region, askedPerS: usualRequestsPerS };
+}
+
+function expectDown(
+  cluster: Cluster<RetryStormContract>,
+  region: Region,
+  ruleId: keyof typeof LOOK_AT,
+  rule: string,
+): void {
+  const inService = Math.round(region.inService * region.servers.length);
+  cluster.expect(region.inService <= DOWN_SHARE, {
+    ruleId,
+    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, Part R)`,
+    evidence: `at ${at(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
+    lookAt: LOOK_AT[ruleId],
+  });
+}
+
+const LOOK_AT = {
+  collapse: 'how many servers must ask at the same moment before the answers come too late?',
+  persistence:
+    'the servers came back: from how many more questions would the line not have recovered?',
+  'capacity-cures':
+    'how many questions a second do all servers together ask when none is answered?',
+};
+
+export function staysDown(cluster: Cluster<RetryStormContract>): void {
+  const { region, askedPerS } = runTrigger(cluster);
+  const before = { atMs: cluster.nowMs, ...countersOf(region) };
+  for (let second = 0; second < 180; second++) {
+    cluster.run(1000);
+    const rule = 'With nothing broken any more, the region stays down for three minutes';
+    expectDown(cluster, region, 'persistence', rule);
+  }
+  const seconds = (cluster.nowMs - before.atMs) / 1000;
+  const now = countersOf(region);
+  const utilisation = (now.workedMs - before.workedMs) / (region.cpus * seconds * 1000);
+  const answers = now.replies - before.replies;
+  const inTime = (now.confirmed - before.confirmed) / Math.max(1, answers);
+  const amplification = (now.requests - before.requests) / seconds / askedPerS;
+  cluster.reportMetric(
+    `from ${at(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
+  );
+  cluster.expect(region.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'Only the network failed in 2015 (handout, Part R)',
+    evidence: `the region stays down, but ${region.otherCause}`,
+    lookAt: 'who asks for its membership after a failure of the network, and when?',
+  });
+  expectWorkForNobody(
+    cluster,
+    'metadata service',
+    { utilisation, answers, inTime },
+    'what does an answer cost, and what is it worth after a second?',
+  );
+  cluster.expect(amplification >= 10, {
+    ruleId: 'amplification',
+    rule: 'Questions are asked at ten times the usual rate or more (handout, Part R)',
+    evidence: `${((now.requests - before.requests) / seconds).toFixed(1)} questions a second, usually ${askedPerS.toFixed(1)}`,
+    lookAt: 'how often does one server ask while nobody answers?',
+  });
+}
+
+const countersOf = ({ requests, replies, confirmed, workedMs }: Region) => {
+  return { requests, replies, confirmed, workedMs };
+};
+
+export function capacityAlone(cluster: Cluster<RetryStormContract>): void {
+  const { region } = runTrigger(cluster);
+  region.multiplyCapacity(CAPACITY_FACTOR);
+  cluster.run(120_000);
+  const rule = `${CAPACITY_FACTOR} × the capacity alone does not bring the region back`;
+  expectDown(cluster, region, 'capacity-cures', rule);
+}
+
+export function pauseAndCapacity(cluster: Cluster<RetryStormContract>): void {
+  const { region } = runTrigger(cluster);
+  region.pauseRequests(60_000);
+  cluster.run(10_000);
+  region.multiplyCapacity(CAPACITY_FACTOR);
+  cluster.run(50_000 + 30_000);
+  cluster.expect(region.inService >= 0.99, {
+    ruleId: 'no-way-back',
+    rule: 'A pause in which capacity is added ends the outage, as it did in 2015 (handout, Part R)',
+    evidence: `30 s after the pause ${percent(region.inService)} of the servers are in service`,
+    lookAt: 'what is still broken when the questions are let in again?',
+  });
+}

@@ -1,0 +1,271 @@
+/**
+ * The grader's model of the control plane: it follows the outputs of the DNS service, injects
+ * faults into the enactors, and measures. Nothing is taken from the repaired file.
+ */
+import { type Cluster, type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
+import type { Disturbance, Plan } from '../contract.ts';
+import type { DnsRaceContract } from './types.ts';
+
+const DNS = 'd1';
+const PLANNER = 'p1';
+const ENDPOINTS = 12;
+/** A plan that is more than this many generations older than the one applied is cleaned up. */
+export const GENERATIONS_KEPT = 10;
+/** With so few endpoints left, a round may end while another enactor's change is on its way. */
+const LAST_ENDPOINTS = 3;
+/** Longer than the end of a round and its clean-up, and shorter than an enactor waits. */
+const SLOW_CHANGE_MS = 1200;
+
+interface RecordChange {
+  readonly endpoint: string;
+  readonly plan: Plan;
+  /** The plan that it has replaced. */
+  readonly before: Plan;
+  readonly by: string;
+  readonly atMs: number;
+  /** The newest plan at that time. */
+  readonly newest: Plan;
+}
+
+interface OutdatedRecord extends RecordChange {
+  readonly forMs: number;
+}
+
+const INITIAL_RECORD: RecordChange = {
+  endpoint: '',
+  plan: 1,
+  before: 1,
+  by: '',
+  atMs: 0,
+  newest: 1,
+};
+
+export class ControlPlane {
+  readonly enactors: readonly string[];
+  readonly #cluster: Cluster<DnsRaceContract>;
+  readonly #publishedAtMs = new Map<Plan, number>([[1, 0]]);
+  readonly #plans = new Set<Plan>([1]);
+  /** For each removed plan, the node that removed it. */
+  readonly #removedBy = new Map<Plan, string>();
+  readonly #records = new Map<string, RecordChange>();
+  #newest: Plan = 1;
+  #inconsistent = 0;
+  #otherCause: string | undefined;
+  #onChange: ((change: RecordChange) => void) | undefined;
+
+  constructor(cluster: Cluster<DnsRaceContract>) {
+    this.#cluster = cluster;
+    this.enactors = nodesOfKind(cluster, 'e');
+    // An endpoint that no enactor ever writes is judged, too.
+    for (let i = 1; i <= ENDPOINTS; i++) {
+      const endpoint = `endpoint-${i}`;
+      this.#records.set(endpoint, { ...INITIAL_RECORD, endpoint, by: 'console' });
+    }
+    // 50–150 ms there and back.
+    cluster.network({ minMs: 25, typicalMs: 50, tailChance: 0 });
+    cluster.onEmit((...output) => this.#onEmit(...output));
+    cluster.chart(1000, [
+      { name: 'with addresses', unit: '%', of: 'level', read: () => 100 * this.reachable },
+      { name: 'oldest plan', unit: 's', of: 'level', read: () => this.stalest.forMs / 1000 },
+      { name: 'plans kept', unit: '', of: 'level', read: () => this.plans },
+      { name: 'refused', unit: '/s', of: 'count', read: () => this.#inconsistent },
+    ]);
+  }
+
+  /** Share of the endpoints that have addresses, 0 … 1. */
+  get reachable(): number {
+    return (ENDPOINTS - this.empty.length) / ENDPOINTS;
+  }
+
+  /** The endpoints without addresses: their plan is gone. */
+  get empty(): readonly RecordChange[] {
+    return [...this.#records.values()].filter(({ plan }) => !this.#plans.has(plan));
+  }
+
+  /** The endpoint that has gone longest without the plan that it should have. */
+  get stalest(): OutdatedRecord {
+    const { nowMs } = this.#cluster;
+    const all = [...this.#records.values()].map((record) => {
+      const outdatedAtMs = this.#publishedAtMs.get(record.plan + 1) ?? nowMs;
+      return { ...record, forMs: nowMs - outdatedAtMs };
+    });
+    return all.sort((a, b) => b.forMs - a.forMs)[0] ?? { ...INITIAL_RECORD, forMs: 0 };
+  }
+
+  /** How many plans the service keeps. */
+  get plans(): number {
+    return this.#plans.size;
+  }
+
+  get newest(): Plan {
+    return this.#newest;
+  }
+
+  /** Changes that were refused because the previous plan was gone. */
+  get inconsistent(): number {
+    return this.#inconsistent;
+  }
+
+  get otherCause(): string | undefined {
+    return this.#otherCause;
+  }
+
+  removedBy(plan: Plan): string | undefined {
+    return this.#removedBy.get(plan);
+  }
+
+  disturb(event: Disturbance): void {
+    const cluster = this.#cluster;
+    switch (event.do) {
+      case 'stall-enactor':
+        this.#stallAfterChanges(`e${event.enactor}`, event.afterChanges, event.generations);
+        break;
+      case 'crash-enactor': {
+        const enactor = `e${event.enactor}`;
+        this.#otherCause = `${enactor} was killed`;
+        cluster.markChart(`${enactor} is killed`);
+        cluster.crash(enactor);
+        cluster.after(event.forMs, () => cluster.restart(enactor));
+        break;
+      }
+      case 'stop-planner':
+        this.#otherCause = 'there were no new plans for a while';
+        cluster.markChart('the planner stops');
+        cluster.pause(PLANNER);
+        cluster.after(event.forMs, () => cluster.resume(PLANNER));
+        break;
+      case 'delete-plan':
+        this.deletePlanInUse();
+        break;
+    }
+  }
+
+  /** Simulates an operator who deletes the newest plan that an endpoint has. */
+  deletePlanInUse(): void {
+    const plan = Math.max(...[...this.#records.values()].map((record) => record.plan));
+    this.#otherCause = `plan ${plan} was deleted by hand`;
+    this.#cluster.markChart(`plan ${plan}, which is in use, is deleted by hand`);
+    this.#cluster.invoke(DNS, 'removePlan', plan, 'console');
+  }
+
+  repairByHand(): void {
+    this.#cluster.markChart('the records are repaired by hand');
+    this.#cluster.invoke(DNS, 'repairByHand');
+  }
+
+  /** Crashes the first enactor that gives an endpoint this plan, right after it has done so. */
+  killFirstToEnact(plan: Plan): void {
+    this.#onChange = ({ plan: appliedPlan, by, endpoint }) => {
+      if (appliedPlan !== plan) return;
+      this.#onChange = undefined;
+      this.#cluster.after(0, () => {
+        this.#cluster.markChart(`${by} has given ${endpoint} plan ${plan}, and is killed`);
+        this.#cluster.crash(by);
+      });
+    };
+  }
+
+  /** Pauses an enactor, and resumes it after `forMs`. */
+  stall(enactor: string, forMs: number): void {
+    const cluster = this.#cluster;
+    cluster.markChart(`${enactor} stalls for ${Number((forMs / 1000).toFixed(1))} s`);
+    cluster.pause(enactor);
+    cluster.after(forMs, () => {
+      cluster.markChart(`${enactor} goes on`);
+      cluster.resume(enactor);
+    });
+  }
+
+  /**
+   * Pauses an enactor until all endpoints have a plan `generations` newer than `plan`, and for
+   * `moreMs` longer.
+   */
+  stallUntil(enactor: string, plan: Plan, generations: number, moreMs = 0): void {
+    const cluster = this.#cluster;
+    cluster.markChart(`${enactor} stalls`);
+    cluster.pause(enactor);
+    const { nowMs } = cluster;
+    this.#onChange = () => {
+      const plans = [...this.#records.values()].map((record) => record.plan);
+      if (Math.min(...plans) < plan + generations) return;
+      this.#onChange = undefined;
+      cluster.after(moreMs, () => {
+        const seconds = ((cluster.nowMs - nowMs) / 1000).toFixed(1);
+        cluster.markChart(
+          `${enactor} goes on after ${seconds} s; plan ${plan + generations} is everywhere`,
+        );
+        cluster.resume(enactor);
+      });
+    };
+  }
+
+  /** Calls `stall` while the n-th matching reply to this enactor is in flight. */
+  beforeReply(
+    enactor: string,
+    n: number,
+    match: (message: WireMessage) => boolean,
+    stall: () => void,
+  ): void {
+    let remaining = n;
+    this.#cluster.filter((message) => {
+      const isMatch = message.kind === 'reply' && message.to === enactor && match(message);
+      if (isMatch && remaining-- === 1) this.#cluster.after(0, stall);
+      return undefined;
+    });
+  }
+
+  /**
+   * Pauses an enactor after `count` changes to one plan, while the reply to the last one is in
+   * flight.
+   */
+  #stallAfterChanges(enactor: string, count: number, generations: number): void {
+    let plan: Plan = 0;
+    let changes = 0;
+    this.#onChange = (change) => {
+      if (change.by !== enactor) return;
+      changes = change.plan === plan ? changes + 1 : 1;
+      plan = change.plan;
+      if (changes !== count) return;
+      this.#onChange = undefined;
+      this.#cluster.after(0, () => this.stallUntil(enactor, plan, generations));
+      if (generations > GENERATIONS_KEPT)
+        this.#delayInterferingChange(`endpoint-${count + 1}`, plan, plan + generations);
+    };
+  }
+
+  /**
+   * Between the late change and the clean-up, the third enactor could repair the endpoint by
+   * chance, and no trigger can prevent that. So that one change is delayed when the stall is about
+   * to end.
+   */
+  #delayInterferingChange(endpoint: string, oldPlan: Plan, newPlan: Plan): void {
+    let requests = 0;
+    this.#cluster.filter(({ kind, method, body: change }) => {
+      if (kind !== 'request' || method !== 'change') return undefined;
+      if (change.endpoint !== endpoint || change.plan !== newPlan) return undefined;
+      const behind = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
+      const isInTheWay = ++requests > 1 && behind <= LAST_ENDPOINTS && this.#plans.has(oldPlan);
+      return isInTheWay ? SLOW_CHANGE_MS : undefined;
+    });
+  }
+
+  #onEmit(...[, name, value]: Emitted<DnsRaceContract>): void {
+    const { nowMs } = this.#cluster;
+    if (name === 'published') {
+      const { plan } = value;
+      this.#newest = plan;
+      this.#plans.add(plan);
+      this.#publishedAtMs.set(plan, nowMs);
+    } else if (name === 'removed') {
+      const { plan, by } = value;
+      this.#plans.delete(plan);
+      this.#removedBy.set(plan, by);
+    } else if (name === 'changed') {
+      const { plan, endpoint, by } = value;
+      const before = this.#records.get(endpoint)?.plan ?? 1;
+      const change = { endpoint, plan, before, by, atMs: nowMs, newest: this.#newest };
+      this.#records.set(endpoint, change);
+      this.#onChange?.(change);
+    } else if (name === 'refused' && value.outcome === 'inconsistent') this.#inconsistent++;
+  }
+}

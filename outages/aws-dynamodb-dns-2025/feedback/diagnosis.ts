@@ -1,0 +1,87 @@
+/**
+ * The calls that explain a failure: those before a harmful change or removal, or those made instead
+ * of a change.
+ */
+import type { Diagnosis, FailedRun } from 'faultlab';
+import { valueWords } from '../../../labs/kit/calls.ts';
+import {
+  between,
+  type Exchange,
+  exchangesOf,
+  outcomeWords,
+  toldExchange,
+  withoutRepeats,
+} from '../../../labs/kit/exchanges.ts';
+import type { Change } from '../contract.ts';
+
+const formatReply = (body: unknown) =>
+  Array.isArray(body) && body.length > 3 ? `[${body[0]} … ${body.at(-1)}]` : valueWords(body);
+
+const diagnosisOf = (title: string, calls: readonly Exchange[]): Diagnosis => ({
+  title,
+  moments: withoutRepeats(
+    [...new Set(calls)].map((call) =>
+      toldExchange(call, undefined, outcomeWords(call, formatReply)),
+    ),
+  ),
+});
+
+const argsOf = ({ args }: Exchange) => args as Partial<Change>;
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  const calls = exchangesOf(trace, (method) => method !== 'publish').filter(({ reply }) => reply);
+  const callsTo = (method: string, among = calls) => among.filter((call) => call.method === method);
+  /** The last calls of an enactor up to `last`, with the plans and the lease that it relied on. */
+  const upTo = (last: Exchange | undefined, count: number) => {
+    const own = calls.filter(({ from, atMs }) => from === last?.from && atMs <= last.atMs);
+    return [
+      ...callsTo('plans', own).slice(-1),
+      ...callsTo('lease', own).slice(-1),
+      ...own.slice(-count),
+    ];
+  };
+  switch (finding.ruleId) {
+    case 'stale-record':
+    case 'empty-record': {
+      const endpointCalls = calls.filter((call) => argsOf(call).endpoint === about.keys[0]);
+      const [change, before] = callsTo('change', endpointCalls)
+        .filter(({ reply }) => reply?.body === 'done')
+        .sort((a, b) => Number(b.arrivedMs) - Number(a.arrivedMs));
+      if (change && before && Number(argsOf(change).plan) < Number(argsOf(before).plan))
+        return diagnosisOf(`The calls of ${change.from} up to that change`, upTo(change, 4));
+      if (finding.ruleId === 'empty-record')
+        return diagnosisOf('That change, and the calls up to the removal', [
+          ...upTo(change, 1),
+          ...upTo(callsTo('remove').at(-1), 4),
+        ]);
+      const last = calls.at(-1);
+      return diagnosisOf(
+        `The last calls about ${about.keys[0]}, and those of ${last?.from ?? 'enactors'}`,
+        [...endpointCalls.slice(-2), ...upTo(last, 6)],
+      );
+    }
+    case 'plans-kept':
+      return diagnosisOf('The last removals', callsTo('remove').slice(-5));
+    case 'not-mended':
+    case 'too-many-requests':
+      return diagnosisOf('The last calls of one enactor', upTo(callsTo('change').at(-1), 8));
+    case 'no-empty-record': {
+      const resumed = trace.findLast(
+        ({ kind, node }) => kind === 'resume' && node?.startsWith('e'),
+      );
+      if (resumed === undefined) return undefined;
+      const since = calls.filter(between(resumed.atMs));
+      return diagnosisOf(
+        `The first changes of ${resumed.node} after its stall, and the next removal`,
+        [
+          ...callsTo('change', since)
+            .filter(({ from }) => from === resumed.node)
+            .slice(0, 2),
+          ...callsTo('remove', since).slice(0, 1),
+        ],
+      );
+    }
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,199 @@
+/**
+ * The grader's model of the store: who leads when, which reports of the databases are written, and
+ * which links are cut. Nothing is taken from the repaired file.
+ */
+import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import type { Disturbance } from '../contract.ts';
+import type { PartialPartitionContract } from './types.ts';
+
+const REPORT_EVERY_MS = 200;
+
+interface Election {
+  readonly name: string;
+  readonly term: number;
+  readonly atMs: number;
+}
+
+/** A member campaigns, or a leader no longer leads. */
+interface Disruption {
+  readonly output: 'campaigns' | 'deposed';
+  readonly name: string;
+  readonly atMs: number;
+}
+
+/** Members by number: `[1, 3]` is the link between n1 and n3. */
+export type Link = readonly [number, number];
+
+export class Store {
+  readonly members: readonly string[];
+  readonly #cluster: Cluster<PartialPartitionContract>;
+  readonly #databases: readonly string[];
+  readonly #elected: Election[] = [];
+  readonly #campaigns: Election[] = [];
+  readonly #disruptions: Disruption[] = [];
+  /** When reports were written, or given up. */
+  readonly #reported: number[] = [];
+  readonly #failed: number[] = [];
+  readonly #promoted: { readonly name: string; readonly atMs: number }[] = [];
+  #otherCause: string | undefined;
+
+  /** With `reports: false` the databases write nothing. */
+  constructor(cluster: Cluster<PartialPartitionContract>, { reports = true } = {}) {
+    this.#cluster = cluster;
+    this.members = nodesOfKind(cluster, 'n');
+    this.#databases = nodesOfKind(cluster, 'd');
+    cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
+    cluster.onEmit((...output) => this.#onEmit(...output));
+    cluster.chart(1000, [
+      { name: 'written', unit: '/s', of: 'count', read: () => this.#reported.length },
+      { name: 'refused', unit: '/s', of: 'count', read: () => this.#failed.length },
+      { name: 'campaigns', unit: '/s', of: 'count', read: () => this.#campaigns.length },
+      { name: 'term', unit: '', of: 'level', read: () => this.term },
+    ]);
+    if (reports) for (const name of this.#databases) cluster.invoke(name, 'begin', REPORT_EVERY_MS);
+  }
+
+  /** Elections that were won, in order of time. */
+  get elected(): readonly Election[] {
+    return this.#elected;
+  }
+
+  /** Who was elected last. */
+  get leader(): string {
+    return this.#elected.at(-1)?.name ?? 'nobody';
+  }
+
+  /** The highest term in which anybody has campaigned. */
+  get term(): number {
+    return this.#campaigns.reduce((highest, { term }) => Math.max(highest, term), 0);
+  }
+
+  get promoted(): readonly { readonly name: string; readonly atMs: number }[] {
+    return this.#promoted;
+  }
+
+  /** A fault of the trigger other than a cut link, if there was one. */
+  get otherCause(): string | undefined {
+    return this.#otherCause;
+  }
+
+  /** The percentage of the reports that were written, of those that completed from `fromMs` on. */
+  writtenPercent(fromMs: number): number {
+    const since = (times: readonly number[]) => times.filter((atMs) => atMs >= fromMs).length;
+    const written = since(this.#reported);
+    return (100 * written) / Math.max(1, written + since(this.#failed));
+  }
+
+  electedSince(fromMs: number): readonly Election[] {
+    return this.#elected.filter(({ atMs }) => atMs >= fromMs);
+  }
+
+  firstDisruption(fromMs: number): Disruption | undefined {
+    return this.#disruptions.find(({ atMs }) => atMs >= fromMs);
+  }
+
+  /** Whether a leader runs, and has not stepped down from `fromMs` on. */
+  hasStayed(leader: string, fromMs: number): boolean {
+    return (
+      this.#cluster.isUp(leader) &&
+      !this.#disruptions.some(({ name, atMs }) => name === leader && atMs >= fromMs)
+    );
+  }
+
+  /** The longest time without any report written, from `fromMs` on. */
+  gapMs(fromMs: number): number {
+    const times = this.#reported.filter((atMs) => atMs >= fromMs);
+    const all = [fromMs, ...times, this.#cluster.nowMs];
+    return Math.max(...all.map((atMs, i) => atMs - (all[i - 1] ?? fromMs)));
+  }
+
+  /** Injects the fault of a trigger event, until `forMs` later or until {@link end}. */
+  disturb(event: Disturbance): void {
+    const cluster = this.#cluster;
+    const seconds = `${event.forMs / 1000} s`;
+    switch (event.do) {
+      case 'cut':
+        cluster.markChart(`dead link: n${event.a}–n${event.b}`);
+        this.#cutBothWays(`n${event.a}`, `n${event.b}`);
+        break;
+      case 'isolate':
+        this.#otherCause ??= `n${event.a} could speak to nobody for ${seconds}`;
+        cluster.markChart(`all links of n${event.a} are dead`);
+        this.#cutBothWays(`n${event.a}`, this.#others(`n${event.a}`));
+        break;
+      case 'hang':
+        this.#otherCause ??= `n${event.a} hung for ${seconds}`;
+        cluster.markChart(`n${event.a} hangs`);
+        cluster.pause(`n${event.a}`);
+        break;
+      case 'slow':
+        this.#otherCause ??= `every message took ${event.byMs} ms for ${seconds}`;
+        cluster.markChart(`messages between members take ${event.byMs} ms`);
+        cluster.filter(({ from, to }) => {
+          return this.members.includes(from) && this.members.includes(to) ? event.byMs : undefined;
+        });
+        break;
+    }
+    cluster.after(event.forMs, () => this.end(event));
+  }
+
+  end(event: Disturbance): void {
+    if (event.do === 'cut') this.#healBothWays(`n${event.a}`, `n${event.b}`);
+    if (event.do === 'isolate') this.#healBothWays(`n${event.a}`, this.#others(`n${event.a}`));
+    if (event.do === 'hang') this.#cluster.resume(`n${event.a}`);
+    if (event.do === 'slow') this.#cluster.filter(undefined);
+  }
+
+  /** These links carry nothing for `forMs`. */
+  cut(links: readonly Link[], forMs: number): void {
+    this.#cluster.markChart(`dead links: ${links.map(([a, b]) => `n${a}–n${b}`).join(', ')}`);
+    for (const [a, b] of links) this.#cutBothWays(`n${a}`, `n${b}`);
+    this.#cluster.after(forMs, () => {
+      for (const [a, b] of links) this.#healBothWays(`n${a}`, `n${b}`);
+    });
+  }
+
+  /** Nothing that other members send reaches this one; what it sends arrives. */
+  cutInbound(name: string): void {
+    this.#cluster.markChart(`${name} hears no member any more`);
+    this.#cluster.cut(this.#others(name), name);
+  }
+
+  heal(): void {
+    this.#cluster.markChart('all links work again');
+    this.#cluster.heal();
+  }
+
+  crash(name: string): void {
+    this.#cluster.markChart(`${name} is gone for good`);
+    this.#cluster.crash(name);
+  }
+
+  #others(name: string): readonly string[] {
+    return this.members.filter((other) => other !== name);
+  }
+
+  #cutBothWays(name: string, others: string | readonly string[]): void {
+    this.#cluster.cut(name, others);
+    this.#cluster.cut(others, name);
+  }
+
+  #healBothWays(name: string, others: string | readonly string[]): void {
+    this.#cluster.mend(name, others);
+    this.#cluster.mend(others, name);
+  }
+
+  #onEmit(...[name, output, value]: Emitted<PartialPartitionContract>): void {
+    const atMs = this.#cluster.nowMs;
+    if (output === 'reported') this.#reported.push(atMs);
+    if (output === 'failed') this.#failed.push(atMs);
+    if (output === 'campaigns') this.#campaigns.push({ name, term: value.term, atMs });
+    if (output === 'campaigns' || output === 'deposed')
+      this.#disruptions.push({ output, name, atMs });
+    if (output === 'leads') this.#elected.push({ name, term: value.term, atMs });
+    if (output === 'promoted') {
+      this.#promoted.push({ name, atMs });
+      this.#cluster.markChart(`the replica of ${name} is promoted`);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * What the members asked each other and the answers they got, before a needless campaign or while
+ * no leader was elected.
+ */
+import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
+import { timeOf, valueWords } from '../../../labs/kit/calls.ts';
+import {
+  between,
+  exchangesOf,
+  outcomeWords,
+  type Trace,
+  toldEvent,
+  withoutRepeats,
+} from '../../../labs/kit/exchanges.ts';
+
+/** Makes one timeline entry of all requests that a member sends at the same time. */
+function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
+  const rounds = new Map<string, TimelineEntry & { node: NodeId }>();
+  for (const exchange of exchangesOf(trace, (method) => method === 'ask')) {
+    const { atMs, from: node, to, args } = exchange;
+    const answer = outcomeWords(exchange, (body) =>
+      valueWords((body as { answer: unknown }).answer),
+    );
+    const earlier = rounds.get(`${node} ${atMs}`);
+    const start = earlier
+      ? `${earlier.text},`
+      : `${node} asks ${valueWords((args as { question: unknown }).question)} ⇒`;
+    rounds.set(`${node} ${atMs}`, { atMs, node, text: `${start} ${to} ${answer}` });
+  }
+  return [...rounds.values()];
+}
+
+/** `n1 at 6.930, n4 at 5.100`: the last AppendEntries that each member got, or the last reply of each to a leader. */
+function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
+  const heardMs = new Map<NodeId, number>();
+  for (const { atMs, facts } of trace)
+    if (facts.kind === 'deliver' && facts.method === 'appendEntries' && facts.wire.kind === kind)
+      heardMs.set(kind === 'request' ? facts.wire.to : facts.wire.from, atMs);
+  return [...heardMs]
+    .map(([node, atMs]) => `${node} at ${timeOf(atMs)}`)
+    .sort()
+    .join(', ');
+}
+
+export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
+  if (about.sinceMs === 0 && finding.ruleId !== 'no-leader') return undefined;
+  const rounds = roundsOf(trace);
+  const isSince = between(about.sinceMs);
+  const roleChanges = trace.filter(({ facts }) =>
+    ['campaigns', 'leads', 'deposed'].includes(facts.emitted?.name ?? ''),
+  );
+  const first = roleChanges.find(isSince);
+  if (
+    first === undefined ||
+    ['idle-leader', 'slow-failover', 'no-leader'].includes(finding.ruleId)
+  ) {
+    const members = [...new Set(trace.flatMap(({ node }) => (node?.startsWith('n') ? node : [])))];
+    const silent = members
+      .filter((member) => !trace.some(({ node, kind }) => node === member && kind === 'crash'))
+      .flatMap((member) => {
+        const own = rounds.filter(({ node }) => node === member);
+        const last = own.slice(-4).map(({ atMs }) => timeOf(atMs));
+        const text = `${member} has ${own.length === 0 ? 'never asked' : `not asked since then; before, at ${last.join(', ')}`}`;
+        return own.some(isSince) ? [] : { atMs: finding.atMs, text };
+      });
+    return {
+      title: `Questions and campaigns since ${timeOf(about.sinceMs)} s`,
+      moments: [
+        ...withoutRepeats(rounds.filter(isSince)).slice(0, 6),
+        ...roleChanges.filter(isSince).slice(0, 5).map(toldEvent),
+        ...silent,
+      ],
+    };
+  }
+  const { atMs, node } = first;
+  const before = trace.filter(between(0, atMs));
+  if (first.facts.emitted?.name === 'deposed')
+    return {
+      title: `When ${node} stepped down`,
+      moments: [{ atMs, text: `it was last answered by ${describeLastHeard(before, 'reply')}` }],
+    };
+  const lastRounds = rounds.filter((round) => round.node === node && round.atMs <= atMs).slice(-3);
+  return {
+    title: `How ${node} came to campaign${lastRounds.length === 0 ? ', without having asked anybody' : ''}`,
+    moments: [
+      ...lastRounds,
+      ...roleChanges
+        .filter((change) => change.node === node && change.atMs <= atMs)
+        .slice(-3)
+        .map(toldEvent),
+      { atMs, text: `a leader was last heard by ${describeLastHeard(before, 'request')}` },
+    ],
+  };
+}

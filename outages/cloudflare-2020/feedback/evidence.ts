@@ -1,0 +1,17 @@
+import { at } from '../../../labs/kit/words.ts';
+import type { Store } from '../checks/store.ts';
+
+/** Asks about the rule that failed: either the leader resigned, or another member campaigned. */
+export function askWhyDeposed(store: Store, fromMs: number): string {
+  const first = store.firstDisruption(fromMs);
+  if (first === undefined) return 'who should have been leading by then?';
+  return first.output === 'campaigns'
+    ? `${first.name} campaigned at ${at(first.atMs)}: whose consent did it count, and who of these heard the leader?`
+    : `${first.name} stepped down at ${at(first.atMs)}, before anybody campaigned: whom does a leader count, and for how long?`;
+}
+
+export function describeElections(store: Store, fromMs: number): string {
+  const { length } = store.electedSince(fromMs);
+  if (length === 0) return 'nobody was elected';
+  return `${length} leader${length === 1 ? ' was' : 's were'} elected`;
+}

@@ -1,0 +1,343 @@
+/**
+ * Part F: partial partitions of many shapes, and the cases that elections exist for. A store that
+ * never holds an election would never be disrupted, so leaders also crash here, or lose their
+ * majority.
+ */
+import { type Cluster, nodesOfKind } from 'faultlab';
+import { without } from '../../../labs/kit/nodes.ts';
+import { at } from '../../../labs/kit/words.ts';
+import { OwnRaft } from '../checks/own-raft.ts';
+import { type Link, Store } from '../checks/store.ts';
+import type { PartialPartitionContract } from '../checks/types.ts';
+import { askWhyDeposed, describeElections } from '../feedback/evidence.ts';
+
+const FIRST_LEADER_MS = 30_000;
+const WARM_UP_MS = 4000;
+const CUT_MS = 20_000;
+const AFTER_MS = 8000;
+/** The time in which a member that can reach a majority must become the leader. */
+const NEW_LEADER_MS = 15_000;
+const STAYS_MS = 12_000;
+/** The student's Raft has shorter timeouts, and gets half as long. */
+const RAFT_MS = 14_000;
+const FAILOVER_MS = 5000;
+const HEALTHY_PERCENT = 95;
+/** After the links are back, one election does no harm. */
+const AFTER_PERCENT = 60;
+const ANOTHER_LEADS = `${at(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
+const formatPercent = (value: number) => `${value.toFixed(0)} %`;
+
+/** The members by number: the leader first, the others in an order drawn by the seed. */
+function rolesOf(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+): readonly [number, number, number, number, number] {
+  const leader = Number(store.leader.slice(1));
+  const others = cluster.draw.shuffle([1, 2, 3, 4, 5]).filter((n) => n !== leader);
+  return [leader, ...others] as [number, number, number, number, number];
+}
+
+/** Three links, of which one or two are at each member. */
+function threeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
+  const [a = 1, b = 2, c = 3, d = 4, e = 5] = cluster.draw.shuffle([1, 2, 3, 4, 5]);
+  return [
+    [a, b],
+    [b, c],
+    [d, e],
+  ];
+}
+
+/** Starts the store and waits for a leader. F5 checks how soon an election has to succeed. */
+function startStore(
+  cluster: Cluster<PartialPartitionContract>,
+  options?: { reports: boolean },
+): Store {
+  const store = new Store(cluster, options);
+  const isLed = cluster.runUntil(() => store.elected.length > 0, FIRST_LEADER_MS);
+  cluster.expect(isLed, {
+    kind: 'liveness',
+    ruleId: 'no-leader',
+    rule: `${at(FIRST_LEADER_MS)} after the start somebody leads (handout, The limits)`,
+    evidence: `nobody does, and the highest term is ${store.term}`,
+    lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
+  });
+  cluster.run(WARM_UP_MS);
+  return store;
+}
+
+/**
+ * Cuts links that leave the leader a majority, and checks that it stays. This is the incident
+ * itself, so every scenario begins or ends with it.
+ */
+function expectLeaderSurvives(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  links: readonly Link[],
+  forMs = CUT_MS,
+): void {
+  const fromMs = cluster.nowMs;
+  store.cut(links, forMs);
+  cluster.run(forMs);
+  expectWritten(cluster, store, fromMs, 'dead-links', 'While a majority hears the leader');
+  expectNoElection(cluster, store, fromMs);
+  cluster.run(AFTER_MS);
+  const after = store.writtenPercent(cluster.nowMs - AFTER_MS);
+  cluster.expect(after >= AFTER_PERCENT, {
+    kind: 'liveness',
+    ruleId: 'bad-return',
+    about: { sinceMs: cluster.nowMs - AFTER_MS },
+    rule: `In the ${at(AFTER_MS)} after the switch has recovered, ${formatPercent(AFTER_PERCENT)} of the reports or more are written (handout, The limits)`,
+    evidence: `from ${at(cluster.nowMs - AFTER_MS)} to ${at(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
+    lookAt:
+      'what did the members that were cut off do meanwhile, and what do the others make of it now?',
+  });
+}
+
+/** F1: the trigger of part R, with members that you have not seen. */
+export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  expectLeaderSurvives(cluster, store, threeLinks(cluster));
+  cluster.expect(store.promoted.length === 0, {
+    kind: 'safety',
+    ruleId: 'promoted',
+    rule: 'No database gets another primary while its own is well (handout, The limits)',
+    evidence: `the replica of ${store.promoted[0]?.name} was promoted at ${at(store.promoted[0]?.atMs ?? 0)}`,
+    lookAt: 'how much of what it reported was written?',
+  });
+}
+
+/** F2: three members hear each other; each of the two others hears one of them, and one of these leads. */
+export function twoBarelyConnected(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  const [leader, a, b, c, d] = rolesOf(cluster, store);
+  expectLeaderSurvives(cluster, store, [
+    [c, leader],
+    [c, b],
+    [d, a],
+    [d, b],
+    [c, d],
+  ]);
+}
+
+/** F3: one member hears all; nobody else hears anybody but it, and it does not lead. */
+export function starTopology(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  const [, hub] = rolesOf(cluster, store);
+  onlyHubLeads(cluster, store, hub);
+  cluster.run(AFTER_MS);
+  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+}
+
+function onlyHubLeads(cluster: Cluster<PartialPartitionContract>, store: Store, hub: number): void {
+  const spokes = [1, 2, 3, 4, 5].filter((n) => n !== hub);
+  const links = spokes.flatMap((a) => spokes.filter((b) => a < b).map((b): Link => [a, b]));
+  store.cut(links, NEW_LEADER_MS + STAYS_MS);
+  expectNewLeader(cluster, store, `only n${hub} reaches a majority`);
+}
+
+/** F4: the leader is heard, and hears nothing. */
+export function deafLeader(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  store.cutInbound(store.leader);
+  expectNewLeader(cluster, store, `${store.leader} hears nobody, and is heard`);
+}
+
+/** Checks that a member with a majority soon becomes the leader, and stays. */
+function expectNewLeader(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  situation: string,
+): void {
+  const before = store.leader;
+  cluster.run(NEW_LEADER_MS);
+  const fromMs = cluster.nowMs;
+  cluster.run(STAYS_MS);
+  const written = store.writtenPercent(fromMs);
+  cluster.expect(written >= HEALTHY_PERCENT, {
+    kind: 'liveness',
+    ruleId: 'idle-leader',
+    about: { sinceMs: fromMs - NEW_LEADER_MS },
+    rule: ANOTHER_LEADS,
+    evidence: `${situation}; ${before} led before. From ${at(fromMs)} to ${at(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
+    lookAt: store.hasStayed(before, fromMs - NEW_LEADER_MS)
+      ? `${before} still regards itself as the leader: when does it resign?`
+      : 'who could win an election now, does it ask, and who refuses it?',
+  });
+  expectNoElection(cluster, store, fromMs);
+}
+
+/** F5: leaders die, two of them. */
+export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  for (let death = 1; death <= 2; death++) {
+    const fromMs = cluster.nowMs;
+    store.crash(store.leader);
+    cluster.run(2 * FAILOVER_MS);
+    const gapMs = store.gapMs(fromMs);
+    cluster.expect(gapMs <= FAILOVER_MS, {
+      kind: 'liveness',
+      ruleId: 'slow-failover',
+      about: { sinceMs: fromMs },
+      rule: `${at(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The limits)`,
+      evidence: `after ${at(fromMs)} no report was written for ${at(gapMs)}; ${5 - death} of 5 members are left; ${describeElections(store, fromMs)}`,
+      lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
+    });
+  }
+}
+
+/** F6: messages between members are late, and some are lost. */
+export function badNetwork(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  cluster.markChart('one in five messages between members is lost');
+  for (const from of store.members) {
+    for (const to of store.members) {
+      if (from !== to) cluster.network({ typicalMs: 20, dropChance: 0.2 }, { from, to });
+    }
+  }
+  const fromMs = cluster.nowMs;
+  cluster.run(CUT_MS);
+  expectNoElection(cluster, store, fromMs);
+}
+
+/** F7: dead links when nobody has anything to write. */
+export function noWrites(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster, { reports: false });
+  const fromMs = cluster.nowMs;
+  store.cut(threeLinks(cluster), CUT_MS);
+  cluster.run(CUT_MS);
+  expectNoElection(cluster, store, fromMs);
+}
+
+/** F8: the members and, beside them, the student's own Raft. */
+export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
+  const raft = new OwnRaft(cluster);
+  const store = startStore(cluster);
+  const links = threeLinks(cluster);
+  raft.cut(links, CUT_MS / 2 + AFTER_MS);
+  expectLeaderSurvives(cluster, store, links, CUT_MS / 2);
+  raft.expectCommits(CUT_MS / 2 + AFTER_MS, 'with three dead links');
+  raft.cutToStar(RAFT_MS);
+  cluster.run(RAFT_MS);
+  raft.expectCommits(RAFT_MS / 2, 'when only one of its members hears all');
+}
+
+/** F9: two members agree that there is no leader. Nothing is written, so their logs are as good as any. */
+export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster, { reports: false });
+  const [leader, neighbour, far, ...cutOffPair] = rolesOf(cluster, store);
+  const fromMs = cluster.nowMs;
+  store.cut(
+    cutOffPair.flatMap((member): Link[] => [
+      [member, leader],
+      [member, far],
+    ]),
+    2 * CUT_MS,
+  );
+  cluster.run(CUT_MS / 2);
+  cluster.markChart(`one in ten messages from n${leader} to n${neighbour} is lost`);
+  cluster.network({ dropChance: 0.1 }, { from: `n${leader}`, to: `n${neighbour}` });
+  cluster.run(CUT_MS);
+  expectNoElection(cluster, store, fromMs);
+}
+
+/** F10: a member has resigned, and has then asked in vain for a long time. Now it is the only one that can lead. */
+export function neededAgain(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  const [first] = rolesOf(cluster, store);
+  store.cutInbound(store.leader);
+  expectNewLeader(cluster, store, `n${first} hears nobody, and is heard`);
+  store.heal();
+  cluster.run(WARM_UP_MS);
+  // Cut it off once more, now in the term that will last.
+  store.cutInbound(`n${first}`);
+  cluster.run(CUT_MS + AFTER_MS);
+  store.heal();
+  cluster.run(AFTER_MS);
+  onlyHubLeads(cluster, store, first);
+}
+
+/** F11: of the three members that are left, the one with the longest log has the oldest. */
+export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster);
+  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  const old = store.leader;
+  const others = store.members.filter((name) => name !== old);
+  cluster.markChart(`${old} reaches no member, and is the only one to get reports`);
+  cluster.partition([old, ...nodesOfKind(cluster, 'd')], others);
+  cluster.runUntil(() => store.leader !== old, NEW_LEADER_MS);
+  // The entry with which the new leader begins its term reaches the others.
+  cluster.run(500);
+  const [follower = ''] = others.filter((name) => name !== store.leader);
+  store.crash(store.leader);
+  store.crash(follower);
+  store.heal();
+  expectNewLeader(
+    cluster,
+    store,
+    `three members are left, and the log of ${old} is the longest, but ends in an older term`,
+  );
+}
+
+/** F12: a candidate is cut off before it gets a vote. Later it reaches one follower, but not the new leader. */
+export function failedCandidate(cluster: Cluster<PartialPartitionContract>): void {
+  const store = startStore(cluster, { reports: false });
+  const old = store.leader;
+  const diedMs = cluster.nowMs;
+  store.crash(old);
+  cluster.runUntil(() => store.firstDisruption(diedMs) !== undefined, NEW_LEADER_MS);
+  const candidate = store.firstDisruption(diedMs)?.name ?? old;
+  cluster.markChart(`all links of ${candidate} are dead`);
+  cluster.isolate(candidate);
+  cluster.run(NEW_LEADER_MS);
+  cluster.expect(store.leader !== old, {
+    kind: 'liveness',
+    ruleId: 'idle-leader',
+    rule: ANOTHER_LEADS,
+    about: { sinceMs: diedMs },
+    evidence: `${old} died at ${at(diedMs)}; three members hear each other, and nobody was elected`,
+    lookAt: 'who could win an election now, does it ask, and who refuses it?',
+  });
+  const [follower = ''] = without(store.members, old, candidate, store.leader);
+  const fromMs = cluster.nowMs;
+  cluster.markChart(`the link ${candidate}–${follower} works again`);
+  cluster.mend(candidate, follower);
+  cluster.mend(follower, candidate);
+  cluster.run(STAYS_MS);
+  expectNoElection(cluster, store, fromMs);
+}
+
+function expectWritten(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  fromMs: number,
+  ruleId: string,
+  situation: string,
+): void {
+  const written = store.writtenPercent(fromMs);
+  cluster.expect(written >= HEALTHY_PERCENT, {
+    kind: 'liveness',
+    ruleId,
+    about: { sinceMs: fromMs },
+    rule: `${situation}, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The limits)`,
+    evidence: `from ${at(fromMs)} to ${at(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
+    lookAt: askWhyDeposed(store, fromMs),
+  });
+}
+
+function expectNoElection(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  fromMs: number,
+): void {
+  const [first] = store.electedSince(fromMs);
+  cluster.expect(first === undefined, {
+    kind: 'liveness',
+    ruleId: 'needless-election',
+    about: { sinceMs: fromMs },
+    rule: 'While a majority hears the leader, it leads (handout, The limits)',
+    evidence: `from ${at(fromMs)} to ${at(cluster.nowMs)} ${describeElections(store, fromMs)}; the first of them was ${first?.name} at ${at(first?.atMs ?? 0)}, in term ${first?.term}`,
+    lookAt: askWhyDeposed(store, fromMs),
+  });
+}

@@ -1,0 +1,235 @@
+/**
+ * The grader's model of the network: which features bots show, what the database says about them,
+ * which faults hit the edges, and how visitors were served.
+ */
+import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import type { Disturbance, Feature, FeatureFile } from '../contract.ts';
+import type { FeatureFileContract } from './types.ts';
+
+const GENERATOR = 'g1';
+const DATABASE = 'd1';
+const SHARDS = 10;
+const COPIES = 2;
+/** The time between two files. Bots change at that rate: one feature goes, and another comes. */
+export const FILE_EVERY_MS = 20_000;
+const FEATURES = 12;
+
+/** Counts of visitors by outcome. There are two ways to be misjudged. */
+export interface VisitorCounts {
+  readonly rightly: number;
+  readonly botsPassed: number;
+  readonly peopleBlocked: number;
+  /** Without an answer. */
+  readonly failed: number;
+}
+
+const NO_VISITORS: VisitorCounts = { rightly: 0, botsPassed: 0, peopleBlocked: 0, failed: 0 };
+
+export class Network {
+  readonly edges: readonly string[];
+  readonly #cluster: Cluster<FeatureFileContract>;
+  #served: VisitorCounts = NO_VISITORS;
+  /** The number of the oldest feature that bots show. */
+  #oldest = 1;
+  #featureFactor = 1;
+  readonly #firstFile: FeatureFile;
+  #lastFile = { version: 0, features: 0 };
+  /** By edge, the version of the file that it was sent last. */
+  readonly #sent = new Map<string, number>();
+  #crashes = 0;
+  #changedShards = 0;
+  #otherCause: string | undefined;
+  /** Distorts the features that the database returns, while a fault is active. */
+  #distort: ((features: readonly Feature[]) => readonly Feature[]) | undefined;
+
+  constructor(cluster: Cluster<FeatureFileContract>) {
+    this.#cluster = cluster;
+    this.edges = nodesOfKind(cluster, 'e');
+    cluster.onEmit((...output) => this.#onEmit(...output));
+    cluster.filter(({ kind, method, to, body }) => {
+      if (kind === 'request' && method === 'load') this.#sent.set(to, body.file?.version ?? 0);
+      return undefined;
+    });
+    let before = this.#served;
+    cluster.chart(5000, [
+      {
+        name: 'answered',
+        unit: '%',
+        of: 'level',
+        read: () => 100 * shareOf(minus(this.#served, before), 'answered'),
+      },
+      {
+        name: 'judged rightly',
+        unit: '%',
+        of: 'level',
+        read: () => {
+          const now = minus(this.#served, before);
+          before = this.#served;
+          return 100 * shareOf(now, 'rightly');
+        },
+      },
+      { name: 'features', unit: '', of: 'level', read: () => this.#lastFile.features },
+      { name: 'crashes', unit: '/s', of: 'count', read: () => this.#crashes },
+    ]);
+    this.#firstFile = { version: 0, features: this.#botFeatures };
+    this.#publishFeatures();
+    for (const edge of this.edges) {
+      cluster.invoke(edge, 'load', this.#firstFile);
+      cluster.invoke(edge, 'begin');
+    }
+    cluster.invoke(GENERATOR, 'begin');
+    this.#changeBots();
+  }
+
+  get served(): VisitorCounts {
+    return this.#served;
+  }
+
+  get crashes(): number {
+    return this.#crashes;
+  }
+
+  /** The version of the newest file, and how many edges were last sent one that is three or more older. */
+  get spread(): { readonly newest: number; readonly behind: number } {
+    const newest = this.#lastFile.version;
+    return {
+      newest,
+      behind: this.edges.filter((edge) => (this.#sent.get(edge) ?? 0) <= newest - 3).length,
+    };
+  }
+
+  /** How many shards have new permissions. */
+  get changedShards(): number {
+    return this.#changedShards;
+  }
+
+  /** A fault of the trigger other than a change of permissions, if there was one. */
+  get otherCause(): string | undefined {
+    return this.#otherCause;
+  }
+
+  disturb(event: Disturbance): void {
+    const cluster = this.#cluster;
+    switch (event.do) {
+      case 'change-permissions':
+        this.changePermissions(event.shards, event.everyMs);
+        break;
+      case 'double-features':
+        cluster.markChart('bots are known by twice the number of features');
+        this.#otherCause = 'bots were known by twice the number of features';
+        this.#setFeatureFactor(2);
+        cluster.after(event.forMs, () => this.#setFeatureFactor(1));
+        break;
+      case 'restart-edges': {
+        const count = Math.round(event.share * this.edges.length);
+        cluster.markChart(`${count} edges are restarted`);
+        this.#otherCause = `${count} edges were restarted by hand`;
+        this.restart(cluster.draw.shuffle(this.edges).slice(0, count));
+        break;
+      }
+      case 'stop-generator':
+        cluster.markChart(`no new files for ${event.forMs / 1000} s`);
+        this.#otherCause = `there were no new files for ${event.forMs / 1000} s`;
+        cluster.pause(GENERATOR);
+        cluster.after(event.forMs, () => cluster.resume(GENERATOR));
+        break;
+    }
+  }
+
+  /** Changes the permissions of one shard after another, in random order. */
+  changePermissions(shards: number, everyMs: number, copies: number = COPIES): void {
+    const { draw } = this.#cluster;
+    const order = draw.shuffle(Array.from({ length: SHARDS }, (_, i) => i + 1)).slice(0, shards);
+    order.forEach((shard, i) => {
+      this.#cluster.after(i * everyMs, () => {
+        this.#changedShards++;
+        const isMarked = i === 0 || i === order.length - 1;
+        if (isMarked)
+          this.#cluster.markChart(`shard ${shard} has new permissions, ${i + 1} of ${shards}`);
+        this.#cluster.invoke(DATABASE, 'changePermissions', shard, copies);
+      });
+    });
+  }
+
+  /** Makes the database return distorted features, or correct ones again with `undefined`. */
+  distortFeatures(
+    description: string,
+    distort: ((features: readonly Feature[]) => readonly Feature[]) | undefined,
+  ): void {
+    this.#cluster.markChart(description);
+    this.#distort = distort;
+    this.#publishFeatures();
+  }
+
+  /** All bots are new, and so are the features that the database knows them by. */
+  replaceBots(): void {
+    this.#cluster.markChart('all bots are new');
+    this.#oldest += 100;
+    this.#publishFeatures();
+  }
+
+  restart(edges: readonly string[]): void {
+    for (const edge of edges) this.#cluster.invoke(edge, 'restart');
+  }
+
+  /** The operators' remedy: stop generating files, and load an old one everywhere. */
+  restoreByHand(): void {
+    this.#cluster.markChart('no more new files, and an old one everywhere');
+    this.#cluster.pause(GENERATOR);
+    for (const edge of this.edges) this.#cluster.invoke(edge, 'load', this.#firstFile);
+  }
+
+  get #botFeatures(): readonly Feature[] {
+    const count = FEATURES * this.#featureFactor;
+    return Array.from({ length: count }, (_, i) => {
+      return { name: `feature-${this.#oldest + i}`, weight: 100 / count };
+    });
+  }
+
+  #setFeatureFactor(times: number): void {
+    this.#featureFactor = times;
+    this.#publishFeatures();
+  }
+
+  #changeBots(): void {
+    this.#cluster.after(FILE_EVERY_MS, () => {
+      this.#oldest++;
+      this.#publishFeatures();
+      this.#changeBots();
+    });
+  }
+
+  #publishFeatures(): void {
+    const features = this.#botFeatures;
+    this.#cluster.invoke(DATABASE, 'write', this.#distort?.(features) ?? features);
+    const names = features.map(({ name }) => name);
+    for (const edge of this.edges) this.#cluster.invoke(edge, 'bots', names);
+  }
+
+  #onEmit(...[, name, value]: Emitted<FeatureFileContract>): void {
+    if (name === 'made') this.#lastFile = value;
+    if (name === 'down') this.#crashes++;
+    if (name === 'served') this.#served = plus(this.#served, value);
+  }
+}
+
+export const plus = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
+  rightly: a.rightly + b.rightly,
+  botsPassed: a.botsPassed + b.botsPassed,
+  peopleBlocked: a.peopleBlocked + b.peopleBlocked,
+  failed: a.failed + b.failed,
+});
+
+export const minus = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
+  rightly: a.rightly - b.rightly,
+  botsPassed: a.botsPassed - b.botsPassed,
+  peopleBlocked: a.peopleBlocked - b.peopleBlocked,
+  failed: a.failed - b.failed,
+});
+
+/** The share of the visitors who were answered, or answered rightly, 0 … 1. */
+export function shareOf(served: VisitorCounts, outcome: 'answered' | 'rightly'): number {
+  const { rightly, botsPassed, peopleBlocked, failed } = served;
+  const answered = rightly + botsPassed + peopleBlocked;
+  return (outcome === 'rightly' ? rightly : answered) / Math.max(1, answered + failed);
+}

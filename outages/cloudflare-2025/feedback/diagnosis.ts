@@ -1,0 +1,137 @@
+/**
+ * Diagnoses misjudged visitors. The rollout of the last files shows which step is at fault: how an
+ * edge loads a file, or how the rollout judges its canaries.
+ */
+import type { Diagnosis, FailedRun } from 'faultlab';
+import { between, type Exchange, exchangesOf, type Trace } from '../../../labs/kit/exchanges.ts';
+import { FILE_EVERY_MS } from '../checks/network.ts';
+import type { FeatureFile, Health } from '../contract.ts';
+
+/** A first wave of more edges than this is not a canary. */
+const CANARIES_MAX = 15;
+const MOST_EDGES = 60;
+
+/** The rollout of one file. */
+interface FileRollout {
+  readonly atMs: number;
+  readonly file: FeatureFile;
+  /** Why the file is unusable, or '' if it is good. */
+  readonly flaw: string;
+  /** How many edges got it in the first wave, and how many in the end. */
+  readonly tried: number;
+  readonly reached: number;
+  /** The time until more edges than the canaries had it, or 0 if that never happened. */
+  readonly trialMs: number;
+  /** The health reports of the first wave; undefined for an edge that did not answer. */
+  readonly healths: readonly (Health | undefined)[];
+}
+
+const fileIn = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
+const isUnhealthy = (health: Health | undefined) =>
+  health !== undefined && (health.failed > 0 || health.passed === 0 || health.blocked === 0);
+
+export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
+  if (ruleId !== 'wrongly-judged') return undefined;
+  const exchanges = exchangesOf(trace, (method) => method === 'load' || method === 'health');
+  const versions = [...new Set(exchanges.map((item) => fileIn(item)?.version ?? 0))];
+  const rollouts = versions.filter(Boolean).map((version) => rolloutOf(trace, exchanges, version));
+  const last = rollouts.at(-1);
+  if (last === undefined) return undefined;
+  const isRestarted = trace
+    .filter(between(atMs - FILE_EVERY_MS))
+    .some(
+      ({ facts }) =>
+        (facts.emitted?.value as { error?: string } | undefined)?.error === 'restarted',
+    );
+  return {
+    title: 'The last files',
+    moments: rollouts
+      .slice(-2)
+      .map((rollout) => ({ atMs: rollout.atMs, text: describeFile(rollout) })),
+    lookAt:
+      askIfTooRare(rollouts, atMs) ??
+      (last.flaw ? askAboutBadFile(last, isRestarted) : askAboutGoodFile(last)),
+  };
+}
+
+function askIfTooRare(rollouts: readonly FileRollout[], nowMs: number): string | undefined {
+  const { atMs, file } = rollouts.at(-1) as FileRollout;
+  if (atMs < nowMs - 2 * FILE_EVERY_MS)
+    return `no file since ${file.version} was given to any edge: what keeps the rollout from trying the next one?`;
+  const slow = rollouts.findLast(({ trialMs }) => trialMs > 2 * FILE_EVERY_MS);
+  return (
+    slow &&
+    `file ${slow.file.version} went on only after ${Math.round(slow.trialMs / 1000)} s: how long does the rollout watch its first edges?`
+  );
+}
+
+function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number): FileRollout {
+  const loads = exchanges.filter((item) => fileIn(item)?.version === version);
+  const first = loads[0] as Exchange;
+  const file = fileIn(first) as FeatureFile;
+  const early = loads.filter(between(first.atMs, first.atMs + 1)).map(({ to }) => to);
+  const healths = exchanges
+    .filter(between(first.atMs, first.atMs + FILE_EVERY_MS - 1000))
+    .filter(({ method, to }) => method === 'health' && early.includes(to))
+    .map(({ reply }) => reply?.body as Health | undefined);
+  const botFeatures = trace
+    .filter(between(0, first.atMs))
+    .findLast(({ facts }) => facts.called?.method === 'bots')?.facts.called?.args[0];
+  const edges = [...new Set(loads.map(({ to }) => to))];
+  const trialMs = (loads.find(({ to }) => to === edges[CANARIES_MAX]) ?? first).atMs - first.atMs;
+  const flaw = flawOf(file, (botFeatures ?? []) as string[]);
+  return {
+    atMs: first.atMs,
+    file,
+    flaw,
+    tried: early.length,
+    reached: edges.length,
+    trialMs,
+    healths,
+  };
+}
+
+/** Why a file is unusable, given the features that bots show, or '' if it is good. */
+function flawOf({ features }: FeatureFile, botFeatures: readonly string[]): string {
+  if (features.length === 0) return 'it is empty';
+  if (!features.some(({ name }) => botFeatures.includes(name))) return 'no bot shows these';
+  const weights = new Map(features.map(({ name, weight }) => [name, weight]));
+  const sum = Math.round([...weights.values()].reduce((a, b) => a + b));
+  return sum > 110 || sum < 90 ? `their weights add up to ${sum}` : '';
+}
+
+function describeFile({ file: { version, features }, flaw }: FileRollout): string {
+  const different = new Set(features.map(({ name }) => name)).size;
+  return `file ${version} has ${features.length} features, ${different} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
+}
+
+function askAboutBadFile(
+  { file, tried, reached, healths }: FileRollout,
+  isRestarted: boolean,
+): string {
+  const name = `file ${file.version}`;
+  if (isRestarted)
+    return `edges have restarted with ${name}: what had they kept on disk, and what do they begin with?`;
+  if (tried > CANARIES_MAX)
+    return healths.length > 0
+      ? `${name} was tried on ${tried} edges: how many may a bad file harm?`
+      : `${name} went to ${tried} edges at once: does \`load\` refuse such a file, and who tries it first?`;
+  if (reached <= CANARIES_MAX)
+    return `${name} was held back: what has become of the good files before it?`;
+  return healths.every((item) => item === undefined || item.passed + item.blocked === 0)
+    ? `${name} went on before its first edges had had a visitor: how long does the rollout watch, and what does it make of no news?`
+    : `${name} went on, though its first edges did badly: whose health does the rollout count, and what does it take for well?`;
+}
+
+function askAboutGoodFile({ file, tried, reached, healths }: FileRollout): string {
+  const name = `file ${file.version}`;
+  if (healths.some(isUnhealthy) || tried > CANARIES_MAX)
+    return `edges judge badly by ${name}, which is good: what does \`load\` make of its features?`;
+  if (reached >= MOST_EDGES)
+    return `${name} is good, and has reached the edges: why does \`load\` not put it to use?`;
+  if (reached > CANARIES_MAX)
+    return `${name} is good, and has reached only ${reached} edges: what ends its rollout?`;
+  return healths.includes(undefined)
+    ? `${name} is good, and one of its first edges is silent: what does the rollout conclude from that?`
+    : `${name} is good, and was held back: what does the rollout demand of its first edges, and do they use each feature once?`;
+}

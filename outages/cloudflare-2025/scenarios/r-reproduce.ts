@@ -1,0 +1,109 @@
+/**
+ * Part R: the trigger. An oversized file takes every edge down. The outage was hard to diagnose
+ * because the next file may fit, and the one after it not.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { pullTrigger } from '../../../labs/kit/outages.ts';
+import { at, percent } from '../../../labs/kit/words.ts';
+import { FILE_EVERY_MS, minus, Network, shareOf } from '../checks/network.ts';
+import type { FeatureFileContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+const TIMES = { atMs: [60_000, 90_000] } as const;
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: {
+    'change-permissions': { shards: [0, 10], ...TIMES, everyMs: [0, 120_000] },
+    'double-features': { ...TIMES, forMs: [0, 3_600_000] },
+    'restart-edges': { share: [0, 1], ...TIMES },
+    'stop-generator': { ...TIMES, forMs: [0, 600_000] },
+  },
+};
+
+const DOWN_SHARE = 0.05;
+const UP_SHARE = 0.95;
+/** After a file, edges have this long to load it, or to start with it. */
+const SETTLE_MS = 5000;
+/** As long as the longest trigger and two files more. */
+const OVER_AT_MS = 1_240_000;
+const DOWN_MS = 300_000;
+
+/** Runs until the next file is made; returns the share of visitors that were answered from then on. */
+function runOneFile(cluster: Cluster<FeatureFileContract>, network: Network): number {
+  cluster.run(SETTLE_MS);
+  const before = network.served;
+  cluster.run(FILE_EVERY_MS - SETTLE_MS);
+  return shareOf(minus(network.served, before), 'answered');
+}
+
+/** Runs until the trigger is over, and counts how often the network recovered by itself. */
+function runTrigger(cluster: Cluster<FeatureFileContract>): {
+  network: Network;
+  recoveries: number;
+} {
+  const network = new Network(cluster);
+  pullTrigger(cluster, BUDGET, (event: Trigger[number]) => network.disturb(event));
+  let recoveries = 0;
+  let isDown = false;
+  while (cluster.nowMs < OVER_AT_MS) {
+    const answered = runOneFile(cluster, network);
+    if (cluster.nowMs <= 60_000) cluster.sometimes('all is well before', answered === 1);
+    if (answered <= DOWN_SHARE) isDown = true;
+    if (answered < UP_SHARE || !isDown) continue;
+    recoveries++;
+    isDown = false;
+  }
+  return { network, recoveries };
+}
+
+export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void {
+  const { network, recoveries } = runTrigger(cluster);
+  const untilMs = cluster.nowMs + DOWN_MS;
+  while (cluster.nowMs < untilMs) {
+    const answered = runOneFile(cluster, network);
+    cluster.expect(answered <= DOWN_SHARE, {
+      ruleId: 'not-down',
+      rule: `In the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, Part R)`,
+      evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(answered)} were answered; ${network.changedShards} of 10 shards have new permissions`,
+      lookAt: 'which shards may the generator ask, and how many features does it find there?',
+    });
+  }
+  cluster.reportMetric(
+    `the network came back ${recoveries} × by itself, and ${network.crashes} edges crashed`,
+  );
+  cluster.expect(network.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'Only permissions were changed in 2025 (handout, Part R)',
+    evidence: `the network is down, but ${network.otherCause}`,
+    lookAt: 'what can change about a query whose text and whose table stay the same?',
+  });
+  cluster.expect(recoveries >= 2, {
+    ruleId: 'no-alternation',
+    rule: 'Before that, the network goes down and comes back by itself, twice or more (handout, Part R)',
+    evidence: `it came back ${recoveries} × before ${at(OVER_AT_MS)}`,
+    lookAt:
+      'how many of ten shards must have changed for the next file to be good or bad by chance?',
+  });
+}
+
+export function oldFileHelps(cluster: Cluster<FeatureFileContract>): void {
+  const { network } = runTrigger(cluster);
+  const down = runOneFile(cluster, network);
+  cluster.expect(down <= DOWN_SHARE, {
+    ruleId: 'not-down',
+    rule: 'The trigger takes the network down (handout, Part R)',
+    evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
+    lookAt: 'does R1 pass?',
+  });
+  network.restoreByHand();
+  for (let i = 0; i < 6; i++) {
+    const answered = runOneFile(cluster, network);
+    cluster.expect(answered >= UP_SHARE, {
+      ruleId: 'no-way-back',
+      rule: 'Without new files, and with an old one, visitors are answered again (handout, Part R)',
+      evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(answered)} were answered`,
+      lookAt: 'what takes edges down when they have a file that fits?',
+    });
+  }
+}

@@ -1,0 +1,28 @@
+/** Evidence and questions for the findings of part F. */
+import type { Cluster } from 'faultlab';
+import { lastCalls } from '../../../labs/kit/calls.ts';
+import type { BadPage } from '../checks/site.ts';
+import { isValid } from '../contract.ts';
+
+/** Chooses the question by what the cache held when the page was made. */
+export function askWhyOutdated({ cached, newest }: BadPage): string {
+  if (cached === undefined) return 'the cache is empty: who fills it?';
+  const { value, by } = cached;
+  if (value.version === newest.version)
+    return 'the cache has the new value: when does a web server look?';
+  if (isValid(value))
+    return `${by} has put version ${value.version} into the cache: who has a reason to ask the database now?`;
+  if (value.version > newest.version)
+    return 'the cache had the newer value before: which one does a web server remember?';
+  return 'the cache still has the invalid value: who asks the database, how soon, and what becomes of the answer?';
+}
+
+/**
+ * The last calls that repaired a value. Refused claims are left out: there are hundreds, and they
+ * have no effect.
+ */
+export const lastRepairCalls = (cluster: Cluster) =>
+  lastCalls(cluster, {
+    title: 'to repair a value, without refused claims',
+    pick: ({ method, reply }) => method !== 'claim' || reply?.body === true,
+  });

@@ -1,0 +1,173 @@
+/**
+ * The questions of `lab explain` about the run of the student's own trigger: who removed the valid
+ * value from the cache, what that server had seen, what the database was busy with, and what would
+ * have happened otherwise.
+ */
+import { type Cluster, question, type RunEvent, type RunRecord, seconds } from 'faultlab';
+import { type CacheOutputs, isValid } from '../contract.ts';
+
+const DATABASE = 'd1';
+const CACHE = 'm1';
+/** These mirror the shipped `config.ts` and the database. */
+const WAIT_MS = 3000;
+const QUEUE_MAX = 200;
+const CPUS = 4;
+/** With this many times the CPUs, the database can answer more queries than there are pages. */
+const CPU_FACTOR = 8;
+/** Requests take a few milliseconds to arrive. */
+const LATENCY_MAX_MS = 50;
+
+interface KeyEvents {
+  /** The cache is given a valid value again. */
+  readonly filled: RunEvent;
+  /** The cache loses that value. */
+  readonly removed: RunEvent;
+  readonly by: string;
+  /** The query of the server that had it removed, and what became of it. */
+  readonly query: RunEvent;
+  readonly timeout: RunEvent;
+}
+
+/** What the cache reports of a value that was put into it, or removed. */
+const cacheChangeOf = ({ facts }: RunEvent) =>
+  (facts.emitted as { value: CacheOutputs['removed'] }).value;
+
+const emitted = (run: RunRecord, node: string, name: string) =>
+  run.all('emit', node).filter(({ facts }) => facts.emitted?.name === name);
+
+function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+  const removed = emitted(run, CACHE, 'removed').findLast((e) => isValid(cacheChangeOf(e).value));
+  if (removed === undefined) return undefined;
+  const { by } = cacheChangeOf(removed);
+  const filled = emitted(run, CACHE, 'filled').findLast((e) => e.number < removed.number);
+  const timeout = run
+    .all('timeout', by)
+    .findLast((e) => e.number < removed.number && e.atMs > removed.atMs - LATENCY_MAX_MS);
+  const query = queries(run).find(
+    (e) => e.node === by && timeout && Math.abs(timeout.atMs - WAIT_MS - e.atMs) < 1,
+  );
+  if (filled === undefined || timeout === undefined || query === undefined) return undefined;
+  return { filled, removed, by, query, timeout };
+}
+
+const isQuery = ({ facts: { wire } }: RunEvent, kind: 'request' | 'reply') =>
+  wire?.method === 'query' && wire.kind === kind;
+
+const queries = (run: RunRecord) => run.all('send').filter((e) => isQuery(e, 'request'));
+
+/** The answers of the database, with the arrival of the query that each of them answers. */
+function answers(run: RunRecord): { readonly arrival: RunEvent; readonly answer: RunEvent }[] {
+  const queue: RunEvent[] = [];
+  const served: { arrival: RunEvent; answer: RunEvent }[] = [];
+  for (const event of run.events) {
+    if (event.node !== DATABASE) continue;
+    if (event.kind === 'deliver' && queue.length < QUEUE_MAX) queue.push(event);
+    if (event.kind !== 'send') continue;
+    const arrival = queue.shift();
+    if (arrival !== undefined) served.push({ arrival, answer: event });
+  }
+  return served;
+}
+
+/** Sums of the last ten seconds: pages, pages that were made, queries, answers in time. */
+function totalsAtEnd({ result }: RunRecord): readonly number[] {
+  const rows = result.chart?.rows ?? [];
+  return rows.map(({ values }) => values.slice(-10).reduce((a, b) => a + b, 0));
+}
+
+const valueLost = question('took-away', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { filled, removed, by } = keyEvents;
+  return {
+    text: `At #${filled.number} the cache has a valid value. At which event is it gone again?`,
+    fact: `At #${removed.number}, ${seconds(removed.atMs - filled.atMs)} later, for ${by}. In all the time that follows, no other is put there.`,
+    about: [filled, removed],
+    answer: { event: removed },
+  };
+});
+
+const reasonForRemoval = question('saw', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { removed, by, timeout } = keyEvents;
+  return {
+    text: `What made ${by} have the value removed, at #${removed.number}?`,
+    fact: `#${timeout.number}: a query of ${by} was not answered within ${WAIT_MS / 1000} s. It had no other news of the value, and the one that it removed was valid.`,
+    about: [timeout, removed],
+    answer: {
+      choice: 'a query that was not answered in time',
+      wrong: [
+        'an answer of the database with the invalid value',
+        'the invalid value, which it had read in the cache',
+        'a key that was missing in the cache',
+      ],
+    },
+  };
+});
+
+const causingQuery = question('asked', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { removed, by, query } = keyEvents;
+  return {
+    text: `At which event had ${by} sent the query that made it do #${removed.number}?`,
+    fact: `At #${query.number}, ${seconds(query.atMs)}: before the value was valid again. What it concluded was about an earlier time.`,
+    about: [query, removed],
+    answer: { event: query },
+  };
+});
+
+const late = question('late', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const all = answers(run);
+  const sample = all.find(({ arrival }) => arrival.atMs > keyEvents.removed.atMs + 30_000);
+  if (sample === undefined) return undefined;
+  const tookS = (sample.answer.atMs - sample.arrival.atMs) / 1000;
+  return {
+    text: `At #${sample.arrival.number} a query arrives at the database. How many seconds later is it answered?`,
+    fact: `After ${tookS.toFixed(1)} s, at #${sample.answer.number}; ${WAIT_MS / 1000} s after it was sent, nobody was waiting any more. The line is full, and takes as long as its length says.`,
+    about: [sample.arrival],
+    answer: { number: Number(tookS.toFixed(1)), tolerance: 1, unit: 's' },
+  };
+});
+
+const wasted = question('wasted', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const fromMs = 1000 * Math.ceil(keyEvents.removed.atMs / 1000 + 60);
+  const isIn = ({ atMs }: RunEvent) => atMs >= fromMs && atMs < fromMs + 10_000;
+  const done = answers(run).filter(({ answer }) => isIn(answer));
+  const inTime = run.all('emit').filter((e) => e.facts.emitted?.name === 'answered' && isIn(e));
+  const [first] = done;
+  if (first === undefined) return undefined;
+  return {
+    text: `From ${fromMs / 1000} s to ${fromMs / 1000 + 10} s, how many queries does the database answer when nobody is waiting any more?`,
+    fact: `${done.length - inTime.length} of ${done.length}: as many as it can do in ten seconds, and all of them with valid values.`,
+    about: [first.answer],
+    answer: { number: done.length - inTime.length, tolerance: 5, unit: '' },
+  };
+});
+
+/** Reruns with a faster database. */
+const faster = question('faster', async (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const before = (cluster: Cluster) =>
+    cluster.after(1, () => cluster.cpu(DATABASE, { workers: CPU_FACTOR * CPUS }));
+  const [pages = 0, made = 0] = totalsAtEnd(await run.again({ before }));
+  const perS = Math.round((totalsAtEnd(run)[2] ?? 0) / 10);
+  const share = made / Math.max(1, pages);
+  return {
+    text: `Had the database had ${CPU_FACTOR} times the CPUs from the start, how many of the pages would be made at the end of this run?`,
+    fact: `Run again that way: ${describeShare(share)}. All pages together send about ${perS} queries a second when the cache is empty; a database that can do more of them empties its line, and one that cannot fills it.`,
+    about: [keyEvents.query],
+    answer: { choice: describeShare(share), wrong: ['none', 'about half', 'all'] },
+  };
+});
+
+const describeShare = (share: number) =>
+  share < 0.1 ? 'none' : share > 0.9 ? 'all' : 'about half';
+
+export const questions = [valueLost, reasonForRemoval, causingQuery, late, wasted, faster];

@@ -1,0 +1,154 @@
+/**
+ * Part R: the trigger. Without a valid value no page can be made, of course. The signature of this
+ * outage is that none can be made with a valid value either, because the servers that repair the
+ * cache keep it empty.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
+import { at, percent } from '../../../labs/kit/words.ts';
+import { Site } from '../checks/site.ts';
+import type { CacheRepairContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+const TIMES = { atMs: [60_000, 90_000] } as const;
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: {
+    'publish-invalid': { ...TIMES, forMs: [0, 60_000] },
+    'damage-cache': TIMES,
+    'stop-cache': { ...TIMES, forMs: [0, 60_000] },
+    'stop-database': { ...TIMES, forMs: [0, 60_000] },
+    'more-pages': { times: [1, 4], ...TIMES, forMs: [0, 60_000] },
+  },
+};
+
+/** Down means that at most this share of the pages is made. */
+const DOWN_SHARE = 0.05;
+const HEALTHY_SHARE = 0.99;
+const CAPACITY_FACTOR = 4;
+
+const countersOf = ({ pages, made, queries, answers, inTime, removedValid, workedMs }: Site) => {
+  return { pages, made, queries, answers, inTime, removedValid, workedMs };
+};
+
+type Counters = ReturnType<typeof countersOf>;
+
+/** Runs until half a minute after the trigger is over, and checks that the site is down. */
+function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
+  const site = new Site(cluster);
+  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => site.disturb(event));
+  cluster.run(50_000);
+  const { pages, made } = site;
+  cluster.run(10_000 - 1);
+  cluster.sometimes('all is well before the trigger', site.made - made === site.pages - pages);
+  cluster.run(overAtMs(events) + 30_000 - cluster.nowMs);
+  expectDown(cluster, site, 'collapse', 'Half a minute after the trigger, no page can be made');
+  return site;
+}
+
+const LOOK_AT = {
+  collapse: 'for how long must every page ask the database before its answers come too late?',
+  persistence: 'the value is valid again: who takes it out of the cache, and why?',
+  'capacity-cures': 'how long is the line of queries, and how long does a web server wait?',
+};
+
+/** Checks that the site is down for the next ten seconds. */
+function expectDown(
+  cluster: Cluster<CacheRepairContract>,
+  site: Site,
+  ruleId: keyof typeof LOOK_AT,
+  rule: string,
+): void {
+  const before = countersOf(site);
+  cluster.run(10_000);
+  const [pages, made] = [site.pages - before.pages, site.made - before.made];
+  cluster.expect(made <= DOWN_SHARE * pages, {
+    ruleId,
+    rule: `${rule}: at most ${percent(DOWN_SHARE)} of them (handout, Part R)`,
+    evidence: `in the 10 s before ${at(cluster.nowMs)}, ${made} of ${pages} pages were made`,
+    lookAt: LOOK_AT[ruleId],
+  });
+}
+
+export function staysDown(cluster: Cluster<CacheRepairContract>): void {
+  const site = runTrigger(cluster);
+  const before = countersOf(site);
+  const fromMs = cluster.nowMs;
+  for (let i = 0; i < 18; i++) {
+    const rule = 'With a valid value published, no page can be made for three minutes';
+    expectDown(cluster, site, 'persistence', rule);
+  }
+  expectFeedbackLoop(cluster, site, before, (cluster.nowMs - fromMs) / 1000);
+}
+
+/**
+ * Checks the feedback loop: answers that nobody waits for, and a cache that is emptied by the
+ * servers that try to fill it.
+ */
+function expectFeedbackLoop(
+  cluster: Cluster<CacheRepairContract>,
+  site: Site,
+  before: Counters,
+  seconds: number,
+): void {
+  const now = countersOf(site);
+  const utilisation = (now.workedMs - before.workedMs) / (site.cpus * seconds * 1000);
+  const answers = now.answers - before.answers;
+  const inTime = (now.inTime - before.inTime) / Math.max(1, answers);
+  const queriesPerS = (now.queries - before.queries) / seconds;
+  cluster.reportMetric(
+    `${queriesPerS.toFixed(0)} queries a second, ${percent(inTime)} of the answers in time; a valid value was removed from the cache ${now.removedValid} ×`,
+  );
+  cluster.expect(site.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'Only a value was wrong in 2010 (handout, Part R)',
+    evidence: `the site stays down, but ${site.otherCause}`,
+    lookAt: 'what can somebody type that every web server then wants to repair?',
+  });
+  expectWorkForNobody(
+    cluster,
+    'database',
+    { utilisation, answers, inTime },
+    'how long does a query wait in the line, and how long does the web server?',
+  );
+  cluster.expect(queriesPerS >= 3 * site.capacityPerS, {
+    ruleId: 'few-queries',
+    rule: 'Three times as many queries are sent as the database can do, or more (handout, Part R)',
+    evidence: `${queriesPerS.toFixed(1)} queries a second, and it can do ${site.capacityPerS}`,
+    lookAt: 'what does each page do when it finds nothing in the cache?',
+  });
+  cluster.expect(now.removedValid > 0, {
+    ruleId: 'nothing-removed',
+    rule: 'A valid value was removed from the cache by a web server (handout, Part R)',
+    evidence: 'no valid value was removed',
+    lookAt: 'what does a web server conclude from an error of the database?',
+  });
+}
+
+export function capacityAlone(cluster: Cluster<CacheRepairContract>): void {
+  const site = runTrigger(cluster);
+  site.multiplyCapacity(CAPACITY_FACTOR);
+  cluster.run(110_000);
+  const rule = `${CAPACITY_FACTOR} × the capacity alone does not bring the pages back`;
+  expectDown(cluster, site, 'capacity-cures', rule);
+}
+
+export function withoutVisitors(cluster: Cluster<CacheRepairContract>): void {
+  const site = runTrigger(cluster);
+  site.admitVisitors(0);
+  cluster.run(60_000);
+  for (const share of [0.1, 0.25, 0.5, 1]) {
+    site.admitVisitors(share);
+    cluster.run(10_000);
+  }
+  const before = countersOf(site);
+  cluster.run(30_000);
+  const share = (site.made - before.made) / Math.max(1, site.pages - before.pages);
+  cluster.expect(share >= HEALTHY_SHARE, {
+    ruleId: 'no-way-back',
+    rule: 'Without visitors for a minute, and then with more and more, the site comes back (handout, Part R)',
+    evidence: `with all of them back, ${percent(share)} of the pages are made`,
+    lookAt: 'what is still broken when visitors are let in again?',
+  });
+}

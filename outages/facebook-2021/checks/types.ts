@@ -1,0 +1,7 @@
+/** The types of the outage's nodes, as scenarios see them. */
+import type { DataCentreRpcs, SiteOutputs, SiteRpcs } from '../contract.ts';
+
+export interface BackboneContract {
+  rpcs: DataCentreRpcs & SiteRpcs;
+  outputs: SiteOutputs;
+}

@@ -1,0 +1,18 @@
+/** Evidence and questions for the findings of part F. */
+import type { Cluster } from 'faultlab';
+import { lastCalls } from '../../../labs/kit/calls.ts';
+import type { Backbone } from '../checks/backbone.ts';
+
+export function askWhyAllWithdraw(backbone: Backbone): string {
+  const { up, sites } = backbone;
+  if (!up.some((site) => backbone.isCutOff(site)))
+    return 'how many data centres does a site need to be of use?';
+  if (up.length < sites.length) return 'what does a site conclude about one that does not answer?';
+  return 'before it withdraws, how does a site know that others can take its visitors?';
+}
+
+export const lastCallsToPeers = (cluster: Cluster, node: string | undefined) =>
+  lastCalls(cluster, {
+    title: `of ${node ?? 'a withdrawn site'} to other sites`,
+    pick: ({ from }) => from === node,
+  });

@@ -1,0 +1,9 @@
+/** Describes the outputs of nodes in stories. */
+import type { OutputFormattersOf } from 'faultlab';
+import type { BackboneContract } from '../checks/types.ts';
+
+export const outputFormatters: OutputFormattersOf<BackboneContract> = {
+  advertised: () => 'is advertised again',
+  withdrawn: () => 'withdraws',
+  reached: ({ dataCentres }) => `now reaches ${dataCentres} data centres`,
+};

@@ -1,0 +1,85 @@
+/**
+ * Part R: the trigger. Losing the backbone is an outage in any case. This one was long because
+ * every site, independently and for a good reason, withdrew from the internet, which took the
+ * operators' tools down too.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { pullTrigger } from '../../../labs/kit/outages.ts';
+import { at } from '../../../labs/kit/words.ts';
+import { Backbone, ON_SITE_REPAIR_MS } from '../checks/backbone.ts';
+import type { BackboneContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+const TIMES = { atMs: [60_000, 90_000] } as const;
+const TIMES_WITH_DURATION = { ...TIMES, forMs: [0, 3_600_000] } as const;
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: {
+    'run-command': { share: [0, 1], ...TIMES },
+    'stop-data-centres': { count: [1, 3], ...TIMES_WITH_DURATION },
+    'stop-dns-servers': { share: [0, 1], ...TIMES_WITH_DURATION },
+    'cut-internet': { share: [0, 1], ...TIMES_WITH_DURATION },
+  },
+};
+
+/** Time for probes, and a decision. */
+const SETTLED_MS = 60_000;
+const OUTAGE_MS = 1_200_000;
+
+/**
+ * Runs the trigger, and checks that from a minute later no DNS server is found for twenty minutes.
+ */
+function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
+  const backbone = new Backbone(cluster);
+  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => backbone.disturb(event));
+  cluster.run(60_000 - 1);
+  const all = backbone.sites.length;
+  cluster.sometimes('all is well before the trigger', backbone.found.length === all);
+  const [{ atMs }] = events;
+  cluster.run(atMs + SETTLED_MS - cluster.nowMs);
+  const untilMs = cluster.nowMs + OUTAGE_MS;
+  while (cluster.nowMs < untilMs) {
+    const { found } = backbone;
+    cluster.expect(found.length === 0, {
+      ruleId: 'still-found',
+      rule: 'From a minute after the trigger, for twenty minutes, no site is found on the internet (handout, Part R)',
+      evidence: `at ${at(cluster.nowMs)} visitors find ${found.length} of ${all} sites, ${found[0]} among them`,
+      lookAt: 'when does a site take itself off the internet, and which ones have no reason to?',
+    });
+    cluster.run(5000);
+  }
+  cluster.expect(backbone.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'All DNS servers and data centres run; what failed in 2021 was the backbone (handout, Part R)',
+    evidence: `no site is found, but ${backbone.otherCause}`,
+    lookAt: 'what was the command meant to measure, and what did it do instead?',
+  });
+  return backbone;
+}
+
+export function allWithdraw(cluster: Cluster<BackboneContract>): void {
+  const backbone = runTrigger(cluster);
+  cluster.reportMetric(
+    `${backbone.withdrawals} sites have withdrawn, with every DNS server running`,
+  );
+}
+
+export function toolsAreGone(cluster: Cluster<BackboneContract>): void {
+  const backbone = runTrigger(cluster);
+  cluster.runUntil(() => backbone.repairedAfterMs !== undefined, ON_SITE_REPAIR_MS);
+  const { repairedAfterMs = Number.POSITIVE_INFINITY } = backbone;
+  cluster.expect(repairedAfterMs === ON_SITE_REPAIR_MS, {
+    ruleId: 'repaired-from-afar',
+    rule: 'Without DNS there are no tools: the backbone is repaired on site (handout, Part R)',
+    evidence: `it was mended after ${at(repairedAfterMs)}`,
+    lookAt: 'for how long did people find a DNS server?',
+  });
+  cluster.run(SETTLED_MS);
+  cluster.expect(backbone.found.length === backbone.sites.length, {
+    ruleId: 'no-way-back',
+    rule: 'With the backbone, all sites come back within a minute (handout, Part R)',
+    evidence: `${backbone.found.length} of ${backbone.sites.length} are found`,
+    lookAt: 'what is still broken?',
+  });
+}

@@ -1,0 +1,24 @@
+/** Evidence and questions for the findings of part F. */
+import type { Cluster } from 'faultlab';
+import { lastCalls } from '../../../labs/kit/calls.ts';
+import type { Region } from '../checks/region.ts';
+
+/**
+ * Shows both sides: which tasks the datastore admitted, and the requests of one task that is still
+ * down.
+ */
+export function lastAdmissions(cluster: Cluster, region: Region): string[] {
+  const waiting = region.tasks.find((task) => cluster.isUp(task) && !region.isUp(task));
+  const granted = lastCalls(cluster, {
+    title: 'that took a place or gave it back',
+    pick: ({ method, reply }) => method === 'started' || reply?.body === true,
+    rowsMax: 4,
+  });
+  return [...granted, ...lastCallsOfTask(cluster, waiting)];
+}
+
+export const lastCallsOfTask = (cluster: Cluster, node: string | undefined) =>
+  lastCalls(cluster, {
+    title: `of ${node ?? 'a waiting task'} about its place`,
+    pick: ({ from }) => from === node,
+  });

@@ -1,0 +1,181 @@
+/**
+ * The questions of `lab explain` about the run of the student's own trigger: what one task did
+ * during and after the blank policy, what its reads cost and achieved, and what would have ended
+ * the outage.
+ */
+import {
+  type Cluster,
+  citeEvent,
+  nearlyHowMany,
+  question,
+  type RunEvent,
+  type RunRecord,
+  seconds,
+} from 'faultlab';
+import { MARKS } from '../checks/region.ts';
+
+const STORE = 'd1';
+const WINDOW_MS = 10_000;
+const LATER_MS = 60_000;
+
+interface KeyEvents {
+  readonly written: RunEvent;
+  /** The policy is good again. */
+  readonly back: RunEvent;
+}
+
+function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+  const written = run.events.find(({ facts }) => facts.words === MARKS.written);
+  const back = run.events.find(({ facts }) => facts.words === MARKS.back);
+  return written === undefined || back === undefined ? undefined : { written, back };
+}
+
+const tasksOf = (run: RunRecord) => run.nodes.filter((node) => node.startsWith('t'));
+
+const outputEvents = (run: RunRecord, name: string, task?: string) =>
+  run.all('emit', task).filter(({ facts }) => facts.emitted?.name === name);
+const reasonOf = ({ facts }: RunEvent) =>
+  (facts.emitted?.value as { readonly reason?: string } | undefined)?.reason;
+const between = (events: readonly RunEvent[], fromMs: number, toMs: number) =>
+  events.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
+
+/** Whether an event sends or delivers the reply to a read. */
+const isReadReply = ({ facts: { wire } }: RunEvent) =>
+  wire?.kind === 'reply' && wire.method === 'read';
+
+/** The start of a window in the middle of the outage. All counts use the same one. */
+const windowStartMs = ({ back }: KeyEvents) => Math.ceil((back.atMs + LATER_MS) / 1000) * 1000;
+
+/** One attempt of a task to start: from its first read to its end, good or bad. */
+interface StartAttempt {
+  readonly task: string;
+  readonly began: RunEvent;
+  readonly ended: RunEvent;
+}
+
+function startsOf(run: RunRecord): StartAttempt[] {
+  return tasksOf(run).flatMap((task) => {
+    const ends = [...outputEvents(run, 'down', task), ...outputEvents(run, 'up', task)];
+    return outputEvents(run, 'starting', task).flatMap((began) => {
+      const interveneAt = ends.filter(({ number }) => number > began.number);
+      const [ended] = interveneAt.sort((a, b) => a.number - b.number);
+      return ended === undefined ? [] : [{ task, began, ended }];
+    });
+  });
+}
+
+const whileBlank = question('while-blank', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { written, back } = keyEvents;
+  const downs = between(outputEvents(run, 'down'), written.atMs, back.atMs);
+  const crashes = downs.filter((down) => reasonOf(down) === 'crashed').length;
+  const tasks = tasksOf(run).length;
+  return {
+    text: `From ${seconds(written.atMs)} to ${seconds(back.atMs)} one policy was blank. How many crashes were there in that time, of all ${tasks} tasks together?`,
+    fact: `${crashes}; another ${downs.length - crashes} starts were killed after 30 s. A task that has crashed must read all rows before it can crash again, and ${crashes > tasks ? 'few' : 'none'} got that far: the herd was there before the data was good.`,
+    about: [written, back],
+    answer: { number: crashes, tolerance: Math.ceil(tasks / 10), unit: '' },
+  };
+});
+
+const rowsOfOne = question('rows-of-one', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const fromMs = windowStartMs(keyEvents);
+  const killed = startsOf(run).filter(
+    ({ began, ended }) => began.atMs > fromMs && reasonOf(ended) === 'too-slow',
+  );
+  if (killed.length === 0) return undefined;
+  const { task, began, ended } = run.draw('rows-of-one').pick(killed);
+  const rows = between(run.all('deliver', task).filter(isReadReply), began.atMs, ended.atMs).length;
+  return {
+    text: `${citeEvent(began)}; it is killed at ${seconds(ended.atMs)}. How many of the 20 rows had it been given by then?`,
+    fact: `${rows}: each answer took as long as one read for every other task that was waiting. What it had read was thrown away with it.`,
+    about: [began, ended],
+    answer: { number: rows, tolerance: 1, unit: 'rows' },
+  };
+});
+
+const answered = question('answered', (run) => {
+  const keyEvents = keyEventsOf(run);
+  const fromMs = keyEvents && windowStartMs(keyEvents);
+  const sent = run.all('send', STORE).filter(isReadReply);
+  const rows = fromMs === undefined ? [] : between(sent, fromMs, fromMs + WINDOW_MS);
+  const [first] = rows;
+  if (keyEvents === undefined || fromMs === undefined || first === undefined) return undefined;
+  return {
+    text: `How many rows did ${STORE} give out from ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)}, a minute after the data was good again?`,
+    fact: `${rows.length}: five CPUs, and 0.2 s for each row. It did all that it could.`,
+    about: [first],
+    answer: { number: rows.length, tolerance: 5, unit: 'rows' },
+  };
+});
+
+const ended = question('ended', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const fromMs = windowStartMs(keyEvents);
+  const count = between(outputEvents(run, 'up'), fromMs, fromMs + LATER_MS).length;
+  return {
+    text: `In the minute from ${seconds(fromMs)} on, the datastore could have read all rows for 75 tasks. How many starts ended well in it?`,
+    fact: `${count}. Its work went to all of them in turn, and none was ready before it was killed.`,
+    about: [keyEvents.back],
+    answer: { number: count, tolerance: 0, unit: '' },
+  };
+});
+
+type RerunOptions = Parameters<RunRecord['again']>[0];
+
+/** How many tasks serve at the end: those that never went down, or have come up since. */
+function upAtEnd(run: RunRecord): number {
+  const down = new Set<string>();
+  for (const { node = '', facts } of run.all('emit')) {
+    if (facts.emitted?.name === 'down') down.add(node);
+    if (facts.emitted?.name === 'up') down.delete(node);
+  }
+  return tasksOf(run).length - down.size;
+}
+
+/** Makes a question that reruns with one thing changed, and asks how the region ends up. */
+function whatIf(
+  name: string,
+  describeChange: (fromMs: number) => string,
+  explanation: string,
+  change: (fromMs: number) => RerunOptions,
+) {
+  return question(name, async (run) => {
+    const keyEvents = keyEventsOf(run);
+    if (keyEvents === undefined) return undefined;
+    const fromMs = windowStartMs(keyEvents);
+    const other = await run.again(change(fromMs));
+    const upCount = upAtEnd(other);
+    return {
+      text: `${describeChange(fromMs)} roughly how many of the ${tasksOf(other).length} tasks would have served at the end?`,
+      fact: `Run again that way: ${upCount}. ${explanation}`,
+      about: [keyEvents.back],
+      answer: nearlyHowMany(upCount / tasksOf(other).length),
+    };
+  });
+}
+
+const interveneAt = (fromMs: number, intervene: (cluster: Cluster) => void): RerunOptions => {
+  return { before: (cluster) => cluster.after(fromMs, () => intervene(cluster)) };
+};
+
+const twiceAsFast = whatIf(
+  'twice-as-fast',
+  (fromMs) =>
+    `If ${STORE} had had ten CPUs instead of five from ${seconds(fromMs)} on, and nothing else had changed:`,
+  'With twice the capacity all of them together need forty seconds, and a task has thirty.',
+  (fromMs) => interveneAt(fromMs, (cluster) => cluster.cpu(STORE, { workers: 10 })),
+);
+
+const smallRegion = whatIf(
+  'small-region',
+  () => 'If the same had been done to a region of 25 tasks with the same datastore:',
+  'It has 25 × 20 rows to read, which takes twenty seconds: less than a task has. Small regions came back without help.',
+  () => ({ nodes: { t: 25, d: 1, o: 1 } }),
+);
+
+export const questions = [whileBlank, rowsOfOne, answered, ended, twiceAsFast, smallRegion];

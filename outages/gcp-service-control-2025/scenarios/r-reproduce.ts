@@ -1,0 +1,89 @@
+/**
+ * Part R: the trigger. Bad data crashes every task, which is half of this outage. The other half, a
+ * thundering herd, keeps the region down once the data is good again.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
+import { at, percent } from '../../../labs/kit/words.ts';
+import { Region } from '../checks/region.ts';
+import type { ServiceControlContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+const TIMES = { atMs: [60_000, 90_000] } as const;
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: {
+    'blank-policy': { ...TIMES, forMs: [0, 300_000] },
+    'restart-tasks': { share: [0, 1], ...TIMES },
+    'stop-datastore': { ...TIMES, forMs: [0, 300_000] },
+  },
+};
+
+const DOWN_SHARE = 0.05;
+
+/** Runs until a minute after the trigger is over. */
+function runTrigger(cluster: Cluster<ServiceControlContract>): Region {
+  const region = new Region(cluster);
+  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => region.disturb(event));
+  cluster.run(60_000 - 1);
+  cluster.sometimes('all tasks serve before the trigger', region.up === 1);
+  cluster.run(overAtMs(events) + 60_000 - cluster.nowMs);
+  return region;
+}
+
+function expectDown(
+  cluster: Cluster<ServiceControlContract>,
+  region: Region,
+  ruleId: string,
+  rule: string,
+): void {
+  const count = Math.round(region.up * region.tasks.length);
+  cluster.expect(region.up <= DOWN_SHARE, {
+    ruleId,
+    rule: `${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, Part R)`,
+    evidence: `at ${at(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.tooSlow} starts that were too slow so far`,
+    lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
+  });
+}
+
+export function staysDown(cluster: Cluster<ServiceControlContract>): void {
+  const region = runTrigger(cluster);
+  const { workedMs, starts, tooSlow } = region;
+  const beganAtMs = cluster.nowMs;
+  for (let second = 0; second < 180; second++) {
+    expectDown(cluster, region, 'comes-back', 'The region stays down for three minutes');
+    cluster.run(1000);
+  }
+  const utilisation = (region.workedMs - workedMs) / (region.cpus * (cluster.nowMs - beganAtMs));
+  const killedStarts = region.tooSlow - tooSlow;
+  cluster.reportMetric(
+    `after the trigger: datastore ${percent(utilisation)} busy, ${region.starts - starts} starts ended well, ${killedStarts} were too slow`,
+  );
+  cluster.expect(region.otherCause === undefined && region.crashes >= region.tasks.length, {
+    ruleId: 'other-cause',
+    rule: 'It was a policy that crashed all tasks (handout, Part R)',
+    evidence: `the region stays down, but ${region.otherCause ?? `only ${region.crashes} tasks crashed`}`,
+    lookAt: 'which data does every task read, and what does it do with it?',
+  });
+  cluster.expect(utilisation >= 0.95 && killedStarts >= 5 * region.tasks.length, {
+    ruleId: 'no-herd',
+    rule: 'The datastore is busy all the time, with starts that are killed before they end (handout, Part R)',
+    evidence: `its CPUs are ${percent(utilisation)} busy; ${killedStarts} starts were too slow in three minutes`,
+    lookAt: 'what is a read worth to a task that is killed before its last one?',
+  });
+}
+
+/** The operators' remedy: start fewer tasks at a time. */
+export function throttled(cluster: Cluster<ServiceControlContract>): void {
+  const region = runTrigger(cluster);
+  expectDown(cluster, region, 'comes-back', 'The region is down before it is throttled');
+  region.throttle(5, 10_000);
+  cluster.run(60_000 + region.tasks.length * 2000 + 60_000);
+  cluster.expect(region.up >= 0.95, {
+    ruleId: 'no-way-back',
+    rule: 'Started in small groups, the tasks come back (handout, Part R)',
+    evidence: `at ${at(cluster.nowMs)} ${percent(region.up)} of the tasks serve`,
+    lookAt: 'what is still wrong with the data when the tasks are let go?',
+  });
+}

@@ -1,0 +1,252 @@
+/**
+ * The grader's model of the two regions: which database took which write, which ones have it, and
+ * the faults of the network. Nothing is taken from the repaired file.
+ */
+import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
+import type { Disturbance } from '../contract.ts';
+import type { RegionFailoverContract } from './types.ts';
+
+const CONTROLLER = 'k1';
+const EAST_APP = 'a1';
+const WEST_APP = 'a2';
+/** 18 writes a second in the East, 2 in the West. */
+const EAST_EVERY_MS = 55;
+const WEST_EVERY_MS = 500;
+/** The one-way latency between the regions. */
+const WAN_LATENCY_MS = 30;
+/** A write under an old epoch may have been on its way for this long. */
+const IN_FLIGHT_MS = 1000;
+
+export interface AcknowledgedWrite {
+  readonly write: string;
+  readonly by: string;
+  readonly epoch: number;
+  readonly tookMs: number;
+  readonly atMs: number;
+  readonly app: string;
+}
+
+/** A write taken under an old epoch when a newer primary had long been taking others. */
+interface SplitBrainWrite {
+  readonly old: AcknowledgedWrite;
+  readonly new: AcknowledgedWrite;
+}
+
+export class Regions {
+  readonly east: readonly string[];
+  readonly west: readonly string[];
+  readonly #cluster: Cluster<RegionFailoverContract>;
+  readonly #written: AcknowledgedWrite[] = [];
+  /** How many of them the databases of each region took. */
+  readonly #taken = { east: 0, west: 0 };
+  readonly #setAside = new Set<string>();
+  readonly #discarded: string[] = [];
+  readonly #splits: SplitBrainWrite[] = [];
+  /** The first write of the newest epoch. */
+  #newest: AcknowledgedWrite | undefined;
+  readonly #promotions: { name: string; epoch: number; atMs: number }[] = [];
+  readonly #missesSetAside = new Set<string>();
+  #failed = 0;
+  #otherCause: string | undefined;
+
+  constructor(cluster: Cluster<RegionFailoverContract>) {
+    this.#cluster = cluster;
+    this.east = nodesOfKind(cluster, 'e');
+    this.west = nodesOfKind(cluster, 'w');
+    cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
+    const inEast = new Set([...this.east, EAST_APP]);
+    cluster.filter(({ from, to, method }) => {
+      if (method === 'setAside' && this.#missesSetAside.delete(to)) return 'drop';
+      return inEast.has(from) === inEast.has(to) ? undefined : WAN_LATENCY_MS;
+    });
+    cluster.onEmit((...output) => this.#onEmit(...output));
+    cluster.chart(1000, [
+      { name: 'East takes', unit: '/s', of: 'count', read: () => this.#taken.east },
+      { name: 'West takes', unit: '/s', of: 'count', read: () => this.#taken.west },
+      { name: 'failed', unit: '/s', of: 'count', read: () => this.#failed },
+      { name: 'East waits', unit: 'ms', of: 'level', read: () => this.eastLatencyMs(1000) },
+    ]);
+    cluster.invoke(EAST_APP, 'begin', EAST_EVERY_MS);
+    cluster.invoke(WEST_APP, 'begin', WEST_EVERY_MS);
+  }
+
+  /** Acknowledged writes, in order of time. */
+  get written(): readonly AcknowledgedWrite[] {
+    return this.#written;
+  }
+
+  get splits(): readonly SplitBrainWrite[] {
+    return this.#splits;
+  }
+
+  get promotions(): readonly {
+    readonly name: string;
+    readonly epoch: number;
+    readonly atMs: number;
+  }[] {
+    return this.#promotions;
+  }
+
+  /** The database that was promoted last. */
+  get primary(): string {
+    return this.#promotions.at(-1)?.name ?? 'e1';
+  }
+
+  get setAside(): number {
+    return this.#setAside.size;
+  }
+
+  /** Writes that databases had to forget. */
+  get discarded(): readonly string[] {
+    return this.#discarded;
+  }
+
+  /** The longest time without any write, from `fromMs` on. */
+  gapMs(fromMs: number): number {
+    const times = [fromMs, ...this.#written.map(({ atMs }) => atMs), this.#cluster.nowMs];
+    const later = times.filter((atMs) => atMs >= fromMs);
+    return Math.max(...later.map((atMs, i) => atMs - (later[i - 1] ?? fromMs)));
+  }
+
+  get otherCause(): string | undefined {
+    return this.#otherCause;
+  }
+
+  /** The median latency of the East's writes in the last `ms`, or 0 if there were none. */
+  eastLatencyMs(ms: number): number {
+    const sinceMs = this.#cluster.nowMs - ms;
+    const latencies: number[] = [];
+    for (let i = this.#written.length - 1; i >= 0; i--) {
+      const { app, atMs, tookMs } = this.#written[i] as AcknowledgedWrite;
+      if (atMs < sinceMs) break;
+      if (app === EAST_APP) latencies.push(tookMs);
+    }
+    return latencies.sort((a, b) => a - b)[Math.floor(latencies.length / 2)] ?? 0;
+  }
+
+  /** Acknowledged writes of `databases` that none of `others` has. */
+  onlyIn(databases: readonly string[], others: readonly string[]): readonly AcknowledgedWrite[] {
+    const stored = new Set(others.flatMap((name) => this.#writesOf(name)));
+    return this.#written.filter(({ by, write }) => databases.includes(by) && !stored.has(write));
+  }
+
+  /** Acknowledged writes that the primary does not have, and that were not set aside. */
+  get lost(): readonly AcknowledgedWrite[] {
+    const stored = new Set(this.#writesOf(this.primary));
+    // What was acknowledged in this very moment is there, too.
+    return this.#written.filter(({ write }) => !stored.has(write) && !this.#setAside.has(write));
+  }
+
+  /** The databases that run, but lack more than `writes` of what the primary has. */
+  behind(writes: number): readonly string[] {
+    const all = this.#writesOf(this.primary).length;
+    return [...this.east, ...this.west].filter(
+      (name) => this.#cluster.isUp(name) && this.#writesOf(name).length < all - writes,
+    );
+  }
+
+  disturb(event: Disturbance): void {
+    const cluster = this.#cluster;
+    const seconds = `${event.forMs / 1000} s`;
+    switch (event.do) {
+      case 'cut-east':
+        this.cutEast(event.forMs);
+        break;
+      case 'hang-east':
+        this.#otherCause = `everything in the East hung for ${seconds}`;
+        this.#hang([...this.east, EAST_APP], 'the East', event.forMs);
+        break;
+      case 'hang-primary':
+        this.#otherCause = `the primary hung for ${seconds}`;
+        this.#hang(['e1'], 'e1', event.forMs);
+        break;
+      case 'cut-controller':
+        this.#otherCause = `the controller could not be reached for ${seconds}`;
+        cluster.markChart(`${CONTROLLER} cannot be reached`);
+        cluster.isolate(CONTROLLER);
+        cluster.after(event.forMs, () => this.#heal());
+        break;
+    }
+  }
+
+  /** The network between the East and everything else is gone. */
+  cutEast(forMs: number): void {
+    const cluster = this.#cluster;
+    cluster.markChart('the East cannot be reached');
+    cluster.partition([...this.east, EAST_APP], [...this.west, CONTROLLER, WEST_APP]);
+    cluster.after(forMs, () => this.#heal());
+  }
+
+  /** Only the controller cannot reach a database. */
+  cutFromController(name: string, forMs: number): void {
+    const cluster = this.#cluster;
+    cluster.markChart(`${CONTROLLER} and ${name} cannot reach each other`);
+    cluster.cut(CONTROLLER, name);
+    cluster.cut(name, CONTROLLER);
+    cluster.after(forMs, () => this.#heal());
+  }
+
+  /** A replica gets nothing from the primary any more. */
+  cutReplica(name: string): void {
+    this.#cluster.markChart(`${name} gets nothing from e1 any more`);
+    this.#cluster.cut(name, 'e1');
+  }
+
+  loseFirstSetAside(): void {
+    this.#cluster.markChart('the first setAside to each database in the East will be lost');
+    for (const name of this.east) this.#missesSetAside.add(name);
+  }
+
+  crash(names: readonly string[]): void {
+    this.#cluster.markChart(
+      `${names.join(', ')} ${names.length === 1 ? 'is' : 'are'} gone for good`,
+    );
+    for (const name of names) this.#cluster.crash(name);
+  }
+
+  repairByHand(): void {
+    this.#cluster.markChart('people set the writes aside, and have the databases rejoin');
+    this.#cluster.invoke(CONTROLLER, 'repairByHand');
+  }
+
+  #heal(): void {
+    this.#cluster.heal();
+    this.#cluster.markChart('the network is back');
+  }
+
+  #hang(nodes: readonly string[], description: string, forMs: number): void {
+    const cluster = this.#cluster;
+    cluster.markChart(`${description} hangs`);
+    for (const node of nodes) cluster.pause(node);
+    cluster.after(forMs, () => {
+      for (const node of nodes) cluster.resume(node);
+      cluster.markChart(`${description} goes on`);
+    });
+  }
+
+  #writesOf(name: string): readonly string[] {
+    return this.#cluster.invoke(name, 'writes') ?? [];
+  }
+
+  #onEmit(...[node, name, value]: Emitted<RegionFailoverContract>): void {
+    const { nowMs } = this.#cluster;
+    if (name === 'written') this.#onWritten({ ...value, app: node, atMs: nowMs });
+    if (name === 'failed') this.#failed++;
+    if (name === 'promoted') {
+      this.#promotions.push({ name: node, epoch: value.epoch, atMs: nowMs });
+      this.#cluster.markChart(`${node} is promoted`);
+    }
+    if (name === 'set-aside') for (const write of value.writes) this.#setAside.add(write);
+    if (name === 'discarded') this.#discarded.push(...value.writes);
+  }
+
+  #onWritten(written: AcknowledgedWrite): void {
+    this.#written.push(written);
+    this.#taken[this.east.includes(written.by) ? 'east' : 'west']++;
+    const newest = this.#newest;
+    if (newest === undefined || written.epoch > newest.epoch) this.#newest = written;
+    else if (written.epoch < newest.epoch && written.atMs > newest.atMs + IN_FLIGHT_MS) {
+      this.#splits.push({ old: written, new: newest });
+    }
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * The questions of `lab explain` about the run of the student's own trigger: who knew what when,
+ * which writes only one side has, and what would have happened otherwise.
+ */
+import { type Cluster, outputs, question, type RunEvent, type RunRecord, seconds } from 'faultlab';
+import type { AppOutputs } from '../contract.ts';
+
+interface WriteEvent {
+  readonly event: RunEvent;
+  readonly by: string;
+  readonly tookMs: number;
+}
+
+interface KeyEvents {
+  readonly promotion: RunEvent;
+  readonly west: string;
+  /** The last write that the old primary took. */
+  readonly last: WriteEvent;
+  /** The first one of the new primary. */
+  readonly first: WriteEvent;
+  readonly writes: readonly WriteEvent[];
+}
+
+function writesOf(run: RunRecord): readonly WriteEvent[] {
+  const written = outputs<AppOutputs['written']>(run, 'written');
+  return written.map(({ event, value: { by, tookMs } }) => ({ event, by, tookMs }));
+}
+
+const promotionsOf = (run: RunRecord) => outputs(run, 'promoted').map(({ event }) => event);
+
+function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+  const [promotion] = promotionsOf(run);
+  const west = promotion?.node;
+  if (promotion === undefined || west === undefined) return undefined;
+  const writes = writesOf(run);
+  const last = writes.findLast(({ by }) => by === 'e1');
+  const first = writes.find(({ by }) => by === west);
+  if (last === undefined || first === undefined) return undefined;
+  return { promotion, west, last, first, writes };
+}
+
+const promoted = question('promoted', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { promotion, west } = keyEvents;
+  return {
+    text: 'At which event did a second database become the primary?',
+    fact: `At #${promotion.number}: ${west}, at ${seconds(promotion.atMs)}. Nobody could tell e1.`,
+    about: [promotion],
+    answer: { event: promotion },
+  };
+});
+
+const splitBrainWrites = question('both-took', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const { first, last, writes, west } = keyEvents;
+  const inEast = writes.filter(
+    ({ by, event }) => by === 'e1' && event.number > first.event.number,
+  ).length;
+  return {
+    text: `${west} took its first write at ${seconds(first.event.atMs)}. How many writes did e1 take from then on?`,
+    fact: `${inEast}, the last of them at ${seconds(last.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
+    about: [first.event, last.event],
+    answer: { number: inEast, tolerance: 0, unit: '' },
+  };
+});
+
+/** Asks for the first message that told the old primary of the failover. */
+const oldPrimaryStopped = question('told', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const follow = run
+    .all('send', 'k1')
+    .filter(({ facts: { wire } }) => wire?.method === 'follow' && wire.to === 'e1')
+    .find((send) => send.number > keyEvents.promotion.number);
+  const arrival = follow && run.arrival(follow);
+  if (follow === undefined || arrival === undefined) return undefined;
+  return {
+    text: `Which event made e1 take no more writes after ${seconds(keyEvents.last.event.atMs)}?`,
+    fact: `#${arrival.number}: the controller reaches e1 again, and tells it to follow ${keyEvents.west}.`,
+    about: [keyEvents.last.event, arrival],
+    answer: { event: arrival, orAlso: [follow] },
+  };
+});
+
+const eastLatency = question('east-waits', (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const eastWrites = keyEvents.writes.filter(({ event }) => event.node === 'a1');
+  const median = (writes: readonly WriteEvent[]) =>
+    writes.map(({ tookMs }) => tookMs).sort((a, b) => a - b)[Math.floor(writes.length / 2)] ?? 0;
+  const before = median(eastWrites.slice(0, 100));
+  const after = median(eastWrites.slice(-100));
+  return {
+    text: `For half of its first hundred writes, a1 waited ${before} ms or less. And for half of its last hundred?`,
+    fact: `${after} ms: each has to go to ${keyEvents.west} and back, 30 ms one way. An application that makes twenty writes one after the other for one page needs more than a second for them.`,
+    about: [keyEvents.last.event],
+    answer: { number: after, tolerance: 2, unit: 'ms' },
+  };
+});
+
+/** Reruns with the partition healed sooner. */
+const sooner = question('sooner', async (run) => {
+  const keyEvents = keyEventsOf(run);
+  if (keyEvents === undefined) return undefined;
+  const healAtMs = keyEvents.promotion.atMs - 3000;
+  const before = (cluster: Cluster) => cluster.after(healAtMs, () => cluster.heal());
+  const other = await run.again({ before });
+  const promotions = promotionsOf(other).length;
+  return {
+    text: `If the network had come back at ${seconds(healAtMs)}, three seconds before ${keyEvents.west} was promoted, how many databases would have been promoted in the whole run?`,
+    fact: `Run again that way: ${promotions}. ${promotions === 0 ? 'Three seconds made all the difference' : 'The failover was under way'}; the writes from before are fetched as soon as there is a network.`,
+    about: [keyEvents.promotion],
+    answer: {
+      choice: String(promotions),
+      wrong: ['0', '1', '2', '3'].filter((n) => n !== String(promotions)),
+      inOrder: true,
+    },
+  };
+});
+
+/** Reruns with the promotion lost once, so that the controller tries again a second later. */
+const lostOnce = question('promotion-lost', async (run) => {
+  const keyEvents = keyEventsOf(run);
+  const send = run
+    .all('send', 'k1')
+    .findLast((e) => e.facts.method === 'promote' && e.number < (keyEvents?.promotion.number ?? 0));
+  if (keyEvents === undefined || send === undefined) return undefined;
+  const other = keyEventsOf(await run.again({ drop: [send.facts.message ?? 0] }));
+  const laterMs = other === undefined ? 0 : other.promotion.atMs - keyEvents.promotion.atMs;
+  if (other === undefined || laterMs <= 0) return undefined;
+  return {
+    text: `#${send.number} tells ${keyEvents.west} to be the primary. Had the network lost it, how many ms later would a database in the West have been promoted?`,
+    fact: `Run again without #${send.number}: ${Math.round(laterMs)} ms later. The controller looks once a second, and promotes whoever is best then.`,
+    about: [send, keyEvents.promotion],
+    answer: { number: Math.round(laterMs), tolerance: 20, unit: 'ms' },
+  };
+});
+
+export const questions = [
+  promoted,
+  splitBrainWrites,
+  oldPrimaryStopped,
+  eastLatency,
+  sooner,
+  lostOnce,
+];

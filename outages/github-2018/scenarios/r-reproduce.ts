@@ -1,0 +1,106 @@
+/**
+ * Part R: the trigger. Writes can be lost in many ways. In this one each region has taken writes
+ * that the other lacks, so the East cannot rejoin even though nothing is broken any more.
+ */
+import type { Cluster, TriggerBudget } from 'faultlab';
+import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
+import { at } from '../../../labs/kit/words.ts';
+import { Regions } from '../checks/regions.ts';
+import type { RegionFailoverContract } from '../checks/types.ts';
+import type { Trigger } from '../contract.ts';
+
+const TIMES = { atMs: [60_000, 90_000], forMs: [0, 60_000] } as const;
+
+export const BUDGET: TriggerBudget = {
+  eventsMax: 1,
+  kinds: { 'cut-east': TIMES, 'hang-east': TIMES, 'hang-primary': TIMES, 'cut-controller': TIMES },
+};
+
+/** Writes on each side that the other lacks. */
+const DIVERGED_WRITES_MIN = 50;
+const SPLIT_MS = 25_000;
+const AFTER_MS = 60_000;
+
+/** Runs until a minute after the trigger, and checks that the regions have diverged. */
+function runTrigger(cluster: Cluster<RegionFailoverContract>): {
+  regions: Regions;
+  latencyBeforeMs: number;
+} {
+  const regions = new Regions(cluster);
+  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => regions.disturb(event));
+  const [first] = events;
+  cluster.run(first.atMs - 1);
+  cluster.sometimes('all is well before the trigger', regions.lost.length === 0);
+  const latencyBeforeMs = regions.eastLatencyMs(10_000);
+  cluster.run(overAtMs(events) + AFTER_MS - cluster.nowMs);
+  const [onlyEast, onlyWest] = countDivergedWrites(regions);
+  cluster.expect(onlyEast >= DIVERGED_WRITES_MIN && onlyWest >= DIVERGED_WRITES_MIN, {
+    ruleId: 'not-parted',
+    rule: `Each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, Part R)`,
+    evidence: `at ${at(cluster.nowMs)} ${onlyEast} writes are only in the East, and ${onlyWest} only in the West; ${describePromotions(regions)}`,
+    lookAt: 'who must be promoted, and who must not hear of it for a long time?',
+  });
+  return { regions, latencyBeforeMs };
+}
+
+function countDivergedWrites(regions: Regions): readonly [number, number] {
+  const { east, west } = regions;
+  return [regions.onlyIn(east, west).length, regions.onlyIn(west, east).length];
+}
+
+const describePromotions = ({ promotions }: Regions) =>
+  promotions.length === 0
+    ? 'nobody was promoted'
+    : promotions.map(({ name, atMs }) => `${name} was promoted at ${at(atMs)}`).join(', ');
+
+export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
+  const { regions, latencyBeforeMs } = runTrigger(cluster);
+  const [onlyEast, onlyWest] = countDivergedWrites(regions);
+  const { splits } = regions;
+  const splitMs = (splits.at(-1)?.old.atMs ?? 0) - (splits[0]?.new.atMs ?? 0);
+  const latencyMs = regions.eastLatencyMs(10_000);
+  cluster.reportMetric(
+    `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${at(splitMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
+  );
+  cluster.expect(regions.otherCause === undefined, {
+    ruleId: 'other-cause',
+    rule: 'The network between the regions failed, and nothing else (handout, Part R)',
+    evidence: `the regions have parted, but ${regions.otherCause}`,
+    lookAt: 'who could reach whom on 21 October 2018?',
+  });
+  cluster.expect(splitMs >= SPLIT_MS, {
+    ruleId: 'no-two-primaries',
+    rule: `Two primaries take writes for ${at(SPLIT_MS)} or longer (handout, Part R)`,
+    evidence: `both took writes for ${at(splitMs)}; ${describePromotions(regions)}`,
+    lookAt: 'when does the old primary learn that there is a new one?',
+  });
+  const stuck = regions.behind(DIVERGED_WRITES_MIN).filter((name) => regions.east.includes(name));
+  cluster.expect(stuck.length === regions.east.length, {
+    ruleId: 'way-back',
+    rule: 'A minute after the network is back, no database in the East follows the primary (handout, Part R)',
+    evidence: `${stuck.length} of ${regions.east.length} are behind`,
+    lookAt: 'what do databases in the East have that the primary lacks?',
+  });
+  cluster.expect(latencyMs >= 10 * latencyBeforeMs, {
+    ruleId: 'no-wait',
+    rule: 'A write in the East takes ten times as long as before (handout, Part R)',
+    evidence: `half of them take ${latencyMs} ms or less, and ${latencyBeforeMs} ms before`,
+    lookAt: 'where is the primary now?',
+  });
+}
+
+/** The operators' remedy, which lost nothing but took them a day. */
+export function repairedByHand(cluster: Cluster<RegionFailoverContract>): void {
+  const { regions } = runTrigger(cluster);
+  regions.repairByHand();
+  cluster.run(30_000);
+  const behind = regions.behind(DIVERGED_WRITES_MIN);
+  const { lost } = regions;
+  cluster.reportMetric(`${regions.setAside} writes are to be brought back in by hand`);
+  cluster.expect(behind.length === 0 && lost.length === 0, {
+    ruleId: 'not-repaired',
+    rule: 'Once the writes of the East are set aside, its databases follow again (handout, Part R)',
+    evidence: `${behind.length === 0 ? 'no database' : behind.join(', ')} behind, ${lost.length} writes lost`,
+    lookAt: 'is your trigger over by then?',
+  });
+}

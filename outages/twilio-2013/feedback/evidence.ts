@@ -1,0 +1,77 @@
+/** Evidence and questions for the findings of part F. */
+import type { Cluster } from 'faultlab';
+import { callsOf, lastCalls } from '../../../labs/kit/calls.ts';
+import { at } from '../../../labs/kit/words.ts';
+import type { Account } from '../checks/ledger.ts';
+import { RECHARGE } from '../contract.ts';
+
+const ROWS_MAX = 8;
+
+const accountIn = (args: unknown) => (args as { account: unknown }).account;
+
+export const describeSums = ({ used, deducted, charges, added }: Account) =>
+  `it has used ${used}, and the store has deducted ${deducted}; its card has paid ${charges * RECHARGE}, and the store has added ${added}`;
+
+/** Points at the step whose sum is wrong. */
+export function askAboutSums(
+  cluster: Cluster,
+  { name, used, deducted, charges, added }: Account,
+): string {
+  const paid = charges * RECHARGE;
+  if (added > paid)
+    return askAboutUnpaidCredit(cluster, name) ?? 'when is money added without a new charge?';
+  if (added < paid) return 'how can a usage end with the card charged, and nothing added?';
+  if (deducted > used) return 'how does the store know that it has deducted this usage before?';
+  if (deducted < used) return 'what becomes of a usage whose first try has failed?';
+  return 'the store knows that this account is low: what keeps a worker from charging it?';
+}
+
+/** Asks about the first credit to an account that has no new charge behind it. */
+function askAboutUnpaidCredit(cluster: Cluster, account: string): string | undefined {
+  const credits = new Set<unknown>();
+  const credited = new Set<unknown>();
+  let charge: ReturnType<typeof callsOf>[number] | undefined;
+  for (const call of callsOf(cluster).filter(({ args }) => accountIn(args) === account)) {
+    if (call.method === 'charge') charge = call;
+    const { amount, id } = call.args as { amount?: number; id?: string | null };
+    if (call.method !== 'add' || amount !== RECHARGE || credits.has(id)) continue;
+    if (id === null) return 'money is added without an id: how does the store know a repetition?';
+    const when = `money was added at ${at(call.atMs)}`;
+    if (charge === undefined)
+      return `${when}, before the card was charged: what if the worker ends in between?`;
+    if (charge.reply === undefined || charge.atMs + charge.reply.afterMs > call.atMs)
+      return `${when}, after a charge without an answer: what does a worker know then?`;
+    if (credited.has(charge.reply.body))
+      return `${when} for ${charge.reply.body} again, as its key ${JSON.stringify((charge.args as { key: unknown }).key)} was used before: what is a key made of?`;
+    credits.add(id);
+    credited.add(charge.reply.body);
+    charge = undefined;
+  }
+  return undefined;
+}
+
+export const callsAbout = (cluster: Cluster, account: string, untilMs: number) =>
+  lastCalls(cluster, {
+    title: `about ${account} until ${at(untilMs)}`,
+    pick: ({ args, atMs }) => atMs <= untilMs && accountIn(args) === account,
+    gist: (value, { args }) =>
+      value === args ? { ...(args as object), account: undefined } : value,
+    rowsMax: ROWS_MAX,
+  });
+
+/**
+ * The calls around the point at which the sums diverged, which is long before it shows: a charge if
+ * the credits are wrong, or else a failed call.
+ */
+export function callsAtDivergence(
+  cluster: Cluster,
+  { name, used, deducted, charges, added }: Account,
+): string[] {
+  const calls = callsOf(cluster).filter(({ args }) => accountIn(args) === name);
+  const index = calls.findLastIndex(({ method, reply }) => {
+    if (added !== charges * RECHARGE) return method === 'charge';
+    return used !== deducted && (reply === undefined || 'refused' in Object(reply.body));
+  });
+  const last = index < 0 ? undefined : calls[index + ROWS_MAX / 2];
+  return callsAbout(cluster, name, last?.atMs ?? cluster.nowMs);
+}

@@ -1,0 +1,171 @@
+/**
+ * The questions of `lab explain` about the run of the student's own trigger: which answer was
+ * trusted, how often one usage was paid for, and what would have become of the cards otherwise.
+ */
+import { type Cluster, outputs, question, type RunEvent, type RunRecord, seconds } from 'faultlab';
+import { type GatewayOutputs, RECHARGE, type StoreOutputs } from '../contract.ts';
+
+interface ChargeEvent {
+  readonly event: RunEvent;
+  readonly account: string;
+  readonly worker: string;
+}
+
+/** The charges of one account from the trigger on: the one charged most often, or the first of those. */
+interface KeyEvents {
+  readonly account: string;
+  readonly worker: string;
+  readonly charges: readonly ChargeEvent[];
+  /** The refused writes of a recharge of that account. */
+  readonly refusals: readonly RunEvent[];
+}
+
+function keyEventsOf(run: RunRecord): KeyEvents | undefined {
+  const refused = outputs<StoreOutputs['refused']>(run, 'refused');
+  const [refusal] = refused;
+  if (refusal === undefined) return undefined;
+  const byAccount = new Map<string, ChargeEvent[]>();
+  for (const charged of chargesOf(run)) {
+    if (charged.event.atMs < refusal.event.atMs - 1000) continue;
+    byAccount.set(charged.account, [...(byAccount.get(charged.account) ?? []), charged]);
+  }
+  const [most] = [...byAccount.entries()].sort(([, a], [, b]) => b.length - a.length);
+  if (most === undefined) return undefined;
+  const [account, charges] = most;
+  const refusals = refused
+    .filter(({ value }) => value.amount === RECHARGE && value.account === account)
+    .map(({ event }) => event);
+  return { account, charges, worker: charges[0]?.worker ?? '', refusals };
+}
+
+function chargesOf(run: RunRecord): readonly ChargeEvent[] {
+  return outputs<GatewayOutputs['charged']>(run, 'charged').map(({ event, value }) => {
+    return { event, account: value.account, worker: value.by };
+  });
+}
+
+const howOften = question('how-often', (run) => {
+  const keyEvents = keyEventsOf(run);
+  const [first] = keyEvents?.charges ?? [];
+  const last = keyEvents?.charges.at(-1);
+  if (keyEvents === undefined || first === undefined || last === undefined) return undefined;
+  const { account, charges, refusals } = keyEvents;
+  const until = refusals.at(-1) ?? last.event;
+  const count = charges.filter(({ event }) => event.atMs <= until.atMs).length;
+  return {
+    text: `How many times was the card of ${account} charged from ${seconds(first.event.atMs)} until the last time the store refused to add 50 to it?`,
+    fact: `${count} times, for one and the same usage: after each charge the store refused the 50, and the journal handed the usage out again.`,
+    about: [first.event, until],
+    answer: { number: count, tolerance: 0, unit: '' },
+  };
+});
+
+/** Asks for the read whose wrong answer was trusted. */
+const believed = question('believed', (run) => {
+  const keyEvents = keyEventsOf(run);
+  const [first] = keyEvents?.charges ?? [];
+  if (keyEvents === undefined || first === undefined) return undefined;
+  const request = run
+    .all('send', keyEvents.worker)
+    .findLast(
+      (e) =>
+        e.facts.method === 'balance' &&
+        e.number < first.event.number &&
+        isAboutAccount(e, keyEvents),
+    );
+  const answer = request && run.arrival(request);
+  if (request === undefined || answer === undefined) return undefined;
+  return {
+    text: `At ${seconds(first.event.atMs)} the card of ${keyEvents.account} is charged. At which event did ${keyEvents.worker} ask for the balance that made it do so?`,
+    fact: `At #${request.number}. The store answered at once, with 0: it had loaded nothing.`,
+    about: [request, first.event],
+    answer: { event: request, orAlso: [answer] },
+  };
+});
+
+/** Whether a message to the store or the gateway is about the chosen account. */
+const isAboutAccount = ({ facts: { wire } }: RunEvent, { account }: KeyEvents) =>
+  (wire?.body as { readonly account?: string } | null)?.account === account;
+
+const refusedAfter = question('refused-after', (run) => {
+  const keyEvents = keyEventsOf(run);
+  const second = keyEvents?.charges[1];
+  const refusal = second && keyEvents?.refusals.find((event) => event.number > second.event.number);
+  if (keyEvents === undefined || second === undefined || refusal === undefined) return undefined;
+  return {
+    text: `${keyEvents.account} is charged for the second time at #${second.event.number}. Which event keeps that from showing in its balance?`,
+    fact: `#${refusal.number}, ${Math.round(refusal.atMs - second.event.atMs)} ms later: the gateway has charged the card, and the store does not write.`,
+    about: [second.event, refusal],
+    answer: { event: refusal },
+  };
+});
+
+/** Reruns with one charge request lost. */
+const withoutOne = question('without-one', async (run) => {
+  const keyEvents = keyEventsOf(run);
+  const third = keyEvents?.charges[2];
+  const until = keyEvents?.refusals.at(-1);
+  if (keyEvents === undefined || third === undefined || until === undefined) return undefined;
+  const send = run
+    .all('send', keyEvents.worker)
+    .findLast(
+      (e) =>
+        e.facts.method === 'charge' &&
+        e.number < third.event.number &&
+        isAboutAccount(e, keyEvents),
+    );
+  if (send === undefined) return undefined;
+  const count = (record: RunRecord) =>
+    chargesOf(record).filter(
+      ({ account, event }) =>
+        account === keyEvents.account &&
+        event.atMs >= (keyEvents.charges[0]?.event.atMs ?? 0) &&
+        event.atMs <= until.atMs,
+    ).length;
+  const [actual, rerun] = [count(run), count(await run.again({ drop: [send.facts.message ?? 0] }))];
+  return {
+    text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(until.atMs)}, instead of ${actual}?`,
+    fact: `Run again without #${send.number}: ${rerun} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,
+    about: [send, third.event],
+    answer: { number: rerun, tolerance: 0, unit: '' },
+  };
+});
+
+/** Reruns with the journal stopped. */
+const stopped = question('journal-stopped', async (run) => {
+  const keyEvents = keyEventsOf(run);
+  const third = keyEvents?.charges[2];
+  if (keyEvents === undefined || third === undefined) return undefined;
+  const atMs = Math.ceil(third.event.atMs / 1000) * 1000;
+  const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('j1'));
+  const count = (record: RunRecord) =>
+    chargesOf(record).filter(
+      ({ account, event }) => account === keyEvents.account && event.atMs > atMs,
+    ).length;
+  const [actual, rerun] = [count(run), count(await run.again({ before }))];
+  const others = [0, 1, 2, Math.round(actual / 2), actual].filter((n) => n !== rerun);
+  return {
+    text: `After ${seconds(atMs)} the card of ${keyEvents.account} is charged ${actual} more times. How many would there have been, had the journal been stopped just then, for good?`,
+    fact: `Run again that way: ${rerun}. Nobody but the journal tries again; usage that waits there costs nothing.`,
+    about: [third.event],
+    answer: { choice: String(rerun), wrong: [...new Set(others)].map(String), inOrder: true },
+  };
+});
+
+const whoCharged = question('who-charged', (run) => {
+  const keyEvents = keyEventsOf(run);
+  const [first] = keyEvents?.charges ?? [];
+  if (keyEvents === undefined || first === undefined) return undefined;
+  const workers = new Set(keyEvents.charges.map(({ worker }) => worker));
+  const all = ['w1', 'w2', 'w3'];
+  const choices = [...all, 'all of them, in turn'];
+  const right = workers.size === 1 ? keyEvents.worker : 'all of them, in turn';
+  return {
+    text: `Which workers had the card of ${keyEvents.account} charged, time and again?`,
+    fact: `${right}: the usages of an account always go to the same worker, which could have known. But it kept nothing of what it knew.`,
+    about: [first.event],
+    answer: { choice: right, wrong: choices.filter((text) => text !== right), inOrder: true },
+  };
+});
+
+export const questions = [howOften, believed, refusedAfter, withoutOne, stopped, whoCharged];
