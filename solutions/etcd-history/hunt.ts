@@ -27,7 +27,7 @@ export async function hunt(cluster: EtcdCluster, bench: Bench): Promise<void> {
   }
 }
 
-/** Of two concurrent cas operations on an empty key, only one can succeed. */
+/** Only one of two concurrent cas operations on an empty key can succeed. */
 async function race({ bench, suspect, key }: Trial): Promise<void> {
   const claim = (to: string) => bench.ask(suspect, { kind: 'cas', key, from: '', to });
   await Promise.all([claim('a'), claim('b')]);

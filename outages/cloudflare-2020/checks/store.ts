@@ -58,7 +58,7 @@ export class Store {
     return this.#elected;
   }
 
-  /** Who was elected last. */
+  /** The member that was elected last. */
   get leader(): string {
     return this.#elected.at(-1)?.name ?? 'nobody';
   }

@@ -8,7 +8,7 @@ import { RpcError } from 'faultlab/node';
 import type { DatabaseContext } from '../contract.ts';
 
 const TIMEOUT = { timeoutMs: 500 };
-/** Of the reports of the last 20 s, this share has to be written. */
+/** This share of the reports of the last 20 s has to be written. */
 const LAST_MS = 20_000;
 const WRITTEN_MIN = 0.7;
 
