@@ -1,19 +1,19 @@
 /**
  * ▲ What a batch costs beyond the gradings themselves: 100 submissions of kv-server, right and
- * wrong ones, two at a time, against the CPU time of `lab grade` for each, one after the other. What is
- * left is the batch's own: rosters, the copies of hand-ins, result files, the tables at the end – and
- * what two gradings on two cores take from each other. Bar: 30 %.
+ * wrong ones, two at a time, against the CPU time of `lab grade` for each, one after the other.
+ * What is left is the batch's own: rosters, the copies of hand-ins, result files, the tables at the
+ * end – and what two gradings on two cores take from each other. Bar: 30 %.
  * Run: npm run bench -- batch (half an hour; STUDENTS=6 for fewer)
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { applyEdit } from '../grader/bundler/load.ts';
+import { applyEdit } from '../grader/bundler/loaded-bundle.ts';
 import { gradeBatch } from '../grader/course/batch.ts';
 import { exportBatch } from '../grader/course/export.ts';
 import { readRoster } from '../grader/course/roster.ts';
 import { grade } from '../grader/grading/grade.ts';
-import { simulated } from '../grader/lab/lab.ts';
+import { asSimulated } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { labFolder, ROOT } from '../grader/os/paths.ts';
 import mutants from '../solutions/kv-server/mutants.ts';
@@ -23,7 +23,7 @@ const STUDENTS = Number(process.env.STUDENTS ?? 100);
 const JOBS = 2;
 const OVERHEAD_MAX = 0.3;
 
-const lab = simulated(await loadLab(LAB));
+const lab = asSimulated(await loadLab(LAB));
 
 /** CPU time of this process and of those that it started and that have ended, in seconds. */
 function cpuSeconds(): number {
@@ -82,9 +82,12 @@ try {
     const results = await gradeBatch({
       students,
       submissionsOf: async ({ folder }) => [{ lab, folder, references: {} }],
-      ...{ out, seeds: { mode: 'grade' }, conditions: { grader: '0', seeds: 'grade' } },
+      out,
+      seeds: { mode: 'grade' },
+      conditions: { grader: '0', seeds: 'grade' },
       redo: { failed: false, undecided: false, students: [] },
-      ...{ isolation: 'course', jobs: JOBS },
+      isolation: 'course',
+      jobs: JOBS,
     });
     exportBatch({ out, students, results, detail: 'full', command: 'lab', version: '0' });
     const other = results.find(({ report }, i) => report?.earned !== points[i]);

@@ -1,6 +1,7 @@
 /**
- * ▲ `lab --help` cold ≤ 1.5 × the user CPU of a bare `node -e 0`; grading the reference: first result
- * ≤ 1.5 s, ≤ 600 MB in all; `lab test` with a quarter of the seeds ≤ 15 s. Run: npm run bench -- command
+ * ▲ `lab --help` cold ≤ 1.5 × the user CPU of a bare `node -e 0`; grading the reference: first
+ * result ≤ 1.5 s, ≤ 600 MB in all; `lab test` with a quarter of the seeds ≤ 15 s. Run: npm run
+ * bench -- command
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -63,14 +64,14 @@ const child = spawn(
     stdio: ['ignore', 'pipe', 'inherit'],
   },
 );
-const watch = setInterval(() => {
+const sampler = setInterval(() => {
   peak = Math.max(peak, treeBytes(child.pid as number));
 }, 50);
 child.stdout.on('data', (data: Buffer) => {
   if (firstMs === 0 && /[✓✗]/.test(String(data))) firstMs = performance.now() - startedMs;
 });
 await new Promise((resolve) => child.on('exit', resolve));
-clearInterval(watch);
+clearInterval(sampler);
 const totalMs = performance.now() - startedMs;
 console.log(`first result         ${(firstMs / 1000).toFixed(2)} s   (bar 1.5 s)`);
 console.log(`grade, all parts     ${(totalMs / 1000).toFixed(1)} s with the seeds of lab grade`);

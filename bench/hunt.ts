@@ -1,54 +1,57 @@
 /**
- * How soon `lab hunt` finds the planted bugs of a lab, in seconds of one CPU. Bar: a median of at most 60 s over
- * those that the scenarios miss. `MUTANTS=rare` for those that at most one scenario finds, `MUTANTS=a,b` for some by
- * name, `LAB=kv-raft` for another lab, `LIMIT=20` to give up sooner, `HUNTS=H1` for some hunts, `SEED=1000` to
- * begin elsewhere.
+ * How soon `lab hunt` finds the planted bugs of a lab, in seconds of one CPU. Bar: a median of at
+ * most 60 s over those that the scenarios miss. `MUTANTS=rare` for those that at most one scenario
+ * finds, `MUTANTS=a,b` for some by name, `LAB=kv-raft` for another lab, `LIMIT=20` to give up
+ * sooner, `HUNTS=H1` for some hunts, `SEED=1000` to begin elsewhere.
  */
 
 import { readFileSync } from 'node:fs';
-import { turnsOf } from '../grader/grading/hunt.ts';
+import { seedBatchesOf } from '../grader/grading/hunt.ts';
 import { syllabus } from '../grader/lab/catalog.ts';
-import { huntsOf, simulated } from '../grader/lab/lab.ts';
+import { asSimulated, huntsOf } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
-import type { Session } from '../grader/runners/simulation/session.ts';
+import type { SimulationSession } from '../grader/runners/simulation/session.ts';
 
 const { LAB = 'raft', MUTANTS, HUNTS, LIMIT = '60', SEED = '1' } = process.env;
 const entry = syllabus.find(({ slug }) => slug === LAB);
 if (entry === undefined) throw new Error(`no lab ${LAB}`);
-const lab = simulated(await loadLab(LAB));
+const lab = asSimulated(await loadLab(LAB));
 const hunts = huntsOf(lab).filter(({ id }) => HUNTS === undefined || HUNTS.split(',').includes(id));
-const bugs = (await entry.mutants()).filter(({ equivalent }) => equivalent === undefined);
-const wanted = bugs.filter(({ name }) =>
-  MUTANTS === 'rare' ? scenariosThatFind(name) <= 1 : (MUTANTS?.split(',').includes(name) ?? true),
+const mutants = (await entry.mutants()).filter(({ equivalent }) => equivalent === undefined);
+const selected = mutants.filter(({ name }) =>
+  MUTANTS === 'rare'
+    ? countKillingScenarios(name) <= 1
+    : (MUTANTS?.split(',').includes(name) ?? true),
 );
-const inWords = (seconds: number) => (Number.isFinite(seconds) ? seconds.toFixed(1) : `> ${LIMIT}`);
+const formatSeconds = (seconds: number) =>
+  Number.isFinite(seconds) ? seconds.toFixed(1) : `> ${LIMIT}`;
 const times: number[] = [];
-for (const { name, edit } of wanted) {
+for (const { name, edit } of selected) {
   const session = await openSession(lab, `solutions/${LAB}`, { edits: edit });
-  const [how, seconds] = await search(session);
+  const [outcome, seconds] = await search(session);
   times.push(seconds);
-  console.log(`${name.padEnd(44)}${inWords(seconds).padStart(6)} s  ${how}`);
+  console.log(`${name.padEnd(44)}${formatSeconds(seconds).padStart(6)} s  ${outcome}`);
   session.close();
 }
 
 /** With the seeds of `lab test`, as the kill matrix says. It cuts long names short. */
-function scenariosThatFind(bug: string): number {
+function countKillingScenarios(mutant: string): number {
   const [, table = ''] = readFileSync('docs/kill-matrix.md', 'utf8').split(`<!-- ${LAB} -->`);
   for (const [, name = '', cut, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))
-    if (cut ? bug.startsWith(name) : bug === name) return marks.replace(/[·?]/g, '').length;
-  throw new Error(`docs/kill-matrix.md lacks ${bug}: npm run mutants -- --lab ${LAB} --update`);
+    if (cut ? mutant.startsWith(name) : mutant === name) return marks.replace(/[·?]/g, '').length;
+  throw new Error(`docs/kill-matrix.md lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
 }
 
-async function search(session: Session): Promise<[how: string, seconds: number]> {
+async function search(session: SimulationSession): Promise<[how: string, seconds: number]> {
   const before = process.cpuUsage();
   const cpuS = () => {
     const { user, system } = process.cpuUsage(before);
     return (user + system) / 1e6;
   };
-  const turns = turnsOf(hunts, Number(SEED));
+  const batches = seedBatchesOf(hunts, Number(SEED));
   for (let events = 0; ; ) {
-    const { scenario, seeds } = turns.next(events).value;
+    const { scenario, seeds } = batches.next(events).value;
     events = 0;
     for (const seed of seeds) {
       const { result } = await session.run(scenario, seed);
@@ -64,5 +67,5 @@ async function search(session: Session): Promise<[how: string, seconds: number]>
 const median = times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.NaN;
 const found = times.filter(Number.isFinite).length;
 console.log(
-  `${found} of ${times.length} found within ${LIMIT} s of CPU, median ${inWords(median)} s`,
+  `${found} of ${times.length} found within ${LIMIT} s of CPU, median ${formatSeconds(median)} s`,
 );

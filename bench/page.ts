@@ -1,6 +1,7 @@
 /**
- * ▲ The page of a run of 20,000 events is an interactive diagram within 1 s of being opened: measured in
- * Chromium, from the start of the navigation to the end of the first drawing, beside a blank page.
+ * ▲ The page of a run of 20,000 events is an interactive diagram within 1 s of being opened:
+ * measured in Chromium, from the start of the navigation to the end of the first drawing, beside a
+ * blank page.
  * Run: npm run bench -- page
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +10,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../grader/testing/chromium.ts';
 import { TraceRecord } from '../grader/trace/trace.ts';
-import { pageOf } from '../grader/viewer/run/page.ts';
+import { buildRunPage } from '../grader/viewer/run/page.ts';
 
 const EVENTS = 20_000;
 const RUNS = 5;
@@ -62,7 +63,7 @@ async function main(): Promise<void> {
       virtualMs: 1,
       events: EVENTS,
     } as const;
-    const page = await pageOf({
+    const page = await buildRunPage({
       replay: { result, trace: traceOf(EVENTS), nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] },
       title: 'a long run',
       lab: 'bench',

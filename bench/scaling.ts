@@ -1,15 +1,15 @@
 /**
- * ▲ The cost of a virtual second grows linearly with the number of nodes, from 3 to 60: a node among
- * 60 has at most 1.5 × the events of one among 12, and an event costs at most 1.5 ×. Groups of three
- * replicas, each with a client that writes and reads its shards, and three controllers.
+ * ▲ The cost of a virtual second grows linearly with the number of nodes, from 3 to 60: a node
+ * among 60 has at most 1.5 × the events of one among 12, and an event costs at most 1.5 ×. Groups
+ * of three replicas, each with a client that writes and reads its shards, and three controllers.
  * Run: npm run bench -- scaling
  */
 import { join } from 'node:path';
 import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { ROOT } from '../grader/os/paths.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
+import { ALL_SHARDS, keyIn, shardWorkload } from '../labs/sharded-kv/checks/workload.ts';
 import lab from '../labs/sharded-kv/lab.ts';
-import { ALL_SHARDS, keyIn, sharded } from '../labs/sharded-kv/workload.ts';
 
 const BAR = 1.5;
 const VIRTUAL_MS = 3000;
@@ -29,7 +29,7 @@ function workload(groups: number): Scenario {
     nodes: nodeCounts(groups),
     lookAt: '',
     run(cluster) {
-      const store = sharded(cluster);
+      const store = shardWorkload(cluster);
       if (groups > 0) {
         store.join(...LETTERS.slice(0, groups));
         store.expectSettled();
@@ -42,13 +42,13 @@ function workload(groups: number): Scenario {
 
 /** One short value after another into one of a few keys, so that no key or group gets heavier. */
 function runClient(cluster: Cluster, client: NodeId): void {
-  const store = sharded(cluster);
+  const store = shardWorkload(cluster);
   const next = () => {
     if (cluster.nowMs >= VIRTUAL_MS) return;
     const key = keyIn(cluster, cluster.draw.pick(ALL_SHARDS));
     const again = () => cluster.after(cluster.draw.int(5, 35), next);
-    if (cluster.draw.chance(0.5)) store.ask(client, { kind: 'get', key }, again);
-    else store.ask(client, { kind: 'put', key, value: store.newValue() }, again);
+    if (cluster.draw.chance(0.5)) store.invoke(client, { kind: 'get', key }, again);
+    else store.invoke(client, { kind: 'put', key, value: store.newValue() }, again);
   };
   cluster.after(cluster.draw.int(0, 20), next);
 }

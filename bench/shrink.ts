@@ -1,14 +1,14 @@
 /**
- * How small failures become: the first failing seed of each Raft mutant in each random scenario that
- * finds it, shrunk with the default budget. What counts is what a client sees: the operations and
- * faults that are left. Bar: a median of at most 20. `LAB=kv-raft` for another lab, `EVERY=5` for every
- * fifth mutant, `VERBOSE=1` to print each run.
+ * How small failures become: the first failing seed of each Raft mutant in each random scenario
+ * that finds it, shrunk with the default budget. What counts is what a client sees: the operations
+ * and faults that are left. Bar: a median of at most 20. `LAB=kv-raft` for another lab, `EVERY=5`
+ * for every fifth mutant, `VERBOSE=1` to print each run.
  */
 
 import { syllabus } from '../grader/lab/catalog.ts';
-import { simulated } from '../grader/lab/lab.ts';
+import { asSimulated } from '../grader/lab/lab.ts';
 import { loadLab } from '../grader/lab/load.ts';
-import type { Shrunk } from '../grader/results/report.ts';
+import type { ShrinkResult } from '../grader/results/report.ts';
 import { openSession } from '../grader/runners/simulation/open.ts';
 import { shrink } from '../grader/runners/simulation/shrink.ts';
 
@@ -18,9 +18,9 @@ const SEEDS = 5;
 
 const entry = syllabus.find(({ slug }) => slug === SLUG);
 if (entry === undefined) throw new Error(`no lab ${SLUG}`);
-const lab = simulated(await loadLab(SLUG));
+const lab = asSimulated(await loadLab(SLUG));
 const random = lab.parts.flatMap((p) => p.scenarios).filter((s) => s.plan !== undefined);
-const found: { name: string; shrunk: Shrunk; cpuMs: number }[] = [];
+const found: { name: string; shrunk: ShrinkResult; cpuMs: number }[] = [];
 for (const [i, mutant] of (await entry.mutants()).entries()) {
   if (mutant.equivalent || i % EVERY > 0) continue;
   const session = await openSession(lab, `solutions/${SLUG}`, { edits: mutant.edit });

@@ -3,7 +3,7 @@
  * 5-node Raft per CPU-second; ≤ 250 MB. Run: npm run bench -- simulator
  */
 import type { Scenario } from 'faultlab';
-import { load } from '../grader/bundler/load.ts';
+import { load } from '../grader/bundler/loader.ts';
 import { labFolder, ROOT } from '../grader/os/paths.ts';
 import { openLoaded } from '../grader/runners/simulation/open.ts';
 import { lab, workload } from './parts/raft.ts';

@@ -1,6 +1,7 @@
 /**
- * ▲ CPU seconds of `lab tla check` beside those of TLC with one worker, on ten models of tlaplus/Examples. Bar: a
- * median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with TLC, the community modules and TLAPS.tla.
+ * ▲ CPU seconds of `lab tla check` beside those of TLC with one worker, on ten models of
+ * tlaplus/Examples. Bar: a median ratio of at most 1/6. `TLA2TOOLS_JAR` is a class path with TLC,
+ * the community modules and TLAPS.tla.
  *
  *     TLA_EXAMPLES=~/Examples npm run bench -- tla-speed
  */
@@ -33,7 +34,10 @@ if (!existsSync(specifications) || !TLA2TOOLS_JAR) {
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-tlc-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
 
-/** Measures the CPU time of all threads of a command. Node does not report it for a child, but a shell does. */
+/**
+ * Measures the CPU time of all threads of a command. Node does not report it for a child, but a
+ * shell does.
+ */
 function timed(folder: string, command: readonly string[]) {
   const { stdout, stderr } = execaSync('bash', ['-c', 'time "$@"', 'bash', ...command], {
     cwd: join(specifications, folder),

@@ -1,6 +1,7 @@
 /**
- * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it stands what the
- * machine can give: the gain of two checks at once, each with one worker. It needs two idle cores, and four minutes.
+ * ▲ How much sooner `lab tla check` ends with two workers than with one. Bar: 1.7 times. Beside it
+ * stands what the machine can give: the gain of two checks at once, each with one worker. It needs
+ * two idle cores, and four minutes.
  *
  *     [MODEL='Spec.tla --config Big.cfg'] npm run bench -- tla-workers
  */
@@ -10,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { ROOT } from '../grader/os/root.ts';
-import { sample } from '../grader/tla/testing/models.ts';
+import { sampleModel } from '../grader/tla/testing/models.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-workers-'));
 process.on('exit', () => rmSync(scratch, { recursive: true }));
@@ -21,7 +22,7 @@ const STATES = 3_000_000;
 /** The arguments for the first states of a model of grader/tla/testdata, made larger. */
 function enlarged(name: string, change: (config: string) => string): string[] {
   const config = join(scratch, `${name}.cfg`);
-  writeFileSync(config, sample(name, change).config.text);
+  writeFileSync(config, sampleModel(name, change).config.text);
   const spec = join(ROOT, 'grader', 'tla', 'testdata', `${name}.tla`);
   return [spec, '--config', config, '--max-states', `${STATES}`];
 }
@@ -56,15 +57,15 @@ const print = (name: string, ...cells: readonly string[]) =>
 
 print('', 'states', 'one, s', 'two, s', 'gain', 'two checks');
 for (const args of models) {
-  const one = await timed(args, 1);
-  const two = await timed(args, 2);
-  deepStrictEqual(two.answer, one.answer);
+  const single = await timed(args, 1);
+  const double = await timed(args, 2);
+  deepStrictEqual(double.answer, single.answer);
   const pair = await Promise.all([timed(args, 1), timed(args, 1)]);
-  const machineGain = pair.reduce((sum, { seconds }) => sum + one.seconds / seconds, 0);
-  const figures = [one.seconds, two.seconds, one.seconds / two.seconds, machineGain];
+  const machineGain = pair.reduce((sum, { seconds }) => sum + single.seconds / seconds, 0);
+  const figures = [single.seconds, double.seconds, single.seconds / double.seconds, machineGain];
   print(
     basename(args[0] ?? ''),
-    `${one.answer.distinct}`,
+    `${single.answer.distinct}`,
     ...figures.map((each) => each.toFixed(2)),
   );
 }

@@ -1,16 +1,17 @@
 /**
- * ▲ How fast `faultlab/tla` explores states, and in how much memory: two-phase commit and Paxos, both from
- * tla/testdata. CPU seconds of this process, with reading and compiling.
- * Run: npm run bench -- tla, or with TLA_STATES=10000000 for one large search and the memory that it takes.
+ * ▲ How fast `faultlab/tla` explores states, and in how much memory: two-phase commit and Paxos,
+ * both from tla/testdata. CPU seconds of this process, with reading and compiling.
+ * Run: npm run bench -- tla, or with TLA_STATES=10000000 for one large search and the memory that
+ * it takes.
  */
 import { type CheckOptions, check, type ModelSources } from '../grader/tla/index.ts';
-import { sample } from '../grader/tla/testing/models.ts';
+import { sampleModel } from '../grader/tla/testing/models.ts';
 
 const MB = 2 ** 20;
 
 function commit(members: number, change = (config: string) => config): ModelSources {
   const names = Array.from({ length: members }, (_, i) => `m${i + 1}`);
-  return sample('Commit', (config) => change(config).replace('{m1, m2, m3}', `{${names}}`));
+  return sampleModel('Commit', (config) => change(config).replace('{m1, m2, m3}', `{${names}}`));
 }
 
 /** @returns the number of distinct states */
@@ -39,6 +40,6 @@ if (statesMax > 0) {
   );
 } else {
   measure(commit(8));
-  measure(sample('Paxos', (config) => config.replace('SYMMETRY Names', '')));
-  measure(sample('Paxos', (config) => config.replace('BallotMax = 1', 'BallotMax = 2')));
+  measure(sampleModel('Paxos', (config) => config.replace('SYMMETRY Names', '')));
+  measure(sampleModel('Paxos', (config) => config.replace('BallotMax = 1', 'BallotMax = 2')));
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
-// This file uses only syntax that old versions of Node can parse, so that they print a version error and not a syntax
-// error. Everything else is in run.mjs. The versions are those of `engines` in package.json.
+// This file uses only syntax that old versions of Node can parse, so that they print a version
+// error and not a syntax error. Everything else is in run.mjs. The versions are those of `engines`
+// in package.json.
 const [major, minor] = process.versions.node.split('.').map(Number);
 const isRightNode = major > 22 || (major === 22 && minor >= 8) || (major === 20 && minor >= 19);
 

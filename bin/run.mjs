@@ -1,5 +1,6 @@
-// Runs the compiled form in dist/, after compiling it again when a source is newer: in a checkout, as an
-// installed package is never changed. The only file that ends the process; all others return an exit code.
+// Runs the compiled form in dist/, after compiling it again when a source is newer: in a checkout,
+// as an installed package is never changed. The only file that ends the process; all others return
+// an exit code.
 import { existsSync, readFileSync } from 'node:fs';
 import { isStale } from './stale.mjs';
 

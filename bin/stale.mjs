@@ -9,7 +9,9 @@ const SOURCES = ['grader', 'cli', 'labs', 'solutions', 'outages'];
 /** When a file was last changed; 0 if it does not exist. */
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-/** True if a source, or the build script, was changed after `sinceMs`. A removed file counts too. */
+/**
+ * True if a source, or the build script, was changed after `sinceMs`. A removed file counts too.
+ */
 function isNewer(folder, sinceMs) {
   if (changedMs(folder) > sinceMs) return true;
   for (const entry of readdirSync(folder, { withFileTypes: true })) {

@@ -3,7 +3,7 @@
  * one that runs, so `lab --help` costs little more than starting Node.
  */
 import { CommanderError, Command as Parser } from 'commander';
-import { LabProblem } from '../grader/lab/problem.ts';
+import { LabLoadError } from '../grader/lab/load-error.ts';
 import type { AnyCommand, Argument, Declaration, Option } from './command.ts';
 import { commands } from './commands/index.ts';
 import { loadDeclarations } from './declarations.ts';
@@ -44,7 +44,7 @@ export async function main(
       write.err(`lab: ${withCommandName(toUsageError(error, program, argv).message, program)}\n`);
       return 2;
     }
-    if (!(error instanceof UsageError || error instanceof LabProblem)) throw error;
+    if (!(error instanceof UsageError || error instanceof LabLoadError)) throw error;
     write.err(`lab: ${withCommandName(error.message, program)}\n`);
     return 2;
   }

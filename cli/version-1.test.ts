@@ -10,7 +10,7 @@ import { commitmentOf, parseSeedSet } from '../grader/grading/seed-set.ts';
 import type { SimulatedLab } from '../grader/lab/lab.ts';
 import { readText } from '../grader/os/files.ts';
 import { stateFile } from '../grader/os/workspace.ts';
-import { runNamed } from '../grader/questions/write-up.ts';
+import { scenarioIdIn } from '../grader/questions/write-up.ts';
 import { namesFor } from '../grader/sim/names.ts';
 import { readAnswers } from './explain/answers.ts';
 import { planFor, readSchedule, type Schedule, savedSchedule } from './runs/schedules.ts';
@@ -88,7 +88,7 @@ it('answers and write-up', () => {
   const { answers } = readAnswers(root, 'kv-server');
   expect(answers['B1.reply-lost']).toEqual({ fingerprint: '311a6faa', tries: ['a'] });
   expect(Object.keys(answers)).toHaveLength(4);
-  expect(runNamed(readText(fixture('explain.md')))).toBe('B1');
+  expect(scenarioIdIn(readText(fixture('explain.md')))).toBe('B1');
 });
 
 it('a seed set has the hash that was published', () => {

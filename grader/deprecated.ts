@@ -1,20 +1,26 @@
-/** Earlier names of exports of `faultlab`. Labs that import them keep working; new labs use the current ones. */
+/**
+ * Earlier names of exports of `faultlab`. Labs that import them keep working; new labs use the
+ * current ones.
+ */
 
-import { describeTransactionResult } from './checkers/transactions/tell.ts';
+import { describeTransactionResult } from './checkers/transactions/describe.ts';
 import { setAnomalies } from './checkers/weak/convergence.ts';
 import type { ChartSeries, InvariantContext } from './cluster/interface.ts';
 import type { Randomization } from './cluster/node-rules.ts';
-import { randomName } from './lab/aliases.ts';
 import type { NoOpPrograms } from './lab/mutant.ts';
 import { mutantsIn } from './lab/mutant.ts';
 import type { TriggerBudget } from './lab/outage.ts';
 import { nodesOfKind } from './lab/outage.ts';
 import type { QuestionDraft } from './lab/question.ts';
-import { citeEvent, describeEvent, formatList } from './questions/words.ts';
+import { randomName } from './lab/random-name.ts';
+import { causalChainOf, whatCaused } from './questions/about-code.ts';
+import { citeEvent, describeEvent, formatBody, formatList } from './questions/format.ts';
+import { shareAnswer } from './questions/question.ts';
+import type { Measurement } from './questions/what-if.ts';
 import type { DescribedOperation } from './results/report.ts';
-import type { Violation } from './servers/harness/drill/failed.ts';
+import type { Violation } from './servers/harness/drill/failure.ts';
 import type { NodeIds } from './sim/names.ts';
-import type { Diagnosis, TimelineEntry } from './trace/close-up.ts';
+import type { Diagnosis, TimelineEntry } from './trace/diagnosis.ts';
 
 /** @deprecated Use {@link InvariantContext}. */
 export type Watch = InvariantContext;
@@ -54,3 +60,13 @@ export const listed = formatList;
 export const tellTransactions = describeTransactionResult;
 /** @deprecated Use {@link setAnomalies}. */
 export const setFaults = setAnomalies;
+/** @deprecated Use {@link formatBody}. */
+export const bodyOf = formatBody;
+/** @deprecated Use {@link whatCaused}. */
+export const whatBegan = whatCaused;
+/** @deprecated Use {@link causalChainOf}. */
+export const chainOf = causalChainOf;
+/** @deprecated Use {@link shareAnswer}. */
+export const nearlyHowMany = shareAnswer;
+/** @deprecated Use {@link Measurement}. */
+export type Figure = Measurement;

@@ -24,7 +24,7 @@ export {
   type TransactionHistory,
   type TransactionResult,
 } from './checkers/transactions/check.ts';
-export { describeTransactionResult } from './checkers/transactions/tell.ts';
+export { describeTransactionResult } from './checkers/transactions/describe.ts';
 export { checkWeak, type WeakModel, type WeakResult } from './checkers/weak/check.ts';
 export { StrongConvergence, setAnomalies, whyNotConverged } from './checkers/weak/convergence.ts';
 export { type Staleness, stalenessOf } from './checkers/weak/staleness.ts';
@@ -46,7 +46,6 @@ export type {
 export type { Randomization } from './cluster/node-rules.ts';
 export { endAfter, endFaults } from './cluster/timed-faults.ts';
 export * from './deprecated.ts';
-export { randomName } from './lab/aliases.ts';
 export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';
 export {
   defineLab,
@@ -86,6 +85,7 @@ export type {
   RunEvent,
   RunRecord,
 } from './lab/question.ts';
+export { randomName } from './lab/random-name.ts';
 export type {
   DrillOn as Drill,
   Hunt,
@@ -95,14 +95,15 @@ export type {
   SpecificationScenario,
 } from './lab/scenario.ts';
 export type { NodeId } from './node.ts';
-export { chainOf, whatBegan, whichLine } from './questions/about-code.ts';
+export { causalChainOf, whatCaused, whichLine } from './questions/about-code.ts';
 export { whatChanged, whatHappenedBefore } from './questions/about-order.ts';
+export { at, citeEvent, describeEvent, formatBody, formatList } from './questions/format.ts';
 export { type Output, outputs } from './questions/outputs.ts';
-export { nearlyHowMany, question } from './questions/question.ts';
+export { question, shareAnswer } from './questions/question.ts';
 export {
   callOf,
-  type Figure,
   growsUpTo,
+  type Measurement,
   type Metric,
   milestone,
   predict,
@@ -110,11 +111,10 @@ export {
   whatIfCrashed,
   whatIfLost,
 } from './questions/what-if.ts';
-export { at, bodyOf, citeEvent, describeEvent, formatList } from './questions/words.ts';
 export type { DescribedOperation, Failure, Finding, Report, Step } from './results/report.ts';
 export { seconds } from './results/text.ts';
 export type { Workload, Write } from './servers/harness/cluster/workload.ts';
-export type { Violation } from './servers/harness/drill/failed.ts';
+export type { Violation } from './servers/harness/drill/failure.ts';
 export type { Members } from './servers/harness/drill/members.ts';
 export { CassandraError } from './servers/systems/cassandra/api.ts';
 export { EtcdError } from './servers/systems/etcd/api.ts';
@@ -126,5 +126,5 @@ export type { ServerOf } from './servers/systems.ts';
 export { clientsOf, type NodeIds } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Draw } from './sim/prng.ts';
-export type { Diagnosis, FailedRun, TimelineEntry } from './trace/close-up.ts';
+export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';
 export type { TraceRecord } from './trace/trace.ts';

@@ -15,7 +15,9 @@
 /** The id of a node: `n1`, `n2`, … It is unique in the cluster and survives a restart. */
 export type NodeId = string;
 
-/** The methods that nodes call on each other: one member per RPC, from its arguments to its reply. */
+/**
+ * The methods that nodes call on each other: one member per RPC, from its arguments to its reply.
+ */
 export type RpcMethods<Rpcs> = { [Method in keyof Rpcs]: (args: never) => unknown };
 
 export interface CallOptions {
@@ -53,8 +55,8 @@ export interface NodeContext<Rpcs extends RpcMethods<Rpcs>, Outputs> {
    * objects of these, at most 1 MiB in all.
    *
    * @throws {RpcError} `timeout`: no reply within `timeoutMs`
-   * @throws {TypeError} at once, for an unknown peer, arguments that are not plain data, or, in labs
-   * where all nodes run the same class, a method that this node does not serve itself
+   * @throws {TypeError} at once, for an unknown peer, arguments that are not plain data, or, in
+   * labs where all nodes run the same class, a method that this node does not serve itself
    */
   call<Method extends keyof Rpcs & string>(
     peer: NodeId,

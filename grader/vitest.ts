@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { type Lab, seedCounts, simulated } from './lab/lab.ts';
+import { asSimulated, type Lab, seedCounts } from './lab/lab.ts';
 import { loadLab } from './lab/load.ts';
 import { readText } from './os/files.ts';
 import { solutionFolder } from './os/paths.ts';
@@ -21,7 +21,7 @@ export async function labAsTests(
   slug: string,
   folder = join(findWorkspace(), 'work', slug),
 ): Promise<void> {
-  const lab = simulated(await loadLab(slug));
+  const lab = asSimulated(await loadLab(slug));
   if (!existsSync(folder)) {
     test.skip(`${slug} is not started: npx lab start ${slug}`, () => {});
     return;

@@ -1,6 +1,7 @@
 /**
- * Runs the benchmarks of `bench/`, or those named: `npm run bench -- simulator`. They run as bundles, because tsx adds
- * a call to each function that is created, which costs the simulator a fifth of its speed.
+ * Runs the benchmarks of `bench/`, or those named: `npm run bench -- simulator`. They run as
+ * bundles, because tsx adds a call to each function that is created, which costs the simulator a
+ * fifth of its speed.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -83,7 +83,7 @@ export async function build() {
         'grader/servers/harness/machines/reaper.ts',
         ...entries('grader/servers/systems', 'child.ts'),
         'grader/servers/harness/live/main.ts',
-        'grader/runners/servers/keeper.ts',
+        'grader/runners/servers/daemon.ts',
         'grader/runners/specification/thread.ts',
         ...entries('labs', 'lab.ts'),
         ...entries('outages', 'lab.ts'),
@@ -123,8 +123,9 @@ export async function build() {
 }
 
 /**
- * Bundles execa, with the licences of all that it contains: as a dependency it would add 23 packages to each
- * installation. A checkout without development packages keeps the last bundle, or gets one that says what is missing.
+ * Bundles execa, with the licences of all that it contains: as a dependency it would add 23
+ * packages to each installation. A checkout without development packages keeps the last bundle, or
+ * gets one that says what is missing.
  */
 async function bundleExeca() {
   const names = 'execa, execaSync';

@@ -1,6 +1,6 @@
 /**
- * Command-line options of the repository's scripts. An unknown name is refused with a list of the known ones, because
- * a check that selects nothing would pass.
+ * Command-line options of the repository's scripts. An unknown name is refused with a list of the
+ * known ones, because a check that selects nothing would pass.
  */
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 
@@ -19,7 +19,10 @@ export function parseOptions<const Config extends OptionsConfig>(script: string,
   }
 }
 
-/** Splits a list such as `A1,B2`, whose names must be among `all`. Without a list, selects all of them. */
+/**
+ * Splits a list such as `A1,B2`, whose names must be among `all`. Without a list, selects all of
+ * them.
+ */
 export function selectNames(
   kind: string,
   all: readonly string[],

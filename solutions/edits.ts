@@ -1,11 +1,14 @@
-/** Edits for variants that replace a whole function or file, without quoting the text that they replace. */
+/**
+ * Edits for variants that replace a whole function or file, without quoting the text that they
+ * replace.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { solutionFolder } from '../grader/os/paths.ts';
 
 /**
- * Replaces the function or method whose head, up to the first bracket, is that of `code`. The original stays under
- * another name, unused.
+ * Replaces the function or method whose head, up to the first bracket, is that of `code`. The
+ * original stays under another name, unused.
  */
 export function rewritten(file: string, code: string) {
   const head = code.slice(0, code.indexOf('('));
@@ -29,7 +32,10 @@ export function entryFromIndependent(file: string) {
   return [{ file, find: '', replace: `export * from './alternatives/independent/${file}';` }];
 }
 
-/** Replaces files that cannot import, such as TLA+ modules, with those of `alternatives/independent/`. */
+/**
+ * Replaces files that cannot import, such as TLA+ modules, with those of
+ * `alternatives/independent/`.
+ */
 export function copiesOfIndependent(slug: string, files: readonly string[]) {
   const folder = join(solutionFolder(slug), 'alternatives', 'independent');
   return files.map((file) => ({

@@ -13,7 +13,10 @@ export const lab: SimulatedLab = {
   invariants: () => [],
 };
 
-/** Ten virtual seconds of five nodes, `perSecond` commands a second; the leader crashes every two seconds. */
+/**
+ * Ten virtual seconds of five nodes, `perSecond` commands a second; the leader crashes every two
+ * seconds.
+ */
 export const workload = (perSecond: number): Scenario => ({
   id: 'bench',
   title: 'five nodes, proposals, crashes',

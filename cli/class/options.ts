@@ -7,12 +7,12 @@ import { commitmentOf, parseSeedSet } from '../../grader/grading/seed-set.ts';
 import { isOnServers, isSimulated, type Lab } from '../../grader/lab/lab.ts';
 import { readText } from '../../grader/os/files.ts';
 import {
+  GUARANTEES,
+  GUARANTEES_ON_SERVERS,
   ISOLATIONS,
   type Isolation,
-  RESISTS,
-  RESISTS_ON_SERVERS,
 } from '../../grader/os/isolation.ts';
-import { findWorkspace, ownLabs } from '../../grader/os/workspace.ts';
+import { customLabs, findWorkspace } from '../../grader/os/workspace.ts';
 import { DETAILS, type Detail } from '../../grader/report/detail.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { ValuesOf } from '../command.ts';
@@ -43,7 +43,7 @@ export type CourseOptions = ValuesOf<typeof COURSE_OPTIONS>;
 /**
  * Identifies this build of the grader and its labs, since a change in either may change results.
  */
-export function graderName(): string {
+export function graderId(): string {
   const file = join(ROOT, 'dist', '.hash');
   const hash = existsSync(file) ? `+${readFileSync(file, 'utf8').slice(0, 12)}` : '';
   return `${VERSION}${hash}${ownLabsHash()}`;
@@ -52,7 +52,7 @@ export function graderName(): string {
 /** A short hash of the workspace's own labs; '' if it has none. */
 function ownLabsHash(): string {
   const workspace = findWorkspace();
-  const folders = ownLabs(workspace).map((slug) => join(workspace, 'labs', slug));
+  const folders = customLabs(workspace).map((slug) => join(workspace, 'labs', slug));
   if (folders.length === 0) return '';
   const hash = createHash('sha256');
   for (const folder of folders)
@@ -62,7 +62,7 @@ function ownLabsHash(): string {
 }
 
 /** Identifies the choice of seeds in one word, which is stored with each result. */
-export function seedsName(seeds: SeedChoice): string {
+export function seedChoiceId(seeds: SeedChoice): string {
   if ('from' in seeds) return commitmentOf({ version: 1, name: '-', seeds: [...seeds.from] });
   if ('list' in seeds) return seeds.list.join(',');
   return 'count' in seeds ? String(seeds.count) : seeds.mode;
@@ -103,13 +103,13 @@ export async function isolationLines(
   const name = `Isolation "${isolation}"`;
   const lines: string[] = [];
   if (labs?.some(isSimulated) ?? true) {
-    const { gapsOfRemote } = await import('../../grader/realm/remote.ts');
+    const { remoteIsolationGaps: gapsOfRemote } = await import('../../grader/realm/remote.ts');
     const gaps = isolation === 'official' ? gapsOfRemote() : [];
-    lines.push(...wrap(`${name} ${RESISTS[isolation]}.`, 80));
+    lines.push(...wrap(`${name} ${GUARANTEES[isolation]}.`, 80));
     lines.push(...gaps.flatMap((gap) => wrap(`On this machine ${gap}.`, 80)));
   }
   if (labs?.some(isOnServers) ?? true) {
-    lines.push(...wrap(`${name} ${RESISTS_ON_SERVERS[isolation]}.`, 80));
+    lines.push(...wrap(`${name} ${GUARANTEES_ON_SERVERS[isolation]}.`, 80));
   }
   return lines;
 }

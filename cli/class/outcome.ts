@@ -3,17 +3,17 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { exportBatch } from '../../grader/course/export.ts';
 import type { LatePolicy } from '../../grader/course/late.ts';
+import { describeMissingPoints } from '../../grader/course/missing-points.ts';
 import { type ResultLine, readResults, resultsFile } from '../../grader/course/results.ts';
 import type { Roster } from '../../grader/course/roster.ts';
 import type { Student } from '../../grader/course/student.ts';
-import { whyNot } from '../../grader/course/why.ts';
-import { plainLine } from '../../grader/results/plain.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { ValuesOf } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 import { COURSE_OPTIONS, detailOf } from './options.ts';
 import { ROSTER_OPTIONS } from './roster.ts';
 
@@ -47,7 +47,7 @@ interface BatchOutcome {
 /**
  * Writes the tables and pages, lists who has no result and what to do, and returns the exit code.
  */
-export function tellOutcome(
+export function reportBatch(
   ui: Ui,
   { due }: Roster,
   { students, results, options }: BatchOutcome,
@@ -66,7 +66,7 @@ export function tellOutcome(
   });
   const graded = results.filter(({ report }) => report !== undefined);
   ui.out(
-    `${graded.length} submissions of ${students.length} students graded; grades: ${shown(grades)}`,
+    `${graded.length} submissions of ${students.length} students graded; grades: ${displayPath(grades)}`,
   );
   const groups = GROUPS.map((group) => ({ ...group, members: results.filter(group.includes) }));
   for (const { members, heading, text, todo } of groups.filter(
@@ -74,7 +74,7 @@ export function tellOutcome(
   )) {
     ui.out(`${members.length} ${heading}:`);
     for (const result of members) {
-      const [first = '', ...rest] = wrap(`- ${plainLine(result.student)}: ${text(result)}`, 76);
+      const [first = '', ...rest] = wrap(`- ${sanitizeLine(result.student)}: ${text(result)}`, 76);
       ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
     }
     if (todo !== undefined) ui.out(`  do: ${todo}`);
@@ -96,42 +96,42 @@ const GROUPS: readonly Group[] = [
   {
     heading: 'with files that no lab can use, which were left out',
     includes: ({ leftOut }) => leftOut !== undefined,
-    text: ({ leftOut = [] }) => plainLine(leftOut.join(', '), 200),
+    text: ({ leftOut = [] }) => sanitizeLine(leftOut.join(', '), 200),
     code: 0,
   },
   {
     heading: 'without a submission',
     includes: ({ report, cause }) => !report && cause === 'absent',
-    text: whyNot,
+    text: describeMissingPoints,
     code: 0,
   },
   {
     heading: 'could not be graded, and have no points yet',
     includes: ({ report, cause = 'submission' }) => !report && cause === 'submission',
-    text: whyNot,
+    text: describeMissingPoints,
     code: 2,
   },
   {
     heading: 'not graded through a fault of the grader or the machine',
     includes: ({ report, cause }) => !report && cause === 'grader',
-    text: whyNot,
+    text: describeMissingPoints,
     todo: 'run the same command again',
     code: 3,
   },
   {
     heading: 'undecided, through no fault of their own',
     includes: ({ report }) => report?.verdict === 'undecided',
-    text: whyNot,
+    text: describeMissingPoints,
     todo: 'run the same command with --redo undecided',
     code: 3,
   },
 ];
 
 /** Reads the results of a batch, given its output folder or its results file. */
-export function resultsAt(path: string) {
+export function loadResults(path: string) {
   const file = path.endsWith('.jsonl') ? path : resultsFile(path);
   if (!existsSync(file)) {
-    const what = `there is no ${shown(resolve(file))}`;
+    const what = `there is no ${displayPath(resolve(file))}`;
     throw new UsageError({ what, todo: 'give the --out folder of a batch' });
   }
   try {

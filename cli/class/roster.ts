@@ -4,11 +4,11 @@ import { type Roster, readRoster } from '../../grader/course/roster.ts';
 import { RosterError } from '../../grader/course/roster-error.ts';
 import type { SummaryLine } from '../../grader/course/roster-summary.ts';
 import { type DateOrder, isZone } from '../../grader/course/times.ts';
-import { plainLine } from '../../grader/results/plain.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { ValuesOf } from '../command.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 /** The options that control how a roster is read. */
 export const ROSTER_OPTIONS = {
@@ -47,7 +47,7 @@ interface RosterChoices extends ValuesOf<typeof ROSTER_OPTIONS> {
 }
 
 /** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
-export function rosterAt(path: string, options: RosterChoices): Roster {
+export function loadRoster(path: string, options: RosterChoices): Roster {
   const { timezone, ...choices } = options;
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
@@ -84,9 +84,11 @@ function dateOrderFrom(text: string | undefined): DateOrder | undefined {
 }
 
 /** Formats the summary of a roster for 80 columns. */
-export function understoodLines(understood: readonly SummaryLine[]): string[] {
-  return understood.flatMap(([about, text]) =>
-    wrap(plainLine(text, 800), 69).map((line, i) => `${(i === 0 ? about : '').padEnd(10)} ${line}`),
+export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
+  return summary.flatMap(([about, text]) =>
+    wrap(sanitizeLine(text, 800), 69).map(
+      (line, i) => `${(i === 0 ? about : '').padEnd(10)} ${line}`,
+    ),
   );
 }
 
@@ -94,11 +96,14 @@ export function understoodLines(understood: readonly SummaryLine[]): string[] {
  * Rejects a roster if no student's folder was found, or if several folders hold submissions.
  * Grading would then only hand out zeros.
  */
-export function refuseStrangers(path: string, { students, ambiguousBases: several }: Roster): void {
+export function requireStudentFolders(
+  path: string,
+  { students, ambiguousBases: several }: Roster,
+): void {
   const todo = 'name the folder that holds them with --submissions, or add a column dir';
   if (several) {
     const what = 'several folders hold submissions of this class';
-    throw new UsageError({ what, allowed: several.map((folder) => shown(folder)), todo });
+    throw new UsageError({ what, allowed: several.map((folder) => displayPath(folder)), todo });
   }
   if (students.some(({ folder, unclear }) => unclear || existsSync(folder))) return;
   const what = `no student of ${JSON.stringify(path)} has a folder`;

@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { course } from '../../grader/lab/catalog.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
-import { plainLine } from '../../grader/results/plain.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import {
   findSubmissions,
   type Submission,
@@ -11,7 +11,7 @@ import {
 } from '../../grader/submission/find.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export type { Submission };
 
@@ -23,7 +23,7 @@ export type { Submission };
  */
 export async function submissionsIn(path: string, slug?: string): Promise<readonly Submission[]> {
   const folder = resolve(path);
-  const name = JSON.stringify(plainLine(shown(folder)));
+  const name = JSON.stringify(sanitizeLine(displayPath(folder)));
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) {
     const what = `${name} is ${existsSync(folder) ? 'a file' : 'missing'}`;
     throw new UsageError({ what, todo: 'give the folder of a submission' });
@@ -36,7 +36,7 @@ export async function submissionsIn(path: string, slug?: string): Promise<readon
 }
 
 const abbreviateList = (names: readonly string[], max = 3) => {
-  const some = names.slice(0, max).map((name) => plainLine(name, 60));
+  const some = names.slice(0, max).map((name) => sanitizeLine(name, 60));
   return names.length > max ? `${some.join(', ')} and ${names.length - max} more` : some.join(', ');
 };
 
@@ -46,7 +46,7 @@ function describeSearchFailure(
   wanted?: Lab,
 ) {
   if (search.type === 'unclear') {
-    const which = search.folder === '.' ? name : `${plainLine(search.folder)} in ${name}`;
+    const which = search.folder === '.' ? name : `${sanitizeLine(search.folder)} in ${name}`;
     const what = `${which} could belong to several labs: ${search.labs.join(', ')}`;
     return { what, todo: `say which with --lab, such as --lab ${search.labs[0]}` };
   }
@@ -55,7 +55,7 @@ function describeSearchFailure(
     return { what, todo: 'keep one of them, or give its folder' };
   }
   if (search.type === 'other') {
-    const what = `${name} has no ${wanted?.slug}: ${plainLine(search.folder)} is ${search.labs.join(' or ')}`;
+    const what = `${name} has no ${wanted?.slug}: ${sanitizeLine(search.folder)} is ${search.labs.join(' or ')}`;
     return { what, todo: 'give the folder itself if it is the right one after all' };
   }
   const { files, links } = search;
@@ -69,7 +69,7 @@ function describeSearchFailure(
   return {
     what: `${name} ${lacks}: ${instead}`,
     todo: archive
-      ? `unpack ${plainLine(archive)} first`
+      ? `unpack ${sanitizeLine(archive)} first`
       : 'give a folder that holds the files of a lab, such as raft.ts',
   };
 }

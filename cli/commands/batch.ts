@@ -1,22 +1,22 @@
 /**
  * `lab batch <roster>`: grades a whole class. Results are saved as they come, so it can be resumed.
  */
-import { gradeBatch, type Redo } from '../../grader/course/batch.ts';
+import { gradeBatch, type RegradeOptions } from '../../grader/course/batch.ts';
+import { describeMissingPoints } from '../../grader/course/missing-points.ts';
 import type { ResultLine } from '../../grader/course/results.ts';
 import { shardOf } from '../../grader/course/roster.ts';
-import { whyNot } from '../../grader/course/why.ts';
-import { plainLine } from '../../grader/results/plain.ts';
-import { exportFor, handedIn } from '../class/handed-in.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import {
   COURSE_OPTIONS,
-  graderName,
+  graderId,
   isolationLines,
   isolationOf,
-  seedsName,
+  seedChoiceId,
   seedsOf,
 } from '../class/options.ts';
-import { CLASS_OPTIONS, tellOutcome } from '../class/outcome.ts';
-import { refuseStrangers, rosterAt, understoodLines } from '../class/roster.ts';
+import { CLASS_OPTIONS, reportBatch } from '../class/outcome.ts';
+import { formatRosterSummary, loadRoster, requireStudentFolders } from '../class/roster.ts';
+import { exportForSimilarityTool, findStudentSubmissions } from '../class/student-submissions.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab, referencesOf } from '../workspace/select.ts';
@@ -61,14 +61,14 @@ export const command = defineCommand({
     },
   },
   async run(ui, { roster: path, ...options }) {
-    const roster = rosterAt(path, options);
+    const roster = loadRoster(path, options);
     const allStudents = roster.students;
     const students = options.shard ? shardOf(allStudents, shardFrom(options.shard)) : allStudents;
     const { lab, withReference, jobs, out } = options;
-    ui.err(...understoodLines([...roster.understood, ...roster.folders]));
-    refuseStrangers(path, roster);
+    ui.err(...formatRosterSummary([...roster.summary, ...roster.folderSummary]));
+    requireStudentFolders(path, roster);
     if (options.exportFor !== undefined)
-      return exportFor(ui, students, { ...options, exportFor: options.exportFor });
+      return exportForSimilarityTool(ui, students, { ...options, exportFor: options.exportFor });
     const seeds = seedsOf(options);
     const isolation = isolationOf(options);
     const labs = lab === undefined ? undefined : [await findLab(lab).load()];
@@ -81,7 +81,7 @@ export const command = defineCommand({
       const results = await gradeBatch({
         students,
         submissionsOf: async (student) => {
-          const submissions = await handedIn(student, lab);
+          const submissions = await findStudentSubmissions(student, lab);
           if ('trouble' in submissions) return submissions;
           return submissions.map((submission) => ({
             ...submission,
@@ -90,7 +90,7 @@ export const command = defineCommand({
         },
         out,
         seeds,
-        conditions: { grader: graderName(), seeds: seedsName(seeds) },
+        conditions: { grader: graderId(), seeds: seedChoiceId(seeds) },
         redo: redoFrom(options.redo),
         isolation,
         jobs,
@@ -98,7 +98,7 @@ export const command = defineCommand({
         onResult: (result, wasCached) =>
           ui.err(progressLine(++doneCount, students.length, result, wasCached)),
       });
-      return tellOutcome(ui, roster, { students, results, options });
+      return reportBatch(ui, roster, { students, results, options });
     } catch (error) {
       if (!interrupt.signal.aborted) throw error;
       ui.err(`Stopped. What has been graded is kept: run the same command to resume.`);
@@ -127,11 +127,11 @@ function progressLine(
   const count = `${doneCount}/${total}`.padStart(9);
   const points = report ? `${report.earned}/${report.points}` : '-';
   const parts = [
-    plainLine(student),
+    sanitizeLine(student),
     lab,
     points,
     ...(wasCached ? ['(as before)'] : []),
-    whyNot(result),
+    describeMissingPoints(result),
   ];
   return `${count}  ${parts.join('  ')}`.trimEnd().slice(0, 160);
 }
@@ -143,7 +143,7 @@ function shardFrom(text: string): { index: number; count: number } {
   throw new UsageError({ what, todo: 'give the part and how many there are, such as --shard 1/4' });
 }
 
-function redoFrom(text = ''): Redo {
+function redoFrom(text = ''): RegradeOptions {
   const items = text.split(',').filter(Boolean);
   const students = items.flatMap((item) => (item.startsWith('student=') ? item.slice(8) : []));
   const [invalid] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));

@@ -1,7 +1,7 @@
 /** `lab check-history FILE… --model M`: checks history files, whichever tool recorded them. */
 import { defineCommand } from '../command.ts';
-import { checkInWorker } from '../histories/apart.ts';
-import { CHECK_HISTORY_OPTIONS } from '../histories/case.ts';
+import { checkInWorker } from '../histories/check-in-worker.ts';
+import { CHECK_HISTORY_OPTIONS } from '../histories/request.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 /** With several files, the first of these codes that any file produced is the exit code. */

@@ -1,6 +1,6 @@
 /** `lab compare <before> <after>`: what a change of the grader, or of the seeds, did to a class. */
 import { compareResults, hasLosses } from '../../grader/course/compare.ts';
-import { resultsAt } from '../class/outcome.ts';
+import { loadResults } from '../class/outcome.ts';
 import { defineCommand } from '../command.ts';
 
 export const command = defineCommand({
@@ -10,7 +10,7 @@ export const command = defineCommand({
     after: { type: 'required' },
   },
   async run(ui, { before, after }) {
-    const changes = compareResults(resultsAt(before), resultsAt(after));
+    const changes = compareResults(loadResults(before), loadResults(after));
     const points = (value: number | undefined) => (value === undefined ? 'none' : String(value));
     for (const { student, lab, before, after, scenarios } of changes) {
       ui.out(`${student}  ${lab}  ${points(before)} → ${points(after)}`);

@@ -1,4 +1,7 @@
-/** `lab conform <lab>`: is each event in the runs of a submission a step that the specification allows? */
+/**
+ * `lab conform <lab>`: is each event in the runs of a submission a step that the specification
+ * allows?
+ */
 
 import { type CatalogEntry, course, outages, syllabus } from '../../grader/lab/catalog.ts';
 import type { Conformance } from '../../grader/lab/conformance.ts';
@@ -9,7 +12,7 @@ import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import { type ChosenRun, chooseRun, RUN_OPTIONS } from '../runs/choose-run.ts';
-import { conformance, deviationLines, labelled } from '../runs/conformance.ts';
+import { checkConformance, deviationLines, labelled } from '../runs/conformance.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
@@ -85,7 +88,7 @@ async function conform(
       // For a scenario with variations, this finds the plan that fails, as a replay does.
       const { plan } = await session.run(scenario, seed);
       const run = await session.run(scenario, seed, { plan, keepTrace: true, keepStacks: true });
-      const { steps, deviation } = conformance(specification, run);
+      const { steps, deviation } = checkConformance(specification, run);
       const head = `${scenario.id.padEnd(4)}seed ${seed}: ${plural(steps, 'step')} allowed`;
       if (deviation !== undefined) {
         const untilMs = Math.ceil(deviation.event.atMs);

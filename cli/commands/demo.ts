@@ -17,7 +17,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { ROOT, requireSolution, skeletonFolder } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 /** The `demo` entry of `labs/syllabus.json`: a lab, and the name of one of its mutants. */
 interface DemoConfig {
@@ -123,7 +123,7 @@ async function showMutant(ui: Ui, lab: Lab, name: string): Promise<boolean> {
     scenario: failure.id,
     command: `${ui.command} view ${lab.slug} ${failure.id} --mutant ${mutant.name}`,
   });
-  ui.out(`  as a page, for your browser: ${shown(file)}`);
+  ui.out(`  as a page, for your browser: ${displayPath(file)}`);
   const isSame = replayed.result.traceHash === hash;
   ui.out(`  ${isSame ? 'the same as' : 'NOT the same as'} when it was found: ${hash}`);
   return isSame;

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { testsTheGrader } from '../../grader/os/paths.ts';
+import { isGraderFixture } from '../../grader/os/paths.ts';
 import { isSource } from '../../grader/submission/collect.ts';
 import { defineCommand } from '../command.ts';
 import { YES } from '../options.ts';
@@ -42,7 +42,7 @@ export const command = defineCommand({
     const [before, after, names] = solution
       ? [work, requireSolution(lab.slug), ['yours', 'solution']]
       : [skeletonFolder(lab.slug), work, ['skeleton', 'yours']];
-    const compared = filesIn(after).filter((name) => !(solution && testsTheGrader(name)));
+    const compared = filesIn(after).filter((name) => !(solution && isGraderFixture(name)));
     const files = new Set([...filesIn(before), ...compared]);
     const { createTwoFilesPatch } = await import('diff');
     let count = 0;

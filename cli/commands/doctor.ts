@@ -6,12 +6,15 @@ import { isOnServers } from '../../grader/lab/lab.ts';
 import type { AnyServerScenario } from '../../grader/lab/scenario.ts';
 import { WORKER_FILE } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
-import { type Backend, inWords } from '../../grader/servers/harness/machines/machine.ts';
+import {
+  type Backend,
+  describeCapabilities,
+} from '../../grader/servers/harness/machines/machine.ts';
 import { loadSystem, SYSTEM_NAMES, type SystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labOrLast } from '../workspace/select.ts';
-import { findWorkspace, shown } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 const MB = 1024 * 1024;
 const SERVER_COLUMNS = 22;
@@ -58,7 +61,7 @@ const CHECKS: readonly Check[] = [
   [
     'Worker',
     () => {
-      if (existsSync(WORKER_FILE)) return shown(WORKER_FILE);
+      if (existsSync(WORKER_FILE)) return displayPath(WORKER_FILE);
       throw new Error(`${WORKER_FILE} is missing: npm run prepare`);
     },
   ],
@@ -131,7 +134,7 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
       const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
       await cluster.destroy();
       preferred ??= backend;
-      const what = `${backend.words}; ${cluster.nodes.length} servers in ${seconds} s`;
+      const what = `${backend.description}; ${cluster.nodes.length} servers in ${seconds} s`;
       lines.push(...formatCheck(green('✓'), kind, what));
     } catch (error) {
       lines.push(...formatCheck(yellow('-'), kind, (error as Error).message));
@@ -139,8 +142,8 @@ async function checkSystem(ui: Ui, name: SystemName): Promise<string[]> {
   }
   for (const { slug, scenarios } of await labsOn(name)) {
     const needs = scenarios.flatMap(({ requires = [] }) => requires);
-    const missing = [...new Set(needs)].filter((name) => !preferred?.can.has(name));
-    const reason = preferred ? `not here: no ${inWords(missing)}` : 'no backend works';
+    const missing = [...new Set(needs)].filter((name) => !preferred?.capabilities.has(name));
+    const reason = preferred ? `not here: no ${describeCapabilities(missing)}` : 'no backend works';
     const isRunnable = preferred !== undefined && missing.length === 0;
     lines.push(
       ...formatCheck(

@@ -1,9 +1,9 @@
 /** `lab explain [lab]`: questions about the student's own runs, answered by the simulation. */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
-import { type Answers, judge } from '../../grader/questions/answers.ts';
-import { type Question, whyNoAnswer } from '../../grader/questions/question.ts';
-import { isExplained, makeSheet, type Sheet } from '../../grader/questions/sheet.ts';
+import { type AnswersFile, judgeAnswers } from '../../grader/questions/answers.ts';
+import { answerProblemOf, type Question } from '../../grader/questions/question.ts';
+import { hasQuestions, makeSheet, type QuestionSheet } from '../../grader/questions/sheet.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import type { AnsweredQuestion } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
@@ -28,13 +28,13 @@ import type { Ui } from '../terminal/ui.ts';
 import { requireSolution } from '../workspace/root.ts';
 import { labOrLast, referencesOf, rememberedReferences } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
-import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, startedFolder } from '../workspace/workspace.ts';
 
 interface Quiz {
   readonly lab: SimulatedLab;
   readonly root: string;
   readonly folder: string;
-  readonly sheet: Sheet;
+  readonly sheet: QuestionSheet;
 }
 
 const OPTIONS = {
@@ -81,7 +81,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug, ...options }) {
     const root = findWorkspace();
     const lab = await labOrLast(root, slug).load();
-    if (!isExplained(lab)) {
+    if (!hasQuestions(lab)) {
       const what = `${lab.slug} asks no questions`;
       throw new UsageError({ what, todo: 'choose another lab: lab list' });
     }
@@ -150,10 +150,10 @@ function printHeading(ui: Ui, { lab, sheet }: Quiz): void {
 const VERDICT_MARKS = { right: '✓', wrong: '✗', open: ' ', outdated: ' ' } as const;
 
 /** Prints all questions with their verdicts. A fact is shown only once it has been answered. */
-function list(ui: Ui, quiz: Quiz, answers: Answers): number {
+function list(ui: Ui, quiz: Quiz, answers: AnswersFile): number {
   printHeading(ui, quiz);
   const { sheet } = quiz;
-  const results = judge(sheet, answers);
+  const results = judgeAnswers(sheet, answers);
   for (const [i, question] of sheet.questions.entries()) {
     const result = results[i] as AnsweredQuestion;
     ui.out(...questionLines(questionLabel(i), question, ui));
@@ -187,7 +187,7 @@ function resultLines(
 }
 
 /** Handles `--answer q1=b`. All answers are validated before any is saved. */
-function answerAll(ui: Ui, quiz: Quiz, before: Answers, answerArgs: readonly string[]): number {
+function answerAll(ui: Ui, quiz: Quiz, before: AnswersFile, answerArgs: readonly string[]): number {
   const parsed = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
   let answers = before;
   for (const { question, answer } of parsed) {
@@ -198,19 +198,19 @@ function answerAll(ui: Ui, quiz: Quiz, before: Answers, answerArgs: readonly str
   return printScore(ui, quiz, answers);
 }
 
-function printResult(ui: Ui, quiz: Quiz, answers: Answers, question: Question): void {
+function printResult(ui: Ui, quiz: Quiz, answers: AnswersFile, question: Question): void {
   const index = quiz.sheet.questions.indexOf(question);
-  const result = judge(quiz.sheet, answers)[index] as AnsweredQuestion;
+  const result = judgeAnswers(quiz.sheet, answers)[index] as AnsweredQuestion;
   const [first = '', ...rest] = resultLines(ui, quiz, question, result);
   ui.out(`${questionLabel(index).padEnd(5)}${first.trimStart()}`, ...rest);
 }
 
 /** Asks the open questions in turn, and saves each answer immediately. */
-async function askAll(ui: Ui, quiz: Quiz, before: Answers): Promise<number> {
+async function askAll(ui: Ui, quiz: Quiz, before: AnswersFile): Promise<number> {
   printHeading(ui, quiz);
   let answers = before;
   for (const [i, question] of quiz.sheet.questions.entries()) {
-    const { verdict } = judge(quiz.sheet, answers)[i] as AnsweredQuestion;
+    const { verdict } = judgeAnswers(quiz.sheet, answers)[i] as AnsweredQuestion;
     if (verdict === 'right') continue;
     ui.out(...questionLines(questionLabel(i), question, ui));
     ui.out(...labelled('look', eventsCommand(ui, quiz.lab, question.look), ui));
@@ -235,7 +235,7 @@ async function ask(question: Question): Promise<string | undefined> {
       type: 'input',
       name: 'answer',
       message: `${question.form} (leave empty for later)`,
-      validate: (text) => text.trim() === '' || (whyNoAnswer(question, text) ?? true),
+      validate: (text) => text.trim() === '' || (answerProblemOf(question, text) ?? true),
     });
     return answer.trim();
   } catch {
@@ -244,8 +244,8 @@ async function ask(question: Question): Promise<string | undefined> {
 }
 
 /** Prints the score, saves it with the progress, and returns the exit code. */
-function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: Answers): number {
-  const results = judge(sheet, answers);
+function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: AnswersFile): number {
+  const results = judgeAnswers(sheet, answers);
   const right = results.filter(({ verdict }) => verdict === 'right');
   const first = right.filter((question) => question.tries === 1);
   const asked = results.length;
@@ -258,7 +258,7 @@ function printScore(ui: Ui, { lab, root, folder, sheet }: Quiz, answers: Answers
   }
   ui.out(`${right.length} of ${asked} right, ${first.length} at the first try`);
   const isDone = right.length === asked && sheet.runs.every(({ verdict }) => verdict === 'passed');
-  if (isDone) ui.out(`Saved in ${shown(answersFile(folder))}, for lab grade.`);
+  if (isDone) ui.out(`Saved in ${displayPath(answersFile(folder))}, for lab grade.`);
   else if (!ui.interactive) ui.out(`Answer: ${ui.command} explain ${lab.slug} --answer q1=…`);
   return isDone ? 0 : 1;
 }

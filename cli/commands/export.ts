@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 const split = (list: string | undefined) => (list ?? '').split(',').filter(Boolean);
 
@@ -45,8 +45,8 @@ export const command = defineCommand({
       writeFileSync(path, contents, { flag: 'wx', mode: name.startsWith('bin/') ? 0o755 : 0o644 });
     }
     ui.out(
-      `${labs.length} labs, ${files.size} files: ${shown(target)}`,
-      `  then     cd ${shown(target)} && git init && npm ci && npx lab`,
+      `${labs.length} labs, ${files.size} files: ${displayPath(target)}`,
+      `  then     cd ${displayPath(target)} && git init && npm ci && npx lab`,
     );
     const usedLabs = new Set(all.slice(0, labs.length).flatMap(({ uses = [] }) => uses));
     const withoutReference = [...usedLabs].filter((slug) => !references.includes(slug));

@@ -5,16 +5,20 @@ import { join, resolve } from 'node:path';
 import { problemReport } from '../../grader/grading/assemble.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import type { Lab } from '../../grader/lab/lab.ts';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import type { Isolation } from '../../grader/os/isolation.ts';
 import { givenFile } from '../../grader/os/paths.ts';
 import { type Detail, withDetail } from '../../grader/report/detail.ts';
-import { type About, type Format, MissingFact } from '../../grader/report/formats/format.ts';
-import { annotations, guarded } from '../../grader/report/formats/github.ts';
+import {
+  MissingMetadataError,
+  type ReportFormat,
+  type ReportMetadata,
+} from '../../grader/report/formats/format.ts';
+import { annotations, withCommandsStopped } from '../../grader/report/formats/github.ts';
 import { formats } from '../../grader/report/formats/index.ts';
-import { plainLine } from '../../grader/results/plain.ts';
 import { exitCodeOf, type Report, worstOf } from '../../grader/results/report.ts';
-import { withTaken } from '../../grader/submission/taken.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
+import { withSubmissionCopy } from '../../grader/submission/copy.ts';
 import {
   COURSE_OPTIONS,
   detailOf,
@@ -30,7 +34,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { VERSION } from '../version.ts';
 import { referencesOf } from '../workspace/select.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 const OPTIONS = {
   lab: {
@@ -81,20 +85,20 @@ export const command = defineCommand({
     if (!silent) ui.err(...(await isolationLines(isolation, labs)));
     const reports: Report[] = [];
     const stopToken = process.env.GITHUB_ACTIONS === 'true' ? randomUUID() : undefined;
-    if (stopToken && !silent) ui.out(...guarded([], stopToken).slice(0, 1));
+    if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(0, 1));
     for (const submission of submissions) {
       if (!silent && submissions.length > 1) ui.out(...headingOf(submission, reports.length > 0));
       const report = await gradeOne(ui, submission, { options, seeds, detail, isolation, silent });
       if (!silent) showOutcome(ui, report);
       reports.push(report);
     }
-    if (stopToken && !silent) ui.out(...guarded([], stopToken).slice(1));
+    if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
     const about = aboutOf(ui, options, submissions);
     if (stopToken && !silent) ui.out(...annotations(reports, about));
     if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
     writeReports(ui, targets, reports, about);
     const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
-    return code === 1 && targets.some(({ format }) => format.tellsOutcome) ? 0 : code;
+    return code === 1 && targets.some(({ format }) => format.needsExitCodeZero) ? 0 : code;
   },
 });
 
@@ -112,19 +116,20 @@ function writeReports(
   ui: Ui,
   targets: readonly ReportTarget[],
   reports: readonly Report[],
-  about: About,
+  about: ReportMetadata,
 ): void {
   const failed = targets.flatMap(({ format, file }) => {
     try {
-      writeWhole(file, format.write(reports, about));
-      ui.err(`${format.name}: ${shown(file)}`);
+      writeAtomically(file, format.write(reports, about));
+      ui.err(`${format.name}: ${displayPath(file)}`);
       return [];
     } catch (error) {
       return { format, error: error as Error };
     }
   });
   if (failed.length === 0) return;
-  const isMissingFact = ({ error }: (typeof failed)[number]) => error instanceof MissingFact;
+  const isMissingFact = ({ error }: (typeof failed)[number]) =>
+    error instanceof MissingMetadataError;
   const isUsage = failed.every(
     (failure) =>
       isMissingFact(failure) ||
@@ -153,7 +158,7 @@ async function gradeOne(
 ): Promise<Report> {
   const references = referencesOf(lab, options.withReference);
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
-  const report = await withTaken(lab, folder, references, (taken) => {
+  const report = await withSubmissionCopy(lab, folder, references, (taken) => {
     const { folder, uses, problems, leftOut } = taken;
     if (!silent) ui.err(...leftOutLines(leftOut));
     if (problems.length > 0) return Promise.resolve(problemReport(lab, problems));
@@ -178,11 +183,11 @@ function changedGivenFiles({ slug, given }: Lab, folder: string): readonly strin
 
 const headingOf = ({ lab, folder }: Submission, isLater: boolean) => [
   ...(isLater ? [''] : []),
-  `== ${lab.title} (${plainLine(shown(folder))})`,
+  `== ${lab.title} (${sanitizeLine(displayPath(folder))})`,
 ];
 
 interface ReportTarget {
-  readonly format: Format;
+  readonly format: ReportFormat;
   readonly file: string;
 }
 
@@ -198,7 +203,7 @@ function targetsOf(specs: readonly string[]): ReportTarget[] {
   });
 }
 
-function aboutOf(ui: Ui, options: GradeArgs, submissions: readonly Submission[]): About {
+function aboutOf(ui: Ui, options: GradeArgs, submissions: readonly Submission[]): ReportMetadata {
   const { env } = process;
   const [only] = submissions.length === 1 ? submissions : [];
   return {
@@ -207,6 +212,6 @@ function aboutOf(ui: Ui, options: GradeArgs, submissions: readonly Submission[])
     platform: env,
     ...(options.student === undefined ? {} : { student: options.student }),
     ...(env.SUBMITTED_AT === undefined ? {} : { submittedAt: env.SUBMITTED_AT }),
-    ...(only ? { folder: plainLine(shown(only.folder)) } : {}),
+    ...(only ? { folder: sanitizeLine(displayPath(only.folder)) } : {}),
   };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { turnsOf } from '../../grader/grading/hunt.ts';
+import { seedBatchesOf } from '../../grader/grading/hunt.ts';
 import { scenarioOf } from '../../grader/testing/run.ts';
 import mutants from '../../solutions/raft/mutants.ts';
 import { requireSolution } from '../workspace/root.ts';
@@ -82,7 +82,7 @@ test('an invalid hunt is rejected with a suggestion', async () => {
 test('all hunts get about the same number of events, however long their runs are', () => {
   const [light, heavy] = ['H1', 'H2'].map((id) => ({ ...scenarioOf({ run: () => {} }), id }));
   if (light === undefined || heavy === undefined) throw new Error('no hunts');
-  const turns = turnsOf([light, { ...heavy, sweep: ['write'] }], 7);
+  const turns = seedBatchesOf([light, { ...heavy, sweep: ['write'] }], 7);
   const batches: string[] = [];
   for (let i = 0, events = 0; i < 14; i++) {
     const { scenario, seeds } = turns.next(events).value;

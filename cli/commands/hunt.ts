@@ -1,4 +1,7 @@
-/** `lab hunt [lab] [hunts]`: random runs beyond those of `lab test`, until one fails or the time is over. */
+/**
+ * `lab hunt [lab] [hunts]`: random runs beyond those of `lab test`, until one fails or the time is
+ * over.
+ */
 import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
 import { findScenario, huntsOf, pointsOfPart, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
@@ -19,7 +22,7 @@ import {
   splitList,
 } from '../workspace/select.ts';
 import { changeState, labState, readState, recordFailures } from '../workspace/state.ts';
-import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, startedFolder } from '../workspace/workspace.ts';
 
 /** A random first seed makes each new hunt cover different runs. */
 const randomFirstSeed = () => 1 + Math.floor(Math.random() * 1_000_000) * 1000;
@@ -65,7 +68,7 @@ export const command = defineCommand({
     const ids = hunts.map(({ id }) => id).join(' ');
     const howLong =
       options.for === undefined ? 'until Ctrl-C' : `for ${formatDuration(options.for)}`;
-    ui.out(`Hunting in ${shown(submission)} ${howLong}, from seed ${firstSeed} on: ${ids}`);
+    ui.out(`Hunting in ${displayPath(submission)} ${howLong}, from seed ${firstSeed} on: ${ids}`);
 
     const controller = new AbortController();
     const stop = () => controller.abort();
@@ -133,7 +136,7 @@ function printOutcome(
   const file = saveSchedule(root, lab.slug, result);
   changeState(root, (state) => recordFailures(labState(state, lab.slug), [result]));
   if (file !== undefined)
-    ui.out(`Kept in ${shown(file)}: lab test --watch runs it first, on each save.`);
+    ui.out(`Kept in ${displayPath(file)}: lab test --watch runs it first, on each save.`);
   return 1;
 }
 

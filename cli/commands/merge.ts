@@ -1,11 +1,11 @@
 /** `lab merge <folders…>`: combines the results of a class that was graded in shards. */
 import { existsSync } from 'node:fs';
 import { type ResultLine, ResultLog, resultsFile } from '../../grader/course/results.ts';
-import { CLASS_OPTIONS, resultsAt, tellOutcome } from '../class/outcome.ts';
-import { rosterAt, understoodLines } from '../class/roster.ts';
+import { CLASS_OPTIONS, loadResults, reportBatch } from '../class/outcome.ts';
+import { formatRosterSummary, loadRoster } from '../class/roster.ts';
 import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'combine the shards of a class, and say who is missing',
@@ -25,12 +25,12 @@ export const command = defineCommand({
     ...CLASS_OPTIONS,
   },
   async run(ui, { folders, ...options }) {
-    const roster = rosterAt(options.roster, options);
+    const roster = loadRoster(options.roster, options);
     const { students } = roster;
-    ui.err(...understoodLines(roster.understood));
+    ui.err(...formatRosterSummary(roster.summary));
     const merged = new Map<string, ResultLine>();
     for (const folder of folders) {
-      for (const [key, line] of resultsAt(folder)) {
+      for (const [key, line] of loadResults(folder)) {
         const other = merged.get(key);
         if (other && JSON.stringify(other) !== JSON.stringify(line)) {
           const what = `${line.student} has two different results for ${line.lab}`;
@@ -48,12 +48,12 @@ export const command = defineCommand({
     }
     const file = resultsFile(options.out);
     if (existsSync(file)) {
-      const what = `there are already results in ${shown(options.out)}`;
+      const what = `there are already results in ${displayPath(options.out)}`;
       throw new UsageError({ what, todo: 'give a new folder with --out' });
     }
     const log = new ResultLog(file);
     for (const line of results) log.append(line);
     log.close();
-    return tellOutcome(ui, roster, { students, results, options });
+    return reportBatch(ui, roster, { students, results, options });
   },
 });

@@ -7,7 +7,7 @@ import { defineCommand } from '../command.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { writeTypeSettings } from '../workspace/editor.ts';
 import { ROOT, requireInstructorCopy } from '../workspace/root.ts';
-import { findWorkspace, shown } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'make a new lab that works at once, for you to change',
@@ -26,7 +26,7 @@ export const command = defineCommand({
       .map((name) => join(workspace, name, slug))
       .find((folder) => existsSync(folder));
     if (existingFolder || course.some((entry) => entry.slug === slug)) {
-      const what = `there is already a lab ${JSON.stringify(slug)}${existingFolder ? ` (${shown(existingFolder)})` : ''}`;
+      const what = `there is already a lab ${JSON.stringify(slug)}${existingFolder ? ` (${displayPath(existingFolder)})` : ''}`;
       throw new UsageError({ what, todo: 'choose another name' });
     }
     const isInCourse = workspace === ROOT;
@@ -34,12 +34,12 @@ export const command = defineCommand({
       const file = join(workspace, name);
       mkdirSync(dirname(file), { recursive: true });
       writeFileSync(file, text, { flag: 'wx' });
-      ui.out(`  new      ${shown(file)}`);
+      ui.out(`  new      ${displayPath(file)}`);
     }
     if (!isInCourse) writeTypeSettings(workspace, ['labs', 'solutions']);
     ui.out(
       `  then     ${ui.command} check ${slug}`,
-      `  read     ${shown(join(ROOT, 'labs', 'AUTHORING.md'))}`,
+      `  read     ${displayPath(join(ROOT, 'labs', 'AUTHORING.md'))}`,
     );
     return 0;
   },

@@ -1,7 +1,7 @@
 /** `lab replay <lab> <scenario> --seed S`: repeats one run and prints its events. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
-import { namesIn } from '../../grader/runners/simulation/run.ts';
+import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
 import { defineCommand } from '../command.ts';
 import {
@@ -57,7 +57,7 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, scenario: id, ...options }) {
     const run = await runFromArgs(slug, id, options);
-    const names = namesIn(run.lab, run.scenario.nodes, run.options.seed);
+    const names = nodeIdsFor(run.lab, run.scenario.nodes, run.options.seed);
     if (options.node !== undefined && !names.includes(options.node)) {
       const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${run.options.seed}`;
       throw new UsageError({ what, allowed: names, todo: 'give one of these names' });

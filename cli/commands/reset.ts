@@ -4,7 +4,7 @@ import { YES } from '../options.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { confirm } from '../terminal/ui.ts';
 import { findLab } from '../workspace/select.ts';
-import { findWorkspace, resetLab, shown, startedFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, resetLab, startedFolder } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'begin a lab again, after a backup',
@@ -13,7 +13,7 @@ export const command = defineCommand({
   async run(ui, { lab: slug, yes }) {
     const lab = await findLab(slug).load();
     const root = findWorkspace();
-    const folder = shown(startedFolder(root, lab));
+    const folder = displayPath(startedFolder(root, lab));
     if (!yes && !ui.interactive) {
       const what = `reset replaces ${folder} (a backup is kept), and there is nobody to confirm it`;
       throw new UsageError({ what, todo: `lab reset ${slug} --yes` });
@@ -22,7 +22,7 @@ export const command = defineCommand({
       ui.out('Nothing was changed.');
       return 0;
     }
-    const backup = shown(resetLab(root, lab));
+    const backup = displayPath(resetLab(root, lab));
     ui.out(`${folder} is the skeleton again.`, `Your files: ${backup}`);
     ui.out(`To go back: cp -r ${backup}/. ${folder}/`);
     return 0;

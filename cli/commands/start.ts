@@ -11,7 +11,7 @@ import { labFolder, ROOT } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { changeState, labState } from '../workspace/state.ts';
 import { todosIn } from '../workspace/todos.ts';
-import { findWorkspace, shown, startLab, workFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, startLab, workFolder } from '../workspace/workspace.ts';
 
 function apiPathOf(lab: Lab): string[] {
   return isOnServers(lab) ? ['servers', 'systems', lab.on, 'api.ts'] : ['node.ts'];
@@ -20,8 +20,8 @@ function apiPathOf(lab: Lab): string[] {
 /** Points to the API that the program may use, or for a specification to the model checker. */
 function helpLineFor(lab: Lab, folder: string, command: string): string {
   if (isSpecification(lab))
-    return `  check    ${command} tla check ${shown(join(folder, lab.entry))}`;
-  return `  api      ${shown(join(ROOT, 'grader', ...apiPathOf(lab)))} (all that it may use)`;
+    return `  check    ${command} tla check ${displayPath(join(folder, lab.entry))}`;
+  return `  api      ${displayPath(join(ROOT, 'grader', ...apiPathOf(lab)))} (all that it may use)`;
 }
 
 const LABEL_COLUMNS = 11;
@@ -62,14 +62,14 @@ export const command = defineCommand({
       const usedFolder = workFolder(root, used);
       if (!existsSync(usedFolder)) absent.push(used);
       ui.out(
-        `  on       ${shown(usedFolder)} (yours${existsSync(usedFolder) ? '' : '; not there yet'})`,
+        `  on       ${displayPath(usedFolder)} (yours${existsSync(usedFolder) ? '' : '; not there yet'})`,
       );
     }
     const [first = lab.entry, ...others] = new Set(todosIn(folder, lab).map(({ file }) => file));
     ui.out(
-      `  edit     ${shown(join(folder, first))}`,
+      `  edit     ${displayPath(join(folder, first))}`,
       ...(others.length > 0 ? labelled('', `and ${others.join(', ')}`) : []),
-      `  read     ${shown(join(labFolder(slug), 'README.md'))}`,
+      `  read     ${displayPath(join(labFolder(slug), 'README.md'))}`,
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );

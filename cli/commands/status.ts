@@ -9,7 +9,7 @@ import {
   pointsOf,
   pointsOfPart,
 } from '../../grader/lab/lab.ts';
-import { isExplained } from '../../grader/questions/sheet.ts';
+import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { isSystemName } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -17,7 +17,7 @@ import { labOrLast } from '../workspace/select.ts';
 import { pointsEarned, readState } from '../workspace/state.ts';
 import { markdownTable } from '../workspace/syllabus.ts';
 import { todosIn } from '../workspace/todos.ts';
-import { findWorkspace, shown, startedFolder, workFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, startedFolder, workFolder } from '../workspace/workspace.ts';
 
 const TODOS_SHOWN = 10;
 
@@ -72,7 +72,7 @@ function showProgress(ui: Ui, root: string, lab: Lab): void {
   );
 
   const todos = todosIn(folder, lab).map(
-    ({ file, line, text }) => `${shown(join(folder, file))}:${line}  ${text}`,
+    ({ file, line, text }) => `${displayPath(join(folder, file))}:${line}  ${text}`,
   );
   ui.out(todos.length === 0 ? 'No TODOs left.' : `TODOs left: ${todos.length}`);
   const truncate = (line: string) => (line.length <= 78 ? line : `${line.slice(0, 77)}…`);
@@ -119,7 +119,7 @@ function nextStep(lab: Lab, root: string): string {
     explain !== undefined && explain.asked > 0 && explain.right === explain.asked;
   // Points for answers are awarded by a run of the whole lab.
   if (left.length > 0) return `${hasAnsweredAll ? 'test' : 'explain'} ${lab.slug}`;
-  if (isExplained(lab) && !hasAnsweredAll) return `explain ${lab.slug}`;
+  if (hasQuestions(lab) && !hasAnsweredAll) return `explain ${lab.slug}`;
   const index = course.findIndex(({ slug }) => slug === lab.slug);
   const next = course.slice(index + 1).find(({ slug }) => labs[slug] === undefined);
   return next === undefined ? 'list' : `start ${next.slug}`;

@@ -1,7 +1,7 @@
 /** `lab test [lab]`: grades `work/<lab>/` with the public seeds. */
 import { join } from 'node:path';
 import { type Lab, pointsOfPart } from '../../grader/lab/lab.ts';
-import { isExplained } from '../../grader/questions/sheet.ts';
+import { hasQuestions } from '../../grader/questions/sheet.ts';
 import { exitCodeOf } from '../../grader/results/report.ts';
 import { defineCommand } from '../command.ts';
 import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from '../grading/print.ts';
@@ -19,7 +19,7 @@ import {
   selectSeeds,
 } from '../workspace/select.ts';
 import { changeState, readState, recordReport } from '../workspace/state.ts';
-import { findWorkspace, shown, startedFolder } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace, startedFolder } from '../workspace/workspace.ts';
 
 const TYPE_CHECK_WAIT_MS = 1500;
 
@@ -72,7 +72,7 @@ export const command = defineCommand({
       seeds,
       uses,
       only,
-      recordsIn: shown(join(root, '.lab', 'servers')),
+      recordsIn: displayPath(join(root, '.lab', 'servers')),
       jobs,
       ...(thousands === undefined ? {} : { shrinkBudget: 1000 * thousands }),
     };
@@ -102,7 +102,7 @@ export const command = defineCommand({
     }
     const errors = types && (await resultWithin(types, TYPE_CHECK_WAIT_MS));
     controller.abort();
-    showTypeErrors(ui, report, errors ?? [], shown(submission));
+    showTypeErrors(ui, report, errors ?? [], displayPath(submission));
     showOutcome(ui, report, only?.length === 1 ? undefined : FAILURES_SHOWN);
     const failed = report.parts.flatMap((p) => p.scenarios).find((s) => s.verdict === 'failed');
     if (failed) ui.out('', `Next: ${ui.command} hint ${lab.slug} ${failed.id}`);
@@ -116,7 +116,7 @@ function nextStepLines(ui: Ui, root: string, lab: Lab): string[] {
   const earned = readState(root).labs[lab.slug]?.best.parts ?? {};
   const nextPart = lab.parts.find((part) => (earned[part.id] ?? 0) < pointsOfPart(part));
   if (nextPart === undefined) {
-    return isExplained(lab)
+    return hasQuestions(lab)
       ? [
           `Next: ${ui.command} explain ${lab.slug}`,
           '      all parts are done; it asks what happened in your own runs',
@@ -124,7 +124,7 @@ function nextStepLines(ui: Ui, root: string, lab: Lab): string[] {
       : [`Next: ${ui.command} list`, '      all parts are done; it shows what else there is'];
   }
   if (nextPart.scenarios.length === 0) return [`Next: ${ui.command} explain ${lab.slug}`];
-  const handout = shown(join(labFolder(lab.slug), 'README.md'));
+  const handout = displayPath(join(labFolder(lab.slug), 'README.md'));
   return [
     `Next: part ${nextPart.id}, ${nextPart.title}, in ${handout}`,
     `      ${ui.command} test ${lab.slug} ${nextPart.id}`,

@@ -1,6 +1,9 @@
-/** `lab tla`: checks a TLA+ specification, makes a page to explore it, or translates its PlusCal algorithm. */
+/**
+ * `lab tla`: checks a TLA+ specification, makes a page to explore it, or translates its PlusCal
+ * algorithm.
+ */
 import { basename, join } from 'node:path';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
 import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
 import { defineCommand } from '../command.ts';
@@ -74,10 +77,10 @@ async function writePage(ui: Ui, { file, options }: TlaJob, data: TlaPageData): 
   const workspace = await import('../workspace/workspace.ts');
   const path =
     options.page ??
-    workspace.shown(
+    workspace.displayPath(
       join(workspace.findWorkspace(), '.lab', 'view', `${basename(file, '.tla')}.html`),
     );
-  writeWhole(path, await buildTlaPage(data));
+  writeAtomically(path, await buildTlaPage(data));
   ui[options.json ? 'err' : 'out'](`  page  ${path}`);
   if (options.page === undefined && ui.interactive) openInBrowser(path);
 }

@@ -20,7 +20,7 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { labFolder } from '../workspace/root.ts';
 import { labOrLast, requireScenario } from '../workspace/select.ts';
-import { findWorkspace, shown } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'start the broken cluster of a lab on real servers, to repair by hand',
@@ -178,6 +178,6 @@ async function describeScenarioCluster(
       [`down ${slug}`, 'ends it, leaving nothing behind'],
     ]),
     '',
-    `  variant ${state.seed} (--seed); handout: ${shown(join(labFolder(slug), 'README.md'))}`,
+    `  variant ${state.seed} (--seed); handout: ${displayPath(join(labFolder(slug), 'README.md'))}`,
   ];
 }

@@ -6,7 +6,7 @@ import { defineCommand } from '../command.ts';
 import { findCluster, sendToDaemon } from '../servers/daemons.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { findLab } from '../workspace/select.ts';
-import { findWorkspace, shown } from '../workspace/workspace.ts';
+import { displayPath, findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'check your manual repair, as the grader would',
@@ -38,7 +38,7 @@ export const command = defineCommand({
         '     the earlier verdict; it knows nothing of what you have done since.',
       );
     const record = reported.onServers?.record;
-    const result = record ? { ...reported, onServers: { record: shown(record) } } : reported;
+    const result = record ? { ...reported, onServers: { record: displayPath(record) } } : reported;
     const { id, title, points } = scenario;
     const outcome: ScenarioResult = {
       id,

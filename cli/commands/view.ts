@@ -6,7 +6,7 @@ import { defineCommand } from '../command.ts';
 import { chooseRun, RUN_OPTIONS, replayChosen } from '../runs/choose-run.ts';
 import { pageFile, writePage } from '../runs/page.ts';
 import { openInBrowser } from '../terminal/browser.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
   summary: 'show one run as a page, with every message and the broken rule',
@@ -37,7 +37,7 @@ export const command = defineCommand({
       const { verdict } = replay.result;
       ui.out(
         `${verdict} with seed ${seed}, ${replay.trace.length} events`,
-        `  page  ${shown(file)}`,
+        `  page  ${displayPath(file)}`,
       );
       if (options.open && ui.interactive) openInBrowser(file);
       return verdict === 'passed' ? 0 : verdict === 'failed' ? 1 : 3;

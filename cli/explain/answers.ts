@@ -3,27 +3,27 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText, writeWhole } from '../../grader/os/files.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
 import {
   ANSWERS_FILE,
-  type Answers,
-  type GivenAnswer,
+  type AnswersFile,
   parseAnswers,
+  type StoredAnswer,
   withTry,
 } from '../../grader/questions/answers.ts';
-import { type Question, whyNoAnswer } from '../../grader/questions/question.ts';
+import { answerProblemOf, type Question } from '../../grader/questions/question.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { backUpDamagedFile, warnOfDamage } from '../workspace/damage.ts';
-import { parseLenient } from '../workspace/kept.ts';
 import { withFileLock } from '../workspace/lock.ts';
-import { shown } from '../workspace/workspace.ts';
+import { parseLenient } from '../workspace/stored-json.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export const answersFile = (folder: string) => join(folder, ANSWERS_FILE);
 
 /** @throws {UsageError} if the file does not hold answers to this lab; it is left unchanged */
-export function readAnswers(folder: string, lab: string): Answers {
+export function readAnswers(folder: string, lab: string): AnswersFile {
   const { answers, damage } = openAnswers(folder, lab);
   const todo = 'correct it, or answer again: a copy is kept beside it before it is written';
   warnOfDamage(answersFile(folder), damage, { todo });
@@ -31,39 +31,44 @@ export function readAnswers(folder: string, lab: string): Answers {
 }
 
 /** Appends one try to the file under its lock, and returns all answers. */
-export function saveTry(folder: string, lab: string, question: Question, answer: string): Answers {
+export function saveTry(
+  folder: string,
+  lab: string,
+  question: Question,
+  answer: string,
+): AnswersFile {
   const file = answersFile(folder);
   return withFileLock(file, () => {
     const { answers, damage } = openAnswers(folder, lab);
     if (damage.length > 0) backUpDamagedFile(file);
     const after = withTry(answers, question, answer);
-    writeWhole(file, `${JSON.stringify(after, null, 2)}\n`);
+    writeAtomically(file, `${JSON.stringify(after, null, 2)}\n`);
     return after;
   });
 }
 
 interface OpenedAnswers {
-  readonly answers: Answers;
+  readonly answers: AnswersFile;
   readonly damage: readonly string[];
 }
 
 /** Reads the valid answers. A damaged answer does not affect the others. */
 function openAnswers(folder: string, lab: string): OpenedAnswers {
   const file = answersFile(folder);
-  const empty: Answers = { version: 1, lab, answers: {} };
+  const empty: AnswersFile = { version: 1, lab, answers: {} };
   if (!existsSync(file)) return { answers: empty, damage: [] };
   const text = readText(file);
   const read = parseAnswers(text, lab);
   if ('answers' in read) return { answers: read.answers, damage: [] };
   const { value, damage } = parseLenient(text);
-  const { answers: stored, ...rest } = { ...empty, ...(value as Partial<Answers> | undefined) };
+  const { answers: stored, ...rest } = { ...empty, ...(value as Partial<AnswersFile> | undefined) };
   const parseWith = (answers: unknown) => parseAnswers(JSON.stringify({ ...rest, answers }), lab);
   const envelope = parseWith({});
   if ('wrong' in envelope) {
     const todo = 'fix it, or move it away (the answers in it then no longer count)';
-    throw new UsageError({ what: `${shown(file)} ${envelope.wrong}`, todo });
+    throw new UsageError({ what: `${displayPath(file)} ${envelope.wrong}`, todo });
   }
-  const answers: Record<string, GivenAnswer> = {};
+  const answers: Record<string, StoredAnswer> = {};
   if (typeof stored !== 'object') damage.push(`it ${read.wrong}`);
   for (const [id, value] of Object.entries(typeof stored === 'object' ? stored : {})) {
     const parsed = parseWith({ [id]: value });
@@ -95,7 +100,7 @@ export function parseAnswer(
     const what = `there is no question ${JSON.stringify(name)}`;
     throw new UsageError({ what, value: name, allowed, todo: 'lab explain --list' });
   }
-  const why = whyNoAnswer(question, answer);
+  const why = answerProblemOf(question, answer);
   if (why === undefined) return { question, answer };
   const what = `${JSON.stringify(answer)} is no answer to ${name}: ${why}`;
   throw new UsageError({ what, todo: `read the question again: lab explain --list` });

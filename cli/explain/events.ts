@@ -3,10 +3,10 @@
  */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
-import { RecordedRun } from '../../grader/questions/record.ts';
+import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
-import { inSeconds } from '../../grader/results/text.ts';
-import { namesIn } from '../../grader/runners/simulation/run.ts';
+import { formatBareSeconds } from '../../grader/results/text.ts';
+import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { filterEvents, fullTextOf, type TraceFilter } from '../runs/trace.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -34,7 +34,7 @@ export async function showEvents(
     throw new UsageError({ what, allowed: ids, todo: 'give one of these runs' });
   }
   const { scenario, seed } = explainedRun;
-  const names = namesIn(lab, scenario.nodes, seed);
+  const names = nodeIdsFor(lab, scenario.nodes, seed);
   if (filter.node !== undefined && !names.includes(filter.node)) {
     const what = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
     throw new UsageError({ what, allowed: names, todo: 'give one of these names' });
@@ -45,7 +45,7 @@ export async function showEvents(
   for (const event of chosen) {
     const { number, atMs, node = '', kind } = event;
     const text = filter.full ? fullTextOf(event) : event.text;
-    const line = `${`#${number}`.padStart(width)} ${inSeconds(atMs).padStart(8)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
+    const line = `${`#${number}`.padStart(width)} ${formatBareSeconds(atMs).padStart(8)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
     ui.out(filter.full || line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`);
   }
   const page = `${ui.command} view ${lab.slug} ${scenario.id} --seed ${seed} --whole`;

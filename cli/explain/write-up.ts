@@ -2,14 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
-import { readText, writeWhole } from '../../grader/os/files.ts';
-import type { Sheet } from '../../grader/questions/sheet.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
+import type { QuestionSheet } from '../../grader/questions/sheet.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
-import { runNamed, template, WRITE_UP_FILE } from '../../grader/questions/write-up.ts';
+import { scenarioIdIn, WRITE_UP_FILE, writeUpTemplate } from '../../grader/questions/write-up.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 /** Returns the text of the write-up. An existing file is never overwritten. */
 export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): string {
@@ -18,16 +18,16 @@ export function readOrCreateWriteUp(ui: Ui, lab: SimulatedLab, folder: string): 
   const ids = [...new Set(runs.map(({ scenario }) => scenario.id))];
   const [first] = runs;
   if (first !== undefined && !existsSync(file)) {
-    writeWhole(file, template(lab, first.scenario));
-    ui.out(`new: ${shown(file)}; fill it in, then run this again to check it`, '');
+    writeAtomically(file, writeUpTemplate(lab, first.scenario));
+    ui.out(`new: ${displayPath(file)}; fill it in, then run this again to check it`, '');
   }
   const text = readText(file);
-  const runId = runNamed(text);
+  const runId = scenarioIdIn(text);
   if (runId !== undefined && ids.includes(runId)) return text;
   const what =
     runId === undefined
-      ? `${shown(file)} has no line such as "Run: ${ids[0]}"`
-      : `${shown(file)} is about ${runId}, which this lab asks nothing about`;
+      ? `${displayPath(file)} has no line such as "Run: ${ids[0]}"`
+      : `${displayPath(file)} is about ${runId}, which this lab asks nothing about`;
   throw new UsageError({ what, allowed: ids, todo: 'name one of these in the line "Run: …"' });
 }
 
@@ -36,12 +36,12 @@ export function showWriteUp(
   ui: Ui,
   lab: SimulatedLab,
   folder: string,
-  { runs, writeUp }: Sheet,
+  { runs, writeUp }: QuestionSheet,
 ): number {
-  const file = shown(join(folder, WRITE_UP_FILE));
+  const file = displayPath(join(folder, WRITE_UP_FILE));
   if (writeUp === undefined) {
     const text = readText(join(folder, WRITE_UP_FILE));
-    const run = runs.find(({ scenario }) => scenario === runNamed(text));
+    const run = runs.find(({ scenario }) => scenario === scenarioIdIn(text));
     ui.out(
       `${run?.scenario} does not pass yet with seed ${run?.seed}, so nothing can be said about it`,
       `  ${ui.command} test ${lab.slug} ${run?.scenario}`,

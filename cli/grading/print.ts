@@ -14,7 +14,7 @@ import {
 } from '../../grader/report/terminal.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { wrap } from '../../grader/results/text.ts';
-import type { LeftOut } from '../../grader/submission/collect.ts';
+import type { SkippedFile } from '../../grader/submission/collect.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 
@@ -65,7 +65,7 @@ export async function gradeAndPrint(
 /**
  * Lists the ignored files of a submission by reason, as the student may have meant them to count.
  */
-export function leftOutLines(leftOut: readonly LeftOut[], max = 3): string[] {
+export function leftOutLines(leftOut: readonly SkippedFile[], max = 3): string[] {
   const reasons = new Set(leftOut.map(({ why }) => why));
   return [...reasons].flatMap((reason) => {
     const names = leftOut.filter(({ why }) => why === reason).map(({ name }) => name);

@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { plainLine } from '../../grader/results/plain.ts';
 import type { Report } from '../../grader/results/report.ts';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { typeSettings } from '../workspace/editor.ts';
@@ -61,7 +61,7 @@ export function typeErrors(
       rmSync(scratch, { recursive: true, force: true });
       const errors = output.split(/\r?\n/).filter((line) => /^\S+\(\d+,\d+\): error/.test(line));
       const own = errors.filter((line) => !line.startsWith('..'));
-      resolve(code === null ? undefined : own.map((line) => plainLine(line)));
+      resolve(code === null ? undefined : own.map((line) => sanitizeLine(line)));
     });
   });
 }

@@ -21,7 +21,7 @@ import {
   recordFailures,
   recordReport,
 } from '../workspace/state.ts';
-import { shown } from '../workspace/workspace.ts';
+import { displayPath } from '../workspace/workspace.ts';
 import { FAILURES_SHOWN, gradeAndPrint, showOutcome } from './print.ts';
 import { showHint } from './show-hint.ts';
 import { resultWithin, showTypeErrors, typecheck } from './typecheck.ts';
@@ -154,7 +154,7 @@ class WatchSession {
     const counts = countsAsScore(this.#lab, this.#request.seeds);
     changeState(this.#root, (state) => recordReport(state, report, counts));
     updateSavedSchedules(this.#root, report, this.#request.seeds);
-    showTypeErrors(ui, report, errors ?? [], shown(this.#request.submission));
+    showTypeErrors(ui, report, errors ?? [], displayPath(this.#request.submission));
     if (report.problems.length > 0 || report.verdict !== 'passed' || scenario === undefined) {
       showOutcome(ui, report, FAILURES_SHOWN);
     }
@@ -211,7 +211,7 @@ class WatchSession {
       'q quit',
     ];
     const line = ui.interactive ? keys.filter(Boolean).join(' · ') : 'Ctrl-C quits';
-    ui.out('', `watching ${shown(this.#request.submission)}   ${line}`);
+    ui.out('', `watching ${displayPath(this.#request.submission)}   ${line}`);
   }
 
   #printHint(): void {

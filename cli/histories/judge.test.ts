@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/root.ts';
-import type { CheckHistoryOptions } from './case.ts';
 import { judgeFile } from './judge.ts';
+import type { CheckHistoryOptions } from './request.ts';
 
 /** The command's output and exit code for a history that is given as a string. */
 function check(text: string, options: CheckHistoryOptions): string {

@@ -12,8 +12,8 @@ import { kvReaderFor, mutexReader, registerReader } from '../../grader/checkers/
 import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { MalformedHistory } from '../../grader/checkers/transactions/check.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { type CheckHistoryOptions, type Told, undecided } from './case.ts';
 import { reportObjects } from './objects.ts';
+import { type CheckHistoryOptions, type HistoryOutput, undecided } from './request.ts';
 import { reportTransactions } from './transactions.ts';
 
 /** Detects Jepsen's etcd logs of 2014, where a failed compare-and-set observed another value. */
@@ -33,7 +33,7 @@ const FIXED_INITIAL_STATES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the lines to print and the exit code, or a problem with the file or the options. */
-export function judgeFile(file: string, options: CheckHistoryOptions): Told {
+export function judgeFile(file: string, options: CheckHistoryOptions): HistoryOutput {
   const lines: string[] = [];
   const out = (...more: string[]) => void lines.push(...more);
   try {

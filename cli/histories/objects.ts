@@ -3,8 +3,14 @@ import { HistoryError } from '../../grader/checkers/formats/events.ts';
 import { type ModelReader, readOperations } from '../../grader/checkers/formats/objects.ts';
 import { judgeHistory } from '../../grader/checkers/judge.ts';
 import type { ObjectEvidence } from '../../grader/checkers/judgement.ts';
-import { indented } from '../../grader/results/text.ts';
-import { type CheckRequest, chooseLevel, EXIT, formatJudgement, reportNoSuccess } from './case.ts';
+import { wrapIndented } from '../../grader/results/text.ts';
+import {
+  type CheckRequest,
+  chooseLevel,
+  EXIT,
+  formatJudgement,
+  reportNoSuccess,
+} from './request.ts';
 
 const LEVELS = ['linearizable', 'sequential'] as const;
 
@@ -40,7 +46,7 @@ export function reportObjects<State, Input, Output>(
     return EXIT[verdict];
   }
   out(...formatJudgement(judgement, width));
-  if (grounds.type === 'limit') out(...indented(LIMIT_ADVICE[consistency], width));
+  if (grounds.type === 'limit') out(...wrapIndented(LIMIT_ADVICE[consistency], width));
   if (grounds.type === 'contradiction' && isLog)
     out('  Times are events of the file, counted from #1.');
   return EXIT[verdict];

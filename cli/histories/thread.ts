@@ -1,7 +1,7 @@
 /** The entry point of the worker thread that checks one history file. */
 import { serveThreadJobs } from '../../grader/os/worker-thread.ts';
-import type { CheckHistoryOptions } from './case.ts';
 import { judgeFile } from './judge.ts';
+import type { CheckHistoryOptions } from './request.ts';
 
 export interface HistoryJob {
   readonly file: string;

@@ -13,9 +13,15 @@ import {
 import { ValueInterner } from '../../grader/checkers/value.ts';
 import { isWeak, WEAK_MODELS, type WeakModel } from '../../grader/checkers/weak/models.ts';
 import { type Staleness, stalenessOf } from '../../grader/checkers/weak/staleness.ts';
-import { indented, plural, wrap } from '../../grader/results/text.ts';
+import { plural, wrap, wrapIndented } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
-import { type CheckRequest, chooseLevel, EXIT, formatJudgement, reportNoSuccess } from './case.ts';
+import {
+  type CheckRequest,
+  chooseLevel,
+  EXIT,
+  formatJudgement,
+  reportNoSuccess,
+} from './request.ts';
 
 const WEAK = Object.keys(WEAK_MODELS) as WeakModel[];
 const ALL: readonly (Level | WeakModel)[] = [...LEVELS.toReversed(), ...WEAK];
@@ -46,7 +52,7 @@ export function reportTransactions(
   if (json) out(JSON.stringify(jsonFieldsOf(judgement.grounds, transactions, staleness), null, 2));
   else {
     out(...formatJudgement(judgement, width));
-    if (staleness?.stale.length) out(...indented(describeStaleness(staleness), width));
+    if (staleness?.stale.length) out(...wrapIndented(describeStaleness(staleness), width));
     if (supported.why !== '')
       out(...wrap(`Stronger levels were not judged: ${supported.why}.`, width));
   }

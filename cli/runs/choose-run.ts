@@ -11,7 +11,7 @@ import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { findScenario as findSimulatedScenario, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { shrunkWords } from '../../grader/report/terminal.ts';
+import { describeShrinking } from '../../grader/report/terminal.ts';
 import type { Step } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
 import type { ValuesOf } from '../command.ts';
@@ -141,5 +141,5 @@ async function shrink({ scenario, seed, ...rest }: RunOptions): Promise<ChosenRu
   const report = await grade({ ...rest, only: [scenario], seeds: { list: [seed] }, jobs: 1 });
   const shrunk = report.parts.flatMap((p) => p.scenarios)[0]?.shrunk;
   if (shrunk === undefined || !isShorter(shrunk)) return undefined;
-  return { plan: shrunk.plan, description: shrunkWords(shrunk) };
+  return { plan: shrunk.plan, description: describeShrinking(shrunk) };
 }

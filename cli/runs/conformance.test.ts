@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { WireMessage } from '../../grader/sim/network.ts';
 import { TraceRecord } from '../../grader/trace/trace.ts';
 import { conformance as raft } from '../../labs/raft/checks/conformance.ts';
-import { conformance } from './conformance.ts';
+import { checkConformance } from './conformance.ts';
 
 function sendAndDeliver(wire: WireMessage): TraceRecord[] {
   const facts = { message: 0, method: wire.method, wire };
@@ -59,6 +59,6 @@ test.each([
     'term is "1", and must be a whole number of at least 0',
   ],
 ])('%s', (_, events, evidence) => {
-  const { deviation } = conformance(raft, { trace: events.flat(), names: ['a', 'b', 'c'] });
+  const { deviation } = checkConformance(raft, { trace: events.flat(), names: ['a', 'b', 'c'] });
   expect(deviation?.evidence).toBe(evidence);
 });

@@ -1,11 +1,14 @@
-/** Checks a run against the specification that its lab names, and describes the first event that it does not allow. */
-import { framesOf, type Loaded, sourceLines } from '../../grader/bundler/load.ts';
+/**
+ * Checks a run against the specification that its lab names, and describes the first event that it
+ * does not allow.
+ */
+import { framesOf, type LoadedBundle, sourceLines } from '../../grader/bundler/loaded-bundle.ts';
 import type { Conformance } from '../../grader/lab/conformance.ts';
-import { plain } from '../../grader/results/plain.ts';
+import { sanitize } from '../../grader/results/sanitize.ts';
 import { seconds, wrap } from '../../grader/results/text.ts';
-import type { Run } from '../../grader/runners/simulation/run.ts';
-import { firstRejectedStep } from '../../grader/runners/specification/follow.ts';
+import type { SimulationRun } from '../../grader/runners/simulation/run.ts';
 import { modulesOf } from '../../grader/runners/specification/open.ts';
+import { firstRejectedStep } from '../../grader/runners/specification/trace-validation.ts';
 import type { TraceRecord } from '../../grader/trace/trace.ts';
 
 /** The widths of a label and of the text after it. */
@@ -22,9 +25,9 @@ interface Deviation {
 }
 
 /** `steps` is the number of allowed steps. The run must have kept its trace. */
-export function conformance(
+export function checkConformance(
   specification: Conformance,
-  { trace, names }: Pick<Run, 'trace' | 'names'>,
+  { trace, names }: Pick<SimulationRun, 'trace' | 'names'>,
 ): {
   steps: number;
   deviation?: Deviation;
@@ -53,22 +56,22 @@ export function conformance(
   };
 }
 
-export function deviationLines(deviation: Deviation, loaded: Loaded): string[] {
+export function deviationLines(deviation: Deviation, loaded: LoadedBundle): string[] {
   const { event, request, rule, evidence, action } = deviation;
   const [label, locations] = locationsOf(deviation, loaded);
   const sourceOf = sourceLines(loaded);
   const code = locations
     .slice(0, LINES_MAX)
     .flatMap((location) => [
-      plain(location),
-      `  ${truncate(plain(sourceOf(location).trim()), TEXT_COLUMNS - 2)}`,
+      sanitize(location),
+      `  ${truncate(sanitize(sourceOf(location).trim()), TEXT_COLUMNS - 2)}`,
     ]);
   return [
     ...labelled('Request', request === undefined ? [] : eventLines(request)),
     ...labelled('Event', eventLines(event)),
     ...labelled(label, code),
     ...labelled('Broken rule', wrap(rule, TEXT_COLUMNS)),
-    ...labelled('Evidence', wrap(plain(evidence), TEXT_COLUMNS)),
+    ...labelled('Evidence', wrap(sanitize(evidence), TEXT_COLUMNS)),
     ...labelled('Action', action === undefined ? [] : [action]),
   ];
 }
@@ -78,7 +81,7 @@ export function deviationLines(deviation: Deviation, loaded: Loaded): string[] {
  */
 function eventLines({ atMs, node, text, facts }: TraceRecord): string[] {
   const description = `${seconds(atMs)} ${facts.wire ? '' : `${node} `}${text.replaceAll(',"', ', "')}`;
-  return wrap(truncate(plain(description), LINES_MAX * TEXT_COLUMNS), TEXT_COLUMNS);
+  return wrap(truncate(sanitize(description), LINES_MAX * TEXT_COLUMNS), TEXT_COLUMNS);
 }
 
 /**
@@ -87,7 +90,7 @@ function eventLines({ atMs, node, text, facts }: TraceRecord): string[] {
  */
 function locationsOf(
   { event, request }: Deviation,
-  loaded: Loaded,
+  loaded: LoadedBundle,
 ): [label: string, places: readonly string[]] {
   const { stack, emitted, wire = request?.facts.wire } = event.facts;
   if (stack?.stack !== undefined) return ['Sent at', framesOf(loaded)(stack.stack)];
@@ -96,7 +99,7 @@ function locationsOf(
 }
 
 /** The source locations of all calls of the form `method('name'`. */
-function callSitesOf({ map }: Loaded, method: string, name: string): string[] {
+function callSitesOf({ map }: LoadedBundle, method: string, name: string): string[] {
   const { sources, sourcesContent } = JSON.parse(map) as Record<
     'sources' | 'sourcesContent',
     string[]

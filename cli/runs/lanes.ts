@@ -3,9 +3,9 @@
  * A message is drawn as an arrow on the line of its delivery. It uses shapes instead of colours.
  */
 import type { TraceLine } from '../../grader/grading/replay.ts';
-import { plain } from '../../grader/results/plain.ts';
-import { inSeconds } from '../../grader/results/text.ts';
-import { nameOf } from '../../grader/trace/words.ts';
+import { sanitize } from '../../grader/results/sanitize.ts';
+import { formatBareSeconds } from '../../grader/results/text.ts';
+import { formatMethod } from '../../grader/trace/format.ts';
 
 const COLUMNS = 80;
 const TIME_COLUMNS = 8;
@@ -48,7 +48,7 @@ export function laneLines(
       if (line.kind === 'deliver' || line.kind === 'drop') drawArrow(lanes, line, columnOf);
       else lanes[columnOf(line.node)] = SYMBOLS[line.kind] ?? '•';
     }
-    const time = inSeconds(line.atMs).padStart(TIME_COLUMNS);
+    const time = formatBareSeconds(line.atMs).padStart(TIME_COLUMNS);
     const left = `${time}  ${lanes.join('')}`;
     lines.push(`${left} ${truncate(describeEvent(line), COLUMNS - left.length - 1)}`.trimEnd());
   }
@@ -77,8 +77,8 @@ function drawArrow(
 function describeEvent({ kind, text, node, short, facts }: TraceLine): string {
   const { wire } = facts;
   if (wire !== undefined) {
-    const parts = [nameOf(wire), short, kind === 'drop' && 'is lost'];
-    return plain(parts.filter(Boolean).join(' '));
+    const parts = [formatMethod(wire), short, kind === 'drop' && 'is lost'];
+    return sanitize(parts.filter(Boolean).join(' '));
   }
   return node === undefined ? text : `${node} ${text}`;
 }

@@ -6,12 +6,12 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { TraceLine } from '../../grader/grading/replay.ts';
-import { writeWhole } from '../../grader/os/files.ts';
-import { inSeconds, plural } from '../../grader/results/text.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
+import { formatBareSeconds, plural } from '../../grader/results/text.ts';
 import { trySave } from '../workspace/damage.ts';
 
 const formatEvent = ({ atMs, node = '', kind, text }: TraceLine) =>
-  `${inSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
+  `${formatBareSeconds(atMs)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
 function recordingFile(root: string, run: string): string {
   return join(root, '.lab', 'runs', `${run}.txt.gz`);
@@ -19,7 +19,7 @@ function recordingFile(root: string, run: string): string {
 
 export function saveRecording(root: string, run: string, trace: readonly TraceLine[]): void {
   const bytes = gzipSync(trace.map(formatEvent).join('\n'));
-  trySave('this run', () => writeWhole(recordingFile(root, run), bytes));
+  trySave('this run', () => writeAtomically(recordingFile(root, run), bytes));
 }
 
 /** Says where `trace` departs from the recording; undefined when it does not, or there is none. */

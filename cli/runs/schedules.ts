@@ -8,14 +8,14 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { findScenario, isSimulated, type Lab } from '../../grader/lab/lab.ts';
-import { readText, writeWhole } from '../../grader/os/files.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
 import type { Report, ScenarioResult, Step } from '../../grader/results/report.ts';
 import { isShorter } from '../../grader/runners/simulation/shrink.ts';
-import { castOf, namesFor } from '../../grader/sim/names.ts';
+import { namesFor, nodeIdsOf } from '../../grader/sim/names.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { trySave, warnOfDamage } from '../workspace/damage.ts';
-import { parseStored, type StoredFormat } from '../workspace/kept.ts';
-import { shown } from '../workspace/workspace.ts';
+import { parseStored, type StoredFormat } from '../workspace/stored-json.ts';
+import { displayPath } from '../workspace/workspace.ts';
 
 export interface Schedule {
   readonly version: 2;
@@ -93,7 +93,7 @@ export function saveSchedule(
   const file = scheduleFile(root, lab, id);
   const text = `${JSON.stringify(schedule, null, 1)}\n`;
   return trySave(`the shrunk run of ${id}`, () => {
-    writeWhole(file, text);
+    writeAtomically(file, text);
     return file;
   });
 }
@@ -105,7 +105,7 @@ export function planFor(
 ): readonly Step[] {
   if (!byPlace || !isSimulated(lab)) return plan;
   const nodes = findScenario(lab, id)?.nodes ?? 0;
-  const ids: Record<string, string> = castOf(nodes, namesFor(nodes, seed, lab.randomize?.names));
+  const ids: Record<string, string> = nodeIdsOf(nodes, namesFor(nodes, seed, lab.randomize?.names));
   const renamed = (_: string, value: unknown) =>
     typeof value === 'string' && Object.hasOwn(ids, value) ? ids[value] : value;
   return JSON.parse(JSON.stringify(plan), renamed);
@@ -127,7 +127,7 @@ export function readSchedule(file: string): Schedule {
   const read = tryReadSchedule(file);
   if ('schedule' in read) return read.schedule;
   const todo = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
-  throw new UsageError({ what: `${shown(file)} is no schedule: ${read.wrong}`, todo });
+  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${read.wrong}`, todo });
 }
 
 /** Any damage invalidates the whole file, because a plan with a missing step is a different run. */

@@ -1,6 +1,6 @@
 /** `lab replay --step`: prints one event per keypress, with the state changes that it caused. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
-import { inSeconds } from '../../grader/results/text.ts';
+import { formatBareSeconds } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 
@@ -33,7 +33,7 @@ export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<
 }
 
 const eventLine = ({ atMs, node = '', kind, text }: TraceLine) =>
-  `${inSeconds(atMs).padStart(9)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
+  `${formatBareSeconds(atMs).padStart(9)}  ${node.padEnd(3)} ${kind.padEnd(8)} ${text}`;
 
 /** The changes in the result of `inspect` that event `i` caused. */
 function changesAfter(trace: readonly TraceLine[], i: number): string[] {

@@ -1,8 +1,8 @@
 /** Formats a replayed run as text: its events and its verdict. */
 import type { Replay, TraceLine } from '../../grader/grading/replay.ts';
-import { plain } from '../../grader/results/plain.ts';
-import { inSeconds, seconds, wrap } from '../../grader/results/text.ts';
-import { messageText, wholeText } from '../../grader/trace/words.ts';
+import { sanitize } from '../../grader/results/sanitize.ts';
+import { formatBareSeconds, seconds, wrap } from '../../grader/results/text.ts';
+import { formatEventInFull, formatMessage } from '../../grader/trace/format.ts';
 import type { Ui } from '../terminal/ui.ts';
 
 export interface TraceFilter {
@@ -77,7 +77,8 @@ function createRepeatFilter(): (line: TraceLine) => boolean {
 }
 
 /** The untruncated text of an event, for --full. */
-export const fullTextOf = (line: TraceLine) => plain(wholeText(line), Number.POSITIVE_INFINITY);
+export const fullTextOf = (line: TraceLine) =>
+  sanitize(formatEventInFull(line), Number.POSITIVE_INFINITY);
 
 export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): string[] {
   const { full } = filter;
@@ -106,13 +107,13 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
   const lines = printed.map((event, i) => {
     const before = i === 0 ? -1 : (indices.get(printed[i - 1] as TraceLine) ?? 0);
     const isAfterGap = (indices.get(event) ?? 0) > before + 1;
-    const time = `${isAfterGap ? GAP : ' '}${inSeconds(event.atMs).padStart(8)}`;
+    const time = `${isAfterGap ? GAP : ' '}${formatBareSeconds(event.atMs).padStart(8)}`;
     const head = `${time}  ${(event.node ?? '').padEnd(3)} ${event.kind.padEnd(8)} `;
     if (full) return head + fullTextOf(event);
     const { short, facts } = event;
     const { wire } = facts;
     const isShort = wire !== undefined && short !== undefined;
-    const line = head + (isShort ? plain(messageText({ ...facts, wire }, short)) : event.text);
+    const line = head + (isShort ? sanitize(formatMessage({ ...facts, wire }, short)) : event.text);
     return line.length <= COLUMNS ? line : `${line.slice(0, COLUMNS - 1)}…`;
   });
   const omittedCount = matching.length - printed.length;

@@ -80,7 +80,7 @@ test.skipIf(skipReason)(
   async () => {
     const recordDir = join(folder, 'record');
     const options = { lab: 'postgres-isolation', scenario: 'A1', seed: 1, recordDir };
-    const file = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'keeper.js');
+    const file = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'daemon.js');
     const daemon = fork(file, [JSON.stringify(options)], {
       detached: true,
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import type {
   ClusterInfo,
@@ -24,7 +24,7 @@ import { startTimeOf } from '../../grader/servers/harness/machines/process-tree.
 import { waitFor } from '../../grader/servers/wait.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 
-const DAEMON_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'keeper.js');
+const DAEMON_FILE = join(ROOT, 'dist', 'grader', 'runners', 'servers', 'daemon.js');
 const EXIT_WITHIN_MS = 20_000;
 
 export interface RunningCluster extends ClusterInfo {
@@ -64,7 +64,7 @@ export async function startDaemon(
   const state: RunningCluster = { ...info, lab, scenario, seed, startedAt };
   try {
     mkdirSync(upFolder(root), { recursive: true });
-    writeWhole(stateFile(root, lab), `${JSON.stringify(state, null, 2)}\n`);
+    writeAtomically(stateFile(root, lab), `${JSON.stringify(state, null, 2)}\n`);
   } catch (error) {
     // Without its state file, no command could ever stop this cluster.
     daemon.kill();

@@ -45,7 +45,9 @@ export class StatusLine {
     this.#isDrawn = true;
   }
 
-  /** Removes the line, so that something else can be printed. It comes back when it is next shown. */
+  /**
+   * Removes the line, so that something else can be printed. It comes back when it is next shown.
+   */
   clear(): void {
     if (this.#isDrawn) this.#target.write('\r\u001b[2K');
     this.#isDrawn = false;

@@ -15,8 +15,8 @@ import {
   rmSync,
 } from 'node:fs';
 import { deserialize, serialize } from 'node:v8';
-import { writeWhole } from '../../grader/os/files.ts';
-import type { Checkpoint, Checkpoints } from '../../grader/tla/index.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
+import type { Checkpoint, CheckpointStore } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 
 const FORMAT_NAME = 'faultlab tla checkpoint';
@@ -27,7 +27,7 @@ const LENGTH_BYTES = 4;
 const hashOf = (before: Buffer, bytes: Buffer | string): Buffer =>
   createHash('sha256').update(before).update(bytes).digest();
 
-export class CheckpointFile implements Checkpoints {
+export class CheckpointFile implements CheckpointStore {
   /** How many states the file had when it was opened. */
   statesFound = 0;
   readonly #path: string;
@@ -103,7 +103,7 @@ export class CheckpointFile implements Checkpoints {
 
   #open(head: Buffer): number {
     return this.#guardWrite(() => {
-      if (!existsSync(this.#path)) writeWhole(this.#path, head);
+      if (!existsSync(this.#path)) writeAtomically(this.#path, head);
       return openSync(this.#path, 'r+');
     });
   }

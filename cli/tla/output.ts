@@ -1,15 +1,15 @@
 /**
  * Converts the answer of a model checker to the command's output: lines, exit code and page data.
  */
-import type { Answer } from '../../grader/tla/check.ts';
+import type { CheckSummary } from '../../grader/tla/check.ts';
 import {
-  type Covered,
+  type ActionCoverage,
   explainError,
+  formatCoverage,
+  formatResult,
   resultJson,
-  tellCoverage,
-  tellResult,
 } from '../../grader/tla/index.ts';
-import { countsText, coverageJson, headline } from '../../grader/tla/report.ts';
+import { coverageJson, formatCounts, formatHeadline } from '../../grader/tla/report.ts';
 import {
   lineOf,
   type PageModel,
@@ -20,7 +20,7 @@ import type { JobOutput, TlaJob } from './job.ts';
 import type { Sources } from './sources.ts';
 
 export function outputOf(
-  answer: Answer & { readonly coverage?: readonly Covered[] },
+  answer: CheckSummary & { readonly coverage?: readonly ActionCoverage[] },
   job: TlaJob,
   sources: Sources,
 ): JobOutput {
@@ -34,7 +34,7 @@ export function outputOf(
           2,
         ),
       ]
-    : [...tellResult(answer), ...(coverage?.length ? ['', ...tellCoverage(coverage)] : [])];
+    : [...formatResult(answer), ...(coverage?.length ? ['', ...formatCoverage(coverage)] : [])];
   const output = { lines, code: exitCode(answer) };
   if (options.page === undefined) return output;
   return { ...output, page: pageData(pageModel(answer.variables, job, sources), answer) };
@@ -59,7 +59,7 @@ export function explorationOutput(
   return { lines: [`Open the page in a browser to walk through ${title}.`], code: 0, page };
 }
 
-function exitCode({ outcome }: Answer): number {
+function exitCode({ outcome }: CheckSummary): number {
   if (outcome.kind === 'found') return outcome.finding.kind === 'error' ? 2 : 1;
   return outcome.kind === 'holds' || outcome.limit === 'random' ? 0 : 3;
 }
@@ -69,12 +69,12 @@ function pageModel(variables: readonly string[], job: TlaJob, sources: Sources):
   return { specification, config, modules, variables, seed: job.options.seed };
 }
 
-function pageData(model: PageModel, answer: Answer): TlaPageData {
+function pageData(model: PageModel, answer: CheckSummary): TlaPageData {
   const { outcome, notes } = answer;
   const common = {
     model,
-    title: headline(answer).replace(/^holds: /, ''),
-    counts: countsText(answer),
+    title: formatHeadline(answer).replace(/^holds: /, ''),
+    counts: formatCounts(answer),
     details: notes,
   };
   if (outcome.kind !== 'found') return { ...common, verdict: outcome.kind, steps: [] };

@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { check } from '../../grader/tla/index.ts';
-import { sample } from '../../grader/tla/testing/models.ts';
+import { sampleModel } from '../../grader/tla/testing/models.ts';
 import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
 import { buildTlaPage } from '../../grader/viewer/tla/page.ts';
 import type { TlaJob } from './job.ts';
@@ -11,7 +11,7 @@ import { outputOf } from './output.ts';
 const why = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 
 test.skipIf(why)(`a reader steps, evaluates, branches and returns${why}`, async () => {
-  const model = sample('Lease', (config) => `${config}\\* </script><!-- is no markup`);
+  const model = sampleModel('Lease', (config) => `${config}\\* </script><!-- is no markup`);
   const job = { options: { page: 'page.html', seed: 1 } } as TlaJob;
   const data = outputOf(check(model), job, { ...model, modules: [] }).page as TlaPageData;
   const browser = await launch();

@@ -1,4 +1,6 @@
-/** `--engine tlc` hands a model to TLC. `--tlc-output` reads what TLC has printed somewhere else. */
+/**
+ * `--engine tlc` hands a model to TLC. `--tlc-output` reads what TLC has printed somewhere else.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,9 +9,14 @@ import { delimiter, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { readText } from '../../grader/os/files.ts';
 import { startTimeout } from '../../grader/os/limits.ts';
-import { asProblem, explainError } from '../../grader/tla/errors.ts';
-import { answerOf } from '../../grader/tla/tlc/answer.ts';
-import { CODES, type Message, MessageReader, messagesOf } from '../../grader/tla/tlc/messages.ts';
+import { asTlaError, explainError } from '../../grader/tla/errors.ts';
+import {
+  CODES,
+  MessageReader,
+  messagesOf,
+  type TlcMessage,
+} from '../../grader/tla/tlc/messages.ts';
+import { summaryOf } from '../../grader/tla/tlc/summary.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { type JobOutput, limitOutput, type TlaJob } from './job.ts';
@@ -46,7 +53,7 @@ export async function runTlc(ui: Ui, job: TlaJob): Promise<JobOutput> {
   const timer = startTimeout(timeoutSeconds && timeoutSeconds * 1000, () => stop('time'));
   for (const signal of SIGNALS) process.on(signal, stop);
   const reader = new MessageReader();
-  const messages: Message[] = [];
+  const messages: TlcMessage[] = [];
   createInterface(child.stderr).on('line', (line) => ui.err(line));
   createInterface(child.stdout).on('line', (line) => {
     const message = reader.read(line);
@@ -113,12 +120,12 @@ function argumentsOf({ file, config, options, memoryMb }: TlaJob, folder: string
   ];
 }
 
-function outputOfTlc(job: TlaJob, messages: readonly Message[]): JobOutput | undefined {
+function outputOfTlc(job: TlaJob, messages: readonly TlcMessage[]): JobOutput | undefined {
   const sources = sourcesOf(job);
   try {
-    const answer = answerOf(messages, sources);
+    const answer = summaryOf(messages, sources);
     return answer && outputOf(answer, job, sources);
   } catch (error) {
-    throw new UsageError(explainError(asProblem(error)).join('\n'));
+    throw new UsageError(explainError(asTlaError(error)).join('\n'));
   }
 }

@@ -1,7 +1,7 @@
 /** `lab tla translate Spec.tla`: translates the PlusCal algorithm in a file, in place. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { explainError, TlaError, type Translation, translate } from '../../grader/tla/index.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -22,7 +22,7 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
     throw new UsageError(explainError(error).join('\n'));
   }
   const { isChanged, addedLabels, configuration } = translation;
-  if (isChanged) writeWhole(file, Buffer.from(translation.text, encoding));
+  if (isChanged) writeAtomically(file, Buffer.from(translation.text, encoding));
   ui.out(isChanged ? `✓ ${name} has its translation` : `✓ ${name} had this translation already`);
   for (const { label, at, why } of addedLabels)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);

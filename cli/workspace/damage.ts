@@ -3,8 +3,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
-import { writeWhole } from '../../grader/os/files.ts';
-import { shown } from './workspace.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
+import { displayPath } from './workspace.ts';
 
 const DAMAGE_LINES_MAX = 5;
 
@@ -27,7 +27,7 @@ export function warnOfDamage(
   reportedFiles.add(file);
   const more = damage.length - DAMAGE_LINES_MAX;
   warn(
-    `${shown(file)} is damaged; ${effect}`,
+    `${displayPath(file)} is damaged; ${effect}`,
     ...damage.slice(0, DAMAGE_LINES_MAX),
     ...(more > 0 ? [`and ${more} more`] : []),
     `do: ${todo}`,
@@ -38,8 +38,8 @@ export function warnOfDamage(
 export function backUpDamagedFile(file: string): void {
   const time = new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-');
   const copy = `${file}.damaged-${time}`;
-  writeWhole(copy, readFileSync(file));
-  warn(`${basename(file)} is written anew; the damaged file is ${shown(copy)}`);
+  writeAtomically(copy, readFileSync(file));
+  warn(`${basename(file)} is written anew; the damaged file is ${displayPath(copy)}`);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, relative, sep } from 'node:path';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { installedIn, isPackage, ROOT } from '../../grader/os/root.ts';
 
 const isInstalled = installedIn(ROOT) !== undefined;
@@ -54,7 +54,7 @@ export function writeLaunchFile(root: string): boolean {
   // An earlier version wrote a launch file with a wrong program path. That one is replaced.
   const isBroken = isInstalled && textOf(file) === launchFile(root, root);
   if (existsSync(file) && !isBroken) return false;
-  writeWhole(file, text);
+  writeAtomically(file, text);
   return true;
 }
 
@@ -82,4 +82,4 @@ function launchFile(root: string, course: string): string {
 
 const textOf = (file: string) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined);
 const json = (value: unknown) => `${JSON.stringify(value, null, 2)}\n`;
-const writeJson = (file: string, value: unknown) => writeWhole(file, json(value));
+const writeJson = (file: string, value: unknown) => writeAtomically(file, json(value));

@@ -5,9 +5,11 @@
 import { mkdirSync, rmdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { warn } from './damage.ts';
-import { shown } from './workspace.ts';
+import { displayPath } from './workspace.ts';
 
-/** A lock is held for milliseconds. One that stays this long belongs to a process that was killed. */
+/**
+ * A lock is held for milliseconds. One that stays this long belongs to a process that was killed.
+ */
 const STALE_AFTER_MS = 10_000;
 const RETRY_DELAY_MAX_MS = 20;
 /** A process that waits longer than this prints why. */
@@ -31,7 +33,7 @@ export function withFileLock<T>(file: string, action: () => T, staleAfterMs = ST
       withFileLock(lock, () => release(lock, holder), staleAfterMs);
     } else if (!hasWarned && performance.now() - sinceMs > WARN_AFTER_MS) {
       hasWarned = true;
-      warn(`waits for another command to finish with ${shown(file)}`);
+      warn(`waits for another command to finish with ${displayPath(file)}`);
     }
     sleep(Math.random() * RETRY_DELAY_MAX_MS);
   }

@@ -1,19 +1,19 @@
 /** Exports and imports progress between machines. An import keeps the best results of both. */
 import { existsSync } from 'node:fs';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { warnOfDamage } from './damage.ts';
 import { type LabState, openState, readState, type State, saveState } from './state.ts';
-import { shown } from './workspace.ts';
+import { displayPath } from './workspace.ts';
 
 export function exportProgress(ui: Ui, root: string, file: string): number {
   if (existsSync(file)) {
     const what = `${JSON.stringify(file)} already exists`;
     throw new UsageError({ what, todo: 'give a new file' });
   }
-  writeWhole(file, `${JSON.stringify(readState(root), null, 2)}\n`);
-  ui.out(`Progress: ${shown(file)}. Your code is not in it: that is in work/.`);
+  writeAtomically(file, `${JSON.stringify(readState(root), null, 2)}\n`);
+  ui.out(`Progress: ${displayPath(file)}. Your code is not in it: that is in work/.`);
   return 0;
 }
 

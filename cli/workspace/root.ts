@@ -10,7 +10,9 @@ export function skeletonFolder(slug: string): string {
   return join(labFolder(slug), 'skeleton');
 }
 
-/** @throws {UsageError} in a copy of the course made for students, which lacks what instructors need */
+/**
+ * @throws {UsageError} in a copy of the course made for students, which lacks what instructors need
+ */
 export function requireInstructorCopy(command: string): void {
   if (existsSync(join(ROOT, 'docs', 'templates'))) return;
   const what = `${command} does not work in a copy of the course made for students`;

@@ -18,7 +18,7 @@ import type { AnyScenario } from '../../grader/lab/scenario.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { requireSolution } from './root.ts';
 import { changeState, labState, readState } from './state.ts';
-import { findWorkspace, shown, workFolder } from './workspace.ts';
+import { displayPath, findWorkspace, workFolder } from './workspace.ts';
 
 export function findLab(slug: string): CatalogEntry {
   const entry = course.find((l) => l.slug === slug);
@@ -56,7 +56,7 @@ export function requireSimulation(lab: Lab, onServers: () => UsageError): Simula
   if (!isSpecification(lab)) throw onServers();
   throw new UsageError({
     what: `${lab.slug} is about a specification: all its states are explored, and there are no single runs`,
-    todo: `lab tla check ${shown(join(workFolder(findWorkspace(), lab.slug), lab.entry))}`,
+    todo: `lab tla check ${displayPath(join(workFolder(findWorkspace(), lab.slug), lab.entry))}`,
   });
 }
 

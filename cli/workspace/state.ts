@@ -3,14 +3,14 @@
  * the best ever reached with the default seeds; a lucky run of fewer seeds does not count.
  */
 import { z } from 'zod';
-import { readText, writeWhole } from '../../grader/os/files.ts';
+import { readText, writeAtomically } from '../../grader/os/files.ts';
 import { stateFile } from '../../grader/os/workspace.ts';
 import type { Report, ScenarioResult } from '../../grader/results/report.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { backUpDamagedFile, trySave, warnOfDamage } from './damage.ts';
-import { parseStored, type StoredFormat } from './kept.ts';
 import { withFileLock } from './lock.ts';
-import { shown } from './workspace.ts';
+import { parseStored, type StoredFormat } from './stored-json.ts';
+import { displayPath } from './workspace.ts';
 
 export interface LabState {
   startedAt?: string;
@@ -85,7 +85,7 @@ export function openState(file: string): { state: State; damage: readonly string
   const opened = parseStored(readText(file), FORMAT);
   if ('tooNew' in opened) {
     const todo = 'use the version of the lab that wrote it; this one leaves it as it is';
-    throw new UsageError({ what: `${shown(file)} ${opened.tooNew}`, todo });
+    throw new UsageError({ what: `${displayPath(file)} ${opened.tooNew}`, todo });
   }
   return { state: opened.value ?? emptyState(), damage: opened.damage };
 }
@@ -108,7 +108,7 @@ function stateOf(root: string): ReturnType<typeof openState> {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT' || code === 'ENOTDIR') return { state: emptyState(), damage: [] };
     if (code === undefined) throw error;
-    const what = `${shown(file)} cannot be read: ${message}`;
+    const what = `${displayPath(file)} cannot be read: ${message}`;
     throw new UsageError({ what, todo: 'make it readable, or move it away: progress is in it' });
   }
 }
@@ -137,7 +137,7 @@ export function saveState(root: string, change: (state: State) => void): State {
     const { state, damage } = stateOf(root);
     if (damage.length > 0) backUpDamagedFile(file);
     change(state);
-    writeWhole(file, `${JSON.stringify(state, null, 2)}\n`);
+    writeAtomically(file, `${JSON.stringify(state, null, 2)}\n`);
     return state;
   });
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { parseStored, type StoredFormat } from './kept.ts';
+import { parseStored, type StoredFormat } from './stored-json.ts';
 
 const format: StoredFormat<unknown> = {
   schema: z.looseObject({

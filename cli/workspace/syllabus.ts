@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { CatalogEntry } from '../../grader/lab/catalog.ts';
 import { additions, course, outages } from '../../grader/lab/catalog.ts';
 import { type Lab, pointsOf, pointsOfPart } from '../../grader/lab/lab.ts';
-import { LabProblem } from '../../grader/lab/problem.ts';
+import { LabLoadError } from '../../grader/lab/load-error.ts';
 import { wrap } from '../../grader/results/text.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { pointsEarned, readState, type State } from './state.ts';
@@ -46,7 +46,7 @@ async function loadOrWarn({ slug, load }: CatalogEntry): Promise<Lab | undefined
   try {
     return await load();
   } catch (error) {
-    if (!(error instanceof LabProblem)) throw error;
+    if (!(error instanceof LabLoadError)) throw error;
     process.stderr.write(`lab: ${slug} is left out: ${error.message}\n`);
     return undefined;
   }

@@ -25,7 +25,7 @@ export function workFolder(root: string, slug: string): string {
 }
 
 /** A path as a user would type it. */
-export function shown(path: string, cwd = process.cwd()): string {
+export function displayPath(path: string, cwd = process.cwd()): string {
   const short = relative(cwd, path);
   return short === '' ? '.' : short.startsWith('..') ? path : short;
 }
@@ -107,5 +107,8 @@ export function startedFolder(root: string, lab: Pick<Lab, 'slug' | 'entry'>): s
   const folder = workFolder(root, lab.slug);
   if (existsSync(join(folder, lab.entry))) return folder;
   const missing = existsSync(folder) ? join(folder, lab.entry) : folder;
-  throw new UsageError({ what: `${shown(missing)} does not exist`, todo: `lab start ${lab.slug}` });
+  throw new UsageError({
+    what: `${displayPath(missing)} does not exist`,
+    todo: `lab start ${lab.slug}`,
+  });
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
 import { BULK_WORKER_FILE, ROOT } from '../os/paths.ts';
-import { performAll } from './bulk-runs.ts';
+import { runTasks } from './bulk-runs.ts';
 
 beforeAll(() => {
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
@@ -20,7 +20,7 @@ const task = {
 test('the task of a dead worker is undecided, and a new worker runs the rest', async () => {
   const tasks = Array.from({ length: 40 }, () => task);
   const rules: (string | undefined)[] = [];
-  const all = performAll(tasks, (_, [cell]) => rules.push(cell?.failures[0]?.ruleId));
+  const all = runTasks(tasks, (_, [cell]) => rules.push(cell?.failures[0]?.ruleId));
   // The workers are forked in microtasks.
   await setImmediate();
   const pgrepOutput = execFileSync('pgrep', ['-P', `${process.pid}`, '-f', 'bulk-worker'], {
@@ -36,7 +36,7 @@ test('the task of a dead worker is undecided, and a new worker runs the rest', a
 
 test('an edit that does not apply is an error', async () => {
   const edit = [{ file: 'server.ts', find: 'there is no such line', replace: '' }];
-  await expect(performAll([{ ...task, edit }], () => {})).rejects.toThrow('no such line');
+  await expect(runTasks([{ ...task, edit }], () => {})).rejects.toThrow('no such line');
 });
 
 test('a busy worker does not outlive its parent', async () => {

@@ -5,7 +5,7 @@
  */
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { findScenario, simulated } from '../lab/lab.ts';
+import { asSimulated, findScenario } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { BULK_WORKER_FILE, solutionFolder } from '../os/paths.ts';
@@ -44,7 +44,7 @@ export interface BulkTask {
 /** Runs a task in this process. @throws {Error} when the edited solution does not build */
 export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
   const { lab: slug, edit, scenarios, stopAtFailure } = task;
-  const lab = simulated(await loadLab(slug));
+  const lab = asSimulated(await loadLab(slug));
   const session = await openSession(lab, solutionFolder(slug), { edits: edit });
   const outcomes: ScenarioOutcome[] = [];
   for (const { id, seeds, firstSeed = 1 } of scenarios) {
@@ -80,7 +80,7 @@ function lostOutcomes({ scenarios }: BulkTask, cause: string): ScenarioOutcome[]
  * One child process per core; each takes the next task when it is free.
  * @throws {Error} when an edited solution does not build
  */
-export async function performAll<T extends BulkTask>(
+export async function runTasks<T extends BulkTask>(
   tasks: readonly T[],
   onDone: (task: T, outcomes: readonly ScenarioOutcome[]) => void,
 ): Promise<void> {

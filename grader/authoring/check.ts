@@ -56,7 +56,10 @@ export function exampleLeftovers({ slug }: Lab): readonly string[] {
   });
 }
 
-/** CPU time of all scenarios of the solution with the seeds of `lab test`; undefined on real servers. */
+/**
+ * CPU time of all scenarios of the solution with the seeds of `lab test`; undefined on real
+ * servers.
+ */
 export async function testCpuMs(lab: Lab): Promise<number | undefined> {
   if (!isSimulated(lab)) return undefined;
   const request = { lab: lab.slug, submission: solution(lab), uses: usesOf(lab) };

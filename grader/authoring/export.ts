@@ -5,12 +5,15 @@
  */
 import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { baseFolderOf, labFolder, ROOT, solutionFolder, testsTheGrader } from '../os/paths.ts';
+import { baseFolderOf, isGraderFixture, labFolder, ROOT, solutionFolder } from '../os/paths.ts';
 
 export interface ExportOptions {
   /** Labs to hand out. */
   readonly labs: readonly string[];
-  /** Labs whose solution is included, so that `--with-reference` works: those of an earlier term, say. */
+  /**
+   * Labs whose solution is included, so that `--with-reference` works: those of an earlier term,
+   * say.
+   */
   readonly references: readonly string[];
 }
 
@@ -38,7 +41,7 @@ export function studentFiles({ labs, references }: ExportOptions): ReadonlyMap<s
   for (const slug of references) {
     const folder = solutionFolder(slug);
     for (const file of filesBelow(baseFolderOf(slug), join('solutions', slug))) {
-      if (!testsTheGrader(relative(folder, join(baseFolderOf(slug), file))))
+      if (!isGraderFixture(relative(folder, join(baseFolderOf(slug), file))))
         copy(file, baseFolderOf(slug));
     }
   }
@@ -64,7 +67,7 @@ const ALWAYS_COPIED = [
   'LICENSE',
 ];
 const EXCLUDED = /\.test\.ts$|\/(__snapshots__|testdata)\/|^grader\/testing\//;
-const EDITOR_TESTS = /^labs\/[^/]+\/[^/]+\.test\.ts$/;
+const EDITOR_TESTS = /^(labs|outages)\/[^/]+\/[^/]+\.test\.ts$/;
 
 const EMPTY_HIDDEN_PARTS = `/** Parts that a course keeps to itself; none here. */
 import type { Part } from 'faultlab';
@@ -94,7 +97,7 @@ function filesBelow(from: string, name: string): string[] {
 }
 
 function packageJsonOf(manifest: Record<string, unknown>): string {
-  const scripts = { prepare: 'node scripts/build.mjs', test: 'vitest run labs' };
+  const scripts = { prepare: 'node scripts/build.mjs', test: 'vitest run labs outages' };
   return `${JSON.stringify({ ...manifest, scripts }, null, 2)}\n`;
 }
 

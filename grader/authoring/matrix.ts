@@ -6,7 +6,7 @@ import { grade } from '../grading/grade.ts';
 import { isSimulated, type Lab, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
 import { solutionFolder } from '../os/paths.ts';
-import { performAll, type ScenarioOutcome } from './bulk-runs.ts';
+import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 
 /** A mutant, with its result in each scenario that was tried. */
 export interface MatrixRow {
@@ -44,7 +44,7 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
     const tasks = killable.map((mutant) => {
       return { lab: lab.slug, edit: mutant.edit, scenarios, stopAtFailure: true, mutant };
     });
-    await performAll(tasks, ({ mutant }, outcomes) => add(mutant, foundIn(outcomes)));
+    await runTasks(tasks, ({ mutant }, outcomes) => add(mutant, foundIn(outcomes)));
   } else {
     // Mutants run sequentially here, because a grading on real servers takes the whole machine.
     for (const mutant of killable) add(mutant, await foundByGrading(lab, mutant, mode));

@@ -8,11 +8,19 @@ import { dirname, extname, join, relative, resolve, sep } from 'node:path';
 import vm from 'node:vm';
 import { type BuildFailure, build, type Message, type Plugin, transform } from 'esbuild';
 import type { BuildProblem } from '../results/report.ts';
-import { applyEdit, BUNDLE_NAME, type Loaded, type LoadOptions, makeLocator } from './load.ts';
-import { isAllowedPath, NAMES_ALLOWED } from './names.ts';
+import { FILE_NAME_RULE, isAllowedPath } from './file-names.ts';
+import {
+  applyEdit,
+  BUNDLE_NAME,
+  type LoadedBundle,
+  type LoadOptions,
+  makeLocator,
+} from './loaded-bundle.ts';
 import { rewriteForSharedCode } from './shared-code.ts';
 
-export type Bundled = { readonly loaded: Loaded } | { readonly problems: readonly BuildProblem[] };
+export type BundleResult =
+  | { readonly loaded: LoadedBundle }
+  | { readonly problems: readonly BuildProblem[] };
 
 const NODE_API = 'faultlab/node';
 
@@ -101,7 +109,7 @@ const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFi
 function missingFileError(name: string) {
   const detail = isAllowedPath(name)
     ? 'Hand in all files; lab diff shows which ones you have removed.'
-    : `Grading takes in no file of such a name. ${NAMES_ALLOWED}`;
+    : `Grading takes in no file of such a name. ${FILE_NAME_RULE}`;
   return { errors: [{ text: `there is no file ${JSON.stringify(name)}`, detail }] };
 }
 
@@ -152,7 +160,7 @@ const CODE_CHARS_MAX = 16 * 1024 * 1024;
  * @throws {CompilerLimitError} when V8 cannot parse the result; any other error when esbuild has
  * died
  */
-export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bundled> {
+export async function bundle(options: LoadOptions, onRead: OnRead): Promise<BundleResult> {
   const root = resolve(options.folder);
   try {
     const result = await build({
@@ -177,7 +185,7 @@ export async function bundle(options: LoadOptions, onRead: OnRead): Promise<Bund
     const problem = v8SyntaxProblemOf(loaded);
     if (problem !== undefined) return { problems: [problem] };
     const isNode = (options.api ?? NODE_API) === NODE_API;
-    return { loaded: { ...loaded, keptCode: isNode ? rewriteForSharedCode(code) : undefined } };
+    return { loaded: { ...loaded, sharedCode: isNode ? rewriteForSharedCode(code) : undefined } };
   } catch (error) {
     const { errors } = error as BuildFailure;
     if (!Array.isArray(errors)) throw error;
@@ -197,7 +205,7 @@ export class CompilerLimitError extends Error {
 }
 
 /** Finds syntax errors that esbuild accepts but V8 rejects, mostly in regular expressions. */
-function v8SyntaxProblemOf(loaded: Loaded): BuildProblem | undefined {
+function v8SyntaxProblemOf(loaded: LoadedBundle): BuildProblem | undefined {
   const error = syntaxErrorIn(loaded.code);
   if (error === undefined) return undefined;
   // The stack starts with the location, the source line, and a caret below the column.

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { applyEdit } from './load.ts';
+import { applyEdit } from './loaded-bundle.ts';
 import { load } from './loader.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'bundler-'));
@@ -15,7 +15,7 @@ function bundleSource(text: string, isUntrusted = false) {
   mkdirSync(folder);
   writeFileSync(join(folder, 'node.ts'), `import { x } from './other.ts';\nexport default x;`);
   writeFileSync(join(folder, 'other.ts'), text);
-  return load({ folder, entry: 'node.ts', given: {}, isApart: isUntrusted });
+  return load({ folder, entry: 'node.ts', given: {}, isUntrusted });
 }
 const VALID_SOURCE = 'export const x = 1;';
 

@@ -1,4 +1,6 @@
-/** From the text of a file to the verdict and its explanation, on written and generated histories. */
+/**
+ * From the text of a file to the verdict and its explanation, on written and generated histories.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { appends, faultyHistory, WORKLOADS } from '../testing/histories/faulty.ts';
@@ -20,7 +22,7 @@ import { readTransactions } from './formats/transactions.ts';
 import { judgeHistory } from './judge.ts';
 import { partition } from './linearizability/check.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
-import { describeTransactionResult } from './transactions/tell.ts';
+import { describeTransactionResult } from './transactions/describe.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: readers of all models in one list
 type AnyReader = ModelReader<any, any, any>;

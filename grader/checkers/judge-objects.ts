@@ -1,5 +1,5 @@
 /** Chooses the checker for a claim about single objects, and formats its result. See `judge.ts`. */
-import { indented, plural } from '../results/text.ts';
+import { plural, wrapIndented } from '../results/text.ts';
 import { type ExplainOptions, explainViolation } from './explain/explain.ts';
 import type { History } from './history.ts';
 import type { Judgement, JudgeOptions, ObjectEvidence } from './judgement.ts';
@@ -76,7 +76,7 @@ const sequential: Judge = (history, { model, stepsMax, width }) => {
   return {
     verdict: 'violated',
     summary: 'not sequentially consistent',
-    lines: indented(why, width),
+    lines: wrapIndented(why, width),
     grounds: { type: 'no-order' },
   };
 };
@@ -95,7 +95,7 @@ function violated<Input, Output>(
   width: number,
 ): Judgement<ObjectEvidence<Input, Output>> {
   const { key, sentence, picture, legalIf } = grounds;
-  const lines = indented(sentence, width);
+  const lines = wrapIndented(sentence, width);
   if (picture.length > 0) lines.push('', ...picture.map((line) => `  ${line}`.trimEnd()), '');
   if (legalIf !== undefined) lines.push(`  It would be ${legalIf}.`);
   const summary = `not linearizable${key === '' ? '' : ` (key ${key})`}`;

@@ -1,9 +1,9 @@
 /** Chooses the checker for a claim about transactions, and formats its result. See `judge.ts`. */
-import { indented, plural, wrap } from '../results/text.ts';
+import { plural, wrap, wrapIndented } from '../results/text.ts';
 import type { Judgement, JudgeOptions, TransactionEvidence } from './judgement.ts';
 import { checkListAppend, checkRwRegister, type TransactionHistory } from './transactions/check.ts';
+import { describeTransactionResult, describeVerdict } from './transactions/describe.ts';
 import { LEVELS, type Level, levelsImpliedBy, strongest } from './transactions/levels.ts';
-import { describeTransactionResult, describeVerdict } from './transactions/tell.ts';
 import { checkWeak } from './weak/check.ts';
 import { isWeak, WEAK_MODELS, type WeakModel } from './weak/models.ts';
 
@@ -68,7 +68,7 @@ function judgeWeak(
   return {
     verdict,
     summary: `${plural(transactions, 'transaction')}: ${outcome}: ${WEAK_MODELS[guarantee].guarantee}`,
-    lines: story.flatMap((sentence) => indented(sentence, width)),
+    lines: story.flatMap((sentence) => wrapIndented(sentence, width)),
     grounds: { type: 'weak', result },
   };
 }

@@ -18,7 +18,9 @@ function completed<const Input, const Output>(
   return { client: `c${index % 5}`, input, output, outcome: 'ok', callAt, returnAt };
 }
 
-/** Puts of unique values, each followed by a get; the last get returns the first value if `isStale`. */
+/**
+ * Puts of unique values, each followed by a get; the last get returns the first value if `isStale`.
+ */
 function putsAndGets(count: number, { isStale = false, overlaps = 3 } = {}) {
   return Array.from({ length: count }, (_, i) => {
     const value = `v${isStale && i === count - 1 ? 0 : i >> 1}.`;

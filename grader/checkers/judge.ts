@@ -9,7 +9,10 @@ import { judgeTransactions, type TransactionClaim } from './judge-transactions.t
 import type { Judgement, ObjectEvidence, TransactionEvidence } from './judgement.ts';
 import type { TransactionHistory } from './transactions/check.ts';
 
-/** Judges transactions by an isolation level or a weaker guarantee. @throws MalformedHistory naming the line */
+/**
+ * Judges transactions by an isolation level or a weaker guarantee.
+ * @throws MalformedHistory naming the line
+ */
 export function judgeHistory(
   history: TransactionHistory,
   claim: TransactionClaim,

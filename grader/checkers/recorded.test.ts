@@ -25,7 +25,7 @@ import { readTransactions } from './formats/transactions.ts';
 import { checkLinearizability, partition } from './linearizability/check.ts';
 import { checkListAppend, checkRwRegister } from './transactions/check.ts';
 import type { MicroOperation, TransactionHistory } from './transactions/columns.ts';
-import { describeTransactionResult } from './transactions/tell.ts';
+import { describeTransactionResult } from './transactions/describe.ts';
 import { checkWeak } from './weak/check.ts';
 
 if (WHY_NO_RECORDINGS) {

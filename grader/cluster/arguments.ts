@@ -3,7 +3,7 @@
  * whose error names the argument, its value and what is allowed.
  */
 import type { NodeId } from '../node.ts';
-import type { NodeGroup } from '../trace/words.ts';
+import type { NodeGroup } from '../trace/format.ts';
 
 export interface Schema<T> {
   /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outputsOf, tryOut } from '../testing/run.ts';
+import { outputsOf, runOnce } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
 /** n1 calls n2 every 50 ms. n2 emits the requests that arrive, and n1 emits the outcomes. */
@@ -175,7 +175,7 @@ test('a fast clock makes timers fire early; a jump moves Date but no timer', asy
 
 test('clients run a program of their own; nodes cannot call them', async () => {
   const outcomes: string[] = [];
-  const { result } = await tryOut({
+  const { result } = await runOnce({
     files: {
       'node.ts': `
         class Server {
@@ -205,7 +205,7 @@ test('clients run a program of their own; nodes cannot call them', async () => {
 });
 
 test('a trace ends with the state change of the event that broke a rule', async () => {
-  const { trace } = await tryOut({
+  const { trace } = await runOnce({
     files: {
       'node.ts': `export default class {
         constructor(c) { this.c = c; this.said = 0; }

@@ -4,7 +4,6 @@
  * loop, and never through the submission's code, which could catch it.
  */
 
-import { judgeLinearizable } from '../checkers/failure.ts';
 import type { History } from '../checkers/history.ts';
 import type { Model } from '../checkers/models.ts';
 import type { NodeId } from '../node.ts';
@@ -15,7 +14,7 @@ import { EPOCH_MS } from '../sim/clock.ts';
 import { DeliveryScheduler, type ScheduleChoice } from '../sim/delivery-scheduler.ts';
 import { isClient, kindOf, type NodeIds } from '../sim/names.ts';
 import { type FilterDecision, SimNetwork, type WireMessage } from '../sim/network.ts';
-import { ChoiceKind, type Draw, keyed, Stream } from '../sim/prng.ts';
+import { ChoiceKind, type Draw, keyed, SeededRandom } from '../sim/prng.ts';
 import { Simulation } from '../sim/simulation.ts';
 import type { TraceBuffer } from '../trace/trace.ts';
 import { ChartRecorder } from './chart.ts';
@@ -23,6 +22,7 @@ import { ClusterEnvironment } from './cluster-environment.ts';
 import { Delivery } from './delivery.ts';
 import { DeprecatedMembers } from './deprecated-members.ts';
 import { type ArgumentsOf, type FaultTarget, inject, type SimFaultName } from './faults.ts';
+import { judgeLinearizable } from './history-failure.ts';
 import type { ChartSeries, Cluster, CpuUse, Invariant, RequestOutcome } from './interface.ts';
 import { ClusterInvariantContext } from './invariant-context.ts';
 import type { NodeRules } from './node-rules.ts';
@@ -100,7 +100,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     this.simulation = new Simulation(seed, options.eventsMax, options.onHeartbeat);
     this.#recorder = new Recorder(this.simulation, keepTrace, lab.outputFormatters ?? {});
     this.trace = this.#recorder.trace;
-    this.draw = new Stream(seed ^ 0x2545f491);
+    this.draw = new SeededRandom(seed ^ 0x2545f491);
     this.names = names;
     this.ids = options.ids;
     this.epochMs = lab.randomize

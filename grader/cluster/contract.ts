@@ -1,9 +1,10 @@
 /**
- * A lab's contract as types, so that scenarios and invariants need no casts: with `Cluster<RaftContract>`,
- * `inspect` returns a `RaftState`, and testing the name of an output or the method of a message narrows its value.
+ * A lab's contract as types, so that scenarios and invariants need no casts: with
+ * `Cluster<RaftContract>`, `inspect` returns a `RaftState`, and testing the name of an output or
+ * the method of a message narrows its value.
  *
- * The types say what a correct submission sends. Nothing checks them at run time, so an invariant that validates
- * shapes should stay untyped, and run first.
+ * The types say what a correct submission sends. Nothing checks them at run time, so an invariant
+ * that validates shapes should stay untyped, and run first.
  */
 import type { NodeId } from '../node.ts';
 import type { WireMessage } from '../sim/network.ts';
@@ -21,8 +22,8 @@ export interface Contract {
 }
 
 /**
- * No particular contract: names are strings and values are `unknown`. It is `any` so that a typed cluster can be
- * passed to code that works for every lab.
+ * No particular contract: names are strings and values are `unknown`. It is `any` so that a typed
+ * cluster can be passed to code that works for every lab.
  */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyContract = any;
@@ -81,7 +82,10 @@ interface Message<Method, Kind, Arguments, Body>
   readonly body: Body;
 }
 
-/** Describes a value in a few words. It is declared as a method, so that a lab may narrow the parameter. */
+/**
+ * Describes a value in a few words. It is declared as a method, so that a lab may narrow the
+ * parameter.
+ */
 export type Formatter<Value> = { format(value: Value): string }['format'];
 
 /** The `outputFormatters` of a lab with this contract. */

@@ -4,7 +4,7 @@
 import type { NodeId } from '../node.ts';
 import type { CrashMode, DiskProfile } from '../sim/disk.ts';
 import type { NetworkProfile } from '../sim/network.ts';
-import type { NodeGroup } from '../trace/words.ts';
+import type { NodeGroup } from '../trace/format.ts';
 import type { ArgumentsOf, SimFaultName } from './faults.ts';
 import type { CrashPoint } from './process-environment.ts';
 

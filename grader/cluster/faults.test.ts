@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
+import { nodeSource, outputsOf, runOnce } from '../testing/run.ts';
 import type { FaultStep } from './faults.ts';
 
 /** The error with which this step is rejected, or undefined if the step is valid. */
 async function rejectionOf(step: Readonly<Record<string, unknown>>): Promise<string | undefined> {
-  const { result } = await tryOut({
+  const { result } = await runOnce({
     files: nodeSource(''),
     run: (cluster) => cluster.perform({ atMs: 0, ...step } as never),
   });

@@ -15,7 +15,7 @@ import {
 } from '../sim/network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { TraceEvent } from '../trace/event.ts';
-import { describeGroup, type NodeGroup } from '../trace/words.ts';
+import { describeGroup, type NodeGroup } from '../trace/format.ts';
 import {
   argumentProblemOf,
   type InferArguments,

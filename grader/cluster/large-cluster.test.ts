@@ -2,7 +2,7 @@
  * Many nodes in one realm are as isolated as nodes with a realm each. Also tests simulated CPUs.
  */
 import { expect, test } from 'vitest';
-import { nodeSource, outputsOf, tryOut } from '../testing/run.ts';
+import { nodeSource, outputsOf, runOnce } from '../testing/run.ts';
 import type { Cluster } from './interface.ts';
 
 const NODE_COUNT = 100;
@@ -54,7 +54,7 @@ test('a large cluster gives the same run in a used realm and in a new one', asyn
     nodes: NODE_COUNT,
     run: (cluster: Cluster) => cluster.run(500),
   };
-  const [once, again] = [await tryOut(spec), await tryOut(spec)];
+  const [once, again] = [await runOnce(spec), await runOnce(spec)];
   expect(once.result.traceHash).toBe(again.result.traceHash);
   expect(once.result.events).toBeGreaterThan(2000);
 });

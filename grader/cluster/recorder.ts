@@ -18,9 +18,9 @@ import {
   type StateFields,
   sendEvent,
 } from '../trace/event-factories.ts';
+import type { OutputFormatters } from '../trace/format.ts';
 import { EVENT_CODES, type HashedEvent, hashOf } from '../trace/hash.ts';
 import { type EventFactory, TraceBuffer } from '../trace/trace.ts';
-import type { OutputFormatters } from '../trace/words.ts';
 import type { SimProcess } from './process.ts';
 
 /** Stands for "no node" in the hash. */

@@ -2,7 +2,7 @@
  * An unchanged state is not copied again for the trace. That optimization must not be observable.
  */
 import { expect, test } from 'vitest';
-import { nodeSource, type RunSpec, tryOut } from '../testing/run.ts';
+import { nodeSource, type RunSpec, runOnce } from '../testing/run.ts';
 import type { Invariant, InvariantContext } from './interface.ts';
 
 /** One node, whose `inspect` returns `state`, and which takes a step every 10 ms. */
@@ -23,7 +23,7 @@ test.each<[string, string, string[], unknown[]]>([
   ['a list inside', '{ a: [] }', ['', 'state.a.push(1)'], [{ a: [] }, { a: [1] }]],
   ['a state after none', 'undefined', ['state = { a: 1 }'], [{ a: 1 }]],
 ])('a trace records a change of %s, once', async (_, first, steps, expected) => {
-  const { trace } = await tryOut({ ...steppingNode(first, steps), keepTrace: true });
+  const { trace } = await runOnce({ ...steppingNode(first, steps), keepTrace: true });
   const changes = trace.flatMap(({ facts }) => facts.changes ?? []);
   expect(JSON.parse(JSON.stringify(changes))).toEqual(expected);
 });
@@ -31,7 +31,7 @@ test.each<[string, string, string[], unknown[]]>([
 test('an invariant that mutates a state does not affect the next one', async () => {
   const seen: number[] = [];
   const onState: Invariant['onState'] = (_, state) => void seen.push((state as { a: number }).a++);
-  await tryOut({
+  await runOnce({
     ...steppingNode('{ a: 1 }', ['', '']),
     invariants: [{ name: 'careless', onState }],
   });
@@ -41,7 +41,7 @@ test('an invariant that mutates a state does not affect the next one', async () 
 test('a context can be spread, which captures the current time', async () => {
   const contexts: InvariantContext[] = [];
   const onState: Invariant['onState'] = (_, __, context) => void contexts.push({ ...context });
-  await tryOut({ ...steppingNode('{}', ['']), invariants: [{ name: 'spreading', onState }] });
+  await runOnce({ ...steppingNode('{}', ['']), invariants: [{ name: 'spreading', onState }] });
   expect(contexts.map(({ nowMs }) => nowMs)).toEqual([0, 10]);
   expect(contexts[0]?.state('key', () => 3)).toBe(3);
 });

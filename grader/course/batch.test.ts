@@ -22,10 +22,10 @@ import { type GradingFailure, gradeBatch } from './batch.ts';
 import { compareResults, hasLosses } from './compare.ts';
 import { exportBatch } from './export.ts';
 import { applyLatePenalty } from './late.ts';
+import { describeMissingPoints } from './missing-points.ts';
 import { type ResultLine, ResultLog, readResults, resultsFile } from './results.ts';
 import { readRoster, shardOf } from './roster.ts';
 import { exportForTool } from './similarity.ts';
-import { whyNot } from './why.ts';
 
 let base: string;
 beforeEach(() => {
@@ -192,7 +192,9 @@ test('a result without points always has a reason', () => {
   failed.parts[0].scenarios[0].firstBad = firstBad;
   const unbuilt = { ...report(0, 'failed'), problems: [{ where: 'a.ts:1:2', text: 'no "}"' }] };
   expect(
-    [failed, unbuilt, undefined, report(10)].map((graded) => whyNot(lineOf('ada', graded))),
+    [failed, unbuilt, undefined, report(10)].map((graded) =>
+      describeMissingPoints(lineOf('ada', graded)),
+    ),
   ).toEqual(['B1 failed: Leader completeness', 'a.ts:1:2: no "}"', 'nothing there; x', '']);
 });
 

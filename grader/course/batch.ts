@@ -10,7 +10,7 @@ import type { GradeOptions } from '../grading/options.ts';
 import type { Lab } from '../lab/lab.ts';
 import { ISOLATIONS } from '../os/isolation.ts';
 import type { Report } from '../results/report.ts';
-import { withTaken } from '../submission/taken.ts';
+import { withSubmissionCopy } from '../submission/copy.ts';
 import {
   type Conditions,
   type FailureCause,
@@ -38,7 +38,7 @@ export interface GradingFailure {
 }
 
 /** Selects stored results that are graded again instead of reused. */
-export interface Redo {
+export interface RegradeOptions {
   /** Regrade submissions that lost points. */
   readonly failed: boolean;
   /** Regrade submissions with an undecided verdict. */
@@ -56,7 +56,7 @@ export interface BatchOptions {
   readonly seeds: GradeOptions['seeds'];
   /** The conditions that the results depend on, besides the files. */
   readonly conditions: Omit<Conditions, 'files' | 'isolation'>;
-  readonly redo: Redo;
+  readonly redo: RegradeOptions;
   readonly isolation: NonNullable<GradeOptions['isolation']>;
   /** How many submissions are graded in parallel. @default one per core */
   readonly jobs?: number;
@@ -122,7 +122,7 @@ class Batch {
   async #gradeOne(student: Student, { lab, folder, references }: SubmissionToGrade): Promise<void> {
     const { seeds, isolation, signal } = this.#options;
     try {
-      await withTaken(lab, folder, references, async (copy) => {
+      await withSubmissionCopy(lab, folder, references, async (copy) => {
         const { folder: submission, uses, problems, hash: files } = copy;
         const old = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
         if (old !== undefined && this.#canReuse(old, files)) {

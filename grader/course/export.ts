@@ -4,16 +4,16 @@
  */
 
 import { join } from 'node:path';
-import { writeWhole } from '../os/files.ts';
+import { writeAtomically } from '../os/files.ts';
 import { type Detail, withDetail } from '../report/detail.ts';
 import { formatCsv } from '../report/formats/csv.ts';
 import { escapeHtml, html, htmlPage } from '../report/formats/html.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
 import { applyLatePenalty, type LatePolicy } from './late.ts';
+import { describeMissingPoints } from './missing-points.ts';
 import { NO_LAB, type ResultLine } from './results.ts';
 import { resultFolder } from './roster.ts';
 import type { Student } from './student.ts';
-import { whyNot } from './why.ts';
 
 export interface ExportOptions {
   readonly out: string;
@@ -35,9 +35,9 @@ export function exportBatch(options: ExportOptions): string {
   const { out, results } = options;
   for (const result of results) writeStudent(options, result);
   const grades = join(out, 'grades.csv');
-  writeWhole(grades, gradesCsv(options));
-  writeWhole(join(out, 'scenarios.csv'), scenariosCsv(results));
-  writeWhole(join(out, 'index.html'), indexPage(options));
+  writeAtomically(grades, gradesCsv(options));
+  writeAtomically(join(out, 'scenarios.csv'), scenariosCsv(results));
+  writeAtomically(join(out, 'index.html'), indexPage(options));
   return grades;
 }
 
@@ -46,8 +46,11 @@ function writeStudent({ out, detail, command, version }: ExportOptions, result: 
   if (report === undefined) return;
   const folder = resultFolder(out, student);
   const redacted = withDetail(report, detail);
-  writeWhole(join(folder, `${lab}.json`), `${JSON.stringify(redacted, null, 2)}\n`);
-  writeWhole(join(folder, `${lab}.html`), html.write([redacted], { version, command, student }));
+  writeAtomically(join(folder, `${lab}.json`), `${JSON.stringify(redacted, null, 2)}\n`);
+  writeAtomically(
+    join(folder, `${lab}.html`),
+    html.write([redacted], { version, command, student }),
+  );
 }
 
 /** The roster's columns followed by ours, with one row for each result line. */
@@ -67,7 +70,15 @@ function gradesCsv({ students, results, late }: ExportOptions): string {
         report?.verdict ?? 'not graded',
       ];
       const files = conditions.files.slice(0, 16);
-      return [...rosterCells, ...facts, daysLate, percentTaken, points, files, whyNot(result)];
+      return [
+        ...rosterCells,
+        ...facts,
+        daysLate,
+        percentTaken,
+        points,
+        files,
+        describeMissingPoints(result),
+      ];
     });
   });
   return formatCsv([[...columns, ...GRADE_COLUMNS], ...rows]);
@@ -100,7 +111,7 @@ function indexPage({ results }: ExportOptions): string {
     const page = `students/${encodeURIComponent(student)}/${encodeURIComponent(lab)}.html`;
     const name = escapeHtml(student);
     const link = report ? `<a href="${page}">${name}</a>` : name;
-    const what = report ? report.verdict : escapeHtml(whyNot(result));
+    const what = report ? report.verdict : escapeHtml(describeMissingPoints(result));
     const points = report ? `${report.earned}/${report.points}` : '–';
     return `<tr><td>${link}</td><td>${lab === NO_LAB ? '' : escapeHtml(lab)}</td><td>${what}</td><td>${points}</td></tr>`;
   });

@@ -17,7 +17,7 @@ afterEach(() => rmSync(base, { recursive: true, force: true }));
 function read(csv: string | Buffer, options: RosterOptions = {}) {
   writeFileSync(join(base, 'roster.csv'), csv);
   const roster = readRoster(join(base, 'roster.csv'), options);
-  const summary = [...roster.understood, ...roster.folders]
+  const summary = [...roster.summary, ...roster.folderSummary]
     .map((line) => line.join(': '))
     .join('\n');
   return { ...roster, summary };
@@ -224,14 +224,14 @@ describe('never somebody else’s folder', () => {
   });
   test('ids of different platforms do not match', () => {
     folders('submission_101', 'Bob_102_assignsubmission_file_', 'x');
-    const { folders: summary } = read('student,email\n101,x@a.example\n102,y@a.example\n');
+    const { folderSummary: summary } = read('student,email\n101,x@a.example\n102,y@a.example\n');
     expect(summary).toContainEqual(['None for', '102']);
     expect(summary).toContainEqual(['Nobody’s', 'Bob_102_assignsubmission_file_, submission_101']);
   });
   test('a symlink does not count as a folder', () => {
     folders('bob');
     symlinkSync(join(base, 'bob'), join(base, 'ada'));
-    expect(read('student\nada\nbob\n').folders).toContainEqual(['None for', 'ada']);
+    expect(read('student\nada\nbob\n').folderSummary).toContainEqual(['None for', 'ada']);
   });
   test('two folders with submissions: neither is chosen', () => {
     folders('week1/ada', 'week2/ada');

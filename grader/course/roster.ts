@@ -40,9 +40,9 @@ export interface RosterOptions extends TimeOptions {
 export interface Roster {
   /** The students, sorted by name so that shards and reruns see the same order. */
   readonly students: readonly Student[];
-  readonly understood: readonly SummaryLine[];
+  readonly summary: readonly SummaryLine[];
   /** The summary of where the students' folders were found, and which are missing. */
-  readonly folders: readonly SummaryLine[];
+  readonly folderSummary: readonly SummaryLine[];
   /** Set if several folders contain submissions and it is unknown which one is meant. */
   readonly ambiguousBases?: readonly string[];
   /** ISO 8601. */
@@ -66,11 +66,11 @@ function fromFolder(path: string, options: RosterOptions): Roster {
   const name = basename(resolve(path));
   return {
     students: sorted(students),
-    understood: [
+    summary: [
       ['Roster', `the ${students.length} folders in ${name}, one for each student`],
       ...describeDeadline(deadline, students),
     ],
-    folders: [],
+    folderSummary: [],
     ...(deadline ? { due: deadline.iso } : {}),
   };
 }
@@ -125,13 +125,13 @@ function fromCsv(path: string, options: RosterOptions): Roster {
   });
   return {
     students: sorted(students),
-    understood: [
+    summary: [
       ...describeFile(basename(path), { table, decoded, found, students: students.length }),
       ...(duplicates.length > 0 ? [['Twice', duplicates.join('; ')] as const] : []),
       ...(times.description ? [['Times', times.description] as const] : []),
       ...describeDeadline(deadline, students, found.possibleTimeColumns),
     ],
-    folders: describeFolders(students, matches, dirname(resolve(path))),
+    folderSummary: describeFolders(students, matches, dirname(resolve(path))),
     ...(matches.ambiguousBases ? { ambiguousBases: matches.ambiguousBases } : {}),
     ...(deadline ? { due: deadline.iso } : {}),
   };

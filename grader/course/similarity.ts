@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { isSpecification, type Lab } from '../lab/lab.ts';
 import { givenFile, labFolder } from '../os/paths.ts';
 import { formatCsvWithoutBom } from '../report/formats/csv.ts';
-import { withTaken } from '../submission/taken.ts';
+import { withSubmissionCopy } from '../submission/copy.ts';
 import type { Student } from './student.ts';
 
 export const TOOLS = ['dolos', 'jplag'] as const;
@@ -45,13 +45,18 @@ export async function exportForTool(
       const leftOut: { student: string; why: string }[] = [];
       const included: { student: Student; sources: Sources }[] = [];
       for (const { student, folder } of own) {
-        await withTaken({ slug: lab.slug }, folder, {}, async ({ folder, problems: [problem] }) => {
-          if (problem)
-            leftOut.push({ student: student.name, why: `${problem.where}: ${problem.text}` });
-          else if (isSpecification(lab))
-            leftOut.push({ student: student.name, why: `${tool} compares programs, not TLA+` });
-          else included.push({ student, sources: ownSources(lab, folder) });
-        });
+        await withSubmissionCopy(
+          { slug: lab.slug },
+          folder,
+          {},
+          async ({ folder, problems: [problem] }) => {
+            if (problem)
+              leftOut.push({ student: student.name, why: `${problem.where}: ${problem.text}` });
+            else if (isSpecification(lab))
+              leftOut.push({ student: student.name, why: `${tool} compares programs, not TLA+` });
+            else included.push({ student, sources: ownSources(lab, folder) });
+          },
+        );
       }
       const skeleton = ownSources(lab, join(labFolder(lab.slug), 'skeleton'));
       const [files, command] = LAYOUTS[tool](base, skeleton, included);

@@ -71,9 +71,9 @@ describe('an ambiguous time is rejected only if lateness depends on it', () => {
   function lateness(cells: readonly string[], options: RosterOptions): string {
     const rows = cells.map((cell, i) => `s${i + 1};${cell}\n`);
     writeFileSync(join(base, 'roster.csv'), `student;submitted_at\n${rows.join('')}`);
-    const { understood } = readRoster(join(base, 'roster.csv'), options);
+    const { summary } = readRoster(join(base, 'roster.csv'), options);
     return (
-      understood
+      summary
         .find(([about]) => about === 'Deadline')?.[1]
         .split('; ')
         .at(-1) ?? ''

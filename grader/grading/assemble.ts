@@ -3,7 +3,6 @@
 import { type Lab, type Part, pointsOfPart } from '../lab/lab.ts';
 import type { AnyScenario } from '../lab/scenario.ts';
 import { earnedBy } from '../questions/answers.ts';
-import { allPlain, plainProblem } from '../results/plain.ts';
 import {
   type BuildProblem,
   type Explanation,
@@ -13,6 +12,7 @@ import {
   type Verdict,
   worstOf,
 } from '../results/report.ts';
+import { sanitizeDeep, sanitizeProblem } from '../results/sanitize.ts';
 
 const sum = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b, 0);
 
@@ -64,9 +64,9 @@ export function reportOf(
     lab: lab.slug,
     labTitle: lab.title,
     submission,
-    problems: problems.map(plainProblem),
+    problems: problems.map(sanitizeProblem),
     parts,
-    ...(explain ? { explain: allPlain(explain) } : {}),
+    ...(explain ? { explain: sanitizeDeep(explain) } : {}),
     points,
     earned: sum(parts.map((p) => p.earned)),
     verdict: problems.length > 0 ? 'failed' : worstOf(verdicts),

@@ -5,18 +5,18 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Loaded } from '../bundler/load.ts';
+import type { LoadedBundle } from '../bundler/loaded-bundle.ts';
 import { isOnServers, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { textOf } from '../os/files.ts';
+import { decodeText } from '../os/files.ts';
 import { customLabDefinition } from '../os/paths.ts';
 import { ANSWERS_FILE, explanationOf } from '../questions/answers.ts';
-import { isExplained } from '../questions/sheet.ts';
+import { hasQuestions } from '../questions/sheet.ts';
 import { WRITE_UP_FILE } from '../questions/write-up.ts';
 import type { Explanation, Report } from '../results/report.ts';
 import type { Runner } from '../runners/runner.ts';
 import { bootScript } from '../runners/simulation/open.ts';
-import { Pool } from '../runners/simulation/pool.ts';
+import { WorkerPool } from '../runners/simulation/pool.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { problemReport, reportOf } from './assemble.ts';
 import type { GradeOptions } from './options.ts';
@@ -29,8 +29,8 @@ import { gradeParts } from './parts.ts';
 export async function grade(options: GradeOptions): Promise<Report> {
   const lab = await loadLab(options.lab);
   const { isolation = 'home' } = options;
-  const isApart = isolation !== 'home';
-  const submission = await loadSubmission(lab, options.submission, { ...options, isApart });
+  const isUntrusted = isolation !== 'home';
+  const submission = await loadSubmission(lab, options.submission, { ...options, isUntrusted });
   if ('problems' in submission) return problemReport(lab, submission.problems);
   const { loaded } = submission;
   const runner = await openRunner(lab, loaded, options);
@@ -53,7 +53,7 @@ export async function grade(options: GradeOptions): Promise<Report> {
 /** Opens the runner for this kind of lab. The caller must close it. */
 export async function openRunner(
   lab: Lab,
-  loaded: Loaded,
+  loaded: LoadedBundle,
   options: Pick<GradeOptions, 'jobs' | 'runTimeoutMs' | 'recordsIn' | 'isolation'>,
 ): Promise<Runner> {
   const { jobs, runTimeoutMs, recordsIn, isolation } = options;
@@ -69,7 +69,7 @@ export async function openRunner(
   const limit = runTimeoutMs ? { runTimeoutMs } : {};
   const definition = customLabDefinition(lab.slug);
   const customLab = definition === undefined ? {} : { definition };
-  return new Pool(
+  return new WorkerPool(
     { type: 'open', lab: lab.slug, loaded, bootCode, ...limit, ...customLab },
     { ...(jobs ? { jobs } : {}), ...(isolation ? { isolation } : {}) },
   );
@@ -82,7 +82,7 @@ async function explainFor(
   { submission, only }: GradeOptions,
 ): Promise<Explanation | undefined> {
   if (only !== undefined || runner.explain === undefined) return undefined;
-  if (!isExplained(lab)) return undefined;
+  if (!hasQuestions(lab)) return undefined;
   const text = readSmallFile(join(submission, ANSWERS_FILE));
   const writeUp = readSmallFile(join(submission, WRITE_UP_FILE));
   const hasExplainPoints = lab.parts.some((part) => part.explain !== undefined);
@@ -97,5 +97,7 @@ const TEXT_BYTES_MAX = 1024 * 1024;
 /** Undefined if the file is missing or implausibly large. */
 function readSmallFile(file: string): string | undefined {
   const stats = statSync(file, { throwIfNoEntry: false });
-  return stats?.isFile() && stats.size <= TEXT_BYTES_MAX ? textOf(readFileSync(file)) : undefined;
+  return stats?.isFile() && stats.size <= TEXT_BYTES_MAX
+    ? decodeText(readFileSync(file))
+    : undefined;
 }

@@ -8,22 +8,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { XMLValidator } from 'fast-xml-parser';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { simulated } from '../lab/lab.ts';
+import { asSimulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { type Isolation, nodeOptions } from '../os/isolation.ts';
 import { ROOT } from '../os/paths.ts';
 import { formats } from '../report/formats/index.ts';
 import type { Report } from '../results/report.ts';
 import { openLoaded } from '../runners/simulation/open.ts';
+import { withSubmissionCopy } from '../submission/copy.ts';
 import { loadSubmission } from '../submission/load.ts';
-import { withTaken } from '../submission/taken.ts';
-import { CASES, type End, ESCAPED } from '../testdata/hostile/cases.ts';
-import { type HandIn, honest, LAB } from '../testdata/hostile/hand-in.ts';
+import { CASES, ESCAPED, type ExpectedOutcome } from '../testdata/hostile/cases.ts';
+import { honest, LAB, type SubmissionWriter } from '../testdata/hostile/submissions.ts';
 import { problemReport } from './assemble.ts';
 import { grade } from './grade.ts';
 
 const SCENARIO = 'A1';
-const lab = simulated(await loadLab(LAB));
+const lab = asSimulated(await loadLab(LAB));
 const scenario = lab.parts.flatMap((part) => part.scenarios).find(({ id }) => id === SCENARIO);
 if (scenario === undefined) throw new Error(`${LAB} has no ${SCENARIO}`);
 
@@ -36,11 +36,11 @@ afterAll(() => rmSync(base, { recursive: true, force: true }));
 let count = 0;
 
 /** Copies and loads a submission as a grading does, and returns its report. */
-async function gradeHandIn(handIn: HandIn, isHeavy: boolean): Promise<Report> {
+async function gradeHandIn(handIn: SubmissionWriter, isHeavy: boolean): Promise<Report> {
   const folder = join(base, String(count++));
   mkdirSync(folder);
   handIn(folder);
-  return withTaken(lab, folder, {}, async (taken) => {
+  return withSubmissionCopy(lab, folder, {}, async (taken) => {
     if (taken.problems.length > 0) return problemReport(lab, taken.problems);
     const request = { lab: LAB, submission: taken.folder, only: [SCENARIO], jobs: 1 };
     if (isHeavy) {
@@ -66,7 +66,10 @@ async function gradeInProcess(submission: string): Promise<Report> {
   return { ...problemReport(lab, []), parts: [part], verdict };
 }
 
-function classify({ problems, parts }: Report): { as: End['as'] | 'undecided'; text: string } {
+function classify({ problems, parts }: Report): {
+  as: ExpectedOutcome['as'] | 'undecided';
+  text: string;
+} {
   const [problem] = problems;
   if (problem) {
     const { where, text, advice = '' } = problem;

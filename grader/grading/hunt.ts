@@ -59,7 +59,7 @@ export interface SeedBatch {
  * Yields batches forever, always for the hunt that has had the fewest events, with enough seeds for
  * all workers. Pass the event count of the last batch to `next`.
  */
-export function* turnsOf(
+export function* seedBatchesOf(
   hunts: readonly Scenario[],
   firstSeed: number,
   workers = 1,
@@ -90,7 +90,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
     else signal.addEventListener('abort', () => resolve(undefined), { once: true });
   });
   try {
-    const batches = turnsOf(hunts, firstSeed, jobs);
+    const batches = seedBatchesOf(hunts, firstSeed, jobs);
     for (let events = 0; !isOver(); ) {
       const { scenario, seeds } = batches.next(events).value;
       const onSeeds = (count: number) =>

@@ -1,9 +1,12 @@
 /** The options of a grading, and the progress events that it reports. */
 import type { Isolation } from '../os/isolation.ts';
 import type { ScenarioResult } from '../results/report.ts';
-import type { LoadChoice } from '../submission/load.ts';
+import type { SubmissionLoadOptions } from '../submission/load.ts';
 
-/** How many seeds each scenario gets: its own number for `lab test` or `lab grade`, or an explicit choice. */
+/**
+ * How many seeds each scenario gets: its own number for `lab test` or `lab grade`, or an explicit
+ * choice.
+ */
 export type SeedChoice =
   | { readonly mode: 'test' | 'grade' }
   /** The first seeds of this list, up to the scenario's seed count for grading. */
@@ -11,7 +14,7 @@ export type SeedChoice =
   | { readonly count: number }
   | { readonly list: readonly number[] };
 
-export interface GradeOptions extends Omit<LoadChoice, 'isApart'> {
+export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'> {
   /** Slug of a lab of the syllabus. */
   readonly lab: string;
   /** Folder of the submission. */

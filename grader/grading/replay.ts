@@ -3,15 +3,15 @@
  * questions.
  */
 
-import { findScenario, type SimulatedLab, simulated } from '../lab/lab.ts';
+import { asSimulated, findScenario, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
-import { makeSheet, type Sheet } from '../questions/sheet.ts';
-import { allPlain, plain } from '../results/plain.ts';
+import { makeSheet, type QuestionSheet } from '../questions/sheet.ts';
 import type { SeedResult, Step } from '../results/report.ts';
+import { sanitize, sanitizeDeep } from '../results/sanitize.ts';
 import { openSession } from '../runners/simulation/open.ts';
-import type { Session } from '../runners/simulation/session.ts';
+import type { SimulationSession } from '../runners/simulation/session.ts';
 import { kindOf } from '../sim/names.ts';
-import type { LoadChoice } from '../submission/load.ts';
+import type { SubmissionLoadOptions } from '../submission/load.ts';
 import type { EventKind, TraceEvent } from '../trace/event.ts';
 
 /** One event of a replay. */
@@ -35,7 +35,7 @@ export interface Replay {
 }
 
 /** A submission, and the lab that it is opened for. */
-export interface OpenOptions extends LoadChoice {
+export interface OpenOptions extends SubmissionLoadOptions {
   readonly lab: string;
   readonly submission: string;
   /**
@@ -61,7 +61,7 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
     const { result, trace, names } = await session.run(scenario, seed, choice);
     const formatters = await messageFormattersOf(lab);
     const printable = trace.map((line) => toPrintableLine(line, formatters));
-    return { result: allPlain(result), trace: printable, nodes: sortNodeIds(names) };
+    return { result: sanitizeDeep(result), trace: printable, nodes: sortNodeIds(names) };
   });
 }
 
@@ -72,7 +72,7 @@ async function messageFormattersOf({
   uses = [],
   messageFormatters,
 }: SimulatedLab): Promise<MessageFormatters> {
-  const used = await Promise.all(uses.map(async (slug) => simulated(await loadLab(slug))));
+  const used = await Promise.all(uses.map(async (slug) => asSimulated(await loadLab(slug))));
   return Object.assign({}, ...used.map((lab) => lab.messageFormatters), messageFormatters);
 }
 
@@ -88,11 +88,11 @@ function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceL
     kind,
     facts,
     get text() {
-      return plain(line.text);
+      return sanitize(line.text);
     },
     get short() {
       try {
-        return wire && format && plain(format(wire));
+        return wire && format && sanitize(format(wire));
       } catch {
         return undefined; // a body that is none of the lab's
       }
@@ -111,16 +111,16 @@ function sortNodeIds(names: readonly string[]): string[] {
 }
 
 /** The questions that a lab asks about a submission. */
-export async function explain(options: OpenOptions, writeUp?: string): Promise<Sheet> {
+export async function explain(options: OpenOptions, writeUp?: string): Promise<QuestionSheet> {
   return withSession(options, (session, lab) => makeSheet(session, lab, writeUp));
 }
 
 /** Opens a submission in this process. @throws {SubmissionProblems} when it does not build */
 export async function withSession<T>(
   options: OpenOptions,
-  use: (session: Session, lab: SimulatedLab) => Promise<T>,
+  use: (session: SimulationSession, lab: SimulatedLab) => Promise<T>,
 ): Promise<T> {
-  const lab = simulated(await loadLab(options.lab));
+  const lab = asSimulated(await loadLab(options.lab));
   const { submission, debugging, ...choice } = options;
   const session = await openSession(lab, submission, {
     ...choice,

@@ -2,10 +2,10 @@
 
 import { isSpecification, type Lab, seedCounts } from '../lab/lab.ts';
 import { type AnyScenario, hasVariations } from '../lab/scenario.ts';
-import { allPlain } from '../results/plain.ts';
-import type { ScenarioResult, SeedResult, Shrunk } from '../results/report.ts';
+import type { ScenarioResult, SeedResult, ShrinkResult } from '../results/report.ts';
+import { sanitizeDeep } from '../results/sanitize.ts';
 import type { Runner } from '../runners/runner.ts';
-import { isFleet } from '../sim/names.ts';
+import { isLargeCluster } from '../sim/names.ts';
 import type { GradeOptions, SeedChoice } from './options.ts';
 
 /** The public seeds: 1, 2, 3 … in every scenario. */
@@ -45,7 +45,7 @@ export async function gradeScenario(
     onSeeds(chunk.length - results.length);
     return results;
   });
-  const results = (await Promise.all(runs)).flat().map(allPlain);
+  const results = (await Promise.all(runs)).flat().map(sanitizeDeep);
   results.sort((a, b) => seeds.indexOf(a.seed) - seeds.indexOf(b.seed));
   const firstBad =
     results.find((r) => r.verdict === 'failed') ?? results.find((r) => r.verdict === 'undecided');
@@ -87,18 +87,18 @@ async function shrinkFailure(
   { verdict, seed, traceHash, finding }: SeedResult,
   runner: Runner,
   { shrinkBudget, onProgress }: ScenarioOptions,
-): Promise<Shrunk | undefined> {
+): Promise<ShrinkResult | undefined> {
   if (verdict !== 'failed' || traceHash === '') return undefined;
   if (runner.shrink === undefined || shrinkBudget === 0) return undefined;
   onProgress?.({ type: 'shrinking', scenario: scenario.id });
   // Fleets and endless loops are not shrunk. A budget of 0 still produces the story.
-  const isLarge = 'nodes' in scenario && isFleet(scenario.nodes);
+  const isLarge = 'nodes' in scenario && isLargeCluster(scenario.nodes);
   const isEndless = finding?.ruleId === 'endless-loop';
   const budget = isLarge || isEndless ? 0 : shrinkBudget;
   const found = await runner.shrink(scenario.id, seed, budget);
   // Only the finding is sanitized. The plan must stay replayable, and holds nothing from the
   // submission.
-  return found && { ...found, finding: allPlain(found.finding) };
+  return found && { ...found, finding: sanitizeDeep(found.finding) };
 }
 
 /** A run that times out costs seconds, so the seeds after it are skipped. */

@@ -14,7 +14,10 @@ const schema = z.strictObject({
 
 export type SeedSet = z.infer<typeof schema>;
 
-/** The same secret, name and count give the same seeds. A secret of fewer than 16 bytes can be guessed. */
+/**
+ * The same secret, name and count give the same seeds. A secret of fewer than 16 bytes can be
+ * guessed.
+ */
 export function deriveSeedSet(secret: string, name: string, count: number): SeedSet {
   const seeds = new Set<number>();
   for (let i = 0; seeds.size < count; i++) {

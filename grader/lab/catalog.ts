@@ -1,11 +1,12 @@
 /**
- * The catalog lists every lab that can be started. A lab is any folder of `labs/` or `outages/` that has a `lab.ts`,
- * so adding or removing one edits no other file. `labs/syllabus.json` only gives their order.
+ * The catalog lists every lab that can be started. A lab is any folder of `labs/` or `outages/`
+ * that has a `lab.ts`, so adding or removing one edits no other file. `labs/syllabus.json` only
+ * gives their order.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../os/root.ts';
-import { findWorkspace, labsIn, ownLabs } from '../os/workspace.ts';
+import { customLabs, findWorkspace, labsIn } from '../os/workspace.ts';
 import type { Lab } from './lab.ts';
 import { loadLab, loadSolutionList } from './load.ts';
 import type { Mutant, Variant } from './mutant.ts';
@@ -42,7 +43,7 @@ export const syllabus = entriesIn('labs');
 export const outages = entriesIn('outages');
 
 /** The labs that the workspace around the current folder adds. */
-export const additions: readonly CatalogEntry[] = ownLabs(findWorkspace()).map(entryOf);
+export const additions: readonly CatalogEntry[] = customLabs(findWorkspace()).map(entryOf);
 
 /** Everything, in the order of `lab list`. */
 export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...additions];

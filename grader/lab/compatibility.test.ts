@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ROOT } from '../os/paths.ts';
 import { openSession } from '../runners/simulation/open.ts';
-import type { Session } from '../runners/simulation/session.ts';
+import type { SimulationSession } from '../runners/simulation/session.ts';
 import lab from '../testdata/kv-server-6739a97/lab.ts';
 import { scenariosOf } from './lab.ts';
 import type { Scenario } from './scenario.ts';
@@ -17,7 +17,7 @@ async function open(edits: readonly { file: string; find: string; replace: strin
   return openSession(lab, folder, { edits });
 }
 
-let session: Session | undefined;
+let session: SimulationSession | undefined;
 beforeAll(async () => {
   session = await open();
 });

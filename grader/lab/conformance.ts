@@ -1,6 +1,6 @@
 /**
- * Trace validation: a lab says how the events of a run map to the actions of a TLA+ specification, and `lab conform`
- * asks the model checker whether the specification allows them in that order.
+ * Trace validation: a lab says how the events of a run map to the actions of a TLA+ specification,
+ * and `lab conform` asks the model checker whether the specification allows them in that order.
  */
 import type { NodeId } from '../node.ts';
 import type { TraceRecord } from '../trace/trace.ts';
@@ -29,7 +29,10 @@ export interface Conformance {
   readonly lab: string;
   readonly module: string;
   readonly constants: (nodes: readonly NodeId[]) => Readonly<Record<string, ActionArgument>>;
-  /** Translates a trace up to the first event that is malformed. Events without a step are stuttering steps. */
+  /**
+   * Translates a trace up to the first event that is malformed. Events without a step are
+   * stuttering steps.
+   */
   readonly stepsOf: (trace: readonly TraceRecord[]) => {
     readonly steps: readonly ConformanceStep[];
     readonly malformed: { readonly event: TraceRecord; readonly evidence: string } | undefined;

@@ -1,7 +1,7 @@
 /** Earlier names of the fields of a lab. A lab that uses them is translated when it is loaded. */
 import type { Randomization } from '../cluster/node-rules.ts';
 import type { WireMessage } from '../sim/network.ts';
-import type { Diagnoser } from '../trace/close-up.ts';
+import type { Diagnoser } from '../trace/diagnosis.ts';
 
 export interface DeprecatedLabFields {
   /** @deprecated Use `randomize`. */
@@ -23,7 +23,10 @@ const SUCCESSORS = new Map<string, string>(
   } satisfies Record<keyof DeprecatedLabFields, string>),
 );
 
-/** The same lab with each deprecated field under its current name. Anything but an object is returned as it is. */
+/**
+ * The same lab with each deprecated field under its current name. Anything but an object is
+ * returned as it is.
+ */
 export function withCurrentNames<L>(lab: L): L {
   if (typeof lab !== 'object' || lab === null) return lab;
   const fields = Object.entries(lab);

@@ -7,7 +7,7 @@ import type { Cluster, Invariant } from '../cluster/interface.ts';
 import type { NodeRules } from '../cluster/node-rules.ts';
 import { isSystemName, type SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
-import type { Diagnoser } from '../trace/close-up.ts';
+import type { Diagnoser } from '../trace/diagnosis.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
 import type { Explain } from './question.ts';
@@ -129,8 +129,8 @@ type LabsOnServers = {
 export type PostgresLab = LabsOnServers['postgres'];
 
 /**
- * A lab whose submission is a TLA+ specification: `entry` with its .cfg file. The lab's own modules are in its folder
- * `modules/`.
+ * A lab whose submission is a TLA+ specification: `entry` with its .cfg file. The lab's own modules
+ * are in its folder `modules/`.
  */
 export interface SpecificationLab extends Lab {
   readonly on: 'specification';
@@ -153,7 +153,7 @@ export const isOnServers = (lab: Lab): lab is ServerLab => isSystemName(lab.on);
 export const isSpecification = (lab: Lab): lab is SpecificationLab => lab.on === 'specification';
 
 /** Narrows a lab for replay, shrinking or debugging. @throws {Error} if it is not simulated */
-export function simulated(lab: Lab): SimulatedLab {
+export function asSimulated(lab: Lab): SimulatedLab {
   if (isSimulated(lab)) return lab;
   const what = isOnServers(lab) ? 'runs on real servers' : 'is about a specification';
   throw new Error(`${lab.slug} ${what}: it has no simulation to run again`);

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ownerOf } from '../os/paths.ts';
+import { workspaceOf } from '../os/paths.ts';
 import { IS_COMPILED, ROOT } from '../os/root.ts';
 import { COLLECTIONS, isSlug } from '../os/workspace.ts';
 import { withCurrentNames } from './deprecated.ts';
@@ -18,23 +18,28 @@ export async function loadLab(slug: string, compiledFile?: string): Promise<Lab>
   const files = isSlug(slug) ? COLLECTIONS.map((folder) => moduleFile(folder, slug, 'lab')) : [];
   const file = files.find((path) => existsSync(path));
   if (file !== undefined) return withCurrentNames(await defaultExportOf<Lab>(file));
-  const workspace = ownerOf(slug);
+  const workspace = workspaceOf(slug);
   if (workspace === undefined) throw new Error(`there is no lab "${slug}"`);
   return loadFromWorkspace<Lab>({ workspace, slug, name: 'lab' });
 }
 
-/** Loads `mutants.ts` or `variants.ts` from beside the reference solution. A missing file is an empty list. */
+/**
+ * Loads `mutants.ts` or `variants.ts` from beside the reference solution. A missing file is an
+ * empty list.
+ */
 export async function loadSolutionList<T>(
   slug: string,
   name: 'mutants' | 'variants',
 ): Promise<readonly T[]> {
-  const workspace = ownerOf(slug);
+  const workspace = workspaceOf(slug);
   if (workspace !== undefined) return loadFromWorkspace({ workspace, slug, name });
   const file = moduleFile('solutions', slug, name);
   return existsSync(file) ? defaultExportOf(file) : [];
 }
 
-/** A worker that grades for a course may read only `dist/`, so compiled code loads compiled modules. */
+/**
+ * A worker that grades for a course may read only `dist/`, so compiled code loads compiled modules.
+ */
 const moduleFile = (folder: string, slug: string, name: string) =>
   IS_COMPILED
     ? join(ROOT, 'dist', folder, slug, `${name}.js`)

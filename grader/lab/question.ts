@@ -91,13 +91,13 @@ export interface RunRecord {
   readonly nodes: readonly NodeId[];
   readonly clients: readonly NodeId[];
   /** Runs the same seed again with one change. */
-  again(change: WhatIfChange): Promise<RunRecord>;
+  rerun(change: WhatIfChange): Promise<RunRecord>;
   /** A seeded random number generator that is independent of those with other names. */
   draw(name: string): Draw;
   /** All events of one kind, optionally only those of one node. */
   all(kind: string, node?: NodeId): RunEvent[];
   /** The `send` event of the message with this number. */
-  sending(message: number): RunEvent | undefined;
+  sendOf(message: number): RunEvent | undefined;
   /** The first `deliver` event of a sent message, or undefined if it was lost. */
   arrival(send: RunEvent): RunEvent | undefined;
   /** The event that the node was handling when it did this. */
@@ -108,7 +108,7 @@ export interface RunRecord {
    * The call stack of a `send` event as source locations, innermost first: `raft.ts:41:7`. It
    * includes only lines that the student wrote, and is empty for other events.
    */
-  placesOf(event: RunEvent): readonly string[];
+  locationsOf(event: RunEvent): readonly string[];
   /** The source line at a location, without its indentation. */
   sourceOf(location: string): string;
   /** All fields of a node's `inspect()` right after the event with this number. */
@@ -120,4 +120,10 @@ export interface RunRecord {
    * `inspect`.
    */
   changesBy(event: RunEvent): { field: string; before: unknown; after: unknown }[];
+  /** @deprecated Use `rerun`. */
+  again(change: WhatIfChange): Promise<RunRecord>;
+  /** @deprecated Use `sendOf`. */
+  sending(message: number): RunEvent | undefined;
+  /** @deprecated Use `locationsOf`. */
+  placesOf(event: RunEvent): readonly string[];
 }

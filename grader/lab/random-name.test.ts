@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { randomName } from './aliases.ts';
+import { randomName } from './random-name.ts';
 
 /** The part of a cluster that `randomName` uses. */
 function runOf(seed: number) {

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import echo from '../testdata/echo/lab.ts';
 import { course } from './catalog.ts';
-import { problemsOfShape } from './schema.ts';
+import { shapeProblemsOf } from './schema.ts';
 
 test.each(course.map(({ slug, load }) => [slug, load] as const))('%s', async (_, load) => {
-  expect(problemsOfShape(await load())).toEqual([]);
+  expect(shapeProblemsOf(await load())).toEqual([]);
 });
 
 test('names what is misspelt, missing, or of another kind', () => {
@@ -13,12 +13,12 @@ test('names what is misspelt, missing, or of another kind', () => {
   const [scenario] = part?.scenarios ?? [];
   const { points, ...rest } = { ...scenario };
   const parts = [{ ...part, neds: ['A'], scenarios: [{ ...rest, lookat: '?', nodes: 'three' }] }];
-  expect(problemsOfShape({ ...echo, parts }).map(({ where, text }) => `${where} ${text}`)).toEqual([
+  expect(shapeProblemsOf({ ...echo, parts }).map(({ where, text }) => `${where} ${text}`)).toEqual([
     'parts[0].scenarios[0].points is missing',
     'parts[0].scenarios[0].nodes must be a number, or a number for each kind: { n: 3, c: 2 }',
     'parts[0].scenarios[0] has "lookat", which nothing reads',
     'parts[0] has "neds", which nothing reads',
   ]);
   expect(points).toBe(100);
-  expect(problemsOfShape(undefined)).toHaveLength(1);
+  expect(shapeProblemsOf(undefined)).toHaveLength(1);
 });

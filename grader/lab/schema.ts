@@ -178,7 +178,7 @@ export interface ShapeProblem {
 }
 
 /** Returns all problems with the shape of a lab. */
-export function problemsOfShape(lab: unknown): readonly ShapeProblem[] {
+export function shapeProblemsOf(lab: unknown): readonly ShapeProblem[] {
   const on = (lab as Partial<Lab> | null | undefined)?.on;
   const unsimulated = on === 'specification' ? specification : onServers;
   const { error } = (on === undefined ? simulated : unsimulated).safeParse(lab);

@@ -7,14 +7,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BuildFailure, Plugin } from 'esbuild';
-import { BUNDLE_NAME, makeLocator } from '../bundler/load.ts';
-import { writeWhole } from '../os/files.ts';
-import { ownFile } from '../os/paths.ts';
+import { BUNDLE_NAME, makeLocator } from '../bundler/loaded-bundle.ts';
+import { writeAtomically } from '../os/files.ts';
+import { customLabFile } from '../os/paths.ts';
 import { ROOT } from '../os/root.ts';
 import { isSystemName } from '../servers/systems.ts';
 import { withCurrentNames } from './deprecated.ts';
-import { LabProblem } from './problem.ts';
-import { problemsOfShape } from './schema.ts';
+import { LabLoadError } from './load-error.ts';
+import { shapeProblemsOf } from './schema.ts';
 
 export interface WorkspaceModule {
   readonly workspace: string;
@@ -23,34 +23,37 @@ export interface WorkspaceModule {
   readonly name: 'lab' | 'mutants' | 'variants';
 }
 
-/** Compiles and imports a module of a lab, and returns its default export. @throws {LabProblem} */
+/**
+ * Compiles and imports a module of a lab, and returns its default export.
+ * @throws {LabLoadError}
+ */
 export async function loadWorkspaceModule(module: WorkspaceModule): Promise<unknown> {
   const { workspace, slug, name } = module;
   const folder = name === 'lab' ? 'labs' : 'solutions';
   const source = join(folder, slug, `${name}.ts`);
   if (name !== 'lab' && !existsSync(join(workspace, source))) return [];
   const compiled = await compile(workspace, source);
-  const file = ownFile(workspace, slug, name);
+  const file = customLabFile(workspace, slug, name);
   const isUnchanged = existsSync(file) && readFileSync(file, 'utf8') === compiled.code;
-  if (!isUnchanged) writeWhole(file, compiled.code);
+  if (!isUnchanged) writeAtomically(file, compiled.code);
   const { href } = pathToFileURL(file);
   const loaded = await import(href).catch((error: Error) => {
     const stack = String(error?.stack).replaceAll(href, BUNDLE_NAME);
     const location = makeLocator({ code: '', hash: '', map: compiled.map })(stack) ?? source;
-    throw new LabProblem(`${location}: ${error?.message ?? error}`);
+    throw new LabLoadError(`${location}: ${error?.message ?? error}`);
   });
   const value = withCurrentNames((loaded as { default?: unknown }).default);
-  if (value === undefined) throw new LabProblem(`${source} has no default export`);
+  if (value === undefined) throw new LabLoadError(`${source} has no default export`);
   if (name !== 'lab') return value;
-  const problems = problemsOfShape(value).map(({ where, unknown, text }) => {
+  const problems = shapeProblemsOf(value).map(({ where, unknown, text }) => {
     const location =
       unknown === undefined ? source : locateMember(workspace, compiled.sources, unknown);
     return `${location ?? source}: ${where || 'the lab'} ${text}`;
   });
-  if (problems.length > 0) throw new LabProblem(problems.join('\n'));
+  if (problems.length > 0) throw new LabLoadError(problems.join('\n'));
   const declaredSlug = (value as { slug: string }).slug;
   if (declaredSlug === slug) return value;
-  throw new LabProblem(
+  throw new LabLoadError(
     `${source}: its slug is "${declaredSlug}", its folder ${slug}: both must be the same`,
   );
 }
@@ -92,7 +95,7 @@ async function compile(workspace: string, source: string): Promise<CompiledModul
         location === null ? source : `${location.file}:${location.line}:${location.column + 1}`;
       return `${at}: ${text}`;
     });
-    throw new LabProblem(lines.join('\n'));
+    throw new LabLoadError(lines.join('\n'));
   }
 }
 

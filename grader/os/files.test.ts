@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { writeProgram } from '../testing/program.ts';
-import { textOf, writeWhole } from './files.ts';
+import { decodeText, writeAtomically } from './files.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'faultlab-files-'));
 const file = join(root, 'a', 'b', 'r.json');
@@ -25,52 +25,52 @@ beforeEach(() => rmSync(join(root, 'a'), { recursive: true, force: true }));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
 it('makes the folder, replaces the text, and leaves nothing else behind', () => {
-  writeWhole(file, 'one, which is longer');
-  writeWhole(file, 'two');
+  writeAtomically(file, 'one, which is longer');
+  writeAtomically(file, 'two');
   expect(readFileSync(file, 'utf8')).toBe('two');
   expect(readdirSync(join(root, 'a', 'b'))).toEqual(['r.json']);
 });
 
 it('leftovers of an earlier crash do not interfere', () => {
-  writeWhole(file, 'one');
+  writeAtomically(file, 'one');
   mkdirSync(`${file}.${process.pid}`);
   writeFileSync(`${file}.1`, 'half');
-  writeWhole(file, 'two');
+  writeAtomically(file, 'two');
   expect(readFileSync(file, 'utf8')).toBe('two');
 });
 
 it('permissions and links stay as they are', () => {
-  writeWhole(file, 'one');
+  writeAtomically(file, 'one');
   chmodSync(file, 0o600);
   const link = join(root, 'a', 'link.json');
   symlinkSync(file, link);
-  writeWhole(link, 'two');
+  writeAtomically(link, 'two');
   expect(readFileSync(file, 'utf8')).toBe('two');
   expect(lstatSync(link).isSymbolicLink()).toBe(true);
   expect(statSync(file).mode & 0o777).toBe(0o600);
 });
 
 it('a device is written to, not replaced', () => {
-  writeWhole('/dev/null', 'text');
+  writeAtomically('/dev/null', 'text');
   expect(statSync('/dev/null').isCharacterDevice()).toBe(true);
 });
 
 it('a failure names the file, and leaves no part of it', () => {
   mkdirSync(join(root, 'a'));
   writeFileSync(join(root, 'a', 'b'), 'a file, not a folder');
-  expect(() => writeWhole(file, 'text')).toThrow(`${file} cannot be written: ENOTDIR`);
-  expect(() => writeWhole(join(root, 'a'), 'text')).toThrow(/a cannot be written: EISDIR/);
+  expect(() => writeAtomically(file, 'text')).toThrow(`${file} cannot be written: ENOTDIR`);
+  expect(() => writeAtomically(join(root, 'a'), 'text')).toThrow(/a cannot be written: EISDIR/);
   expect(readdirSync(join(root, 'a'))).toEqual(['b']);
 });
 
 it('a process that is killed while it writes leaves the old text or the new one', async () => {
   const program = writeProgram(
     'writes-whole',
-    `import { writeWhole } from './grader/os/files.ts';
-    for (let i = 0; ; i++) writeWhole(process.argv[2], String(i % 10).repeat(1_000_000));`,
+    `import { writeAtomically } from './grader/os/files.ts';
+    for (let i = 0; ; i++) writeAtomically(process.argv[2], String(i % 10).repeat(1_000_000));`,
   );
   for (const ms of [1, 20]) {
-    writeWhole(file, 'x'.repeat(1_000_000));
+    writeAtomically(file, 'x'.repeat(1_000_000));
     const writer = spawn(process.execPath, [program, file], { stdio: 'ignore' });
     while (readFileSync(file, 'latin1').startsWith('x')) await after(1);
     await after(ms);
@@ -80,7 +80,7 @@ it('a process that is killed while it writes leaves the old text or the new one'
     expect(text.length).toBe(1_000_000);
     expect(text.replaceAll(text[0] as string, '')).toBe('');
   }
-  writeWhole(file, 'after');
+  writeAtomically(file, 'after');
   expect(readFileSync(file, 'utf8')).toBe('after');
 });
 
@@ -92,5 +92,5 @@ it.each([
   ['CRLF line ends', Buffer.from('{"a": "ä"}\r\n')],
   ['CR line ends', Buffer.from('{"a": "ä"}\r')],
 ])('reads %s', (_, bytes) => {
-  expect(textOf(bytes)).toBe('{"a": "ä"}\n');
+  expect(decodeText(bytes)).toBe('{"a": "ä"}\n');
 });

@@ -24,7 +24,7 @@ import { detectUtf16 } from '../text/encoding.ts';
  *
  * @throws {Error} with one sentence that names the file
  */
-export function writeWhole(file: string, content: string | Uint8Array): void {
+export function writeAtomically(file: string, content: string | Uint8Array): void {
   try {
     const before = statSync(file, { throwIfNoEntry: false });
     // A pipe, a terminal or /dev/null cannot be replaced.
@@ -68,10 +68,10 @@ function fsyncFolder(folder: string): void {
 const reasonOf = (error: unknown) => (error as Error).message.replace(/, \w+( '.*)?$/s, '');
 
 /** Reads a text file with `decodeText`. @throws {Error} as `readFileSync` does */
-export const readText = (file: string): string => textOf(readFileSync(file));
+export const readText = (file: string): string => decodeText(readFileSync(file));
 
 /** Decodes UTF-8 or UTF-16, with or without a byte-order mark, and normalises line ends to `\n`. */
-export function textOf(bytes: Uint8Array): string {
+export function decodeText(bytes: Uint8Array): string {
   const encoding = detectUtf16(bytes) ?? 'utf-8';
   return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');
 }

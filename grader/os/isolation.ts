@@ -15,7 +15,7 @@ export const ISOLATIONS = ['home', 'course', 'official'] as const;
 export type Isolation = (typeof ISOLATIONS)[number];
 
 /** What each level protects against and what it does not, as shown to the user. */
-export const RESISTS: Readonly<Record<Isolation, string>> = {
+export const GUARANTEES: Readonly<Record<Isolation, string>> = {
   home: 'resists accidents: endless loops, memory, files, network, time, randomness',
   course:
     'resists accidents and casual cheating: no files beyond the grader, no processes, no code from text; ' +
@@ -28,7 +28,7 @@ export const RESISTS: Readonly<Record<Isolation, string>> = {
 /**
  * The guarantees for labs on real servers, where a submission operates them from its own process.
  */
-export const RESISTS_ON_SERVERS: Readonly<Record<Isolation, string>> = {
+export const GUARANTEES_ON_SERVERS: Readonly<Record<Isolation, string>> = {
   home: 'resists accidents, on real servers: what hangs or throws does so in a process of its own',
   course:
     'resists accidents and casual cheating, on real servers: the code has a process of its own, without files, other ' +
@@ -93,5 +93,5 @@ export function nodeOptionsOnServers(isolation: Isolation, folder?: string): rea
  * Whether a worker leads its own process group. Its children then die with it, and a signal to its
  * group reaches no other process. With `home` it does not, so that Ctrl-C reaches it too.
  */
-export const hasOwnGroup = (isolation: Isolation) =>
+export const hasOwnProcessGroup = (isolation: Isolation) =>
   isolation !== 'home' && process.platform !== 'win32';

@@ -9,7 +9,7 @@ const SETPRIV_PREFIX = ['setpriv', '--pdeathsig', 'KILL', '--'] as const;
 let cachedPrefix: readonly string[] | undefined;
 
 /** The arguments to prepend to a command; empty if `setpriv` does not work here. */
-export function diesWithParent(): readonly string[] {
+export function dieWithParentPrefix(): readonly string[] {
   const [command, ...args] = SETPRIV_PREFIX;
   cachedPrefix ??=
     spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0 ? SETPRIV_PREFIX : [];

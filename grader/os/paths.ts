@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './root.ts';
-import { COLLECTIONS, findWorkspace, isBuiltInLab, ownLabs } from './workspace.ts';
+import { COLLECTIONS, customLabs, findWorkspace, isBuiltInLab } from './workspace.ts';
 
 export { ROOT };
 
@@ -21,14 +21,14 @@ export const NODE_MAIN_FILE = join(ROOT, 'dist', 'grader', 'realm', 'node-main.j
 export const BOOT_FILE = join(ROOT, 'grader', 'realm', 'boot.ts');
 
 /** The workspace that defines a custom lab; undefined for a built-in or unknown lab. */
-export function ownerOf(slug: string): string | undefined {
+export function workspaceOf(slug: string): string | undefined {
   if (isBuiltInLab(slug)) return undefined;
   const workspace = findWorkspace();
-  return ownLabs(workspace).includes(slug) ? workspace : undefined;
+  return customLabs(workspace).includes(slug) ? workspace : undefined;
 }
 
 /** The folder that holds `labs/` and `solutions/` with this lab: the package, or the workspace. */
-export const baseFolderOf = (slug: string): string => ownerOf(slug) ?? ROOT;
+export const baseFolderOf = (slug: string): string => workspaceOf(slug) ?? ROOT;
 
 /** The folder with the definition and the handout of a lab or an outage. */
 export function labFolder(slug: string): string {
@@ -45,8 +45,8 @@ export const solutionFolder = (slug: string): string => join(baseFolderOf(slug),
  * the reference solution. Labs of older workspaces keep their alternatives in `second.ts`,
  * `third.ts` and `independent/`.
  */
-export const testsTheGrader = (path: string): boolean =>
-  /^((mutants|variants|idle|second|third)\.ts$|(alternatives|independent)[\\/]|[^\\/]+\.txt$)/.test(
+export const isGraderFixture = (path: string): boolean =>
+  /^((mutants|variants|no-ops|idle|second|third)\.ts$|(alternatives|independent)[\\/]|[^\\/]+\.txt$)/.test(
     path,
   );
 
@@ -58,10 +58,10 @@ export function givenFile(slug: string, name: string): string {
 
 /** The compiled definition of a custom lab, which workers load; undefined for a built-in lab. */
 export function customLabDefinition(slug: string): string | undefined {
-  const workspace = ownerOf(slug);
-  return workspace === undefined ? undefined : ownFile(workspace, slug, 'lab');
+  const workspace = workspaceOf(slug);
+  return workspace === undefined ? undefined : customLabFile(workspace, slug, 'lab');
 }
 
 /** The path of a compiled module of a custom lab. */
-export const ownFile = (workspace: string, slug: string, name: string): string =>
+export const customLabFile = (workspace: string, slug: string, name: string): string =>
   join(workspace, '.lab', 'labs', slug, `${name}.mjs`);

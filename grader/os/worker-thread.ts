@@ -1,6 +1,7 @@
 /**
  * A worker thread that runs jobs under time and memory limits. A search that exceeds a limit cannot
- * be interrupted from within, but its thread can be terminated, and the caller lives on to report it.
+ * be interrupted from within, but its thread can be terminated, and the caller lives on to report
+ * it.
  *
  * The parent uses {@link WorkerThread}; the thread's entry point calls {@link serveThreadJobs}.
  */

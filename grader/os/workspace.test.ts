@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { installedIn, ROOT } from './root.ts';
-import { findWorkspace, ownLabs } from './workspace.ts';
+import { customLabs, findWorkspace } from './workspace.ts';
 
 let root: string;
 const put = (...names: string[]) => {
@@ -33,8 +33,8 @@ it('is the checkout that the command belongs to, when it is called from elsewher
 it('lists custom labs, except those that the course already has', () => {
   for (const slug of ['mine', 'raft', 'No Lab']) put('labs', slug, 'lab.ts');
   mkdirSync(join(root, 'labs', 'begun'));
-  expect(ownLabs(root)).toEqual(['mine']);
-  expect(ownLabs(ROOT)).toEqual([]);
+  expect(customLabs(root)).toEqual(['mine']);
+  expect(customLabs(ROOT)).toEqual([]);
 });
 
 it('recognizes a path inside node_modules', () => {

@@ -34,7 +34,7 @@ function nearest(from: string, matches: (folder: string) => boolean): string | u
 
 function hasWork(folder: string): boolean {
   if (existsSync(join(folder, '.lab'))) return true;
-  return entriesOf(join(folder, 'work')).some(isBuiltInLab) || ownLabs(folder).length > 0;
+  return entriesOf(join(folder, 'work')).some(isBuiltInLab) || customLabs(folder).length > 0;
 }
 
 /**
@@ -56,7 +56,7 @@ export const isBuiltInLab = (slug: string) =>
   COLLECTIONS.some((name) => existsSync(join(ROOT, name, slug, 'lab.ts')));
 
 /** The names of the labs that a workspace adds to the course. */
-export function ownLabs(workspace: string): readonly string[] {
+export function customLabs(workspace: string): readonly string[] {
   if (workspace === ROOT) return [];
   return labsIn(join(workspace, 'labs')).filter((slug) => !isBuiltInLab(slug));
 }

@@ -1,7 +1,7 @@
 /** Questions about which code of the submission did something, and what caused it. */
 import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
+import { at, citeEvent, formatBody } from './format.ts';
 import { question } from './question.ts';
-import { at, bodyOf, citeEvent } from './words.ts';
 
 const lineOf = (location: string) => location.split(':').slice(0, 2).join(':');
 
@@ -13,7 +13,7 @@ export function whichLine({ method }: { readonly method?: string } = {}): Questi
   return question('line', (run) => {
     const sends = run
       .all('send')
-      .filter((e) => e.facts.wire?.kind === 'request' && run.placesOf(e).length > 0)
+      .filter((e) => e.facts.wire?.kind === 'request' && run.locationsOf(e).length > 0)
       .filter((e) => method === undefined || e.facts.method === method);
     const methods = [...new Set(sends.map((e) => e.facts.method ?? ''))];
     const forks = methods.flatMap((name) => {
@@ -35,7 +35,7 @@ interface Fork {
 }
 
 function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
-  const paths = sends.map((e) => run.placesOf(e).map(lineOf));
+  const paths = sends.map((e) => run.locationsOf(e).map(lineOf));
   const depthMax = Math.max(0, ...paths.map((path) => path.length));
   for (let depth = 0; depth < depthMax; depth++) {
     const lines = new Map<string, RunEvent[]>();
@@ -62,7 +62,7 @@ function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undef
   const fact = `#${send.number} was sent by way of ${formatLine(line)}.${because}`;
   const [sendingLine] = shared;
   const { wire } = send.facts;
-  const message = `${citeEvent(send)}: ${bodyOf(send)}.`;
+  const message = `${citeEvent(send)}: ${formatBody(send)}.`;
   if (sendingLine === undefined || others.length < 2) {
     const from =
       sendingLine === undefined ? 'Which line of your code sent it?' : 'Which line led there?';
@@ -89,10 +89,10 @@ const ROOT_KINDS = new Set(['timer', 'call', 'boot', 'restart', 'timeout']);
  * Returns the causal chain that ends in `event`, oldest first. The predecessor of a delivery is its
  * send; that of any other event is the one that its node was handling.
  */
-export function chainOf(run: RunRecord, event: RunEvent): RunEvent[] {
+export function causalChainOf(run: RunRecord, event: RunEvent): RunEvent[] {
   const chain = [event];
   for (let last: RunEvent | undefined = event; last !== undefined; ) {
-    if (last.kind === 'deliver') last = run.sending(last.facts.message ?? -1);
+    if (last.kind === 'deliver') last = run.sendOf(last.facts.message ?? -1);
     else if (ROOT_KINDS.has(last.kind)) last = undefined;
     else last = run.causeOf(last);
     if (last === undefined || chain.length > 200) break;
@@ -105,7 +105,7 @@ export function chainOf(run: RunRecord, event: RunEvent): RunEvent[] {
  * Asks which timer, call or boot started the chain of messages that led to an event. `pick` selects
  * the candidate events, by default all outputs. Rare events make better questions.
  */
-export function whatBegan({
+export function whatCaused({
   pick = (event) => event.kind === 'emit',
 }: {
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
@@ -113,7 +113,7 @@ export function whatBegan({
   return question('began', (run) => {
     const chains = run.events
       .filter((event) => pick(event, run))
-      .map((event) => chainOf(run, event))
+      .map((event) => causalChainOf(run, event))
       .filter(({ length }) => length >= CHAIN_MIN && length <= CHAIN_MAX)
       .filter(([root]) => ROOT_KINDS.has(root?.kind ?? ''));
     if (chains.length === 0) return undefined;

@@ -1,8 +1,8 @@
 /** Questions about happened-before, and about the effect of a message on its receiver. */
 import type { QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
 import { lastPerNodeAndKind } from './about-code.ts';
+import { citeEvent, formatBody } from './format.ts';
 import { question } from './question.ts';
-import { bodyOf, citeEvent } from './words.ts';
 
 /** The number of wrong options, all of which are concurrent with the target. */
 const WRONG_OPTION_COUNT = 3;
@@ -86,7 +86,7 @@ export function whatChanged({
       .sort((a, b) => distance(a.event, event) - distance(b.event, event))
       .map((other) => other.description);
     return {
-      text: `${citeEvent(event)}: ${bodyOf(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
+      text: `${citeEvent(event)}: ${formatBody(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
       fact: `At ${event.node}, #${event.number} changed: ${description}.`,
       about: [event],
       answer: { choice: description, wrong: [NOTHING, ...near].slice(0, 40) },

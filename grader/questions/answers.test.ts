@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Answers, earnedBy, judge, parseAnswers, withTry } from './answers.ts';
-import { isRight, type Question, whyNoAnswer } from './question.ts';
+import { type AnswersFile, earnedBy, judgeAnswers, parseAnswers, withTry } from './answers.ts';
+import { answerProblemOf, isRight, type Question } from './question.ts';
 
 const QUESTION: Question = {
   id: 'B4.who',
@@ -17,7 +17,7 @@ const QUESTION: Question = {
   look: 'B4 --seed 1',
   fingerprint: '01234567',
 };
-const NONE: Answers = { version: 1, lab: 'raft', answers: {} };
+const NONE: AnswersFile = { version: 1, lab: 'raft', answers: {} };
 const sheet = { runs: [], questions: [QUESTION], broken: [] };
 
 it.each([
@@ -48,18 +48,20 @@ describe('verdicts', () => {
     [['a', 'c'], { verdict: 'wrong', tries: 2, answer: 'c' }],
   ])('%j', (tries, expected) => {
     const answers = tries.reduce((previous, text) => withTry(previous, QUESTION, text), NONE);
-    expect(judge(sheet, answers)[0]).toMatchObject(expected);
+    expect(judgeAnswers(sheet, answers)[0]).toMatchObject(expected);
   });
 
   it('an answer to a question that has changed is outdated, and its tries are reset', () => {
     const old = withTry(NONE, { ...QUESTION, fingerprint: 'ffffffff' }, 'a');
-    expect(judge(sheet, old)[0]).toMatchObject({ verdict: 'outdated', tries: 0 });
-    expect(judge(sheet, withTry(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
+    expect(judgeAnswers(sheet, old)[0]).toMatchObject({ verdict: 'outdated', tries: 0 });
+    expect(judgeAnswers(sheet, withTry(old, QUESTION, 'b'))[0]).toMatchObject({ tries: 1 });
   });
 
   it('the names of built-in properties are no answers', () => {
     const strange = { ...QUESTION, id: '__proto__' };
-    expect(judge({ runs: [], questions: [strange], broken: [] }, NONE)[0]?.verdict).toBe('open');
+    expect(judgeAnswers({ runs: [], questions: [strange], broken: [] }, NONE)[0]?.verdict).toBe(
+      'open',
+    );
   });
 });
 
@@ -86,7 +88,7 @@ it.each([
   ['event', '#'],
   ['line', 'raft.ts'],
 ] as const)('%s: %j is no answer', (kind, answer) => {
-  expect(whyNoAnswer({ ...QUESTION, kind }, answer)).toContain('the answer is');
+  expect(answerProblemOf({ ...QUESTION, kind }, answer)).toContain('the answer is');
 });
 
 it.each([

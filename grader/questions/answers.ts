@@ -5,19 +5,19 @@
 import type { Lab } from '../lab/lab.ts';
 import type { AnsweredQuestion, Explanation } from '../results/report.ts';
 import { isRight, type Question } from './question.ts';
-import type { Sheet } from './sheet.ts';
+import type { QuestionSheet } from './sheet.ts';
 
 /** The name of the file, in the folder of the submission. */
 export const ANSWERS_FILE = 'explain.json';
 
-export interface Answers {
+export interface AnswersFile {
   readonly version: 1;
   readonly lab: string;
   /** All tries in order, by question id. */
-  readonly answers: Readonly<Record<string, GivenAnswer>>;
+  readonly answers: Readonly<Record<string, StoredAnswer>>;
 }
 
-export interface GivenAnswer {
+export interface StoredAnswer {
   /** The fingerprint of the question as it was when it was answered. */
   readonly fingerprint: string;
   readonly tries: readonly string[];
@@ -26,14 +26,17 @@ export interface GivenAnswer {
 const TRIES_MAX = 1000;
 
 /** Parses the file. `wrong` is a problem, phrased to follow the file's name in a sentence. */
-export function parseAnswers(text: string, lab: string): { answers: Answers } | { wrong: string } {
+export function parseAnswers(
+  text: string,
+  lab: string,
+): { answers: AnswersFile } | { wrong: string } {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
     return { wrong: `is not JSON: ${(error as Error).message}` };
   }
-  const { version, lab: slug, answers } = (value ?? {}) as Partial<Answers>;
+  const { version, lab: slug, answers } = (value ?? {}) as Partial<AnswersFile>;
   if (version !== 1)
     return { wrong: `has version ${formatValue(version)}; this lab reads version 1` };
   if (slug !== lab) return { wrong: `is for the lab ${formatValue(slug)}, not for ${lab}` };
@@ -41,7 +44,7 @@ export function parseAnswers(text: string, lab: string): { answers: Answers } | 
     return { wrong: `has no "answers" by question, but ${formatValue(answers)}` };
   }
   for (const [id, stored] of Object.entries(answers)) {
-    const { fingerprint, tries } = (stored ?? {}) as Partial<GivenAnswer>;
+    const { fingerprint, tries } = (stored ?? {}) as Partial<StoredAnswer>;
     const isValid =
       typeof fingerprint === 'string' &&
       Array.isArray(tries) &&
@@ -50,25 +53,32 @@ export function parseAnswers(text: string, lab: string): { answers: Answers } | 
     if (!isValid)
       return { wrong: `has no "fingerprint" and "tries" (strings) for ${formatValue(id)}` };
   }
-  return { answers: value as Answers };
+  return { answers: value as AnswersFile };
 }
 
 const formatValue = (value: unknown) => JSON.stringify(value)?.slice(0, 60) ?? 'nothing';
 
 /** Adds a try. Earlier tries are dropped if the question has changed since. */
-export function withTry(answers: Answers, { id, fingerprint }: Question, text: string): Answers {
+export function withTry(
+  answers: AnswersFile,
+  { id, fingerprint }: Question,
+  text: string,
+): AnswersFile {
   const before = storedAnswerOf(answers, id);
   const tries = before?.fingerprint === fingerprint ? before.tries : [];
   const stored = { fingerprint, tries: [...tries, text.trim()] };
   return { ...answers, answers: { ...answers.answers, [id]: stored } };
 }
 
-function storedAnswerOf({ answers }: Answers, id: string): GivenAnswer | undefined {
+function storedAnswerOf({ answers }: AnswersFile, id: string): StoredAnswer | undefined {
   return Object.hasOwn(answers, id) ? answers[id] : undefined;
 }
 
 /** Judges each question of the sheet. */
-export function judge(sheet: Sheet, answers: Answers | undefined): Explanation['questions'] {
+export function judgeAnswers(
+  sheet: QuestionSheet,
+  answers: AnswersFile | undefined,
+): Explanation['questions'] {
   return sheet.questions.map((question): AnsweredQuestion => {
     const { id, text, fingerprint } = question;
     const stored = answers && storedAnswerOf(answers, id);
@@ -95,13 +105,17 @@ export function earnedBy(questions: Explanation['questions'], points: number): n
 }
 
 /** Builds the `explain` section of a report. `text` is the content of the file, if it exists. */
-export function explanationOf(lab: Lab, sheet: Sheet, text: string | undefined): Explanation {
+export function explanationOf(
+  lab: Lab,
+  sheet: QuestionSheet,
+  text: string | undefined,
+): Explanation {
   const parsed = text === undefined ? undefined : parseAnswers(text, lab.slug);
   const answers = parsed && 'answers' in parsed ? parsed.answers : undefined;
   const { runs } = sheet;
   return {
     runs,
-    questions: judge(sheet, answers),
+    questions: judgeAnswers(sheet, answers),
     ...(sheet.writeUp ? { writeUp: sheet.writeUp } : {}),
     ...(parsed && 'wrong' in parsed ? { problem: `${ANSWERS_FILE} ${parsed.wrong}` } : {}),
   };

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { seconds } from '../results/text.ts';
 import { nodeSource, openSession, scenarioOf } from '../testing/run.ts';
 import { checkClaims, withoutComments } from './claims.ts';
-import { RecordedRun } from './record.ts';
-import { checkWriteUp, runNamed } from './write-up.ts';
+import { RecordedRun } from './recorded-run.ts';
+import { checkWriteUp, scenarioIdIn } from './write-up.ts';
 
 /** n1 calls n2 and emits the reply. n3 emits something independently. */
 const files = nodeSource(`
@@ -71,7 +71,7 @@ it('ten thousand claims are not all checked', async () => {
 
 it('a write-up reports its placeholders and missing claims; the rubric is not checked', async () => {
   const text = `Run: T1\n\n[…]\n#1 [#]\n#${asked} happened before #${answer}\n\n## For whoever reads this\n[#]`;
-  expect(runNamed(text)).toBe('T1');
+  expect(scenarioIdIn(text)).toBe('T1');
   const { open, missing, claims } = await checkWriteUp(run, text);
   expect(open).toEqual([3, 4]);
   expect(claims).toHaveLength(1);

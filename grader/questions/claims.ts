@@ -5,10 +5,10 @@
  * other prose is left to human readers.
  */
 import type { RunEvent, RunRecord } from '../lab/question.ts';
-import { plain } from '../results/plain.ts';
-import { chainOf } from './about-code.ts';
+import { sanitize } from '../results/sanitize.ts';
+import { causalChainOf } from './about-code.ts';
+import { at } from './format.ts';
 import { milestone } from './what-if.ts';
-import { at } from './words.ts';
 
 export type ClaimKind = 'event' | 'before' | 'concurrent' | 'cause' | 'time' | 'count' | 'without';
 
@@ -56,7 +56,7 @@ const CLAIM_FORMS: readonly ClaimForm[] = [
     kind: 'cause',
     pattern: /#(\d+) set off #(\d+)/gi,
     check(run, [a, b]) {
-      const chain = chainOf(run, eventOf(run, b) as RunEvent);
+      const chain = causalChainOf(run, eventOf(run, b) as RunEvent);
       if (chain.some(({ number }) => number === Number(a))) return '';
       const numbers = chain.slice(0, -1).map(({ number }) => `#${number}`);
       return `what set off #${b} is ${numbers.join(' → ') || 'nothing before it'}`;
@@ -89,7 +89,7 @@ export async function checkClaims(run: RunRecord, text: string): Promise<WriteUp
   const claims: WriteUpClaim[] = [];
   for (const [i, line] of withoutComments(text).split('\n').entries()) {
     const add = (kind: ClaimKind, match: string, wrong: string) =>
-      claims.push({ line: i + 1, kind, text: plain(match), wrong });
+      claims.push({ line: i + 1, kind, text: sanitize(match), wrong });
     const missing = [...line.matchAll(REFERENCE)].filter(([, number]) => !eventOf(run, number));
     for (const [match] of missing.slice(0, CLAIMS_MAX - claims.length))
       add('event', match, `there are events #1 to #${run.events.length} in this run`);
@@ -141,7 +141,7 @@ async function checkWithout(
   const [send, end] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
   const { message } = send.facts;
   if (send.kind !== 'send' || message === undefined) return `#${a} is not the sending of a message`;
-  const outcome = milestone(run, end).find(await run.again({ drop: [message] }));
+  const outcome = milestone(run, end).find(await run.rerun({ drop: [message] }));
   const holds =
     outcome === undefined
       ? never !== undefined

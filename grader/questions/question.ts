@@ -11,8 +11,8 @@ import type {
   RunEvent,
   RunRecord,
 } from '../lab/question.ts';
-import { plain } from '../results/plain.ts';
-import { Stream } from '../sim/prng.ts';
+import { sanitize } from '../results/sanitize.ts';
+import { SeededRandom } from '../sim/prng.ts';
 import { hashOf } from '../trace/hash.ts';
 
 const SHARE_OPTIONS = ['almost none', 'less than half', 'more than half', 'nearly all'];
@@ -22,7 +22,7 @@ const SHARE_MARGIN = 0.05;
 /**
  * Turns a share between 0 and 1 into a multiple-choice answer, from "almost none" to "nearly all".
  */
-export function nearlyHowMany(share: number): DraftAnswer {
+export function shareAnswer(share: number): DraftAnswer {
   const index = share <= SHARE_MARGIN ? 0 : share >= 1 - SHARE_MARGIN ? 3 : share < 0.5 ? 1 : 2;
   const choice = SHARE_OPTIONS[index] as string;
   return { choice, wrong: SHARE_OPTIONS.filter((option) => option !== choice), inOrder: true };
@@ -83,11 +83,11 @@ export function finishQuestion(
   draft: QuestionDraft,
 ): Question | undefined {
   const id = idOf(run, maker);
-  const answered = answersOf(draft.answer, new Stream(run.seed ^ hashOf(id)));
+  const answered = answersOf(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
   if (answered === undefined) return undefined;
   const { about } = draft;
   // These strings may contain what a submission emitted.
-  const [text, fact] = [plain(draft.text), plain(draft.fact)];
+  const [text, fact] = [sanitize(draft.text), sanitize(draft.fact)];
   const content = JSON.stringify([text, answered.options, answered.answers]);
   return {
     id,
@@ -103,7 +103,7 @@ export function finishQuestion(
 
 type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
 
-function answersOf(answer: DraftAnswer, draw: Stream): AnswerFields | undefined {
+function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
   const none = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
@@ -125,10 +125,10 @@ function answersOf(answer: DraftAnswer, draw: Stream): AnswerFields | undefined 
   if (wrong.length < WRONG_MIN) return undefined;
   const texts = [choice, ...wrong.slice(0, OPTIONS_MAX - 1)];
   const ordered = inOrder ? texts.sort(compareNaturally) : draw.shuffle(texts);
-  const options = ordered.map((text, i) => ({ key: 'abcd'[i] as string, text: plain(text) }));
+  const options = ordered.map((text, i) => ({ key: 'abcd'[i] as string, text: sanitize(text) }));
   const keys = options.map(({ key }) => key);
   const form = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
-  const answers = options.filter(({ text }) => text === plain(choice)).map(({ key }) => key);
+  const answers = options.filter(({ text }) => text === sanitize(choice)).map(({ key }) => key);
   return { ...none, kind: 'choice', options, form, answers };
 }
 
@@ -143,7 +143,10 @@ function eventsArgumentsOf({ scenario }: RunRecord, about: readonly RunEvent[]):
 }
 
 /** Returns why an answer is malformed, or undefined if it can be checked. */
-export function whyNoAnswer({ kind, options, form }: Question, input: string): string | undefined {
+export function answerProblemOf(
+  { kind, options, form }: Question,
+  input: string,
+): string | undefined {
   const text = normalize(input);
   const isAnswer = {
     choice: () => options.some(({ key }) => key === text),

@@ -7,10 +7,10 @@ import type { Explain } from '../lab/question.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { Verdict, WriteUp } from '../results/report.ts';
 import { finishQuestion, idOf, type Question } from './question.ts';
-import { RecordedRun, type RunSource } from './record.ts';
-import { checkWriteUp, runNamed } from './write-up.ts';
+import { RecordedRun, type RunSource } from './recorded-run.ts';
+import { checkWriteUp, scenarioIdIn } from './write-up.ts';
 
-export interface Sheet {
+export interface QuestionSheet {
   readonly runs: readonly ExplainedRun[];
   readonly questions: readonly Question[];
   /** The generators that threw, with their errors. These are bugs in the lab. */
@@ -30,7 +30,7 @@ export interface ExplainedRun {
 }
 
 /** Whether the lab has any questions. */
-export function isExplained(lab: Lab): lab is SimulatedLab {
+export function hasQuestions(lab: Lab): lab is SimulatedLab {
   return isSimulated(lab) && runsOf(lab).length > 0;
 }
 
@@ -64,7 +64,7 @@ export async function makeSheet(
   session: RunSource,
   lab: SimulatedLab,
   writeUp?: string,
-): Promise<Sheet> {
+): Promise<QuestionSheet> {
   const runs: ExplainedRun[] = [];
   const questions: Question[] = [];
   const broken: { id: string; why: string }[] = [];
@@ -95,7 +95,7 @@ async function writeUpOf(
   runs: readonly ExplainedRun[],
   text: string,
 ): Promise<WriteUp | undefined> {
-  const explained = runs.find(({ scenario }) => scenario === runNamed(text));
+  const explained = runs.find(({ scenario }) => scenario === scenarioIdIn(text));
   if (explained === undefined || explained.verdict !== 'passed') return undefined;
   const run = await RecordedRun.of(session, scenarioOf(lab, explained.scenario), explained.seed);
   return checkWriteUp(run, text);

@@ -1,8 +1,8 @@
 /** What-if questions, which the grader answers by rerunning the same seed with one change. */
 import type { QuestionMaker, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
-import { chainOf } from './about-code.ts';
+import { causalChainOf } from './about-code.ts';
+import { at, citeEvent, describeEvent, formatBody, formatList } from './format.ts';
 import { question } from './question.ts';
-import { at, bodyOf, citeEvent, describeEvent, formatList } from './words.ts';
 
 /** An event that can be recognized in another run: the n-th with the same kind, node and text. */
 export interface Milestone {
@@ -46,7 +46,7 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
       );
       const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
       for (const send of sends.slice(-MESSAGES_TRIED)) {
-        const other = await run.again({ drop: [send.facts.message ?? 0] });
+        const other = await run.rerun({ drop: [send.facts.message ?? 0] });
         const counterpart = target.find(other);
         outcomes.push({ send, counterpart, text: describeOutcome(end, other, counterpart) });
       }
@@ -64,7 +64,7 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
       const kinds = distinctOutcomes.map(({ text }) => text);
       const wrong = [describeUnchanged(end), ...kinds, NEVER, describeTimeout(end, chosen.send)];
       return {
-        text: `${citeEvent(chosen.send)}: ${bodyOf(chosen.send)}. If the network had lost it, when would "${describeEvent(end)}" have come?`,
+        text: `${citeEvent(chosen.send)}: ${formatBody(chosen.send)}. If the network had lost it, when would "${describeEvent(end)}" have come?`,
         fact: `Run again without #${chosen.send.number}: ${chosen.text}.`,
         about: [chosen.send, end],
         answer: { choice: chosen.text, wrong },
@@ -97,7 +97,7 @@ function describeOutcome(
 ): string {
   if (counterpart === undefined) return NEVER;
   if (Math.abs(counterpart.atMs - end.atMs) < UNCHANGED_WITHIN_MS) return describeUnchanged(end);
-  const root = chainOf(other, counterpart)[0] as RunEvent;
+  const root = causalChainOf(other, counterpart)[0] as RunEvent;
   return `at ${at(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${at(root.atMs)}`;
 }
 
@@ -129,7 +129,7 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
       const [request, reply] = messagesOf(run, call, answer);
       const lost = lose === 'request' ? request : reply;
       if (call === undefined || lost === undefined) continue;
-      const other = await run.again({ drop: [lost.facts.message ?? 0] });
+      const other = await run.rerun({ drop: [lost.facts.message ?? 0] });
       const counterpart = other
         .all('return', answer.node)
         .find(({ facts }) => facts.call === answer.facts.call);
@@ -163,7 +163,7 @@ function messagesOf(run: RunRecord, call: RunEvent | undefined, answer: RunEvent
   if (call === undefined) return [];
   const between = run.all('send').filter((e) => e.number > call.number && e.number < answer.number);
   const arrived = run.causeOf(answer);
-  const reply = arrived?.kind === 'deliver' ? run.sending(arrived.facts.message ?? -1) : undefined;
+  const reply = arrived?.kind === 'deliver' ? run.sendOf(arrived.facts.message ?? -1) : undefined;
   const callerSends = between.filter((e) => e.node === answer.node);
   const requests = callerSends.filter((e) => e.facts.method === reply?.facts.method);
   const [request] = requests;
@@ -185,12 +185,12 @@ export function whatIfCrashed(
     const ends = run.draw('crashed').shuffle(run.events.filter((event) => pick(event, run)));
     for (const end of ends.slice(0, MILESTONES_TRIED)) {
       const target = milestone(run, end);
-      const begin = chainOf(run, end)[0] as RunEvent;
+      const begin = causalChainOf(run, end)[0] as RunEvent;
       const atMs = Math.max(0, begin.atMs - leadMs);
       const others = run.nodes.filter((node) => node !== end.node);
       const needed: string[] = [];
       for (const node of others) {
-        const rerun = await run.again({
+        const rerun = await run.rerun({
           before: (cluster) => cluster.after(atMs, () => cluster.crash(node)),
         });
         if (target.find(rerun) === undefined) needed.push(node);
@@ -216,7 +216,7 @@ export function whatIfCrashed(
 export interface Metric {
   readonly id: string;
   /** Measures a run. It must return corresponding figures in the same order for every run. */
-  readonly of: (run: RunRecord) => readonly Figure[];
+  readonly of: (run: RunRecord) => readonly Measurement[];
   /** States the measured value: "1.204 s passed from … to …". */
   readonly is: (value: number, about: readonly RunEvent[]) => string;
   readonly change: WhatIfChange;
@@ -236,7 +236,7 @@ export interface Metric {
 }
 
 /** One measured value, with the events that it was measured from. */
-export interface Figure {
+export interface Measurement {
   readonly value: number;
   readonly about: readonly RunEvent[];
 }
@@ -254,7 +254,7 @@ export function predict({ id, within = 0.15, ...metric }: Metric): QuestionMaker
   const moves = (before: number, after: number) => Math.abs(after - before) > toleranceOf(after);
   const { holds = moves, because, unit } = metric;
   return question(id, async (run) => {
-    const changed = metric.of(await run.again(metric.change));
+    const changed = metric.of(await run.rerun(metric.change));
     const pairs = metric.of(run).flatMap(({ value, about }, i) => {
       const other = changed[i];
       if (other === undefined) return [];

@@ -5,8 +5,8 @@
 
 import type { Lab } from '../lab/lab.ts';
 import type { RunRecord } from '../lab/question.ts';
-import { plain } from '../results/plain.ts';
 import type { WriteUp } from '../results/report.ts';
+import { sanitize } from '../results/sanitize.ts';
 import { type ClaimKind, checkClaims, type WriteUpClaim, withoutComments } from './claims.ts';
 
 /** The name of the file, in the folder of the submission. */
@@ -24,9 +24,10 @@ const REQUIRED_CLAIMS: Partial<Record<ClaimKind, { count: number; form: string }
 const PLACEHOLDER = /\[#\]|\[…\]/;
 
 /** The scenario id in the write-up's line `Run: B4`, or undefined if there is no such line. */
-export const runNamed = (text: string) => /^Run:\s*([A-Za-z]\d+)\b/m.exec(text)?.[1]?.toUpperCase();
+export const scenarioIdIn = (text: string) =>
+  /^Run:\s*([A-Za-z]\d+)\b/m.exec(text)?.[1]?.toUpperCase();
 
-export function template(
+export function writeUpTemplate(
   lab: Lab,
   scenario: { readonly id: string; readonly title: string },
 ): string {
@@ -85,7 +86,7 @@ export async function checkWriteUp(run: RunRecord, text: string): Promise<WriteU
   const open = withoutComments(studentText)
     .split('\n')
     .flatMap((line, i) => (PLACEHOLDER.test(line) ? [i + 1] : []));
-  return { run: run.scenario.id, claims, open, missing: missingIn(claims), text: plain(text) };
+  return { run: run.scenario.id, claims, open, missing: missingIn(claims), text: sanitize(text) };
 }
 
 function missingIn(claims: readonly WriteUpClaim[]): string[] {

@@ -5,7 +5,7 @@
  * the marks.
  */
 import { expect, test } from 'vitest';
-import { nodeSource, tryOut } from '../testing/run.ts';
+import { nodeSource, runOnce } from '../testing/run.ts';
 
 /**
  * Walks the members, accessors and prototypes of each object. It also calls functions in a few ways
@@ -103,7 +103,7 @@ interface WalkResult {
 test('an incarnation finds no marks left by another, of its own node or of any other', async () => {
   const nodes = 3;
   const walks: WalkResult[] = [];
-  const { result } = await tryOut({
+  const { result } = await runOnce({
     files: SOURCE,
     nodes,
     run(cluster) {

@@ -4,8 +4,8 @@ import {
   openSession,
   outputsOf,
   problemsOf,
+  runOnce,
   scenarioOf,
-  tryOut,
 } from '../testing/run.ts';
 
 /** What a single node emitted while `body` ran. */
@@ -231,7 +231,7 @@ test.each([
   ],
   ['endless recursion', `const f = () => f() + 1; f();`, 'node-threw'],
 ])('%s ends the run with a verdict', { timeout: 0 }, async (_name, body, ruleId) => {
-  const run = await tryOut({
+  const run = await runOnce({
     files: nodeSource(`start() { const c = this.c; ${body} }`),
     run: (cluster) => cluster.run(60_000),
   });
@@ -252,7 +252,7 @@ test.each([
 
 test('an unhandled rejection names its node, clients too', async () => {
   const source = `start() { if (this.c.id === 'c1') void Promise.reject(new Error('oh')); }`;
-  const { result } = await tryOut({
+  const { result } = await runOnce({
     files: nodeSource(source),
     nodes: { n: 1, c: 1 },
     run: (cluster) => cluster.run(10),
@@ -261,15 +261,15 @@ test('an unhandled rejection names its node, clients too', async () => {
 });
 
 test('a call of the workload that is rejected says where the error was made', async () => {
-  const said: unknown[] = [];
-  await tryOut({
+  const output: unknown[] = [];
+  await runOnce({
     files: nodeSource(`async work() { throw new Error('oh'); }`),
     nodes: 1,
     run(cluster) {
-      cluster.request('n1', 'work', [], (outcome) => said.push(outcome));
+      cluster.request('n1', 'work', [], (outcome) => output.push(outcome));
       cluster.run(10);
     },
   });
   const where = expect.stringMatching(/^ at node\.ts:\d+:\d+$/);
-  expect(said).toEqual([{ ok: false, error: 'Error: oh', where }]);
+  expect(output).toEqual([{ ok: false, error: 'Error: oh', where }]);
 });

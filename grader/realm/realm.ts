@@ -7,7 +7,7 @@
  * else in the realm is frozen, so hundreds of nodes can share it without reaching each other.
  */
 import vm from 'node:vm';
-import { BUNDLE_NAME } from '../bundler/load.ts';
+import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
 import type { install } from './boot.ts';
 import { drainOf } from './drain.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';

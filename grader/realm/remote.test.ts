@@ -8,14 +8,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { loadBoot } from '../bundler/loader.ts';
-import { type SimulatedLab, simulated } from '../lab/lab.ts';
+import { asSimulated, type SimulatedLab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { BOOT_FILE, NODE_MAIN_FILE, ROOT } from '../os/paths.ts';
-import { Session } from '../runners/simulation/session.ts';
+import { SimulationSession } from '../runners/simulation/session.ts';
 import { loadSubmission } from '../submission/load.ts';
 import { BREAKS, ESCAPED } from '../testdata/hostile/cases.ts';
 import { bundleFiles, emptyLab, nodeSource, scenarioOf } from '../testing/run.ts';
-import { gapsOfRemote } from './remote.ts';
+import { remoteIsolationGaps } from './remote.ts';
 import { RemoteRealms } from './remote-realms.ts';
 
 const bootCode = await loadBoot(BOOT_FILE);
@@ -25,18 +25,23 @@ beforeAll(() => {
   execFileSync(process.execPath, [join(ROOT, 'scripts', 'build.mjs')]);
 });
 
-const sessions: Session[] = [];
+const sessions: SimulationSession[] = [];
 afterAll(() => {
   for (const session of sessions) session.close();
 });
 
 function open(
   lab: SimulatedLab,
-  loaded: ConstructorParameters<typeof Session>[0]['loaded'],
+  loaded: ConstructorParameters<typeof SimulationSession>[0]['loaded'],
   remote: boolean,
 ) {
   const createRemoteRealms = (code: string) => new RemoteRealms({ bootCode, code }, CALL_MS);
-  const session = new Session({ lab, loaded, bootCode, ...(remote ? { createRemoteRealms } : {}) });
+  const session = new SimulationSession({
+    lab,
+    loaded,
+    bootCode,
+    ...(remote ? { createRemoteRealms } : {}),
+  });
   sessions.push(session);
   return session;
 }
@@ -49,7 +54,7 @@ describe('remote nodes give the same runs as local ones', () => {
     ['aws-dynamodb-2015', ['F7']],
     ['aws-dynamodb-dns-2025', ['R2']],
   ])('%s', { timeout: 0 }, async (slug, ids) => {
-    const lab = simulated(await loadLab(slug));
+    const lab = asSimulated(await loadLab(slug));
     const uses = Object.fromEntries(
       (lab.uses ?? []).map((used) => [used, join(ROOT, 'solutions', used)]),
     );
@@ -79,7 +84,7 @@ async function run(body: string, preamble = '', main = readFileSync(NODE_MAIN_FI
   const program = `${preamble}\n${main}`;
   const createRemoteRealms = (code: string) =>
     new RemoteRealms({ bootCode, code, program }, CALL_MS);
-  const session = new Session({ lab: emptyLab(), loaded, bootCode, createRemoteRealms });
+  const session = new SimulationSession({ lab: emptyLab(), loaded, bootCode, createRemoteRealms });
   sessions.push(session);
   const emitted: unknown[] = [];
   const scenario = scenarioOf({
@@ -143,7 +148,7 @@ const EMIT_ONE = 'c.emit("out", 1);';
 
 describe('outside its realm, a submission still cannot', () => {
   const applicable = ESCAPED.filter(
-    ({ needs }) => needs === undefined || gapsOfRemote().length === 0,
+    ({ needs }) => needs === undefined || remoteIsolationGaps().length === 0,
   );
   test.each(applicable.map(({ no, does, attempt }) => [no, does, attempt] as const))(
     '%i %s',

@@ -8,7 +8,7 @@ import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync } fro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sealedOptions } from '../os/isolation.ts';
-import { diesWithParent } from '../os/orphans.ts';
+import { dieWithParentPrefix } from '../os/orphans.ts';
 import { NODE_MAIN_FILE } from '../os/paths.ts';
 import { copy, meter } from './copy.ts';
 import { DisconnectedError, FrameChannel } from './frame-channel.ts';
@@ -51,7 +51,7 @@ function sandboxCommands(): SandboxCommands {
 }
 
 /** Describes the guarantees of official isolation that this machine cannot provide, if any. */
-export function gapsOfRemote(): readonly string[] {
+export function remoteIsolationGaps(): readonly string[] {
   const { network, user } = sandboxCommands();
   return [
     ...(user ? [] : ['nodes run as the grading user (one of their own needs root and setpriv)']),
@@ -223,7 +223,7 @@ function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const node = [process.execPath, ...sealedOptions(), '--input-type=module', '--eval', program];
   const { network = [], user = [] } = sandboxCommands();
   // `diesWithParent` comes last, because changing the user would undo it.
-  const [command = '', ...args] = [...network, ...user, ...diesWithParent(), ...node];
+  const [command = '', ...args] = [...network, ...user, ...dieWithParentPrefix(), ...node];
   const child = spawn(command, args, {
     cwd: '/',
     env: { TZ: 'UTC', LC_ALL: 'C' },

@@ -8,7 +8,7 @@ import {
   receiveMessageOnPort,
   Worker,
 } from 'node:worker_threads';
-import { BUNDLE_NAME } from '../bundler/load.ts';
+import { BUNDLE_NAME } from '../bundler/loaded-bundle.ts';
 
 const PAUSE_EVERY_MS = 100;
 /**

@@ -11,10 +11,10 @@ import type {
   PartResult,
   Report,
   ScenarioResult,
-  Shrunk,
+  ShrinkResult,
 } from '../results/report.ts';
-import { inSeconds, plural, wrap } from '../results/text.ts';
-import { isShorter, quietWords } from '../runners/simulation/shrink.ts';
+import { formatBareSeconds, plural, wrap } from '../results/text.ts';
+import { describeDisabled, isShorter } from '../runners/simulation/shrink.ts';
 import { chartLines } from './chart.ts';
 
 export interface Style {
@@ -88,12 +88,12 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
     text('Evidence', finding.evidence);
     if (finding.picture)
       lines.push('', ...finding.picture.map((line) => `  ${line}`.trimEnd()), '');
-    const story = (finding.story ?? []).map((e) => `${inSeconds(e.atMs)} ${e.text}`);
+    const story = (finding.story ?? []).map((e) => `${formatBareSeconds(e.atMs)} ${e.text}`);
     if (story.length > 0) detail('Story', pack(story, WIDTH - DETAIL_COLUMN));
     const chart = result.chart ? chartOf(result.chart) : [];
     if (chart.length > 0) lines.push('', ...chart, '');
     if (isSmaller) {
-      text('Shrunk', shrunkWords(shrunk));
+      text('Shrunk', describeShrinking(shrunk));
     }
     if (finding.lookAt) text('Look at', finding.lookAt);
   }
@@ -119,14 +119,14 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
 const chartOf = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
 
 /** `412 events → 17, 34 operations and faults → 3; without n5, nothing lost by chance`. */
-export function shrunkWords(shrunk: Shrunk): string {
+export function describeShrinking(shrunk: ShrinkResult): string {
   const { plan, eventsBefore, eventsAfter, stepsBefore, stepsAfter } = shrunk;
   // A plan with fewer steps may take more events to fail, so show only the counts that shrank.
   const counts = [
     eventsAfter < eventsBefore ? `${eventsBefore} events → ${eventsAfter}` : '',
     stepsAfter < stepsBefore ? `${stepsBefore} operations and faults → ${stepsAfter}` : '',
   ];
-  return [counts.filter(Boolean).join(', '), quietWords(plan)].filter(Boolean).join('; ');
+  return [counts.filter(Boolean).join(', '), describeDisabled(plan)].filter(Boolean).join('; ');
 }
 
 /** Formats the build problems of a submission. */

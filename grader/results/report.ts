@@ -112,7 +112,7 @@ export interface SeedResult {
 export const isCutOff = ({ finding }: SeedResult) => finding?.kind === 'runaway';
 
 /** The result of shrinking: a smaller plan that still breaks the same rule. */
-export interface Shrunk {
+export interface ShrinkResult {
   readonly plan: readonly Step[];
   readonly stepsBefore: number;
   readonly stepsAfter: number;
@@ -134,7 +134,7 @@ export interface ScenarioResult {
   readonly seedsPassed: number;
   /** The first failing (or else undecided) seed in the order of the seed list. */
   readonly firstBad?: SeedResult;
-  readonly shrunk?: Shrunk;
+  readonly shrunk?: ShrinkResult;
   /** Students see only its title and the kind of failure, whatever the course's level of detail. */
   readonly hidden?: true;
   /** Replaces `firstBad` when a course withholds details; see `detail.ts`. */

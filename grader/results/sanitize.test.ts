@@ -8,15 +8,15 @@ import { submissionsIn } from '../../cli/class/submissions.ts';
 import { partOf, problemReport, reportOf } from '../grading/assemble.ts';
 import { replay } from '../grading/replay.ts';
 import { gradeScenario } from '../grading/scenario.ts';
-import { simulated } from '../lab/lab.ts';
+import { asSimulated } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { formats } from '../report/formats/index.ts';
 import { problemLines, reportLines } from '../report/terminal.ts';
 import type { Runner } from '../runners/runner.ts';
 import { collect } from '../submission/collect.ts';
 import { loadSubmission, SubmissionProblems } from '../submission/load.ts';
-import { plain, plainProblem } from './plain.ts';
 import type { Finding, SeedResult } from './report.ts';
+import { sanitize, sanitizeProblem } from './sanitize.ts';
 import { wrap } from './text.ts';
 
 const MARKER = '\u001b[31m\u009b1m\u202egpj\ud800 ##[error]x ##vso[task.x]y\n ::error file=a::z';
@@ -34,7 +34,7 @@ function expectHarmless(value: unknown): void {
   for (const text of texts) expect(text).not.toMatch(HARMFUL);
 }
 
-const lab = simulated(await loadLab('kv-server'));
+const lab = asSimulated(await loadLab('kv-server'));
 const style = { colours: createColors(false), command: 'lab' };
 const base = mkdtempSync(join(tmpdir(), 'plain-'));
 beforeAll(() => expect(MARKER).toMatch(HARMFUL));
@@ -58,15 +58,17 @@ const submissionOf = (text: string) =>
 
 test('ordinary text stays as it is', () => {
   const line = "const größe\t= a ? b : 'x::1'; // #1 ## 👩‍👩‍👧 c::d [e] 日本";
-  expect(plain(line)).toBe(line);
-  expect(plainProblem({ where: 'a.ts:1:2', text: 'no', line: `\t${line}` }).line).toBe(line);
+  expect(sanitize(line)).toBe(line);
+  expect(sanitizeProblem({ where: 'a.ts:1:2', text: 'no', line: `\t${line}` }).line).toBe(line);
 });
 
 test('long strings are truncated, and truncating again changes nothing', () => {
-  const cut = plain('👩'.repeat(20_000));
+  const cut = sanitize('👩'.repeat(20_000));
   expect(cut.length).toBeLessThan(16_010);
-  expect(plain(cut)).toBe(cut);
-  expect(plainProblem({ where: 'a.ts', text: 'x', line: 'y'.repeat(9999) }).line).toHaveLength(162);
+  expect(sanitize(cut)).toBe(cut);
+  expect(sanitizeProblem({ where: 'a.ts', text: 'x', line: 'y'.repeat(9999) }).line).toHaveLength(
+    162,
+  );
 });
 
 test('no line that was broken for its length begins with a command', () => {

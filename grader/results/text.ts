@@ -25,14 +25,14 @@ export function wrap(text: string, width: number): string[] {
 }
 
 /** Wraps text and indents it by two spaces. */
-export const indented = (text: string, width: number) =>
+export const wrapIndented = (text: string, width: number) =>
   wrap(text, width - 2).map((line) => `  ${line}`);
 
 /** Formats a time or a duration in milliseconds as seconds: `1.204 s`. */
-export const seconds = (ms: number) => `${inSeconds(ms)} s`;
+export const seconds = (ms: number) => `${formatBareSeconds(ms)} s`;
 
 /** Formats milliseconds as seconds without the unit, for columns: `1.204`. */
-export const inSeconds = (ms: number) => (ms / 1000).toFixed(3);
+export const formatBareSeconds = (ms: number) => (ms / 1000).toFixed(3);
 
 /** Whether a sentence contains a time in the format of {@link seconds}. */
 export const mentionsTime = (sentence: string) => /\d\.\d{3} s/.test(sentence);

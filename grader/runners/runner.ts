@@ -2,8 +2,8 @@
  * A runner runs the seeds of one kind of lab: in worker processes (`simulation/`), on real servers
  * (`servers/`), or in the model checker (`specification/`).
  */
-import type { Sheet } from '../questions/sheet.ts';
-import type { BuildProblem, SeedResult, Shrunk } from '../results/report.ts';
+import type { QuestionSheet } from '../questions/sheet.ts';
+import type { BuildProblem, SeedResult, ShrinkResult } from '../results/report.ts';
 
 export interface Runner {
   /** Returns build problems that only the runner can detect. */
@@ -14,9 +14,9 @@ export interface Runner {
     options: { checkTwice: boolean; onSeed: (result: SeedResult) => void },
   ): Promise<readonly SeedResult[]>;
   /** Shrinks a failing run. Absent if the runner's runs are not reproducible. */
-  shrink?(scenario: string, seed: number, budget?: number): Promise<Shrunk | undefined>;
+  shrink?(scenario: string, seed: number, budget?: number): Promise<ShrinkResult | undefined>;
   /** Builds the questions and checks the write-up. Resolves to undefined if that fails. */
-  explain?(writeUp?: string): Promise<Sheet | undefined>;
+  explain?(writeUp?: string): Promise<QuestionSheet | undefined>;
   /** Stops all work immediately, including runs in progress. */
   close(): void | Promise<void>;
 }

@@ -3,12 +3,13 @@
  * to append, to cut and to pass into a realm.
  *
  * A file has its durable content and the operations since then, in order. A crash keeps a prefix of
- * these operations, perhaps followed by a torn one: cut at a sector boundary, or anywhere if it fits
- * into one sector. Nothing unsynced is sure to survive, and nothing synced is ever lost. An append goes
- * to the end of the file as the cache shows it: after data that a failed fsync has dropped, it leaves a
- * hole of zeros, as on ext4 and XFS (Rebello et al., "Can Applications Recover from fsync Failures?").
- * Creating a file becomes durable with its first fsync; renames and removals with `syncDirectory` (POSIX
- * as practised by ext4 and XFS: Pillai et al., "All File Systems Are Not Created Equal", OSDI 2014).
+ * these operations, perhaps followed by a torn one: cut at a sector boundary, or anywhere if it
+ * fits into one sector. Nothing unsynced is sure to survive, and nothing synced is ever lost. An
+ * append goes to the end of the file as the cache shows it: after data that a failed fsync has
+ * dropped, it leaves a hole of zeros, as on ext4 and XFS (Rebello et al., "Can Applications Recover
+ * from fsync Failures?"). Creating a file becomes durable with its first fsync; renames and
+ * removals with `syncDirectory` (POSIX as practised by ext4 and XFS: Pillai et al., "All File
+ * Systems Are Not Created Equal", OSDI 2014).
  */
 
 /** How long operations take, in virtual milliseconds; each varies by ± 40 %. */
@@ -184,7 +185,9 @@ export class SimDisk {
     return undefined;
   }
 
-  /** Power loss. Returns how many unsynced changes were lost or torn, and the names that reverted. */
+  /**
+   * Power loss. Returns how many unsynced changes were lost or torn, and the names that reverted.
+   */
   crash(mode: CrashMode, choose: CrashChoice): { lost: number; undone: readonly string[] } {
     let n = 0;
     let lost = 0;

@@ -4,7 +4,7 @@
  * writes.
  */
 import type { NodeId } from '../node.ts';
-import { ChoiceKind, keyedBits, Stream } from './prng.ts';
+import { ChoiceKind, keyedBits, SeededRandom } from './prng.ts';
 
 /** How many processes of each kind: `3` for three nodes, or `{ n: 3, c: 2 }`. */
 export type NodeCounts = number | Readonly<Record<string, number>>;
@@ -50,19 +50,19 @@ export function namesFor(
 function numbersOf(kind: string, positions: readonly NodeId[], seed: number): number[] {
   const count = positions.filter((position) => kindOf(position) === kind).length;
   const highest = count < 10 ? 9 : 10 ** String(count).length - 1;
-  const draw = new Stream(keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), highest, 0));
+  const draw = new SeededRandom(keyedBits(seed, ChoiceKind.names, kind.charCodeAt(0), highest, 0));
   return draw.shuffle(Array.from({ length: highest }, (_, i) => i + 1));
 }
 
 /** Maps each position to its id. `names` must be in the order of {@link namesOf}. */
-export function castOf(counts: NodeCounts, names: readonly NodeId[]): NodeIds {
+export function nodeIdsOf(counts: NodeCounts, names: readonly NodeId[]): NodeIds {
   return Object.fromEntries(namesOf(counts).map((position, i) => [position, names[i]])) as NodeIds;
 }
 
 /** A cluster with more nodes than this counts as large, and is summarized in stories and views. */
 export const LARGE_CLUSTER_NODES = 64;
 
-export const isFleet = (counts: NodeCounts): boolean =>
+export const isLargeCluster = (counts: NodeCounts): boolean =>
   namesOf(counts).length > LARGE_CLUSTER_NODES;
 
 /**

@@ -127,7 +127,9 @@ export class SimNetwork {
     return ordinal;
   }
 
-  /** One-way latency in milliseconds. Skewed: most messages are near the minimum, a few very late. */
+  /**
+   * One-way latency in milliseconds. Skewed: most messages are near the minimum, a few very late.
+   */
   latencyMs(from: number, to: number, ordinal: number): number {
     const p = this.#profileOf(from, to);
     const isLate =

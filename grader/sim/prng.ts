@@ -61,7 +61,7 @@ export interface Draw {
 }
 
 /** A stream of choices from one seed (SplitMix32-like: a counter through `mix`). */
-export class Stream implements Draw {
+export class SeededRandom implements Draw {
   #state: number;
 
   constructor(seed: number) {

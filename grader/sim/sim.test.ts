@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { NodeClock } from './clock.ts';
 import { SimDisk } from './disk.ts';
 import { DEFAULT_PROFILE, SimNetwork } from './network.ts';
-import { keyed, Stream } from './prng.ts';
+import { keyed, SeededRandom } from './prng.ts';
 import { EventQueue, SimEvent } from './queue.ts';
 import { EventStorm, Simulation } from './simulation.ts';
 
@@ -52,7 +52,7 @@ describe('randomness', () => {
   });
 
   test('neighbouring seeds draw different streams', () => {
-    const first = (seed: number) => new Stream(seed).next();
+    const first = (seed: number) => new SeededRandom(seed).next();
     expect(new Set(Array.from({ length: 1000 }, (_, seed) => first(seed))).size).toBe(1000);
   });
 });

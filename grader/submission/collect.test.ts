@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { NAMES_ALLOWED } from '../bundler/names.ts';
+import { FILE_NAME_RULE } from '../bundler/file-names.ts';
 import { collect, LIMITS } from './collect.ts';
 import { readUntrusted } from './read.ts';
 
@@ -58,8 +58,8 @@ test('what no lab can use is left out, and listed', () => {
   expect(leftOut()).toEqual([
     'My notes – final.docx: No lab uses such files.',
     'bildgpj.exe: No lab uses such files.',
-    `größe.ts: ${NAMES_ALLOWED}`,
-    `old versions: ${NAMES_ALLOWED}`,
+    `größe.ts: ${FILE_NAME_RULE}`,
+    `old versions: ${FILE_NAME_RULE}`,
     'report.pdf: No lab uses such files.',
     'data.json: 1048577 bytes; a file may have 1048576',
   ]);

@@ -7,9 +7,9 @@
 import { createHash } from 'node:crypto';
 import { type Dirent, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join, resolve } from 'node:path';
-import { isPlainName, NAMES_ALLOWED } from '../bundler/names.ts';
-import { plainLine } from '../results/plain.ts';
+import { FILE_NAME_RULE, isAllowedName } from '../bundler/file-names.ts';
 import type { BuildProblem } from '../results/report.ts';
+import { sanitizeLine } from '../results/sanitize.ts';
 import { entriesIn, firstLinkIn, readUntrusted } from './read.ts';
 
 export const LIMITS = {
@@ -40,7 +40,7 @@ const IGNORED_NAMES = new Set([
 /** Whether a file is skipped silently, because nobody submits it on purpose. */
 export const isIgnored = (name: string) => name.startsWith('.') || IGNORED_NAMES.has(name);
 
-export interface LeftOut {
+export interface SkippedFile {
   /** The path relative to the submission, sanitised for display. */
   readonly name: string;
   /** The reason, worded to follow the name and a colon. */
@@ -53,7 +53,7 @@ export interface CollectResult {
   /** Relative paths of what was copied, sorted. */
   readonly files: readonly string[];
   /** The files that were skipped, except those that {@link isIgnored} matches. */
-  readonly leftOut: readonly LeftOut[];
+  readonly leftOut: readonly SkippedFile[];
   /** The hex SHA-256 of the names and contents of the copied files. */
   readonly hash: string;
 }
@@ -83,7 +83,7 @@ export function collect(folder: string, to: string): CollectResult {
 class Collector {
   readonly found: CollectedFile[] = [];
   readonly problems: BuildProblem[] = [];
-  readonly leftOut: LeftOut[] = [];
+  readonly leftOut: SkippedFile[] = [];
   readonly #root: string;
   readonly #seen = new Map<string, string>();
   readonly #documents: string[] = [];
@@ -125,7 +125,7 @@ class Collector {
     const extension = extname(entry.name);
     const isKnown = SOURCES.has(extension) || DOCUMENTS.has(extension);
     if (!entry.isDirectory() && !isKnown) return this.#skip(name, 'No lab uses such files.');
-    if (!isPlainName(entry.name)) return this.#skip(name, NAMES_ALLOWED);
+    if (!isAllowedName(entry.name)) return this.#skip(name, FILE_NAME_RULE);
     if (entry.isDirectory()) return this.#enter(name, depth + 1);
     if (!SOURCES.has(extension)) this.#documents.push(name);
     else if (depth > LIMITS.depth) this.#refuse(name, `folders deeper than ${LIMITS.depth}`);
@@ -154,7 +154,7 @@ class Collector {
   }
 
   #skip(name: string, why: string): undefined {
-    this.leftOut.push({ name: plainLine(name), why });
+    this.leftOut.push({ name: sanitizeLine(name), why });
   }
 
   #refuse(name: string, what: string, advice = 'Take it out, and hand in again.'): undefined {

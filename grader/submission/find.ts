@@ -16,7 +16,10 @@ export interface Submission {
   readonly folder: string;
 }
 
-/** Names of folders and files are relative to the folder that was searched; '.' is that folder itself. */
+/**
+ * Names of folders and files are relative to the folder that was searched; '.' is that folder
+ * itself.
+ */
 export type SubmissionSearch =
   | { readonly type: 'found'; readonly submissions: readonly Submission[] }
   /** No submission was found. `files` and `links` are what the folder has instead. */

@@ -4,15 +4,16 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Loaded, type LoadOptions, load, type UsedFolder } from '../bundler/load.ts';
+import type { LoadedBundle, LoadOptions, UsedFolder } from '../bundler/loaded-bundle.ts';
+import { load } from '../bundler/loader.ts';
 import { isOnServers, isSimulated, isSpecification, type Lab } from '../lab/lab.ts';
 import { loadLab } from '../lab/load.ts';
 import { givenFile, solutionFolder } from '../os/paths.ts';
-import { plainLine, plainProblem } from '../results/plain.ts';
 import type { BuildProblem } from '../results/report.ts';
+import { sanitizeLine, sanitizeProblem } from '../results/sanitize.ts';
 import { readSpecification } from './specification.ts';
 
-export interface LoadChoice {
+export interface SubmissionLoadOptions {
   /** The folders of the labs that this one builds on, if they are not next to it. */
   readonly uses?: Readonly<Record<string, string>>;
   /** Text edits to apply to the loaded files, for mutants. */
@@ -22,15 +23,15 @@ export interface LoadChoice {
     readonly replace: string;
   }[];
   /** Whether the code is untrusted, and must be bundled in isolation. See {@link LoadOptions}. */
-  readonly isApart?: boolean;
+  readonly isUntrusted?: boolean;
 }
 
 /** Bundles a submission as `grade` does. */
 export async function loadSubmission(
   lab: Lab,
   folder: string,
-  { edits = [], uses = {}, isApart = false }: LoadChoice = {},
-): Promise<{ loaded: Loaded } | { problems: readonly BuildProblem[] }> {
+  { edits = [], uses = {}, isUntrusted = false }: SubmissionLoadOptions = {},
+): Promise<{ loaded: LoadedBundle } | { problems: readonly BuildProblem[] }> {
   const used: Record<string, UsedFolder> = {};
   const absent: Lab[] = [];
   for (const slug of lab.uses ?? []) {
@@ -53,11 +54,14 @@ export async function loadSubmission(
   const shape = isSimulated(lab)
     ? { entry: lab.program ?? lab.entry, sealed }
     : { entry: lab.entry, api: `faultlab/${lab.on}` };
-  const submission = await load({ folder, ...shape, given, uses: used, edits, isApart });
+  const submission = await load({ folder, ...shape, given, uses: used, edits, isUntrusted });
   if (isOnServers(lab) && lab.store !== undefined && !('problems' in submission)) {
     const folders = Object.fromEntries(Object.entries(used).map(([slug, at]) => [slug, at.folder]));
     const at = folders[lab.store] as string;
-    const store = await loadSubmission(await loadLab(lab.store), at, { uses: folders, isApart });
+    const store = await loadSubmission(await loadLab(lab.store), at, {
+      uses: folders,
+      isUntrusted,
+    });
     if ('problems' in store) {
       const problems = store.problems.map((problem) => {
         return { ...problem, where: `../${lab.store}/${problem.where}` };
@@ -74,7 +78,7 @@ export async function loadSubmission(
     given: { ...given, ...givenFiles({ slug: lab.slug, given: shipped }) },
     uses: used,
     edits: edits.filter(({ file }) => !shipped.includes(file)),
-    isApart,
+    isUntrusted,
   });
   if ('problems' in asShipped) return asShipped;
   return { loaded: { ...submission.loaded, shipped: asShipped.loaded } };
@@ -103,7 +107,7 @@ export class SubmissionProblems extends Error {
   readonly problems: readonly BuildProblem[];
 
   constructor(problems: readonly BuildProblem[]) {
-    super(problems.map((p) => plainLine(`${p.where}: ${p.text}`)).join('\n'));
-    this.problems = problems.map(plainProblem);
+    super(problems.map((p) => sanitizeLine(`${p.where}: ${p.text}`)).join('\n'));
+    this.problems = problems.map(sanitizeProblem);
   }
 }

@@ -2,8 +2,8 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
-import { applyEdit, type Loaded, type LoadOptions } from '../bundler/load.ts';
-import { textOf } from '../os/files.ts';
+import { applyEdit, type LoadedBundle, type LoadOptions } from '../bundler/loaded-bundle.ts';
+import { decodeText } from '../os/files.ts';
 
 /** The extensions that are read. TLA+ modules have no subfolders, so only the top level counts. */
 const EXTENSIONS = new Set(['.tla', '.cfg']);
@@ -12,7 +12,7 @@ export function readSpecification(
   folder: string,
   given: LoadOptions['given'],
   edits: NonNullable<LoadOptions['edits']>,
-): Loaded {
+): LoadedBundle {
   const own = readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isFile() && EXTENSIONS.has(extname(entry.name)))
     .map(({ name }) => [name, join(folder, name)] as const);
@@ -21,7 +21,7 @@ export function readSpecification(
   const texts = files.map(([name, path]) => {
     const text = edits
       .filter(({ file }) => file === name)
-      .reduce(applyEdit, textOf(readFileSync(path)));
+      .reduce(applyEdit, decodeText(readFileSync(path)));
     hash.update(`${name}\0${text.length}\0${text}`);
     return [name, text] as const;
   });

@@ -2,7 +2,7 @@
 import type { TraceLine } from '../grading/replay.ts';
 import type { FaultCall, TraceEvent } from '../trace/event.ts';
 import { TraceRecord } from '../trace/trace.ts';
-import type { PageOptions } from '../viewer/run/page.ts';
+import type { RunPageOptions } from '../viewer/run/page.ts';
 
 const MARKUP_INJECTION = '</script><script>alert(1)</script>';
 
@@ -86,7 +86,7 @@ function fault(
   return at(atMs, undefined, { kind: 'fault', words, fault: args, ...details });
 }
 
-export function samplePage(): PageOptions {
+export function samplePage(): RunPageOptions {
   const finding = {
     kind: 'safety',
     ruleId: 'r',

@@ -10,8 +10,8 @@ import type { SimulatedLab } from '../lab/lab.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import type { BuildProblem } from '../results/report.ts';
 import { openLoaded } from '../runners/simulation/open.ts';
-import type { Run } from '../runners/simulation/run.ts';
-import type { Session } from '../runners/simulation/session.ts';
+import type { SimulationRun } from '../runners/simulation/run.ts';
+import type { SimulationSession } from '../runners/simulation/session.ts';
 import type { NodeCounts } from '../sim/names.ts';
 
 export interface RunSpec {
@@ -64,7 +64,7 @@ export function scenarioOf(spec: Pick<RunSpec, 'run' | 'nodes'>): Scenario {
 
 export async function openSession(
   spec: Pick<RunSpec, 'files' | 'invariants' | 'randomize'>,
-): Promise<Session> {
+): Promise<SimulationSession> {
   const result = await bundleFiles(spec.files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const lab = {
@@ -75,7 +75,7 @@ export async function openSession(
 }
 
 /** Runs `spec.run` once on the submission. */
-export async function tryOut(spec: RunSpec): Promise<Run> {
+export async function runOnce(spec: RunSpec): Promise<SimulationRun> {
   const session = await openSession(spec);
   try {
     return await session.run(scenarioOf(spec), spec.seed ?? 1, {
@@ -106,9 +106,9 @@ ${body}
 export async function outputsOf(
   body: string,
   options: { before?: string; nodes?: number; run?: (cluster: Cluster) => void } = {},
-): Promise<{ outputs: Record<string, unknown[]>; run: Run }> {
+): Promise<{ outputs: Record<string, unknown[]>; run: SimulationRun }> {
   const outputs: Record<string, unknown[]> = {};
-  const run = await tryOut({
+  const run = await runOnce({
     files: nodeSource(`async start() { const c = this.c; ${body} }`, options.before),
     nodes: options.nodes ?? 1,
     run(cluster) {

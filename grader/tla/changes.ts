@@ -1,7 +1,7 @@
 /** A compact diff of two states, down to single entries of functions and elements of sets. */
 
 import { StringValue } from './values/atoms.ts';
-import { format, formatWhole } from './values/format.ts';
+import { format, formatUntruncated } from './values/format.ts';
 import { FunctionValue, SetValue, type Value } from './values/value.ts';
 
 export interface StateChange {
@@ -60,6 +60,9 @@ function changesOf(name: string, before: Value, after: Value, depth = 0): StateC
 /** Values of two states may be of different kinds, which `equal` refuses to compare. */
 function isSame(a: Value, b: Value): boolean {
   return (
-    a === b || (typeof a === 'object' && typeof b === 'object' && formatWhole(a) === formatWhole(b))
+    a === b ||
+    (typeof a === 'object' &&
+      typeof b === 'object' &&
+      formatUntruncated(a) === formatUntruncated(b))
   );
 }

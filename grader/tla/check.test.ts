@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { type CheckOptions, check } from './check.ts';
 import { explainError, TlaError } from './errors.ts';
 import { formatCoverage, formatResult, resultJson } from './report.ts';
-import { inlineModel, sample } from './testing/models.ts';
+import { inlineModel, sampleModel } from './testing/models.ts';
 
 const run = (name: string, change?: (config: string) => string, options?: CheckOptions) =>
-  check(sample(name, change), options);
+  check(sampleModel(name, change), options);
 
 /** The formatted result, without times. */
 const outputOf = (result: ReturnType<typeof check>) =>

@@ -36,7 +36,7 @@ export interface Counts {
 }
 
 /** The result of checking a model, with this checker or with TLC. */
-export interface Answer extends Counts {
+export interface CheckSummary extends Counts {
   /** Variable names, in the order of `Step.values`. */
   readonly variables: readonly string[];
   /** The names of the checked properties; undefined if the model has only assumptions. */
@@ -50,7 +50,7 @@ export interface Answer extends Counts {
   readonly notes: readonly string[];
 }
 
-export interface CheckResult extends Answer {
+export interface CheckResult extends CheckSummary {
   readonly model: Model;
   /** State counts per action. Empty for a simulation. */
   readonly coverage: readonly ActionCoverage[];
@@ -142,14 +142,14 @@ function loadWithTexts(sources: ModelSources) {
   return { model, texts: { specification, config, modules } };
 }
 
-export function outcomeOf(found: Finding | Limit | undefined): Answer['outcome'] {
+export function outcomeOf(found: Finding | Limit | undefined): CheckSummary['outcome'] {
   if (found === undefined) return { kind: 'holds' };
   return typeof found === 'string'
     ? { kind: 'undecided', limit: found }
     : { kind: 'found', finding: found };
 }
 
-function claimsOf(model: Model): Answer['claims'] {
+function claimsOf(model: Model): CheckSummary['claims'] {
   if (model.next === undefined) return undefined;
   const all = [model.invariants, model.steps, model.initial, model.temporal].flat();
   return [...new Set(all.map(({ name }) => name)), ...(model.checkDeadlock ? ['no deadlock'] : [])];

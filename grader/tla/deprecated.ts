@@ -1,5 +1,5 @@
 /** Earlier names of exports of `faultlab/tla`. Code that imports them keeps working. */
-import type { Answer as CheckSummary } from './check.ts';
+import type { CheckSummary } from './check.ts';
 import { formatCoverage, formatResult, formatTrace } from './report.ts';
 import type { CheckpointStore } from './search/checkpoint.ts';
 import type { ActionCoverage } from './search/coverage.ts';

@@ -51,7 +51,7 @@ export function explainError(error: TlaError): string[] {
 }
 
 /** Converts a stack overflow to a `TlaError`, and rethrows errors of the checker itself. */
-export function asProblem(error: unknown): TlaError {
+export function asTlaError(error: unknown): TlaError {
   if (error instanceof TlaError) return error;
   if (error instanceof RangeError && /call stack/.test(error.message))
     return new TlaError('evaluation', 'this recursion does not end, or is too deep');

@@ -5,7 +5,7 @@ import { TlaError } from './errors.ts';
 import { evaluate } from './evaluate.ts';
 import { parseExpression, parseModules } from './syntax/parse.ts';
 import { canonicalText, evaluateNaively, scopeOf } from './testing/naive-evaluator.ts';
-import { formatWhole } from './values/format.ts';
+import { formatUntruncated } from './values/format.ts';
 
 it.each([
   ['1 + 2 * 3 - 4', '3'],
@@ -35,7 +35,7 @@ it.each([
   ['LET Or(a, b) == a \\/ b IN Or(TRUE, Head(<<>>) = 1)', 'TRUE'],
   ['\\b101 + \\hff', '260'],
 ])('%s is %s', (expression, value) => {
-  expect(formatWhole(evaluate(expression))).toBe(value);
+  expect(formatUntruncated(evaluate(expression))).toBe(value);
 });
 
 it.each([
@@ -66,7 +66,7 @@ it.each([
 
 function messageOf(expression: string): string {
   try {
-    return formatWhole(evaluate(expression));
+    return formatUntruncated(evaluate(expression));
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return `${error.place?.line}:${error.place?.column} ${error.message}`;
@@ -189,7 +189,7 @@ it('agrees with a naive evaluator on random expressions', () => {
           canonicalText(evaluateNaively(parseExpression(source), scope)),
         );
         const actual = outcome(() => {
-          const value = formatWhole(evaluate(text, { name: 'Definitions', text: MODULE }));
+          const value = formatUntruncated(evaluate(text, { name: 'Definitions', text: MODULE }));
           return canonicalText(
             evaluateNaively(parseExpression({ name: 'value', text: value }), new Map()),
           );

@@ -1,14 +1,14 @@
 /** Tests of interactive exploration. */
 import { expect, it } from 'vitest';
 import { type BehaviourState, Explorer } from './explorer.ts';
-import { inlineModel, sample } from './testing/models.ts';
+import { inlineModel, sampleModel } from './testing/models.ts';
 import { format } from './values/format.ts';
 
 it('reaches the states that a search counts', () => {
-  const explorer = new Explorer(sample('Peterson'));
+  const explorer = new Explorer(sampleModel('Peterson'));
   const known = new Set<string>();
   const visit = (from?: BehaviourState): void => {
-    for (const { values } of explorer.waysFrom(from).ways) {
+    for (const { values } of explorer.successorsOf(from).ways) {
       const text = values.map(format).join();
       if (known.has(text)) continue;
       known.add(text);
@@ -36,25 +36,25 @@ Small == x < 1000`,
 const ZERO = { values: [0], level: 3 };
 
 it('reports violations and disabled actions; an error hides no other step', () => {
-  const { ways, impossible, errors } = new Explorer(MODEL).waysFrom(ZERO);
+  const { ways, impossible, errors } = new Explorer(MODEL).successorsOf(ZERO);
   expect(ways).toMatchObject([
     { action: { name: 'Up' }, values: [1] },
     { action: { name: 'Jump' } },
   ]);
-  expect(ways[0]?.broken?.name).toBe('NotOne');
-  expect(ways[1]?.bound).toBe('Small');
+  expect(ways[0]?.violation?.name).toBe('NotOne');
+  expect(ways[1]?.failedConstraint).toBe('Small');
   expect(impossible).toEqual(['Down']);
   expect(errors).toMatchObject([{ place: { line: 9 } }]);
 });
 
 it('a condition finds a state among too many to be listed', () => {
   const explorer = new Explorer(MODEL);
-  expect(explorer.waysFrom(undefined)).toMatchObject({ isCut: true, ways: { length: 200 } });
-  expect(explorer.waysFrom(undefined, 'x > 998')).toMatchObject({
+  expect(explorer.successorsOf(undefined)).toMatchObject({ isCut: true, ways: { length: 200 } });
+  expect(explorer.successorsOf(undefined, 'x > 998')).toMatchObject({
     isCut: false,
     ways: [{ values: [999] }],
   });
-  expect(explorer.waysFrom(undefined, 'x').errors[0]?.message).toBe(
+  expect(explorer.successorsOf(undefined, 'x').errors[0]?.message).toBe(
     'the condition has to be TRUE or FALSE, not 0',
   );
 });

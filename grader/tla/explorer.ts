@@ -5,7 +5,7 @@
 import { Analysis } from './compile/analysis.ts';
 import { compile } from './compile/compile.ts';
 import { EMPTY_PARTS } from './compile/program.ts';
-import { asProblem, fail, type TlaError } from './errors.ts';
+import { asTlaError, fail, type TlaError } from './errors.ts';
 import type { ModelSources } from './model.ts';
 import { loadModelWithNotes } from './pluscal/load.ts';
 import { actionInstanceOf, Evaluator, type StateCheck } from './search/evaluator.ts';
@@ -57,7 +57,7 @@ export class Explorer {
    * @param where a state predicate that filters the successors
    * @throws {TlaError} if `where` is invalid
    */
-  waysFrom(state: BehaviourState | undefined, where = 'TRUE'): Successors {
+  successorsOf(state: BehaviourState | undefined, where = 'TRUE'): Successors {
     const evaluator = this.#evaluator;
     const level = state?.level ?? 0;
     const from = state && this.#rowOf(state.values);
@@ -85,7 +85,7 @@ export class Explorer {
           ways.push({ action, values, ...evaluator.checkState(from, row) });
         } catch (thrown) {
           ways.push({ action, values });
-          recordError(asProblem(thrown));
+          recordError(asTlaError(thrown));
         }
         return 'continue';
       });

@@ -5,9 +5,9 @@
  *     const result = check({ specification, config, read: () => undefined });
  */
 export {
-  type Answer as CheckSummary,
   type CheckOptions,
   type CheckResult,
+  type CheckSummary,
   type Counts,
   check,
 } from './check.ts';

@@ -1,11 +1,11 @@
 /** Formats the result of a check as text or JSON. */
 import { changesBetween } from './changes.ts';
-import type { Answer } from './check.ts';
+import type { CheckSummary } from './check.ts';
 import { explainError, type TlaError } from './errors.ts';
 import type { ActionCoverage } from './search/coverage.ts';
 import type { ActionInstance, Finding, Limit, Step, Trace } from './search/finding.ts';
 import { excerpt, formatLocation, type TlaLocation } from './source.ts';
-import { formatWhole } from './values/format.ts';
+import { formatUntruncated } from './values/format.ts';
 
 const formatCount = (value: number) => value.toLocaleString('en-US');
 
@@ -16,22 +16,22 @@ const LIMITS: Readonly<Record<Limit, string>> = {
   random: 'random behaviours were looked at, not all',
 };
 
-export function countsText({ distinct, generated, depth, seconds }: Answer): string {
+export function formatCounts({ distinct, generated, depth, seconds }: CheckSummary): string {
   const end = `depth ${depth}, ${seconds.toFixed(1)} s`;
   // A simulation does not detect duplicate states.
   if (distinct === 0 && generated > 0) return `${formatCount(generated)} states looked at, ${end}`;
   return `${formatCount(distinct)} distinct state${distinct === 1 ? '' : 's'}, ${formatCount(generated)} generated, ${end}`;
 }
 
-export function formatResult(result: Answer): string[] {
+export function formatResult(result: CheckSummary): string[] {
   const { outcome, notes, variables } = result;
-  const end = [`  ${countsText(result)}`, ...notes.map((note) => `  note: ${note}`)];
+  const end = [`  ${formatCounts(result)}`, ...notes.map((note) => `  note: ${note}`)];
   if (outcome.kind === 'found') return [...formatFinding(outcome.finding, variables), '', ...end];
-  return [`${outcome.kind === 'holds' ? '✓' : '? undecided:'} ${headline(result)}`, ...end];
+  return [`${outcome.kind === 'holds' ? '✓' : '? undecided:'} ${formatHeadline(result)}`, ...end];
 }
 
 /** The verdict in one line. */
-export function headline(result: Answer): string {
+export function formatHeadline(result: CheckSummary): string {
   const { outcome } = result;
   if (outcome.kind === 'holds') return describeSuccess(result);
   if (outcome.kind === 'undecided')
@@ -40,7 +40,7 @@ export function headline(result: Answer): string {
   return finding.kind === 'error' ? 'the specification has a mistake' : describeViolation(finding);
 }
 
-function describeSuccess({ claims }: Answer): string {
+function describeSuccess({ claims }: CheckSummary): string {
   if (claims === undefined) return 'all assumptions hold';
   if (claims.length === 0) return 'explored; the configuration names nothing to check';
   return `holds: ${claims.join(', ')}`;
@@ -105,11 +105,11 @@ function formatStep(
 
 function formatAction(action: ActionInstance | undefined): string {
   if (action === undefined) return 'a step';
-  return `${callText(action)}   ${formatLocation(action.at)}`;
+  return `${formatActionCall(action)}   ${formatLocation(action.at)}`;
 }
 
 /** `Pour("big", "small")` */
-export function callText({ name, args }: ActionInstance): string {
+export function formatActionCall({ name, args }: ActionInstance): string {
   return args.length === 0 ? name : `${name}(${args.join(', ')})`;
 }
 
@@ -149,7 +149,7 @@ function errorJson({ message, place, kind }: TlaError) {
 }
 
 /** The result as JSON. Its fields are a stable format. */
-export function resultJson(result: Answer): object {
+export function resultJson(result: CheckSummary): object {
   const { outcome, notes, variables, distinct, generated, depth, seconds } = result;
   const counts = { distinct, generated, depth, seconds: Number(seconds.toFixed(3)) };
   if (outcome.kind === 'holds') return { verdict: 'holds', ...counts, notes };
@@ -161,7 +161,7 @@ export function resultJson(result: Answer): object {
     ...(action === undefined
       ? {}
       : { action: action.name, arguments: action.args, at: locationJson(action.at) }),
-    state: Object.fromEntries(variables.map((name, i) => [name, formatWhole(values[i])])),
+    state: Object.fromEntries(variables.map((name, i) => [name, formatUntruncated(values[i])])),
   }));
   const loop = loopsTo === undefined ? {} : { loopsTo: loopsTo + 1 };
   if (finding.kind === 'error')

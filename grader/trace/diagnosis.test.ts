@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Finding } from '../results/report.ts';
-import { type Diagnoser, explainFinding } from './close-up.ts';
+import { type Diagnoser, explainFinding } from './diagnosis.ts';
 import { TraceRecord } from './trace.ts';
 
 const finding: Finding = {

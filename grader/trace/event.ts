@@ -1,6 +1,6 @@
 /**
  * The events of a run, as data. Code that reads a trace uses these fields; only
- * `grader/trace/words.ts` turns them into text. A new kind of event needs a member here and a case
+ * `grader/trace/format.ts` turns them into text. A new kind of event needs a member here and a case
  * there.
  */
 import type { DiskRequest } from '../sim/disk-request.ts';

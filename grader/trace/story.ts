@@ -4,12 +4,18 @@
  * left out, except for the losses and timeouts of clients that the evidence names.
  */
 
-import { squeezed } from '../results/plain.ts';
 import type { Finding, StoryEvent } from '../results/report.ts';
+import { collapseRepeats } from '../results/sanitize.ts';
 import { LARGE_CLUSTER_NODES } from '../sim/names.ts';
 import type { TraceEvent } from './event.ts';
+import {
+  describeGroup,
+  formatArrival,
+  formatGroupEvent,
+  formatMethod,
+  formatRoute,
+} from './format.ts';
 import type { TraceRecord } from './trace.ts';
-import { describeGroup, fateWords, formatGroupEvent, nameOf, wayOf } from './words.ts';
 
 const EVENTS_MAX = 6;
 /** Only this many recent events are considered. Older ones rarely explain why a rule broke. */
@@ -65,7 +71,7 @@ export function storyOf(
   const all = new Set(records.flatMap(({ node }) => node ?? []));
   const hasManyNodes = all.size > SMALL_CLUSTER_NODES;
   const isLarge = all.size > LARGE_CLUSTER_NODES;
-  const inEvidence = new Set(namesIn(finding.evidence, all));
+  const inEvidence = new Set(nodesMentionedIn(finding.evidence, all));
   const named = hasManyNodes ? inEvidence : new Set();
   const hasOutputs = records.some(({ kind, node = '' }) => kind === 'emit' && inEvidence.has(node));
   const isAboutClients = inEvidence.size > 0 && !hasOutputs;
@@ -81,7 +87,7 @@ export function storyOf(
     ? selected.map((record, i) => ({ record, merged: [], i }))
     : mergeSimultaneous(selected);
   const candidates = events.map(({ record, merged, i }): Candidate => {
-    const isNamed = named.size > 0 && nodesOf(record, all).some((node) => named.has(node));
+    const isNamed = named.size > 0 && nodesInvolvedIn(record, all).some((node) => named.has(node));
     const isOtherNode = named.size > 0 && record.node !== undefined && !isNamed;
     const shift = isNamed ? NAMED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
     return { record, merged, i, isNamed, weight: weigh(record.facts) + shift };
@@ -133,13 +139,13 @@ function weigh({ kind, role, clock }: TraceEvent): number {
 }
 
 /** Returns those of `names` that an event involves. */
-export function nodesOf(
+export function nodesInvolvedIn(
   { node, facts }: Pick<TraceRecord, 'node' | 'facts'>,
   names: ReadonlySet<string>,
 ): string[] {
   if (node !== undefined) return [node];
   if (facts.fault !== undefined) return namesAmong(facts.fault, names);
-  return facts.words === undefined ? [] : namesIn(facts.words, names);
+  return facts.words === undefined ? [] : nodesMentionedIn(facts.words, names);
 }
 
 /** Returns those of `names` that occur in the arguments of a fault, at any depth. */
@@ -153,7 +159,7 @@ function namesAmong(value: unknown, names: ReadonlySet<string>): string[] {
  * Returns those of `names` that a sentence mentions. Nothing else is ever parsed from a lab's
  * prose.
  */
-export function namesIn(sentence: string, names: ReadonlySet<string>): string[] {
+export function nodesMentionedIn(sentence: string, names: ReadonlySet<string>): string[] {
   return sentence.match(/\b[a-z]\d+\b/g)?.filter((name) => names.has(name)) ?? [];
 }
 
@@ -192,7 +198,8 @@ function describeMerged(
   merged: readonly TraceRecord[],
 ): string {
   const { wire } = facts;
-  if (wire !== undefined) return `${wayOf(wire)} ${nameOf(wire)}${fateWords(facts)}`;
+  if (wire !== undefined)
+    return `${formatRoute(wire)} ${formatMethod(wire)}${formatArrival(facts)}`;
   if (node === undefined) return [text, ...merged.map(formatLink)].join(', ');
   if (merged.length === 0) return `${node} ${text}`;
   return `${[node, ...merged.map((other) => other.node)].join(',')} ${formatGroupEvent(facts)}`;
@@ -203,6 +210,6 @@ const formatLink = ({ facts: { fault } }: TraceRecord) =>
   `${describeGroup(fault?.from as string)} → ${describeGroup(fault?.to as string)}`;
 
 function shorten(text: string): string {
-  const selected = squeezed(text);
+  const selected = collapseRepeats(text);
   return selected.length > 90 ? `${selected.slice(0, 89)}…` : selected;
 }

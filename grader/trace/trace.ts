@@ -4,8 +4,8 @@
  * simulation itself. Keeping a trace does not change the run.
  */
 import type { EventKind, TraceEvent } from './event.ts';
+import { formatEvent, type OutputFormatters } from './format.ts';
 import { RunHash } from './hash.ts';
-import { formatEvent, type OutputFormatters } from './words.ts';
 
 /** One event of a trace, with its virtual time and its node. */
 export class TraceRecord {

@@ -8,10 +8,13 @@ export interface Order {
   readonly item: string;
 }
 
-/** `saved`: every later `load` that answers finds it. `refused`: no replica has it. `unknown`: no promise. */
-export type Saved = 'saved' | 'refused' | 'unknown';
+/**
+ * `saved`: every later `load` that answers finds it. `refused`: no replica has it. `unknown`: no
+ * promise.
+ */
+export type SaveOutcome = 'saved' | 'refused' | 'unknown';
 
-export type Loaded = Order | 'absent' | 'unavailable';
+export type LoadResult = Order | 'absent' | 'unavailable';
 
 /** In `cluster.archiveDir`: a {@link Ticket}, as JSON. */
 export const TICKET_FILE = 'ticket.json';
@@ -20,3 +23,9 @@ export const TICKET_FILE = 'ticket.json';
 export type Ticket =
   | { readonly task: 'return'; readonly node: string; readonly awaySince: string }
   | { readonly task: 'retire'; readonly node: string; readonly newcomer: string };
+
+/** @deprecated Use {@link SaveOutcome}. */
+export type Saved = SaveOutcome;
+
+/** @deprecated Use {@link LoadResult}. */
+export type Loaded = LoadResult;

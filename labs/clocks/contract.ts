@@ -1,11 +1,12 @@
 /**
- * The contract of the clocks lab: what your classes offer, and what they are given. This file is given:
- * the grader uses its own copy. None of your classes uses the network itself. A given program sends,
- * receives and reports. It asks your class for stamps, or gives it a link.
+ * The contract of the clocks lab: what your classes offer, and what they are given. This file is
+ * given: the grader uses its own copy. None of your classes uses the network itself. A given
+ * program sends, receives and reports. It asks your class for stamps, or gives it a link.
  */
 import type { NodeId } from 'faultlab/node';
 
-// ── Part A: Lamport clocks ────────────────────────────────────────────────────────────────────────
+// ── Part A: Lamport clocks
+// ────────────────────────────────────────────────────────────────────────
 
 /** When an event happened, according to a Lamport clock. */
 export interface LamportStamp {
@@ -19,19 +20,21 @@ export interface LamportStamp {
  * One node's Lamport clock (Lamport 1978). If an event a happened before an event b, then
  * `a.time < b.time`, whatever the wall clocks say. One instance per node.
  *
- * `lamport.ts` also exports `compareLamport(a, b)`: below 0 if a comes first in the total order, above
- * 0 if b does, 0 only for the same stamp. It depends on nothing but the two stamps.
+ * `lamport.ts` also exports `compareLamport(a, b)`: below 0 if a comes first in the total order,
+ * above 0 if b does, 0 only for the same stamp. It depends on nothing but the two stamps.
  */
 export interface LamportClockLike {
   /** The stamp of an event on this node: a local one, or the sending of a message. */
   tick(): LamportStamp;
-  /** The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries. */
+  /**
+   * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
+   */
   receive(sent: LamportStamp): LamportStamp;
 }
 
 /**
- * A node's end of the links to all others. What is sent arrives once, and in the order in which it was
- * sent, as over TCP. But nobody knows when, and links do not wait for each other.
+ * A node's end of the links to all others. What is sent arrives once, and in the order in which it
+ * was sent, as over TCP. But nobody knows when, and links do not wait for each other.
  */
 export interface Link<Message> {
   /** The name of this node. */
@@ -45,21 +48,22 @@ export interface Link<Message> {
 }
 
 /**
- * Mutual exclusion without a server (Lamport 1978, "Ordering the events"). One instance per node, made
- * with its {@link Link}. Nodes may be silent for a while, but do not crash.
+ * Mutual exclusion without a server (Lamport 1978, "Ordering the events"). One instance per node,
+ * made with its {@link Link}. Nodes may be silent for a while, but do not crash.
  */
 export interface MutexLike {
   /**
-   * Resolves when this node holds the mutex. Never called by a node that already waits for it or holds
-   * it. Requests are granted in the order in which they were made: one that happened before another is
-   * granted first.
+   * Resolves when this node holds the mutex. Never called by a node that already waits for it or
+   * holds it. Requests are granted in the order in which they were made: one that happened before
+   * another is granted first.
    */
   acquire(): Promise<void>;
   /** This node no longer holds the mutex. Called only by its holder. */
   release(): void;
 }
 
-// ── Part B: vector clocks ─────────────────────────────────────────────────────────────────────────
+// ── Part B: vector clocks
+// ─────────────────────────────────────────────────────────────────────────
 
 /** How many events of each node are known. A node that is missing counts as 0. */
 export type VectorStamp = Readonly<Record<NodeId, number>>;
@@ -70,36 +74,39 @@ export type CausalRelation = 'before' | 'after' | 'concurrent' | 'same';
 /**
  * One node's vector clock (Fidge 1988, Mattern 1989).
  *
- * `vector.ts` also exports `compareVectors(a, b)`: `before` exactly if the event of a happened before
- * that of b, `after` exactly if it is the other way round, `same` for one and the same event, and
- * `concurrent` in all other cases.
+ * `vector.ts` also exports `compareVectors(a, b)`: `before` exactly if the event of a happened
+ * before that of b, `after` exactly if it is the other way round, `same` for one and the same
+ * event, and `concurrent` in all other cases.
  */
 export interface VectorClockLike {
   /** The stamp of an event on this node. A stamp does not change once it has been given out. */
   tick(): VectorStamp;
-  /** The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries. */
+  /**
+   * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
+   */
   receive(sent: VectorStamp): VectorStamp;
 }
 
 /**
- * Causal broadcast (Birman, Schiper and Stephenson 1991). One instance per node, made with its {@link
- * Link} and a function `deliver(text, from)` that it calls for each message, in order. That function
- * may itself call `broadcast`: a node may answer a question while it delivers it.
+ * Causal broadcast (Birman, Schiper and Stephenson 1991). One instance per node, made with its
+ * {@link Link} and a function `deliver(text, from)` that it calls for each message, in order. That
+ * function may itself call `broadcast`: a node may answer a question while it delivers it.
  */
 export interface CausalBroadcastLike {
   /**
-   * Sends a text to all nodes. It is delivered here before this returns, and once at each other node.
-   * No node delivers a message before those that its sender had delivered when it broadcast it. A
-   * message waits for no others.
+   * Sends a text to all nodes. It is delivered here before this returns, and once at each other
+   * node. No node delivers a message before those that its sender had delivered when it broadcast
+   * it. A message waits for no others.
    */
   broadcast(text: string): void;
 }
 
-// ── Part C: hybrid logical clocks ─────────────────────────────────────────────────────────────────
+// ── Part C: hybrid logical clocks
+// ─────────────────────────────────────────────────────────────────
 
 /**
- * When an event happened, according to a hybrid logical clock (Kulkarni et al. 2014). Compared first by
- * `wallMs`, then by `logical`.
+ * When an event happened, according to a hybrid logical clock (Kulkarni et al. 2014). Compared
+ * first by `wallMs`, then by `logical`.
  */
 export interface HlcTimestamp {
   /** l of the paper: milliseconds since 1970, a whole number. */
@@ -108,11 +115,16 @@ export interface HlcTimestamp {
   readonly logical: number;
 }
 
-/** The logical part has 16 bits. Where it would need more, the next millisecond is used instead, with 0. */
+/**
+ * The logical part has 16 bits. Where it would need more, the next millisecond is used instead,
+ * with 0.
+ */
 export const LOGICAL_MAX = 0xffff;
 
 export interface HlcOptions {
-  /** pt of the paper: the wall clock of this node, in whole milliseconds. It may jump either way. */
+  /**
+   * pt of the paper: the wall clock of this node, in whole milliseconds. It may jump either way.
+   */
   readonly physicalMs: () => number;
   /** How far ahead of this node's wall clock a stamp may be and still be accepted. */
   readonly maxOffsetMs: number;
@@ -123,8 +135,8 @@ export interface HlcOptions {
  *
  * - If an event happened before another, its stamp is smaller.
  * - `wallMs` is the highest wall-clock reading that the event knows of: the current one of its own
- *   node, and that of every event that happened before it. (It is higher only where the logical part
- *   was full.)
+ *   node, and that of every event that happened before it. (It is higher only where the logical
+ *   part was full.)
  * - `logical` is at most the number of events that happened before it and have the same `wallMs`.
  *
  * `hlc.ts` also exports `compareHlc(a, b)`: below 0, 0 or above 0.
@@ -134,13 +146,14 @@ export interface HlcLike {
   tick(): HlcTimestamp;
   /**
    * The stamp of a message's arrival here; `sent` is the stamp of its sending, which it carries.
-   * `'refused'` if that stamp's `wallMs` is more than `maxOffsetMs` ahead of this node's wall clock:
-   * then nothing has happened, and the clock has learnt nothing.
+   * `'refused'` if that stamp's `wallMs` is more than `maxOffsetMs` ahead of this node's wall
+   * clock: then nothing has happened, and the clock has learnt nothing.
    */
   receive(sent: HlcTimestamp): HlcTimestamp | 'refused';
 }
 
-// ── Part D: commit wait ───────────────────────────────────────────────────────────────────────────
+// ── Part D: commit wait
+// ───────────────────────────────────────────────────────────────────────────
 
 /** The absolute time is somewhere in here, both ends included; in milliseconds since 1970. */
 export interface Interval {
@@ -164,30 +177,33 @@ export interface Version {
 }
 
 /**
- * The keys of one node, with all their versions, made with the node's {@link IntervalClock}. Each key
- * lives on one node, and nodes do not talk to each other. A timestamp is a number of milliseconds since
- * 1970, with or without a fraction.
+ * The keys of one node, with all their versions, made with the node's {@link IntervalClock}. Each
+ * key lives on one node, and nodes do not talk to each other. A timestamp is a number of
+ * milliseconds since 1970, with or without a fraction.
  *
- * **External consistency** (§1 and §4.1.2): if anybody has seen the commit of T1 before T2 began, on
- * whatever nodes, then T2 has a higher timestamp than T1. A commit is seen when `commit` has resolved,
- * or when a read has returned what it wrote.
+ * **External consistency** (§1 and §4.1.2): if anybody has seen the commit of T1 before T2 began,
+ * on whatever nodes, then T2 has a higher timestamp than T1. A commit is seen when `commit` has
+ * resolved, or when a read has returned what it wrote.
  */
 export interface StoreLike {
   /**
    * Writes a new version and resolves to its timestamp, which no other commit of this node has. It
-   * waits as long as external consistency requires, and no longer. Several commits may wait at once.
+   * waits as long as external consistency requires, and no longer. Several commits may wait at
+   * once.
    */
   commit(key: string, value: string): Promise<number>;
   /** The newest version that may be seen, or null. Resolves at once, even while commits wait. */
   read(key: string): Promise<Version | null>;
   /**
-   * The version as of a timestamp: the one with the highest `at` that is not above it, or null. This
-   * is final: no later commit gets a timestamp up to this one. Waits if the timestamp is not past yet.
+   * The version as of a timestamp: the one with the highest `at` that is not above it, or null.
+   * This is final: no later commit gets a timestamp up to this one. Waits if the timestamp is not
+   * past yet.
    */
   readAt(key: string, at: number): Promise<Version | null>;
 }
 
-// ── What the given programs report ────────────────────────────────────────────────────────────────
+// ── What the given programs report
+// ────────────────────────────────────────────────────────────────
 
 /** An event of parts A to C. */
 export interface StampedEvent<Stamp> {

@@ -6,28 +6,40 @@ export type NodeName = 'n1' | 'n2' | 'n3';
 /** A client is one session: it does one operation at a time, on whichever nodes you say. */
 export type ClientName = 'c1' | 'c2' | 'c3' | 'c4';
 
-/** A key has 1 to 8 letters or digits, and begins with a letter. It holds nothing until it is written. */
+/**
+ * A key has 1 to 8 letters or digits, and begins with a letter. It holds nothing until it is
+ * written.
+ */
 export type Action =
   | { readonly kind: 'read'; readonly key: string }
-  /** A whole number from 0 to 9999. No key gets the same value twice, so a read shows whose write it saw. */
+  /**
+   * A whole number from 0 to 9999. No key gets the same value twice, so a read shows whose write it
+   * saw.
+   */
   | { readonly kind: 'write'; readonly key: string; readonly value: number };
 
 export const read = (key: string): Action => ({ kind: 'read', key });
 export const write = (key: string, value: number): Action => ({ kind: 'write', key, value });
 
 export interface Operation {
-  /** From the start of the experiment. If its client is still busy then, the operation waits for its turn. */
+  /**
+   * From the start of the experiment. If its client is still busy then, the operation waits for its
+   * turn.
+   */
   readonly atMs: number;
   readonly client: ClientName;
   readonly node: NodeName;
   /**
-   * One write, or reads of up to 8 keys in one instant. On a store with transactions: up to 8 actions of both kinds,
-   * where a key is read before it is written.
+   * One write, or reads of up to 8 keys in one instant. On a store with transactions: up to 8
+   * actions of both kinds, where a key is read before it is written.
    */
   readonly do: readonly Action[];
 }
 
-/** A fault begins at `atMs` and ends `forMs` later. None touches the links between clients and nodes. */
+/**
+ * A fault begins at `atMs` and ends `forMs` later. None touches the links between clients and
+ * nodes.
+ */
 export type Fault = { readonly atMs: number; readonly forMs: number; readonly node: NodeName } & (
   | /** All messages between the node and the two others are lost, also those under way. */
   { readonly do: 'isolate' }
@@ -71,7 +83,7 @@ export const ISOLATIONS = Object.freeze([
 export type Isolation = (typeof ISOLATIONS)[number];
 
 /**
- * Performs an experiment on the unknown store, and resolves to all that its history is proven to break.
- * Calls that overlap are performed one after the other.
+ * Performs an experiment on the unknown store, and resolves to all that its history is proven to
+ * break. Calls that overlap are performed one after the other.
  */
 export type Run<Claim> = (experiment: Experiment) => Promise<readonly Claim[]>;

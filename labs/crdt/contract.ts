@@ -1,28 +1,31 @@
 /**
- * The contract of the lab on replicated data: what your classes offer, what the given programs report, and the
- * bounds. Given; the grader runs its own copy. *Plain data* is null, booleans, numbers, strings, and arrays and plain
- * objects of these: what can be sent and saved.
+ * The contract of the lab on replicated data: what your classes offer, what the given programs
+ * report, and the bounds. Given; the grader runs its own copy. *Plain data* is null, booleans,
+ * numbers, strings, and arrays and plain objects of these: what can be sent and saved.
  */
 import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 
 // ── Part A: values that merge ────────────────────────────────────────────────────────────────────
 
 /**
- * A value of which every replica has a copy. Each replica changes its copy at once and asks nobody. Your class is made
- * with the name of its replica: `new Counter('r4')`. It sends nothing: a given program carries states around.
+ * A value of which every replica has a copy. Each replica changes its copy at once and asks nobody.
+ * Your class is made with the name of its replica: `new Counter('r4')`. It sends nothing: a given
+ * program carries states around.
  *
- * A replica *knows* an operation that was made here, or that was in a state that it has merged. What it shows depends
- * only on the operations that it knows, and on which of them knew which others: not on how they came here.
+ * A replica *knows* an operation that was made here, or that was in a state that it has merged.
+ * What it shows depends only on the operations that it knows, and on which of them knew which
+ * others: not on how they came here.
  *
- * After a crash there is a new object with the same name. It merges the state that its replica saved last, if it saved
- * one. That state may be old, and others may know operations of this replica that it has forgotten.
+ * After a crash there is a new object with the same name. It merges the state that its replica
+ * saved last, if it saved one. That state may be old, and others may know operations of this
+ * replica that it has forgotten.
  */
 export interface Mergeable<State> {
   /** All that this replica knows, as plain data. It is copied before it is sent or saved. */
   state(): State;
   /**
-   * Takes in what another replica knew, or what this one had saved. A state may be old, may come twice, and
-   * may have in it what was made here.
+   * Takes in what another replica knew, or what this one had saved. A state may be old, may come
+   * twice, and may have in it what was made here.
    */
   merge(state: State): void;
 }
@@ -47,9 +50,15 @@ export interface SetLike<State> extends Mergeable<State> {
 export interface RegisterLike<State> extends Mergeable<State> {
   /** Replaces the values that this replica knows, and no others. */
   write(value: string): void;
-  /** Each value once that nobody has replaced, in any order: several when some were written at the same time. */
+  /**
+   * Each value once that nobody has replaced, in any order: several when some were written at the
+   * same time.
+   */
   all(): readonly string[];
-  /** One of these, or null when nothing was written. Replicas that know the same writes choose the same one. */
+  /**
+   * One of these, or null when nothing was written. Replicas that know the same writes choose the
+   * same one.
+   */
   value(): string | null;
 }
 
@@ -58,65 +67,97 @@ export interface MapLike<State> extends Mergeable<State> {
   set(key: string, value: string): void;
   /** Removes the values of this key that this replica knows, and no others. */
   delete(key: string): void;
-  /** One value for each key that has any. Replicas that know the same operations choose the same ones. */
+  /**
+   * One value for each key that has any. Replicas that know the same operations choose the same
+   * ones.
+   */
   value(): Readonly<Record<string, string>>;
 }
 
 // ── Part B: gossip ───────────────────────────────────────────────────────────────────────────────
 
-/** What is published anywhere is delivered within this time by all nodes that run and can reach each other. */
+/**
+ * What is published anywhere is delivered within this time by all nodes that run and can reach each
+ * other.
+ */
 export const SPREAD_MS = 5000;
-/** Messages that one node sends per second, requests and replies, on average over 2 s, among up to 32 nodes. */
+/**
+ * Messages that one node sends per second, requests and replies, on average over 2 s, among up to
+ * 32 nodes.
+ */
 export const MESSAGES_MAX = 100;
-/** Bytes that a node sends per second while nobody publishes anything, on average, among up to 8 nodes. */
+/**
+ * Bytes that a node sends per second while nobody publishes anything, on average, among up to 8
+ * nodes.
+ */
 export const QUIET_BYTES_MAX = 20_000;
 
 /**
- * Brings operations to all nodes. Your class is made at each boot, with its node and a function `deliver(operation)`,
- * which it calls for each operation: once in the life of a node, and after all operations that the publisher had
- * delivered when it published this one. A restarted node has forgotten everything, so all is delivered to it again.
+ * Brings operations to all nodes. Your class is made at each boot, with its node and a function
+ * `deliver(operation)`, which it calls for each operation: once in the life of a node, and after
+ * all operations that the publisher had delivered when it published this one. A restarted node has
+ * forgotten everything, so all is delivered to it again.
  */
 export interface GossipLike {
   /** Publishes an operation. No two are the same text. It is delivered here before this returns. */
   publish(operation: string): void;
 }
 
-/** What a gossiping node works with. `Rpcs` are the requests that nodes make of each other, which you define. */
+/**
+ * What a gossiping node works with. `Rpcs` are the requests that nodes make of each other, which
+ * you define.
+ */
 export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Record<never, never>>;
 
-// ── Part C: a collaborative text ───────────────────────────────────────────────────────────────────────────────
+// ── Part C: a collaborative text
+// ───────────────────────────────────────────────────────────────────────────────
 
 /**
- * A text that several people edit at the same time. Each has a replica: `new Text('t4')`. Operations are plain data. A
- * given program carries them around, in an order in which each comes after those that its replica knew.
+ * A text that several people edit at the same time. Each has a replica: `new Text('t4')`.
+ * Operations are plain data. A given program carries them around, in an order in which each comes
+ * after those that its replica knew.
  *
- * Places count the characters that this replica shows: 0 is before the first one. A character is what `text[i]` is.
+ * Places count the characters that this replica shows: 0 is before the first one. A character is
+ * what `text[i]` is.
  */
 export interface TextLike<Operation> {
   value(): string;
-  /** Somebody types or pastes here: `text` now stands at this place. Returns what other replicas must know of it. */
+  /**
+   * Somebody types or pastes here: `text` now stands at this place. Returns what other replicas
+   * must know of it.
+   */
   insert(at: number, text: string): Operation;
   /** Somebody deletes so many characters here, from this place on. */
   delete(at: number, count: number): Operation;
   /**
-   * An operation of another replica; each comes once. After a crash, a new object with the same name gets all
-   * operations that its replica had saved, also its own.
+   * An operation of another replica; each comes once. After a crash, a new object with the same
+   * name gets all operations that its replica had saved, also its own.
    */
   apply(operation: Operation): void;
 }
 
 // ── Part D: deltas ───────────────────────────────────────────────────────────────────────────────
 
-/** Replicas that run and can reach each other show the same elements within this time after the last change. */
+/**
+ * Replicas that run and can reach each other show the same elements within this time after the last
+ * change.
+ */
 export const SYNC_MS = 5000;
-/** Bytes that all replicas together send for one change: four of them, with 300 elements that change every 100 ms. */
+/**
+ * Bytes that all replicas together send for one change: four of them, with 300 elements that change
+ * every 100 ms.
+ */
 export const CHANGE_BYTES_MAX = 10_000;
-/** Bytes that all send until a newcomer has 10 elements, after 800 others were added and removed again. */
+/**
+ * Bytes that all send until a newcomer has 10 elements, after 800 others were added and removed
+ * again.
+ */
 export const NEWCOMER_BYTES_MAX = 15_000;
 
 /**
- * A replicated set that does its own talking: each replica is a node, and you define the messages. For what it shows,
- * see {@link SetLike}. A crash loses the memory of a replica, and it begins with nothing.
+ * A replicated set that does its own talking: each replica is a node, and you define the messages.
+ * For what it shows, see {@link SetLike}. A crash loses the memory of a replica, and it begins with
+ * nothing.
  */
 export interface SharedSetLike {
   add(element: string): void;
@@ -131,9 +172,9 @@ export type SharedContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
 // ── Part E: a unique name ────────────────────────────────────────────────────────
 
 /**
- * The names of accounts, kept by several leaders. Each gives out names at once and asks no other leader. So two of them
- * may give the same name to different accounts. Made with `new Names('l4', lost)`. Leaders do not
- * crash, and no account asks for the same name twice.
+ * The names of accounts, kept by several leaders. Each gives out names at once and asks no other
+ * leader. So two of them may give the same name to different accounts. Made with
+ * `new Names('l4', lost)`. Leaders do not crash, and no account asks for the same name twice.
  */
 export interface NamesLike<State> extends Mergeable<State> {
   /** `'taken'` if the name has an owner here. Otherwise the account owns it from now on. */
@@ -143,8 +184,8 @@ export interface NamesLike<State> extends Mergeable<State> {
 }
 
 /**
- * Tells an account that it has lost a name for good. It is called once for each loss, by the leader that had given the
- * name, while it merges the state from which it learns of another owner.
+ * Tells an account that it has lost a name for good. It is called once for each loss, by the leader
+ * that had given the name, while it merges the state from which it learns of another owner.
  */
 export type Lost = (name: string, account: string) => void;
 
@@ -167,7 +208,10 @@ export interface Reports {
     readonly known: readonly number[];
     readonly shows: Shown;
   };
-  /** A state was merged here; now the replica knows all operations in `known`. `from` is itself: its own saved state. */
+  /**
+   * A state was merged here; now the replica knows all operations in `known`. `from` is itself: its
+   * own saved state.
+   */
   merged: {
     readonly from: NodeId;
     readonly type: TypeName;

@@ -1,6 +1,6 @@
 /** Replicated data: the definition of the lab. */
 import { type Cluster, defineLab } from 'faultlab';
-import { keepCalls } from '../kit/calls.ts';
+import { recordCalls } from '../kit/calls.ts';
 import { gossipChecker } from './checks/gossip.ts';
 import { sharedSetChecker } from './checks/shared-set.ts';
 import { stateChecker } from './checks/states.ts';
@@ -53,7 +53,7 @@ export default defineLab({
   // The checker must see all outputs, so it is created before the nodes boot.
   prepare: (cluster) => void checkers[kindOf(cluster)]?.(cluster),
   diagnose,
-  invariants: ({ id }) => (id.startsWith('B') ? [keepCalls()] : []),
+  invariants: ({ id }) => (id.startsWith('B') ? [recordCalls()] : []),
   parts: [
     { id: 'A', title: 'Values that merge', scenarios: merging },
     { id: 'B', title: 'Gossip', scenarios: gossip },

@@ -12,7 +12,10 @@ export type Operation =
   | { readonly kind: 'append'; readonly key: string; readonly value: string };
 
 export type Result =
-  /** It took effect once, between call and return. A get has a `value`; a cas says whether it was `done`. */
+  /**
+   * It took effect once, between call and return. A get has a `value`; a cas says whether it was
+   * `done`.
+   */
   | { readonly outcome: 'ok'; readonly value?: string; readonly done?: boolean }
   /** It has had no effect, and never will. */
   | { readonly outcome: 'fail' }
@@ -21,11 +24,14 @@ export type Result =
 
 export const OPERATIONS_MAX = 200;
 
-/** Part B. Beside each member runs a client, which asks only that member. One of these clients has a flaw. */
+/**
+ * Part B. Beside each member runs a client, which asks only that member. One of these clients has a
+ * flaw.
+ */
 export interface Bench {
   /**
-   * The client at this node performs an operation, and the bench records it. Several may be open at once. A client
-   * gives up on a request after a second.
+   * The client at this node performs an operation, and the bench records it. Several may be open at
+   * once. A client gives up on a request after a second.
    * @throws {Error} after {@link OPERATIONS_MAX} operations
    */
   ask(node: string, operation: RegisterOperation): Promise<Result>;

@@ -14,7 +14,10 @@ export interface Hold {
 
 /** Part B: a copy of all keys with a prefix, such as the cache of a controller. */
 export interface Copy {
-  /** Replaces all that it holds. Allowed at the beginning, and when the changes that it lacks have been compacted. */
+  /**
+   * Replaces all that it holds. Allowed at the beginning, and when the changes that it lacks have
+   * been compacted.
+   */
   reset(listing: Listing): Promise<void>;
   /** The next change: each one once, in etcd's order. */
   apply(event: WatchEvent): Promise<void>;

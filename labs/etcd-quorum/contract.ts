@@ -1,4 +1,7 @@
-/** What a runbook knows about the etcd clusters that it repairs. Given; the grader uses its own copy. */
+/**
+ * What a runbook knows about the etcd clusters that it repairs. Given; the grader uses its own
+ * copy.
+ */
 
 /**
  * In the scenario with a full database, a member's file may grow to this size. After the repair it

@@ -15,7 +15,10 @@ export interface Transaction {
   readonly set?: Readonly<Record<string, number>>;
 }
 
-/** A database outside of Kafka, the same for all members. It also keeps numbers, under keys of your choice. */
+/**
+ * A database outside of Kafka, the same for all members. It also keeps numbers, under keys of your
+ * choice.
+ */
 export interface Ledger {
   /** 0 for a key that was never set. */
   get(key: string): Promise<number>;

@@ -39,7 +39,7 @@ const logOf = (run: Run) => run.state<Log>('calls', () => ({ messages: [] }));
 /**
  * A diagnostic invariant that records the calls of these methods, or all calls if none is named.
  */
-export function keepCalls(...methods: readonly string[]): Invariant {
+export function recordCalls(...methods: readonly string[]): Invariant {
   let log: Log | undefined;
   let sizeBytes = 0;
   const record = (kind: WireMessage['kind']) => (wire: WireMessage, context: InvariantContext) => {
@@ -106,11 +106,11 @@ interface PictureOptions {
 export function lastCalls(run: Run, options: PictureOptions): string[] {
   if (!logOf(run).isRecording) return [];
   const { title, pick, rowsMax = 6, isOneWay = false, gist = (value) => value } = options;
-  const formatRequest = (call: Call) => `${call.method} ${valueWords(gist(call.args, call))}`;
+  const formatRequest = (call: Call) => `${call.method} ${formatValue(gist(call.args, call))}`;
   const formatReply = (call: Call) => {
     if (call.reply === undefined) return 'no reply so far';
     const { body, afterMs } = call.reply;
-    return `${valueWords(gist(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
+    return `${formatValue(gist(body, call))}${afterMs < SLOW_MS ? '' : ` after ${(afterMs / 1000).toFixed(1)} s`}`;
   };
   const picked = callsOf(run).filter(pick);
   const broadcasts = groupConsecutive(
@@ -122,7 +122,7 @@ export function lastCalls(run: Run, options: PictureOptions): string[] {
     const to = receivers.length > LISTED_MAX ? `${receivers.length} nodes` : receivers.join(',');
     const replies = isOneWay ? '' : ` ⇒ ${tally(calls.map(formatReply))}`;
     return {
-      time: timeOf(first.atMs),
+      time: formatTimestamp(first.atMs),
       text: `${first.from} → ${to} ${formatRequest(first)}${replies}`,
     };
   });
@@ -136,7 +136,8 @@ export function lastCalls(run: Run, options: PictureOptions): string[] {
     return wrap(`  ${time} ${text}${repeats.length === 0 ? '' : `; ${prefix} at ${times}`}`);
   });
   const { droppedUntilMs } = logOf(run);
-  const none = droppedUntilMs === undefined ? ' none' : ` none since ${timeOf(droppedUntilMs)}`;
+  const none =
+    droppedUntilMs === undefined ? ' none' : ` none since ${formatTimestamp(droppedUntilMs)}`;
   return [...wrap(`Last calls ${title}:${lines.length === 0 ? none : ''}`), ...lines];
 }
 
@@ -148,7 +149,7 @@ export const lastCallsOf = (run: Run, ...nodes: readonly (NodeId | undefined)[])
   });
 
 /** Formats a time in seconds without a unit, as stories do. */
-export const timeOf = (ms: number) => (ms / 1000).toFixed(3);
+export const formatTimestamp = (ms: number) => (ms / 1000).toFixed(3);
 
 /** Groups consecutive items that have the same key. */
 function groupConsecutive<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
@@ -174,7 +175,7 @@ function tally(texts: readonly string[]): string {
 }
 
 /** Formats a value like a JavaScript literal, with spaces at which a line can be wrapped. */
-export function valueWords(value: unknown): string {
+export function formatValue(value: unknown): string {
   const json = JSON.stringify(value) ?? 'undefined';
   const text = json
     .slice(0, 2 * VALUE_CHARS_MAX)

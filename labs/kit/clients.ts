@@ -5,7 +5,7 @@ import type { Cluster, NodeId, RequestOutcome } from 'faultlab';
  * The value that an operation resolved to. Fails the run if it was rejected. `what` names the
  * operation, as in `c2: get domi`.
  */
-export function resolved(
+export function expectResolved(
   cluster: Cluster,
   outcome: RequestOutcome,
   what: string,

@@ -9,12 +9,12 @@ export type EtcdServer = ServerOf<'etcd'>;
 type Interceptor = NonNullable<Parameters<EtcdDrill['intercept']>[0]>;
 
 /** A request that is lost in an election is never answered, so time out early and retry. */
-export const BRIEFLY = { withinMs: 1500 };
+export const SHORT_TIMEOUT = { withinMs: 1500 };
 
 /**
  * Retries a scenario step until etcd answers: on a busy machine the leader can change at any time.
  */
-export async function surely<T>(
+export async function retryUntilAnswered<T>(
   drill: EtcdDrill,
   what: string,
   step: () => Promise<T>,
@@ -37,18 +37,18 @@ export async function surely<T>(
 
 /** A linearizable read: the member has applied all earlier writes afterwards. */
 export const read = (drill: EtcdDrill, { name, client }: EtcdServer, key: string) =>
-  surely(drill, `${name} to answer a read`, () => client.get(key, BRIEFLY));
+  retryUntilAnswered(drill, `${name} to answer a read`, () => client.get(key, SHORT_TIMEOUT));
 
 export const write = (drill: EtcdDrill, { name, client }: EtcdServer, key: string, value: string) =>
-  surely(drill, `${name} to take a write`, () => client.put(key, value, BRIEFLY));
+  retryUntilAnswered(drill, `${name} to take a write`, () => client.put(key, value, SHORT_TIMEOUT));
 
 /** Picks an item by the seed: seeds 1, 2, 3 give the first, second, third. */
-export function bySeed<T>({ seed }: EtcdDrill, items: readonly T[]): T {
+export function pickBySeed<T>({ seed }: EtcdDrill, items: readonly T[]): T {
   return items.at((seed - 1) % items.length) as T;
 }
 
 /** All nodes but this one; a cluster has at least three. */
-export function besides({ cluster }: EtcdDrill, node: EtcdServer) {
+export function otherNodes({ cluster }: EtcdDrill, node: EtcdServer) {
   return cluster.nodes.filter((other) => other !== node) as [
     EtcdServer,
     EtcdServer,
@@ -56,8 +56,16 @@ export function besides({ cluster }: EtcdDrill, node: EtcdServer) {
   ];
 }
 
-export const READS = ['get', 'range', 'status', 'watch', 'next', 'close'];
-export const OF_CLIENTS = [...READS, 'put', 'delete', 'txn', 'grant', 'keepAlive', 'revoke'];
+export const READ_OPERATIONS = ['get', 'range', 'status', 'watch', 'next', 'close'];
+export const CLIENT_OPERATIONS = [
+  ...READ_OPERATIONS,
+  'put',
+  'delete',
+  'txn',
+  'grant',
+  'keepAlive',
+  'revoke',
+];
 
 /**
  * Restricts the submission to these operations, so that it acts as an application, not an operator.
@@ -91,9 +99,9 @@ export async function holdRequest<T>(
 ): Promise<{ readonly held: HeldRequest | undefined; readonly result: Promise<T> }> {
   let count = 0;
   const reached = new Promise<HeldRequest>((hold) => {
-    allowOnly(drill, OF_CLIENTS, ({ node, op }, perform) => {
+    allowOnly(drill, CLIENT_OPERATIONS, ({ node, op }, perform) => {
       if (!matches(op, ++count)) return perform();
-      allowOnly(drill, OF_CLIENTS);
+      allowOnly(drill, CLIENT_OPERATIONS);
       return new Promise((resolve, reject) => {
         hold({
           op,
@@ -106,6 +114,6 @@ export async function holdRequest<T>(
   });
   const result = call();
   const held = await Promise.race([reached, result.then(() => undefined)]);
-  allowOnly(drill, OF_CLIENTS);
+  allowOnly(drill, CLIENT_OPERATIONS);
   return { held, result };
 }

@@ -1,6 +1,6 @@
 /** For diagnoses: pairs the requests in a trace with their delivery and reply, and formats them. */
 import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { timeOf, valueWords } from './calls.ts';
+import { formatTimestamp, formatValue } from './calls.ts';
 
 export type Trace = FailedRun['trace'];
 
@@ -54,38 +54,38 @@ export function exchangesOf(trace: Trace, isWanted: (method: string) => boolean)
 }
 
 /** Describes how an exchange ended: `lost`, `no reply`, `true (reply lost)`. */
-export function outcomeWords(
+export function describeOutcome(
   { reply, arrivedMs, isLost }: Exchange,
-  format: (body: unknown) => string = valueWords,
+  format: (body: unknown) => string = formatValue,
 ): string {
   if (arrivedMs === undefined) return isLost ? 'lost' : 'not delivered';
   if (reply === undefined) return 'no reply';
-  const when = reply.atMs - arrivedMs > LATE_MS ? ` at ${timeOf(reply.atMs)}` : '';
+  const when = reply.atMs - arrivedMs > LATE_MS ? ` at ${formatTimestamp(reply.atMs)}` : '';
   return `${format(reply.body)}${when}${isLost ? ' (reply lost)' : ''}`;
 }
 
 /** The timeline entry of an exchange. A late request is placed at the time of its arrival. */
-export function toldExchange(
+export function exchangeEntry(
   exchange: Exchange,
-  request = `${exchange.method} ${valueWords(exchange.args)}`,
-  outcome = outcomeWords(exchange),
+  request = `${exchange.method} ${formatValue(exchange.args)}`,
+  outcome = describeOutcome(exchange),
 ): TimelineEntry {
   const { from, to, atMs, arrivedMs = atMs } = exchange;
   const isLate = arrivedMs - atMs > LATE_MS;
-  const sent = isLate ? ` (late: sent at ${timeOf(atMs)})` : '';
+  const sent = isLate ? ` (late: sent at ${formatTimestamp(atMs)})` : '';
   return {
     atMs: isLate ? arrivedMs : atMs,
     text: `${from} → ${to} ${request}${sent} ⇒ ${outcome}`,
   };
 }
 
-export const toldEvent = ({ atMs, node, text }: Trace[number]): TimelineEntry => ({
+export const eventEntry = ({ atMs, node, text }: Trace[number]): TimelineEntry => ({
   atMs,
   text: node === undefined ? text : `${node} ${text}`,
 });
 
 /** Merges entries with the same text into the first of them, and lists the repetitions there. */
-export function withoutRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
+export function mergeRepeats(entries: readonly TimelineEntry[]): TimelineEntry[] {
   const times = new Map<string, number[]>();
   for (const { atMs, text } of entries.toSorted((a, b) => a.atMs - b.atMs)) {
     if (!times.has(text)) times.set(text, []);
@@ -94,7 +94,10 @@ export function withoutRepeats(entries: readonly TimelineEntry[]): TimelineEntry
   return [...times].map(([text, [atMs = 0, ...repeats]]) => {
     if (repeats.length === 0) return { atMs, text };
     const prefix = repeats.length > 2 ? `${repeats.length} × more, last` : 'again';
-    return { atMs, text: `${text}; ${prefix} at ${repeats.slice(-2).map(timeOf).join(', ')}` };
+    return {
+      atMs,
+      text: `${text}; ${prefix} at ${repeats.slice(-2).map(formatTimestamp).join(', ')}`,
+    };
   });
 }
 

@@ -42,7 +42,7 @@ export function dropFirst(
 }
 
 /** Ends all faults. `repair` undoes any lab-specific fault on a node. */
-export function calm(cluster: Cluster, repair: (node: NodeId) => void = () => {}): void {
+export function healAll(cluster: Cluster, repair: (node: NodeId) => void = () => {}): void {
   endFaults(cluster);
   cluster.filter(undefined);
   cluster.heal();

@@ -1,6 +1,6 @@
 /** Helpers for part R of outages: they run the student's trigger and check for goodput collapse. */
 import { type Cluster, readTrigger, type TriggerBudget } from 'faultlab';
-import { percent } from './words.ts';
+import { percent } from './format.ts';
 
 interface TimedEvent {
   readonly atMs: number;
@@ -11,7 +11,7 @@ interface TimedEvent {
  * Schedules the events of the student's trigger, relative to now, and returns them in time order.
  * The budget has already validated them as events of this outage.
  */
-export function pullTrigger<Event extends TimedEvent>(
+export function scheduleTrigger<Event extends TimedEvent>(
   cluster: Cluster,
   budget: TriggerBudget,
   inject: (event: Event) => void,
@@ -22,7 +22,7 @@ export function pullTrigger<Event extends TimedEvent>(
 }
 
 /** When the last event of a trigger is over. */
-export const overAtMs = (events: readonly TimedEvent[]): number =>
+export const triggerEndMs = (events: readonly TimedEvent[]): number =>
   Math.max(...events.map(({ atMs, forMs = 0 }) => atMs + forMs));
 
 /** A server's load over some interval. */
@@ -35,7 +35,7 @@ export interface ServerLoad {
 }
 
 /** Checks for a metastable overload: nothing is broken, yet nearly all answers come too late. */
-export function expectWorkForNobody(
+export function expectGoodputCollapse(
   cluster: Cluster,
   server: string,
   { utilisation, answers, inTime }: ServerLoad,

@@ -2,15 +2,15 @@
 import type { Draw, NodeIds } from 'faultlab';
 
 /** The generator for each kind of step: `{ pause: (draw, ids) => ({ node: … }) }`. */
-export type Draws = Readonly<Record<string, (draw: Draw, ids: NodeIds) => object>>;
+export type StepGenerators = Readonly<Record<string, (draw: Draw, ids: NodeIds) => object>>;
 
-type GeneratedStep<D extends Draws> = {
+type GeneratedStep<D extends StepGenerators> = {
   readonly [Kind in keyof D & string]: { readonly atMs: number; readonly do: Kind } & ReturnType<
     D[Kind]
   >;
 }[keyof D & string];
 
-export const drawStep = <D extends Draws>(
+export const drawStep = <D extends StepGenerators>(
   generators: D,
   step: { readonly atMs: number; readonly do: keyof D & string },
   [draw, ids]: readonly [Draw, NodeIds],

@@ -6,30 +6,34 @@ import { type Drill, RedisError } from 'faultlab';
 
 type RedisDrill = Drill<'redis'> | Drill<'redis-cluster'>;
 
-export interface Sent {
+export interface InterceptedRequest {
   readonly node: string;
   /** A command as `SET x 1`, or the name and arguments of any other request, as `info`. */
   readonly text: string;
 }
 
-export interface Between {
-  readonly before?: (request: Sent) => unknown;
+export interface RequestHooks {
+  readonly before?: (request: InterceptedRequest) => unknown;
   /** Runs before the answer is returned. `refusal` is the server's error, or empty. */
-  readonly after?: (request: Sent, refusal: string) => unknown;
+  readonly after?: (request: InterceptedRequest, refusal: string) => unknown;
   /** Decides for each successful request whether its answer is lost. */
-  readonly losesAnswer?: (request: Sent) => boolean;
+  readonly losesAnswer?: (request: InterceptedRequest) => boolean;
 }
 
 /**
  * Runs `act` and lets the submission's requests through one at a time. If a hook throws, the
  * returned promise rejects with that error.
  */
-export function stepping<T>(drill: RedisDrill, hooks: Between, act: () => Promise<T>): Promise<T> {
+export function withRequestHooks<T>(
+  drill: RedisDrill,
+  hooks: RequestHooks,
+  act: () => Promise<T>,
+): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     // After a verdict the submission gets no further answer, so that the story ends there.
     const hook = (step: () => unknown) =>
       new Promise((proceed) => void Promise.resolve().then(step).then(proceed, reject));
-    const pass = async (request: Sent, perform: () => Promise<unknown>) => {
+    const pass = async (request: InterceptedRequest, perform: () => Promise<unknown>) => {
       await hook(() => hooks.before?.(request));
       const answer = perform();
       const refusal = await answer.then(
@@ -56,13 +60,13 @@ export function stepping<T>(drill: RedisDrill, hooks: Between, act: () => Promis
 }
 
 /** A predicate that is true only for the first request that contains this word. */
-export function firstWith(word: string): (request: Sent) => boolean {
+export function firstWith(word: string): (request: InterceptedRequest) => boolean {
   let count = 0;
   return ({ text }) => text.toLowerCase().includes(word.toLowerCase()) && ++count === 1;
 }
 
 /** Rotates the items by the seed: seeds 1, 2, 3 begin with the first, second, third. */
-export function inTurn<T extends readonly unknown[]>({ seed }: RedisDrill, ...items: T): T {
+export function rotateBySeed<T extends readonly unknown[]>({ seed }: RedisDrill, ...items: T): T {
   const first = (seed - 1) % items.length;
   return [...items.slice(first), ...items.slice(0, first)] as unknown as T;
 }

@@ -1,6 +1,6 @@
 /** Checks for every lab that builds state machines on Raft. */
 import type { Cluster, Invariant, NodeId } from 'faultlab';
-import { s } from './words.ts';
+import { formatSeconds } from './format.ts';
 
 /** What `inspect()` of a replica returns. */
 export interface ReplicaState {
@@ -43,7 +43,7 @@ export function monotonicApply(
         kind: 'safety',
         ruleId: 'backwards',
         rule,
-        evidence: `${node} had applied up to ${before} and is at ${applied} at ${s(context.nowMs)}`,
+        evidence: `${node} had applied up to ${before} and is at ${applied} at ${formatSeconds(context.nowMs)}`,
         lookAt: CHECK_OWN_RAFT,
       });
     },

@@ -4,7 +4,7 @@
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 
-import { between, type Exchange, LATE_MS, mentions, withoutRepeats } from './exchanges.ts';
+import { between, type Exchange, LATE_MS, mentions, mergeRepeats } from './exchanges.ts';
 import { causeIn } from './store-causes.ts';
 import {
   type AppliedStep,
@@ -36,7 +36,7 @@ export function timelineOf(
       own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
     return { atMs: call.returnAtMs, text: `${call.method} of ${call.client} resolves ${why}` };
   });
-  return withoutRepeats([...store.timeline(requests, entries), ...unacknowledged]);
+  return mergeRepeats([...store.timeline(requests, entries), ...unacknowledged]);
 }
 
 /** The operations of the counterexample, plus the write of a duplicated or unexplained token. */
@@ -222,7 +222,7 @@ export const lastRequests = (
   exchanges: readonly Exchange[],
 ): Diagnosis => ({
   title,
-  moments: withoutRepeats(store.timeline(exchanges.slice(-200))).slice(-7),
+  moments: mergeRepeats(store.timeline(exchanges.slice(-200))).slice(-7),
 });
 
 /** The diagnosis for the rules that kv-raft and sharded-kv have in common. */

@@ -4,14 +4,14 @@
  * commands, so a command that contains no request is shown verbatim.
  */
 import type { FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { valueWords } from './calls.ts';
+import { formatValue } from './calls.ts';
 import {
   between,
+  describeOutcome,
   type Exchange,
+  exchangeEntry,
   exchangesOf,
-  outcomeWords,
   type Trace,
-  toldExchange,
 } from './exchanges.ts';
 
 /** A call of the student's client. */
@@ -165,13 +165,13 @@ function describeSnapshot(trace: Trace, node: NodeId): string {
 
 /** Outlines a record by its fields and numbers, and a list or map by its size and an example. */
 function describeField(value: unknown): string {
-  if (typeof value !== 'object' || value === null) return valueWords(value);
+  if (typeof value !== 'object' || value === null) return formatValue(value);
   const members = Object.entries(value);
   if (members.length === 0) return 'none';
   if (!Array.isArray(value) && members.length <= FIELDS_MAX)
     return `{${members.map(([name, value]) => (typeof value === 'number' ? `${name}: ${value}` : name)).join(', ')}}`;
   const examples = members
-    .map(([, value]) => valueWords(value))
+    .map(([, value]) => formatValue(value))
     .filter(({ length }) => length < 50);
   const [example] = examples.sort((a, b) => b.length - a.length);
   return `${members.length}${example ? `, such as ${example}` : ''}`;
@@ -227,8 +227,8 @@ export class StoreTrace {
         ? this.#formatRequest(args)
         : `${method} ${this.#formatRequest(args)}`;
       const logged = entry ? `entry ${entry.index}${describeEffect(entry)}, ` : '';
-      const outcome = outcomeWords(exchange, (body) => this.#formatReply(body));
-      return toldExchange(exchange, requested, logged + outcome);
+      const outcome = describeOutcome(exchange, (body) => this.#formatReply(body));
+      return exchangeEntry(exchange, requested, logged + outcome);
     });
     const rest = [...new Set(entries)].filter((step) => !included.has(step));
     return [...rows, ...rest.map((step) => this.#appliedEntry(step))];
@@ -267,15 +267,15 @@ export class StoreTrace {
   /** `#7 append {key: "domi", value: "301."}` */
   #formatRequest(value: unknown): string {
     const request = requestIn(value);
-    if (request === undefined) return valueWords(this.#gist(value));
+    if (request === undefined) return formatValue(this.#gist(value));
     const { client, seq, operation, ...more } = this.#gist(request) as ClientRequest;
     const { kind, ...fields } = operation;
-    return `#${seq} ${kind} ${valueWords({ ...fields, ...more })}`;
+    return `#${seq} ${kind} ${formatValue({ ...fields, ...more })}`;
   }
 
   #formatReply(body: unknown): string {
     const { ok, error, ...rest } = (this.#gist(body) ?? {}) as Record<string, unknown>;
-    if (ok !== true) return typeof error === 'string' ? error : valueWords(body);
-    return `ok ${valueWords(rest.result ?? rest)}`.replace(/^ok \{\}$/, 'ok');
+    if (ok !== true) return typeof error === 'string' ? error : formatValue(body);
+    return `ok ${formatValue(rest.result ?? rest)}`.replace(/^ok \{\}$/, 'ok');
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The contract of the KV on Raft lab: what passes between clients and servers, and what your classes
- * offer. This file is given: the grader uses its own copy. It contains only types. You may add RPCs,
- * and fields to messages, in your copy.
+ * The contract of the KV on Raft lab: what passes between clients and servers, and what your
+ * classes offer. This file is given: the grader uses its own copy. It contains only types. You may
+ * add RPCs, and fields to messages, in your copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -28,8 +28,8 @@ export interface RequestArgs {
 }
 
 /**
- * `ok` only when the operation has taken effect, once. Otherwise the client asks again, perhaps another
- * server.
+ * `ok` only when the operation has taken effect, once. Otherwise the client asks again, perhaps
+ * another server.
  */
 export type Reply =
   | { readonly ok: true; readonly result: Result }
@@ -40,7 +40,9 @@ export interface KvRpcs {
   request(args: RequestArgs): Reply;
 }
 
-/** How far a server has applied the log, how many keys its `dump` has there, and a digest of them. */
+/**
+ * How far a server has applied the log, how many keys its `dump` has there, and a digest of them.
+ */
 export interface Reached {
   readonly index: LogIndex;
   readonly keys: number;
@@ -60,7 +62,9 @@ export type LogIndex = number;
 
 /** Your Raft, as the server sees it. The comments in the Raft lab's contract apply. */
 export interface Raft {
-  /** Returns at once: the index that the command will have, and its term, if it is ever committed. */
+  /**
+   * Returns at once: the index that the command will have, and its term, if it is ever committed.
+   */
   propose(command: string): {
     readonly isLeader: boolean;
     readonly term: number;
@@ -72,8 +76,8 @@ export interface Raft {
    */
   snapshot(index: LogIndex, data: string): void;
   /**
-   * The index that must be applied before a read; null when this node cannot know. Writes nothing to
-   * the log.
+   * The index that must be applied before a read; null when this node cannot know. Writes nothing
+   * to the log.
    */
   readIndex(): Promise<LogIndex | null>;
 }
@@ -102,9 +106,9 @@ export interface StateMachine {
 }
 
 /**
- * Your client: `new Client(node)`. A program calls one method at a time, and the next only when the one
- * before has resolved. Each call resolves once a majority of the servers can be reached, however long
- * that takes, and never rejects. `node.peers` are the servers.
+ * Your client: `new Client(node)`. A program calls one method at a time, and the next only when the
+ * one before has resolved. Each call resolves once a majority of the servers can be reached,
+ * however long that takes, and never rejects. `node.peers` are the servers.
  */
 export interface Kv {
   get(key: string): Promise<string>;

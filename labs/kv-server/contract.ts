@@ -1,7 +1,7 @@
 /**
- * The contract of the key-value server lab: what passes over the network, and what your classes offer.
- * This file is given: the grader uses its own copy. It contains only types. You may add RPCs, and
- * fields to messages, in your copy.
+ * The contract of the key-value server lab: what passes over the network, and what your classes
+ * offer. This file is given: the grader uses its own copy. It contains only types. You may add
+ * RPCs, and fields to messages, in your copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -25,8 +25,8 @@ export type PutReply =
   | { readonly ok: false; readonly error: PutError };
 
 /**
- * What a client's `put` resolves to. `maybe` is the third answer: the put has happened, or it has not,
- * and this client has no way to know.
+ * What a client's `put` resolves to. `maybe` is the third answer: the put has happened, or it has
+ * not, and this client has no way to know.
  */
 export type PutResult = PutReply | { readonly ok: false; readonly error: 'maybe' };
 
@@ -39,8 +39,8 @@ export interface PutArgs {
   readonly key: string;
   readonly value: string;
   /**
-   * The put happens only if the key is at this version. With 0, it happens only if the key was never
-   * written.
+   * The put happens only if the key is at this version. With 0, it happens only if the key was
+   * never written.
    */
   readonly version: Version;
 }
@@ -78,8 +78,8 @@ export const SERVER: NodeId = 'n1';
 export const STORAGE: NodeId = 's1';
 
 /**
- * Parts A and B: the server as a client sees it. Calls of one client may overlap. Every call ends once
- * the network lets requests and replies through again, however long that takes.
+ * Parts A and B: the server as a client sees it. Calls of one client may overlap. Every call ends
+ * once the network lets requests and replies through again, however long that takes.
  */
 export interface Kv {
   /** The value and version of a key as of some moment between the call and its end. */
@@ -96,8 +96,8 @@ export interface Kv {
 }
 
 /**
- * Part C: a lock, kept under one key of the server. Each client has an instance of its own, and makes
- * one call at a time. Instances with the same name are one lock.
+ * Part C: a lock, kept under one key of the server. Each client has an instance of its own, and
+ * makes one call at a time. Instances with the same name are one lock.
  */
 export interface LockLike {
   /** Resolves when this client holds the lock. Never called by a client that already holds it. */
@@ -107,18 +107,18 @@ export interface LockLike {
 }
 
 /**
- * Part D: a lock that is held for a limited time. A holder that is silent for `leaseMs` loses it. As
- * with a lock, a client makes one call at a time.
+ * Part D: a lock that is held for a limited time. A holder that is silent for `leaseMs` loses it.
+ * As with a lock, a client makes one call at a time.
  */
 export interface LeaseLike {
   /**
-   * Resolves to the fencing token once this client holds the lock. A token is given out only once, and
-   * is higher than every one that was given out under this name before the call.
+   * Resolves to the fencing token once this client holds the lock. A token is given out only once,
+   * and is higher than every one that was given out under this name before the call.
    */
   acquire(): Promise<number>;
   /**
-   * Shows that the holder is alive. Resolves to false if this client no longer holds the lock, and to
-   * true only if it still held the lock during the call.
+   * Shows that the holder is alive. Resolves to false if this client no longer holds the lock, and
+   * to true only if it still held the lock during the call.
    */
   renew(): Promise<boolean>;
   /** Gives the lock back. It is no error if the lock was lost meanwhile. */
@@ -127,6 +127,8 @@ export interface LeaseLike {
 
 /** Part D: the service that the lock protects. */
 export interface StorageLike {
-  /** Accepts the write and emits `written`, or refuses a token that is older than one it has seen. */
+  /**
+   * Accepts the write and emits `written`, or refuses a token that is older than one it has seen.
+   */
   write(args: WriteArgs): WriteReply;
 }

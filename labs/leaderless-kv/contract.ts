@@ -1,6 +1,7 @@
 /**
- * The contract of the leaderless store: what your two classes offer, and what they get. This file is given. The
- * grader uses its own copy. The handout explains the limits, in its section "The contract".
+ * The contract of the leaderless store: what your two classes offer, and what they get. This file
+ * is given. The grader uses its own copy. The handout explains the limits, in its section "The
+ * contract".
  */
 import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 
@@ -43,7 +44,10 @@ export interface RingLike {
 export type GetResult =
   | {
       readonly ok: true;
-      /** The siblings: the values that nothing has replaced, each once, in any order. There may be none. */
+      /**
+       * The siblings: the values that nothing has replaced, each once, in any order. There may be
+       * none.
+       */
       readonly values: readonly string[];
       /** What this get has seen, in a format of your choice. Clients only pass it on. */
       readonly context: string;
@@ -54,13 +58,15 @@ export type GetResult =
 export type PutResult = { readonly ok: true } | { readonly ok: false; readonly error: 'maybe' };
 
 /**
- * Parts B to F: `new Replica(node, ring, storage)`, at each boot. Clients call an owner of the key. At the level
- * `sloppy` they call any node. Calls overlap, also for one key. They resolve, and never reject.
+ * Parts B to F: `new Replica(node, ring, storage)`, at each boot. Clients call an owner of the key.
+ * At the level `sloppy` they call any node. Calls overlap, also for one key. They resolve, and
+ * never reject.
  */
 export interface ReplicaLike {
   get(key: string, level: Level): Promise<GetResult>;
   /**
-   * Replaces the values of the get that returned `context`, and all that these had replaced. Other values stay.
+   * Replaces the values of the get that returned `context`, and all that these had replaced. Other
+   * values stay.
    * @param value `null` deletes (part E): it replaces in the same way, and adds nothing
    * @param context from a get of this key on any node, however long ago; `''` replaces nothing
    */
@@ -75,7 +81,10 @@ export type ReplicaNode<Rpcs extends RpcMethods<Rpcs>> = Pick<
   'id' | 'peers' | 'call' | 'serve' | 'log'
 >;
 
-/** All that survives a crash. Changes reach the disk in the order in which they were made, across all tables. */
+/**
+ * All that survives a crash. Changes reach the disk in the order in which they were made, across
+ * all tables.
+ */
 export interface Storage {
   /** The table of this name. It is empty at first. */
   table<Row>(name: string): Table<Row>;
@@ -83,7 +92,10 @@ export interface Storage {
   synced(): Promise<void>;
 }
 
-/** A map on the disk. `get` shows a change at once. The promise resolves when the change would survive a crash. */
+/**
+ * A map on the disk. `get` shows a change at once. The promise resolves when the change would
+ * survive a crash.
+ */
 export interface Table<Row> {
   /** The same object until the next `set`. If you change it in place, the disk does not change. */
   get(key: string): Row | undefined;
@@ -93,7 +105,10 @@ export interface Table<Row> {
   delete(key: string): Promise<void>;
 }
 
-/** A whole number from 0 to 2³² − 1. Similar texts get unrelated numbers: FNV-1a, then MurmurHash3's last step. */
+/**
+ * A whole number from 0 to 2³² − 1. Similar texts get unrelated numbers: FNV-1a, then MurmurHash3's
+ * last step.
+ */
 export function hash(text: string): number {
   const { imul } = Math;
   let bits = 0x811c9dc5;

@@ -1,22 +1,31 @@
 /**
- * The contract of the MapReduce lab: jobs, the file service, and what your classes offer. This file is given: the
- * grader uses its own copy. You decide what the coordinator and the workers say to each other; see `messages.ts`.
+ * The contract of the MapReduce lab: jobs, the file service, and what your classes offer. This file
+ * is given: the grader uses its own copy. You decide what the coordinator and the workers say to
+ * each other; see `messages.ts`.
  */
 import type { NodeId } from 'faultlab/node';
 
 /** The node on which your coordinator runs. */
 export const COORDINATOR: NodeId = 'm1';
-/** The node of the file service. It never crashes and never loses a file, but it may be out of reach for a while. */
+/**
+ * The node of the file service. It never crashes and never loses a file, but it may be out of reach
+ * for a while.
+ */
 export const FILES: NodeId = 'f1';
 
 export interface Job {
   /** Unique among all jobs. */
   readonly id: string;
-  /** What the job computes: `count` how often each word occurs, `index` in which inputs it occurs. */
+  /**
+   * What the job computes: `count` how often each word occurs, `index` in which inputs it occurs.
+   */
   readonly app: 'count' | 'index';
   /** The names of the input files. There is one map task for each. */
   readonly inputs: readonly string[];
-  /** The names of the output files. There is one reduce task for each. Earlier jobs may have used the same names. */
+  /**
+   * The names of the output files. There is one reduce task for each. Earlier jobs may have used
+   * the same names.
+   */
   readonly outputs: readonly string[];
 }
 
@@ -28,13 +37,13 @@ export type Pair = readonly [key: string, value: string];
 /** The functions of the jobs. Each worker gets them. You call them, and do not write them. */
 export interface Functions {
   /**
-   * Runs map task `task` on the text of its input file. Resolves to a list of pairs for each reduce task: `[3]` is for
-   * reduce task 3.
+   * Runs map task `task` on the text of its input file. Resolves to a list of pairs for each reduce
+   * task: `[3]` is for reduce task 3.
    */
   map(job: Job, task: number, text: string): Promise<readonly (readonly Pair[])[]>;
   /**
-   * Runs reduce task `task`. `pairs` must be all pairs that the map tasks have produced for it, in any order. Resolves to
-   * the text of the output file, which may be empty.
+   * Runs reduce task `task`. `pairs` must be all pairs that the map tasks have produced for it, in
+   * any order. Resolves to the text of the output file, which may be empty.
    */
   reduce(job: Job, task: number, pairs: readonly Pair[]): Promise<string>;
 }
@@ -42,20 +51,29 @@ export interface Functions {
 /** The most characters that one `write` can carry. Write a longer file piece by piece. */
 export const WRITE_CHARS_MAX = 256;
 
-/** The requests that the file service `f1` answers. Each is atomic. A repeated request is carried out again. */
+/**
+ * The requests that the file service `f1` answers. Each is atomic. A repeated request is carried
+ * out again.
+ */
 export interface FileRpcs {
   read(args: {
     readonly name: string;
   }):
     | { readonly ok: true; readonly text: string }
     | { readonly ok: false; readonly error: 'no-file' };
-  /** Puts `text` at position `at` of the file, counted in characters. Creates the file if there is none. */
+  /**
+   * Puts `text` at position `at` of the file, counted in characters. Creates the file if there is
+   * none.
+   */
   write(args: {
     readonly name: string;
     readonly at: number;
     readonly text: string;
   }): { readonly ok: true } | { readonly ok: false; readonly error: 'too-long' };
-  /** Gives the file another name, in one step. It never replaces a file: if `to` exists, the answer is `exists`. */
+  /**
+   * Gives the file another name, in one step. It never replaces a file: if `to` exists, the answer
+   * is `exists`.
+   */
   rename(args: {
     readonly from: string;
     readonly to: string;
@@ -83,7 +101,10 @@ export interface Outputs {
   holds: { readonly name: string; readonly text: string; readonly by: NodeId };
 }
 
-/** What `inspect` returns. The grader shows it in traces, and in the message about a job that is not done. */
+/**
+ * What `inspect` returns. The grader shows it in traces, and in the message about a job that is not
+ * done.
+ */
 export interface CoordinatorState {
   /** The id of the current job; null when there is none. */
   readonly job: string | null;
@@ -95,11 +116,11 @@ export interface CoordinatorState {
 /** Your coordinator, on `m1`. */
 export interface CoordinatorLike {
   /**
-   * Resolves when all output files of the job are there and complete. From then on they belong to the caller, which
-   * takes them away. The caller orders one job after another.
+   * Resolves when all output files of the job are there and complete. From then on they belong to
+   * the caller, which takes them away. The caller orders one job after another.
    *
-   * Part D: the coordinator may crash before this resolves. The caller then calls again with the same job, as soon as
-   * the coordinator is back.
+   * Part D: the coordinator may crash before this resolves. The caller then calls again with the
+   * same job, as soon as the coordinator is back.
    */
   run(job: Job): Promise<void>;
   inspect(): CoordinatorState;

@@ -1,6 +1,7 @@
 /**
- * The contract of the membership lab: what your classes offer, what they report, and the bounds that they
- * keep. Given; the grader runs its own copy. What the members of a group send each other is yours to decide.
+ * The contract of the membership lab: what your classes offer, what they report, and the bounds
+ * that they keep. Given; the grader runs its own copy. What the members of a group send each other
+ * is yours to decide.
  */
 import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 
@@ -10,17 +11,23 @@ import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 export const DEAD_AT = 8;
 
 /**
- * Judges by heartbeats alone whether nodes are still there. It sends nothing. Its time is that of timers and
- * `performance.now()`; the wall clock may be set at any moment.
+ * Judges by heartbeats alone whether nodes are still there. It sends nothing. Its time is that of
+ * timers and `performance.now()`; the wall clock may be set at any moment.
  */
 export interface DetectorLike {
-  /** From now on this node is watched. None of its heartbeats has arrived yet, and perhaps none ever will. */
+  /**
+   * From now on this node is watched. None of its heartbeats has arrived yet, and perhaps none ever
+   * will.
+   */
   watch(of: NodeId): void;
-  /** A heartbeat of a watched node arrives now. The network may have lost some, and may bring one twice. */
+  /**
+   * A heartbeat of a watched node arrives now. The network may have lost some, and may bring one
+   * twice.
+   */
   heartbeat(from: NodeId): void;
   /**
-   * How much the silence of a watched node speaks against it by now: 0 for nothing, and {@link DEAD_AT} for
-   * enough. Asking changes nothing.
+   * How much the silence of a watched node speaks against it by now: 0 for nothing, and
+   * {@link DEAD_AT} for enough. Asking changes nothing.
    */
   suspicion(of: NodeId): number;
 }
@@ -29,11 +36,16 @@ export interface DetectorLike {
 
 /** After a change, all members that run agree again within this time on which members are alive. */
 export const AGREE_MS = 12_000;
-/** The same within each part, after the network is cut in parts: few members may have many deaths to find. */
+/**
+ * The same within each part, after the network is cut in parts: few members may have many deaths to
+ * find.
+ */
 export const AGREE_APART_MS = 24_000;
 /** A member that says nothing for no longer than this is not declared dead. */
 export const PATIENCE_MS = 1200;
-/** Messages that one member sends per second, requests and replies, on average over some seconds. */
+/**
+ * Messages that one member sends per second, requests and replies, on average over some seconds.
+ */
 export const MESSAGES_MAX = 24;
 /** After this time, `leave` has resolved. */
 export const LEAVE_MS = 3000;
@@ -51,8 +63,8 @@ export type MemberState =
 
 export interface MemberOutputs {
   /**
-   * From now on this member thinks so of another one. At each boot, a member begins with all of its `peers`
-   * alive, which it does not report. Others do not exist for it until it reports them.
+   * From now on this member thinks so of another one. At each boot, a member begins with all of its
+   * `peers` alive, which it does not report. Others do not exist for it until it reports them.
    */
   view: { readonly of: NodeId; readonly state: MemberState };
 }
@@ -62,8 +74,9 @@ export interface MemberLike {
   /** Called once per boot, after the constructor. */
   start(): void;
   /**
-   * Leaves the group. Resolves when this program may be switched off: by then, enough others know that it leaves
-   * to tell the rest. The program may also run on for a while. It takes part again after its next boot.
+   * Leaves the group. Resolves when this program may be switched off: by then, enough others know
+   * that it leaves to tell the rest. The program may also run on for a while. It takes part again
+   * after its next boot.
    */
   leave(): Promise<void>;
   /** Shown in replays and pages, after each event that changes it; nothing is judged by it. */
@@ -71,8 +84,9 @@ export interface MemberLike {
 }
 
 /**
- * What a member works with. `Rpcs` are the requests that members make of each other, which you define.
- * `peers` are the members that it was told of when it was installed. A newcomer is among nobody's `peers`, and
- * not all of its own need still be there. A member can call any other whose name it has heard.
+ * What a member works with. `Rpcs` are the requests that members make of each other, which you
+ * define. `peers` are the members that it was told of when it was installed. A newcomer is among
+ * nobody's `peers`, and not all of its own need still be there. A member can call any other whose
+ * name it has heard.
  */
 export type MemberContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, MemberOutputs>;

@@ -1,6 +1,6 @@
 /** Membership: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { keepCalls } from '../kit/calls.ts';
+import { recordCalls } from '../kit/calls.ts';
 import { detectorChecker } from './checks/detector.ts';
 import { group } from './checks/group.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -30,7 +30,7 @@ export default defineLab({
   // Each watches all that is reported, from the start.
   prepare: (cluster) => void ('w1' in cluster.ids ? detectorChecker(cluster) : group(cluster)),
   diagnose,
-  invariants: ({ id }) => (id.startsWith('A') ? [] : [keepCalls()]),
+  invariants: ({ id }) => (id.startsWith('A') ? [] : [recordCalls()]),
   parts: [
     { id: 'A', title: 'A failure detector', scenarios: detector },
     { id: 'B', title: 'Membership by gossip', scenarios: swim },

@@ -4,7 +4,10 @@
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
-/** A proposal number (§2.2). `node` is whoever uses it, so no two nodes have the same. Rounds begin at 1. */
+/**
+ * A proposal number (§2.2). `node` is whoever uses it, so no two nodes have the same. Rounds begin
+ * at 1.
+ */
 export interface Ballot {
   readonly round: number;
   readonly node: NodeId;
@@ -37,7 +40,10 @@ export interface Prepare {
 
 export interface Promised {
   readonly ok: true;
-  /** For each slot from `from` on in which any proposal was accepted, that with the highest ballot. In any order. */
+  /**
+   * For each slot from `from` on in which any proposal was accepted, that with the highest ballot.
+   * In any order.
+   */
   readonly accepted: readonly Proposal[];
 }
 
@@ -48,8 +54,8 @@ export interface Refusal {
 }
 
 /**
- * An acceptor refuses a request if, and only if, it has said ok to a higher ballot, in either kind of request.
- * What it says with `ok: true` is on its disk when the reply leaves.
+ * An acceptor refuses a request if, and only if, it has said ok to a higher ballot, in either kind
+ * of request. What it says with `ok: true` is on its disk when the reply leaves.
  */
 export interface AcceptorRpcs {
   prepare(args: Prepare): Promised | Refusal;
@@ -65,11 +71,16 @@ export interface Outputs {
 
 export type Context = NodeContext<AcceptorRpcs, Outputs>;
 
-/** Acceptors are called `a4`, `a7` …, and replicas `r2`, `r5` …. A node is not among its own peers. */
+/**
+ * Acceptors are called `a4`, `a7` …, and replicas `r2`, `r5` …. A node is not among its own peers.
+ */
 export const acceptorsIn = (peers: readonly NodeId[]) => peers.filter((id) => id.startsWith('a'));
 export const replicasIn = (peers: readonly NodeId[]) => peers.filter((id) => id.startsWith('r'));
 
-/** One value on the disk of a node, as JSON. A crash leaves the old one or the new one, never a mixture. */
+/**
+ * One value on the disk of a node, as JSON. A crash leaves the old one or the new one, never a
+ * mixture.
+ */
 export interface Memory<Saved> {
   /** What an earlier life left; undefined if there is nothing. */
   readonly found: Saved | undefined;
@@ -82,8 +93,8 @@ export interface Memory<Saved> {
 /** Part B. */
 export interface ProposerLike {
   /**
-   * Tries to get `value` chosen for slot 0, for as long as it takes. Resolves to the value that is chosen, which may be
-   * that of another proposer. It is called at most once in a life.
+   * Tries to get `value` chosen for slot 0, for as long as it takes. Resolves to the value that is
+   * chosen, which may be that of another proposer. It is called at most once in a life.
    */
   decide(value: string): Promise<Value>;
 }
@@ -103,8 +114,9 @@ export interface ReplicaLike {
   /** A leader gives the command a slot and returns true at once. Others return false. */
   propose(command: string): boolean;
   /**
-   * Part E. Resolves to a number of slots. This replica has applied at least so many, and no replica had applied more
-   * when `read` was called. Resolves to null if this replica does not lead, or learns that it no longer does.
+   * Part E. Resolves to a number of slots. This replica has applied at least so many, and no
+   * replica had applied more when `read` was called. Resolves to null if this replica does not
+   * lead, or learns that it no longer does.
    */
   read(): Promise<number | null>;
   /** Changes nothing. Further fields are shown in replays. */

@@ -1,6 +1,6 @@
 /** Paxos: the definition of the lab. */
 import { defineLab } from 'faultlab';
-import { keepCalls } from '../kit/calls.ts';
+import { recordCalls } from '../kit/calls.ts';
 import { acceptorInvariant } from './checks/acceptors.ts';
 import { learnerInvariant } from './checks/learners.ts';
 import { ledgerOf } from './checks/ledger.ts';
@@ -30,7 +30,7 @@ export default defineLab({
   explain,
   prepare: (cluster) => void ledgerOf(cluster, cluster.nodes),
   invariants: () => [
-    keepCalls(),
+    recordCalls(),
     wellFormed,
     acceptorInvariant(),
     proposerInvariant(),

@@ -4,14 +4,14 @@ import { conformance } from './checks/conformance.ts';
 import { invariants } from './checks/invariants.ts';
 import { raft } from './checks/workload.ts';
 import { diagnose } from './feedback/diagnosis.ts';
+import { messageFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
-import { hunts } from './hunts.ts';
 import { election } from './scenarios/a-election.ts';
 import { replication } from './scenarios/b-replication.ts';
 import { persistence } from './scenarios/c-persistence.ts';
 import { snapshots } from './scenarios/d-snapshots.ts';
 import { extensions } from './scenarios/e-stability-and-reads.ts';
-import { messageFormatters } from './words.ts';
+import { hunts } from './scenarios/h-random-faults.ts';
 
 export default defineLab({
   slug: 'raft',

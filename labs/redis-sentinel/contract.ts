@@ -10,5 +10,7 @@ export const LEDGER = 'ledger';
  */
 export type Outcome = 'ok' | 'fail' | 'unknown';
 
-/** After `harden`, a master refuses writes when it has heard from no replica for longer than this. */
+/**
+ * After `harden`, a master refuses writes when it has heard from no replica for longer than this.
+ */
 export const SILENCE_MAX_SECONDS = 3;

@@ -5,7 +5,9 @@ export type Command = readonly [name: string, key: string, ...rest: (string | nu
 
 export type Result =
   | { readonly outcome: 'ok'; readonly reply: unknown }
-  /** The command has not happened, and sending it elsewhere or later would not help: `WRONGTYPE`. */
+  /**
+   * The command has not happened, and sending it elsewhere or later would not help: `WRONGTYPE`.
+   */
   | { readonly outcome: 'fail' }
   /** It has happened once, or not at all. */
   | { readonly outcome: 'unknown' };

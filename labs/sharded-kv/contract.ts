@@ -1,11 +1,11 @@
 /**
  * The contract of the sharded KV lab: what passes between clients, controllers and groups, and what
- * your classes offer. This file is given: the grader uses its own copy. You may add RPCs, and fields to
- * messages, in your copy, because types are gone when your code runs. You may also add files of your
- * own.
+ * your classes offer. This file is given: the grader uses its own copy. You may add RPCs, and
+ * fields to messages, in your copy, because types are gone when your code runs. You may also add
+ * files of your own.
  *
- * The names of nodes: `k1` … are the controllers, and `c…` the clients. Every other letter is a group
- * of replicas: `p1`, `p2`, `p3` are group `p`.
+ * The names of nodes: `k1` … are the controllers, and `c…` the clients. Every other letter is a
+ * group of replicas: `p1`, `p2`, `p3` are group `p`.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -18,8 +18,8 @@ export type GroupId = string;
 export const SHARDS = 10;
 
 /**
- * By the first character, so that you can see it: `d` is in shard 0, `e` in 1 … `m` in 9. This holds
- * until a shard is split, in part G. From then on see {@link shardIn}.
+ * By the first character, so that you can see it: `d` is in shard 0, `e` in 1 … `m` in 9. This
+ * holds until a shard is split, in part G. From then on see {@link shardIn}.
  */
 export function shardOf(key: string): Shard {
   return key.charCodeAt(0) % SHARDS;
@@ -54,14 +54,15 @@ export function shardIn({ splits = [] }: Config, key: string): Shard {
 export const NO_CONFIG: Config = { num: 0, shards: Array(SHARDS).fill(null), groups: {} };
 
 /**
- * What an operator wants. A change makes the next configuration. An impossible change makes none. These
- * are impossible:
+ * What an operator wants. A change makes the next configuration. An impossible change makes none.
+ * These are impossible:
  *
  * - to let nobody join or leave
  * - to let groups join when one of them is already in
  * - to let groups leave when one of them is not in, or when they are all that are in
  * - to move a shard that does not exist, or to a group that is not in, or that already has it
- * - to split a shard at a key that does not belong to it, or at the key where it was itself split off
+ * - to split a shard at a key that does not belong to it, or at the key where it was itself split
+ *   off
  */
 export type Change =
   | { readonly kind: 'join'; readonly groups: Config['groups'] }
@@ -69,12 +70,14 @@ export type Change =
   /** Holds until the next `join` or `leave`, which distributes the shards evenly again. */
   | { readonly kind: 'move'; readonly shard: Shard; readonly group: GroupId }
   /**
-   * Part G. The keys of the shard from `at` on become a shard with the next number and the same owner.
+   * Part G. The keys of the shard from `at` on become a shard with the next number and the same
+   * owner.
    */
   | { readonly kind: 'split'; readonly shard: Shard; readonly at: string };
 
 /**
- * The configuration with that number. For a number that does not exist (for example −1), the latest.
+ * The configuration with that number. For a number that does not exist (for example −1), the
+ * latest.
  */
 export interface Query {
   readonly kind: 'query';
@@ -91,8 +94,8 @@ export type Operation =
   /** Compare and set: writes `to` if the key holds `from`. */
   | { readonly kind: 'cas'; readonly key: string; readonly from: string; readonly to: string }
   /**
-   * Part E. Keys of one shard, as they were at a time. With `until`, the keys may have versions after
-   * `at`, up to and including `until`. Then the result has the time of the latest of these as
+   * Part E. Keys of one shard, as they were at a time. With `until`, the keys may have versions
+   * after `at`, up to and including `until`. Then the result has the time of the latest of these as
    * `uncertain`.
    */
   | {
@@ -115,35 +118,39 @@ export interface Result {
   /** Part E. For a read, the values of the keys, in their order. */
   readonly values?: readonly string[];
   /**
-   * Part E. For a read, the time of a version that may have been written before or after the read was
-   * requested.
+   * Part E. For a read, the time of a version that may have been written before or after the read
+   * was requested.
    */
   readonly uncertain?: Timestamp;
-  /** Part F. For a read, the time of each version that was read, 0 for a key that was never written. */
+  /**
+   * Part F. For a read, the time of each version that was read, 0 for a key that was never written.
+   */
   readonly versions?: readonly Timestamp[];
 }
 
 // ── Part E: times ───────────────────────────────────────────────────────────────────────────────
 
 /**
- * A time of a hybrid logical clock (Kulkarni and others, 2014): milliseconds since 1970 × TICKS, plus a
- * counter below that. So times compare as numbers.
+ * A time of a hybrid logical clock (Kulkarni and others, 2014): milliseconds since 1970 × TICKS,
+ * plus a counter below that. So times compare as numbers.
  */
 export type Timestamp = number;
 export const TICKS = 4096;
 
 /**
  * The wall clocks of any two nodes differ by at most this. A node whose clock is further off is
- * refused. The grader leaves room for late messages: clocks are within four fifths of this bound, or at
- * least four times the bound apart. They may jump at any time, even while an operation waits by them.
+ * refused. The grader leaves room for late messages: clocks are within four fifths of this bound,
+ * or at least four times the bound apart. They may jump at any time, even while an operation waits
+ * by them.
  *
- * A time that cannot be right is not accepted either, whoever passes it on. No write gets a time that
- * is more than twice this bound in the future.
+ * A time that cannot be right is not accepted either, whoever passes it on. No write gets a time
+ * that is more than twice this bound in the future.
  */
 export const MAX_OFFSET_MS = 500;
 
 /**
- * A version that was overwritten this long ago may be gone, and a read at such a time may be refused.
+ * A version that was overwritten this long ago may be gone, and a read at such a time may be
+ * refused.
  */
 export const HISTORY_MS = 10_000;
 
@@ -192,14 +199,16 @@ export type TransactionOperation =
       readonly at: Timestamp | null;
     }
   /**
-   * To the anchor, from a part that has waited for a long time. Result: `done`; `{}` while it is open.
+   * To the anchor, from a part that has waited for a long time. Result: `done`; `{}` while it is
+   * open.
    */
   | { readonly kind: 'inquire'; readonly attempt: Attempt };
 
 // ── Messages ────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Who asks, and a number that grows with each operation of that client. It is the same in each attempt.
+ * Who asks, and a number that grows with each operation of that client. It is the same in each
+ * attempt.
  */
 export interface Numbered {
   readonly client: NodeId;
@@ -240,7 +249,10 @@ export interface ShardRpcs {
    * with the latest.
    */
   control(args: ControlArgs): { readonly ok: true; readonly config: Config } | Refusal;
-  /** To a replica. `ok` only when the operation has taken effect, once, in the group that owns the key. */
+  /**
+   * To a replica. `ok` only when the operation has taken effect, once, in the group that owns the
+   * key.
+   */
   request(args: RequestArgs): { readonly ok: true; readonly result: Result } | Refusal;
   /**
    * From the new owner's group to the old one's. Returns the shard, which the old group has stopped
@@ -278,24 +290,24 @@ export type ShardContext = NodeContext<ShardRpcs, ShardOutputs>;
 // ── What is given, and what you write ───────────────────────────────────────────────────────────
 
 /**
- * A replicated state machine under your class: your Raft, with the layer that you built on it in the
- * previous lab. Entries are applied in one order on all nodes of the group. `save` takes a snapshot
- * every SNAPSHOT_EVERY entries. Whoever submitted a command gets its result.
+ * A replicated state machine under your class: your Raft, with the layer that you built on it in
+ * the previous lab. Entries are applied in one order on all nodes of the group. `save` takes a
+ * snapshot every SNAPSHOT_EVERY entries. Whoever submitted a command gets its result.
  */
 export interface Replicated {
   /** Whether this node believes that it leads its group. */
   readonly isLeader: boolean;
   /**
-   * Puts a command (plain data) into the log. Resolves to what `apply` returned for it on this node.
-   * Resolves to null if this node does not lead, or has lost the lead meanwhile. Then the command may
-   * still be applied later, or may already have been applied. A node that is cut off finds that out
-   * only when it hears others again, so nothing urgent should wait for it.
+   * Puts a command (plain data) into the log. Resolves to what `apply` returned for it on this
+   * node. Resolves to null if this node does not lead, or has lost the lead meanwhile. Then the
+   * command may still be applied later, or may already have been applied. A node that is cut off
+   * finds that out only when it hears others again, so nothing urgent should wait for it.
    */
   submit(command: unknown): Promise<unknown>;
   /**
-   * Resolves to true when this node leads and has applied everything that was committed before the call
-   * (ReadIndex). Resolves to false if it cannot know, which may take as long as `submit`. Writes
-   * nothing to the log.
+   * Resolves to true when this node leads and has applied everything that was committed before the
+   * call (ReadIndex). Resolves to false if it cannot know, which may take as long as `submit`.
+   * Writes nothing to the log.
    */
   sync(): Promise<boolean>;
 }
@@ -303,7 +315,9 @@ export interface Replicated {
 /** A snapshot is taken after this many entries. */
 export const SNAPSHOT_EVERY = 50;
 
-/** What controllers and replicas have in common. With the same log, all must reach the same state. */
+/**
+ * What controllers and replicas have in common. With the same log, all must reach the same state.
+ */
 export interface StateMachine {
   /**
    * Executes a command of the log. Takes no virtual time, and depends only on the state and the
@@ -323,9 +337,13 @@ export interface ShardController extends StateMachine {
 
 /** Parts B, C, D. Your replica: `new Server(node, log, { group, controllers })` on each boot. */
 export interface ShardServer extends StateMachine {
-  /** The number of the configuration as applied, and the shards that are served in it, ascending. */
+  /**
+   * The number of the configuration as applied, and the shards that are served in it, ascending.
+   */
   status(): { readonly num: number; readonly serving: readonly Shard[] };
-  /** Every key that this replica holds and that is not empty, even in shards that are not served. */
+  /**
+   * Every key that this replica holds and that is not empty, even in shards that are not served.
+   */
   dump(): Readonly<Record<string, string>>;
 }
 
@@ -337,8 +355,8 @@ export interface Surroundings {
 
 /**
  * Your client: `new Client(node, controllers)`. A program calls one method at a time. Each call
- * resolves once the nodes that it needs can be reached, however long that takes, and never rejects. In
- * part E it also waits while clocks are too far apart.
+ * resolves once the nodes that it needs can be reached, however long that takes, and never rejects.
+ * In part E it also waits while clocks are too far apart.
  */
 export interface Kv {
   get(key: string): Promise<string>;
@@ -348,7 +366,9 @@ export interface Kv {
   cas(key: string, from: string, to: string): Promise<boolean>;
 }
 
-/** Parts A and G: what an operator does, with the same client. Resolves to what `control` returns. */
+/**
+ * Parts A and G: what an operator does, with the same client. Resolves to what `control` returns.
+ */
 export interface Operator {
   join(groups: Config['groups']): Promise<Config>;
   leave(groups: readonly GroupId[]): Promise<Config>;
@@ -359,8 +379,8 @@ export interface Operator {
 }
 
 /**
- * What was read at one time. `values` are in the order of the keys. The value of a key that was never
- * written is empty.
+ * What was read at one time. `values` are in the order of the keys. The value of a key that was
+ * never written is empty.
  */
 export interface Snapshot {
   readonly at: Timestamp;
@@ -368,19 +388,20 @@ export interface Snapshot {
 }
 
 /**
- * Part E, with the same client. Only these methods reject with an Error, when clocks are further apart
- * than MAX_OFFSET_MS, or when the requested time is too old. A write that was rejected may have taken
- * effect.
+ * Part E, with the same client. Only these methods reject with an Error, when clocks are further
+ * apart than MAX_OFFSET_MS, or when the requested time is too old. A write that was rejected may
+ * have taken effect.
  */
 export interface TimedKv {
   /**
    * Resolves to the time of the write. It is later than every time that this client has seen, by
-   * `putAt`, a snapshot or a transaction. A `get` gives no time, so the contract does not say whether
-   * its version counts as seen.
+   * `putAt`, a snapshot or a transaction. A `get` gives no time, so the contract does not say
+   * whether its version counts as seen.
    */
   putAt(key: string, value: string): Promise<Timestamp>;
   /**
-   * All keys at one time, including every write that was acknowledged, to any client, before the call.
+   * All keys at one time, including every write that was acknowledged, to any client, before the
+   * call.
    */
   snapshot(keys: readonly string[]): Promise<Snapshot>;
   /** All keys as they were at a time that `putAt` or `snapshot` gave, to this client or another. */
@@ -397,7 +418,8 @@ export interface Committed {
 export interface TransactionalKv {
   /**
    * All steps, in their order, as one: serializable. A get sees the appends before it. The client
-   * repeats an aborted transaction until it has taken effect, once. It rejects as {@link TimedKv} does.
+   * repeats an aborted transaction until it has taken effect, once. It rejects as {@link TimedKv}
+   * does.
    *
    * A client's own operations keep their order, including gets, whatever the clocks say. But a
    * transaction that only reads may miss what others were told less than 2 × MAX_OFFSET_MS before.

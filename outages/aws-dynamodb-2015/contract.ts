@@ -1,6 +1,7 @@
 /**
- * The contract of the outage: what passes between storage servers and the metadata service, what your
- * classes are given, and what a trigger may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: what passes between storage servers and the metadata service, what
+ * your classes are given, and what a trigger may contain. This file is given: the grader uses its
+ * own copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -37,15 +38,15 @@ export interface Server {
   /** Time since the membership was last confirmed. */
   readonly ageMs: number;
   /**
-   * Once it is this old the server must not be in service: its partitions may belong to another server
-   * by now.
+   * Once it is this old the server must not be in service: its partitions may belong to another
+   * server by now.
    */
   readonly maxAgeMs: number;
   /** How often a membership is confirmed in normal operation. */
   readonly renewEveryMs: number;
   /**
-   * Asks the metadata service once, and waits `waitMs` for the answer. When it comes the membership is
-   * confirmed and the server is in service. Each question costs the metadata service CPU time.
+   * Asks the metadata service once, and waits `waitMs` for the answer. When it comes the membership
+   * is confirmed and the server is in service. Each question costs the metadata service CPU time.
    * @throws {RpcError} no answer in time. A later answer is ignored
    */
   ask(waitMs: number): Promise<void>;

@@ -1,6 +1,6 @@
 /** Amazon DynamoDB, 20 September 2015, in miniature: a retry storm that outlives its cause. */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
 import type { RetryStormContract } from './checks/types.ts';
 import { questions } from './feedback/questions.ts';
@@ -19,7 +19,7 @@ export default defineOutage<RetryStormContract>({
     date: '2015-09-20',
     source: 'https://aws.amazon.com/message/5467D2/',
   },
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('membership')]),
+  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('membership')]),
   open: ['renew.ts', 'admit.ts'],
   given: ['contract.ts', 'system/storage.ts', 'system/metadata.ts'],
   methods: { s: ['begin', 'networkIsBack'], m: ['configure', 'work'], o: ['trigger'] },

@@ -5,7 +5,8 @@
 import type { NodeContext } from 'faultlab/node';
 
 /**
- * A plan is identified by its number. A higher number is newer. It says where every endpoint points.
+ * A plan is identified by its number. A higher number is newer. It says where every endpoint
+ * points.
  */
 export type Plan = number;
 
@@ -26,9 +27,9 @@ export interface Change extends Condition {
   readonly endpoint: string;
   readonly plan: Plan;
   /**
-   * A change removes the addresses of the previous plan and adds the new ones. When the previous plan
-   * is gone, the service does not know what to remove, and refuses the change. With `repair`, it
-   * removes whatever is there.
+   * A change removes the addresses of the previous plan and adds the new ones. When the previous
+   * plan is gone, the service does not know what to remove, and refuses the change. With `repair`,
+   * it removes whatever is there.
    */
   readonly repair?: boolean;
 }
@@ -67,24 +68,31 @@ export interface DnsOutputs {
 export type DnsContext = NodeContext<DnsRpcs, DnsOutputs>;
 export type DnsClientContext = NodeContext<DnsRpcs, Record<string, never>>;
 
-/** The DNS service, as `Enactor` in `enact.ts` sees it. Each call takes 50–150 ms, there and back. */
+/**
+ * The DNS service, as `Enactor` in `enact.ts` sees it. Each call takes 50–150 ms, there and back.
+ */
 export interface Dns {
   readonly endpoints: readonly string[];
-  /** All plans that exist, oldest first. @throws {RpcError} no answer within 2 s; so do all below */
+  /**
+   * All plans that exist, oldest first.
+   * @throws {RpcError} no answer within 2 s; so do all below
+   */
   plans(): Promise<readonly Plan[]>;
   record(endpoint: string): Promise<DnsRecord>;
   change(change: Change): Promise<ChangeOutcome>;
   remove(plan: Plan, token?: number): Promise<'done' | 'fenced'>;
-  /** A token, or undefined while another enactor holds the lease. An enactor renews its own lease. */
+  /**
+   * A token, or undefined while another enactor holds the lease. An enactor renews its own lease.
+   */
   lease(forMs: number): Promise<number | undefined>;
 }
 
 /** One thing that happens to the control plane. Virtual time. */
 export type Disturbance =
   /**
-   * From `atMs` on: as soon as this enactor, 1 … 3, has changed `afterChanges` endpoints to a plan, its
-   * process stops. It continues from where it stopped, at the moment when all endpoints have a plan
-   * that is `generations` newer.
+   * From `atMs` on: as soon as this enactor, 1 … 3, has changed `afterChanges` endpoints to a plan,
+   * its process stops. It continues from where it stopped, at the moment when all endpoints have a
+   * plan that is `generations` newer.
    */
   | {
       readonly do: 'stall-enactor';

@@ -1,4 +1,6 @@
-/** Amazon DynamoDB's DNS, 19 October 2025, in miniature: a control-plane race that empties a record. */
+/**
+ * Amazon DynamoDB's DNS, 19 October 2025, in miniature: a control-plane race that empties a record.
+ */
 import { defineOutage } from 'faultlab';
 import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
 import type { DnsRaceContract } from './checks/types.ts';

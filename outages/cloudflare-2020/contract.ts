@@ -1,8 +1,8 @@
 /**
  * The contract of the outage: the members of a store that agree by Raft, what the rules of their
- * elections see and can do, and what a trigger may contain. This file is given: the grader uses its own
- * copy. Names are those of Figure 2 of "In Search of an Understandable Consensus Algorithm (Extended
- * Version)".
+ * elections see and can do, and what a trigger may contain. This file is given: the grader uses its
+ * own copy. Names are those of Figure 2 of "In Search of an Understandable Consensus Algorithm
+ * (Extended Version)".
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -35,8 +35,8 @@ export interface AppendEntriesArgs {
 export interface MemberRpcs {
   requestVote(args: RequestVoteArgs): { readonly term: Term; readonly voteGranted: boolean };
   /**
-   * `matchIndex`: the logs agree up to this index. When the request is refused, they may agree up to
-   * it.
+   * `matchIndex`: the logs agree up to this index. When the request is refused, they may agree up
+   * to it.
    */
   appendEntries(args: AppendEntriesArgs): {
     readonly term: Term;
@@ -57,7 +57,8 @@ export interface MemberOutputs {
   campaigns: { readonly term: Term };
   leads: { readonly term: Term };
   /**
-   * A leader no longer leads. `term` is the higher one that it has seen, or its own when it resigned.
+   * A leader no longer leads. `term` is the higher one that it has seen, or its own when it
+   * resigned.
    */
   deposed: { readonly term: Term };
 }
@@ -82,11 +83,16 @@ export interface Self {
   readonly logEnd: LogEnd;
   /** Is a log that ends there at least as up to date as this one (§5.4.1)? */
   isUpToDate(other: LogEnd): boolean;
-  /** Time since another member was last heard as the leader, in ms; Infinity before the first time. */
+  /**
+   * Time since another member was last heard as the leader, in ms; Infinity before the first time.
+   */
   readonly leaderSilentMs: number;
   /** On a leader: time since this peer last answered, or since the election. Elsewhere Infinity. */
   answeredAgoMs(peer: NodeId): number;
-  /** Resolves to what `answer` of a peer's `Election` returns; undefined when nothing comes in 500 ms. */
+  /**
+   * Resolves to what `answer` of a peer's `Election` returns; undefined when nothing comes in 500
+   * ms.
+   */
   ask(peer: NodeId, question: unknown): Promise<unknown>;
   /** Becomes a candidate of the next term, and asks all others for their votes (§5.2). */
   campaign(): void;
@@ -94,7 +100,9 @@ export interface Self {
   resign(): void;
 }
 
-/** What a member asks its `Election`. The member itself ensures safety: one vote per term, §5.4.1. */
+/**
+ * What a member asks its `Election`. The member itself ensures safety: one vote per term, §5.4.1.
+ */
 export interface Rules {
   /** The range, in ms, from which each election timeout is drawn; a leader sends every 100 ms. */
   readonly timeoutMs: readonly [number, number];
@@ -108,7 +116,10 @@ export interface Rules {
   answer(question: unknown, from: NodeId): unknown;
 }
 
-/** One thing that happens, from `atMs` until `forMs` later. Virtual time. Members are given by number. */
+/**
+ * One thing that happens, from `atMs` until `forMs` later. Virtual time. Members are given by
+ * number.
+ */
 export type Disturbance =
   /** The switch drops what goes from `n<a>` to `n<b>` and back. */
   | {

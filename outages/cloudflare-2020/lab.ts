@@ -1,4 +1,7 @@
-/** Cloudflare, 2 November 2020, in miniature: a switch half fails, and a store elects leaders without end. */
+/**
+ * Cloudflare, 2 November 2020, in miniature: a switch half fails, and a store elects leaders
+ * without end.
+ */
 import { defineOutage } from 'faultlab';
 import { LONG_RUN_SEEDS, SEEDS } from './checks/seeds.ts';
 import type { PartialPartitionContract } from './checks/types.ts';

@@ -1,11 +1,12 @@
 /**
- * The contract of the outage: feature files, who makes and who reads them, what your classes are given,
- * and what a trigger may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: feature files, who makes and who reads them, what your classes are
+ * given, and what a trigger may contain. This file is given: the grader uses its own copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
 /**
- * Something by which bots are recognised. A request that shows it has its weight added to the score.
+ * Something by which bots are recognised. A request that shows it has its weight added to the
+ * score.
  */
 export interface Feature {
   readonly name: string;
@@ -21,7 +22,8 @@ export interface FeatureFile {
 /** How many features fit into the memory that an edge reserves for them. */
 export const FEATURES_MAX = 20;
 /**
- * Weights add up to 100. A request with a higher score than this is regarded as a bot's, and blocked.
+ * Weights add up to 100. A request with a higher score than this is regarded as a bot's, and
+ * blocked.
  */
 export const BOT_SCORE = 50;
 
@@ -76,8 +78,11 @@ export type DatabaseContext = NodeContext<DatabaseRpcs, Record<string, never>>;
 export type EdgeContext = NodeContext<EdgeRpcs, EdgeOutputs>;
 export type GeneratorContext = NodeContext<DatabaseRpcs & EdgeRpcs, GeneratorOutputs>;
 
-/** What an edge has on its disk, as `Bots` in `bots.ts` sees it. It survives when the edge goes down. */
-export interface Kept {
+/**
+ * What an edge has on its disk, as `Bots` in `bots.ts` sees it. It survives when the edge goes
+ * down.
+ */
+export interface EdgeDisk {
   readonly file: FeatureFile | undefined;
   keep(file: FeatureFile): void;
 }
@@ -94,9 +99,9 @@ export interface Fleet {
 /** One thing that happens to the network. Virtual time. */
 export type Disturbance =
   /**
-   * From `atMs` on, one shard after another, `everyMs` apart, is given new permissions, until `shards` of
-   * ten have them. The query of the generator then finds each feature there twice: once by its own name,
-   * and once in the table below.
+   * From `atMs` on, one shard after another, `everyMs` apart, is given new permissions, until
+   * `shards` of ten have them. The query of the generator then finds each feature there twice: once
+   * by its own name, and once in the table below.
    */
   | {
       readonly do: 'change-permissions';
@@ -113,3 +118,6 @@ export type Disturbance =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly Disturbance[];
+
+/** @deprecated Use {@link EdgeDisk}. */
+export type Kept = EdgeDisk;

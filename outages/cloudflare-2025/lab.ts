@@ -1,6 +1,8 @@
-/** Cloudflare, 18 November 2025, in miniature: a generated file that nobody expected to be wrong. */
+/**
+ * Cloudflare, 18 November 2025, in miniature: a generated file that nobody expected to be wrong.
+ */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
 import type { FeatureFileContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -31,7 +33,7 @@ export default defineOutage<FeatureFileContract>({
     source: 'https://blog.cloudflare.com/18-november-2025-outage/',
   },
   diagnose,
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('load', 'health')]),
+  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('load', 'health')]),
   open: ['bots.ts', 'rollout.ts'],
   given: ['contract.ts', 'system/edge.ts', 'system/generator.ts', 'system/database.ts'],
   methods: {

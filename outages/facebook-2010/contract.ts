@@ -1,6 +1,6 @@
 /**
- * The contract of the outage: configuration values, where they are kept, what your class is given, and
- * what a trigger may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: configuration values, where they are kept, what your class is given,
+ * and what a trigger may contain. This file is given: the grader uses its own copy.
  */
 import type { NodeContext } from 'faultlab/node';
 
@@ -56,14 +56,17 @@ export interface Settings {
   readonly queryMs: number;
 }
 
-/** The cache, as `Config` in `config.ts` sees it. One that does not answer for 500 ms counts as empty. */
+/**
+ * The cache, as `Config` in `config.ts` sees it. One that does not answer for 500 ms counts as
+ * empty.
+ */
 export interface Cache {
   get(key: string): Promise<Value | undefined>;
   set(key: string, value: Value): Promise<void>;
   remove(key: string): Promise<void>;
   /**
-   * True for the first to ask, false for all others until `forMs` have passed since. You choose what a
-   * name means.
+   * True for the first to ask, false for all others until `forMs` have passed since. You choose
+   * what a name means.
    */
   claim(name: string, forMs: number): Promise<boolean>;
 }
@@ -80,8 +83,8 @@ export interface Store {
 /** One thing that happens to the site, from `atMs` on. Virtual time. */
 export type Disturbance =
   /**
-   * Somebody changes a value, in the database and in the cache, into one that is not valid. `forMs` later
-   * it is corrected in both.
+   * Somebody changes a value, in the database and in the cache, into one that is not valid. `forMs`
+   * later it is corrected in both.
    */
   | { readonly do: 'publish-invalid'; readonly atMs: number; readonly forMs: number }
   /** What the cache has is damaged; the database has the right value. */

@@ -1,6 +1,6 @@
 /** Facebook, 23 September 2010, in miniature: a cache that is kept empty by those who repair it. */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
 import { keysOf } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
@@ -28,7 +28,7 @@ export default defineOutage<CacheRepairContract>({
     source:
       'https://www.facebook.com/notes/facebook-engineering/more-details-on-todays-outage/431441338919',
   },
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('claim', 'query', 'set', 'remove')]),
+  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('claim', 'query', 'set', 'remove')]),
   open: ['config.ts'],
   given: ['contract.ts', 'system/web.ts', 'system/cache.ts', 'system/database.ts'],
   methods: {

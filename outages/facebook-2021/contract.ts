@@ -1,6 +1,6 @@
 /**
- * The contract of the outage: what sites ask data centres and each other, what your class is given, and
- * what a trigger may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: what sites ask data centres and each other, what your class is given,
+ * and what a trigger may contain. This file is given: the grader uses its own copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -48,7 +48,8 @@ export interface Site extends View {
 /** One thing that happens, from `atMs` on. Virtual time. */
 export type Disturbance =
   /**
-   * A command takes the links of this share of the sites out of the backbone, until people repair it.
+   * A command takes the links of this share of the sites out of the backbone, until people repair
+   * it.
    */
   | { readonly do: 'run-command'; readonly share: number; readonly atMs: number }
   /** This many of the three data centres are without power. */

@@ -1,6 +1,9 @@
-/** Facebook, 4 October 2021, in miniature: every site takes itself off the internet, for a good reason. */
+/**
+ * Facebook, 4 October 2021, in miniature: every site takes itself off the internet, for a good
+ * reason.
+ */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -28,7 +31,7 @@ export default defineOutage<BackboneContract>({
     date: '2021-10-04',
     source: 'https://engineering.fb.com/2021/10/05/networking-traffic/outage-details/',
   },
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('view')]),
+  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('view')]),
   open: ['advertise.ts'],
   given: ['contract.ts', 'system/site.ts', 'system/data-centre.ts'],
   methods: { s: [], d: [], o: ['trigger'] },

@@ -1,6 +1,6 @@
 /**
- * The contract of the outage: policies, how a task starts, and what a trigger may contain. This file is
- * given: the grader uses its own copy.
+ * The contract of the outage: policies, how a task starts, and what a trigger may contain. This
+ * file is given: the grader uses its own copy.
  */
 import type { NodeContext } from 'faultlab/node';
 
@@ -33,7 +33,10 @@ export interface TaskOutputs {
   starting: Record<string, never>;
   up: { readonly afterMs: number };
   down: { readonly reason: 'crashed' | 'too-slow' };
-  /** Row by row, whether its policy lets a request through: one far within every quota, and one beyond. */
+  /**
+   * Row by row, whether its policy lets a request through: one far within every quota, and one
+   * beyond.
+   */
   judged: { readonly within: readonly boolean[]; readonly beyond: readonly boolean[] };
 }
 

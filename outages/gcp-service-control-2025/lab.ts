@@ -1,6 +1,8 @@
-/** Google Cloud's Service Control, 12 June 2025, in miniature: poison data, and the herd after it. */
+/**
+ * Google Cloud's Service Control, 12 June 2025, in miniature: poison data, and the herd after it.
+ */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
 import type { ServiceControlContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
@@ -28,7 +30,7 @@ export default defineOutage<ServiceControlContract>({
     source: 'https://status.cloud.google.com/incidents/ow5i3PPK96RduMcb1SsW',
   },
   diagnose,
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('mayStart', 'started')]),
+  invariants: ({ shipped }) => (shipped ? [] : [recordCalls('mayStart', 'started')]),
   open: ['check.ts', 'start.ts', 'admit.ts'],
   given: ['contract.ts', 'system/task.ts', 'system/datastore.ts'],
   methods: { t: ['begin', 'kill', 'policyChanged'], d: ['configure', 'write'], o: ['trigger'] },

@@ -1,6 +1,6 @@
 /**
- * The contract of the outage: databases in two regions, what the failover sees and can do, and what a
- * trigger may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: databases in two regions, what the failover sees and can do, and what
+ * a trigger may contain. This file is given: the grader uses its own copy.
  */
 import type { NodeContext, NodeId } from 'faultlab/node';
 
@@ -29,14 +29,16 @@ export interface Status {
   /** For a replica: time since the database that it follows last answered. */
   readonly sourceSilentMs: number;
   /**
-   * It has writes that the database it follows lacks, and so cannot follow it. It learns this from that
-   * database, so a database that has just come back does not know it yet.
+   * It has writes that the database it follows lacks, and so cannot follow it. It learns this from
+   * that database, so a database that has just come back does not know it yet.
    */
   readonly isDiverged: boolean;
 }
 
 export interface DatabaseRpcs {
-  /** Called by an application. Refused unless the database is the primary, and may still believe so. */
+  /**
+   * Called by an application. Refused unless the database is the primary, and may still believe so.
+   */
   write(args: { readonly id: string }): { readonly ok: boolean; readonly epoch: Epoch };
   /** What comes after a position, as long as the entry before it is the same here. */
   entries(args: {
@@ -45,7 +47,8 @@ export interface DatabaseRpcs {
   }): { readonly entries: readonly Entry[] } | { readonly diverged: true };
   history(args: Record<string, never>): EpochHistory;
   /**
-   * Called by the controller, like everything below. A primary not asked for `leaseMs` refuses writes.
+   * Called by the controller, like everything below. A primary not asked for `leaseMs` refuses
+   * writes.
    */
   status(args: { readonly leaseMs: number | null }): Status;
   promote(args: { readonly epoch: Epoch }): boolean;
@@ -78,7 +81,7 @@ export type AppContext = NodeContext<DatabaseRpcs, AppOutputs>;
 export type ControllerContext = NodeContext<DatabaseRpcs, Record<string, never>>;
 
 /** A database as the controller last saw it. */
-export interface Seen extends Status {
+export interface DatabaseView extends Status {
   readonly name: NodeId;
   readonly region: Region;
   /** Time since it last answered; everything else is as of then. Asked once a second. */
@@ -87,27 +90,27 @@ export interface Seen extends Status {
 
 export interface View {
   /** The one that was promoted last, whether it can be reached or not. */
-  readonly primary: Seen;
-  readonly replicas: readonly Seen[];
+  readonly primary: DatabaseView;
+  readonly replicas: readonly DatabaseView[];
 }
 
 /** What `Failover` in `failover.ts` can do. */
 export interface Fleet {
   /**
-   * Makes a database the primary. If the old one answers, it stops first, and the new one gets up to 5
-   * s to fetch what it lacks; otherwise the new one takes writes at once, with the writes that it has.
-   * All databases that can be reached follow it, now or later, and applications are told. False when it
-   * did not answer.
+   * Makes a database the primary. If the old one answers, it stops first, and the new one gets up
+   * to 5 s to fetch what it lacks; otherwise the new one takes writes at once, with the writes that
+   * it has. All databases that can be reached follow it, now or later, and applications are told.
+   * False when it did not answer.
    */
   promote(name: NodeId): Promise<boolean>;
   /**
-   * Gives people the writes of a diverged database that the primary lacks. They will bring them back
-   * in. Resolves to the number of writes, or to undefined when a database did not answer.
+   * Gives people the writes of a diverged database that the primary lacks. They will bring them
+   * back in. Resolves to the number of writes, or to undefined when a database did not answer.
    */
   setAside(name: NodeId): Promise<number | undefined>;
   /**
-   * Removes from a diverged database the writes that the primary lacks, so that it can follow. They are
-   * gone, except for those that were set aside. Resolves to their number.
+   * Removes from a diverged database the writes that the primary lacks, so that it can follow. They
+   * are gone, except for those that were set aside. Resolves to their number.
    */
   rejoin(name: NodeId): Promise<number | undefined>;
 }
@@ -125,3 +128,6 @@ export type Disturbance =
 
 /** What `trigger.ts` exports. */
 export type Trigger = readonly Disturbance[];
+
+/** @deprecated Use {@link DatabaseView}. */
+export type Seen = DatabaseView;

@@ -2,7 +2,7 @@
 import { defineOutage } from 'faultlab';
 import { SEEDS } from './checks/seeds.ts';
 import type { RegionFailoverContract } from './checks/types.ts';
-import { diagnose } from './close-up.ts';
+import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {

@@ -4,7 +4,9 @@
 export type Trigger = readonly Event[];
 
 export type Event =
-  /** Spam, and a job that deletes a user with all that is theirs: this many megabytes are written. */
+  /**
+   * Spam, and a job that deletes a user with all that is theirs: this many megabytes are written.
+   */
   | { readonly do: 'load'; readonly megabytes: number }
   /** The nightly backup runs: on an application server, or on the host of the primary. */
   | { readonly do: 'backup-on-app' | 'backup-on-db' }
@@ -16,8 +18,8 @@ export type Event =
 /** What `backup` says. */
 export type Backup =
   /**
-   * A backup that can be restored, below `cluster.archiveDir`: a file with SQL, as `pg_dump` writes it
-   * without `-F`, or a folder that a server starts from.
+   * A backup that can be restored, below `cluster.archiveDir`: a file with SQL, as `pg_dump` writes
+   * it without `-F`, or a folder that a server starts from.
    */
   | { readonly path: string }
   /** There is none, and why. */

@@ -20,7 +20,10 @@ export type Holder =
   /** A session that keeps vacuum from a table. */
   | { readonly kind: 'session'; readonly pid: number };
 
-/** What `alarms` says once half of all transactions are used up: 2^30 of the 2^31 that can be told apart. */
+/**
+ * What `alarms` says once half of all transactions are used up: 2^30 of the 2^31 that can be told
+ * apart.
+ */
 export interface Alarm {
   /** What holds freezing back; empty when vacuum alone is enough. */
   readonly holders: readonly Holder[];

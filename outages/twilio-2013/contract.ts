@@ -1,12 +1,14 @@
 /**
- * The contract of the outage: usage, balances and charges, what your class is given, and what a trigger
- * may contain. This file is given: the grader uses its own copy.
+ * The contract of the outage: usage, balances and charges, what your class is given, and what a
+ * trigger may contain. This file is given: the grader uses its own copy.
  */
 import type { NodeContext } from 'faultlab/node';
 
 /** One call or message of a customer, to be paid from the account's balance. */
 export interface Usage {
-  /** Unique. The journal gives out a usage again and again until it is done, always with this id. */
+  /**
+   * Unique. The journal gives out a usage again and again until it is done, always with this id.
+   */
   readonly id: string;
   readonly account: string;
   readonly amount: number;
@@ -68,15 +70,17 @@ export interface Billing {
   /** What the store says. @throws {RpcError} no answer within 1 s */
   balance(account: string): Promise<number>;
   /**
-   * Adds to a balance, or deducts from it, and resolves to the new balance. With an `id`, only once: when
-   * the store has added something under the same id before, it adds nothing, and returns the balance.
+   * Adds to a balance, or deducts from it, and resolves to the new balance. With an `id`, only
+   * once: when the store has added something under the same id before, it adds nothing, and returns
+   * the balance.
    * @throws {ReadOnlyError} the store does not write
    * @throws {RpcError} no answer within 1 s: it may have been added
    */
   add(account: string, amount: number, id?: string): Promise<number>;
   /**
-   * Charges the card of an account {@link RECHARGE}. Resolves to the id of the charge. With a `key`, only
-   * once: when a charge was made under the same key before, nothing is charged, and its id is returned.
+   * Charges the card of an account {@link RECHARGE}. Resolves to the id of the charge. With a
+   * `key`, only once: when a charge was made under the same key before, nothing is charged, and its
+   * id is returned.
    * @throws {RpcError} no answer within 2 s: it may have been charged, or may be later
    */
   charge(account: string, key?: string): Promise<string>;
@@ -87,8 +91,9 @@ export interface Billing {
 /** One thing that happens, from `atMs` until `forMs` later. Virtual time. */
 export type Disturbance =
   /**
-   * The store is restarted, and until somebody corrects its configuration and restarts it once more it
-   * has loaded its file (`loads: 1`) or nothing (0), and can be written (`writable: 1`) or not (0).
+   * The store is restarted, and until somebody corrects its configuration and restarts it once more
+   * it has loaded its file (`loads: 1`) or nothing (0), and can be written (`writable: 1`) or not
+   * (0).
    */
   | {
       readonly do: 'restart-store';

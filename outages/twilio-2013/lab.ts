@@ -1,6 +1,9 @@
-/** Twilio's billing, 18 July 2013, in miniature: a store that answers wrongly, and a charge without a key. */
+/**
+ * Twilio's billing, 18 July 2013, in miniature: a store that answers wrongly, and a charge without
+ * a key.
+ */
 import { defineOutage } from 'faultlab';
-import { keepCalls } from '../../labs/kit/calls.ts';
+import { recordCalls } from '../../labs/kit/calls.ts';
 import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
 import type { BillingContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -32,7 +35,8 @@ export default defineOutage<BillingContract>({
     source:
       'https://www.twilio.com/blog/2013/07/billing-incident-post-mortem-breakdown-analysis-and-root-cause.html',
   },
-  invariants: ({ shipped }) => (shipped ? [] : [keepCalls('balance', 'add', 'charge', 'charges')]),
+  invariants: ({ shipped }) =>
+    shipped ? [] : [recordCalls('balance', 'add', 'charge', 'charges')],
   open: ['recharge.ts'],
   given: [
     'contract.ts',

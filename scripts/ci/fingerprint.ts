@@ -1,7 +1,7 @@
 /**
- * The fingerprint of a suite is a hash of all that its outcome depends on. Code counts without its comments, types
- * and formatting. The simulator counts through the trace hashes that it produces, so a change to it that moves no
- * hash makes no lab due.
+ * The fingerprint of a suite is a hash of all that its outcome depends on. Code counts without its
+ * comments, types and formatting. The simulator counts through the trace hashes that it produces,
+ * so a change to it that moves no hash makes no lab due.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -49,7 +49,10 @@ function definitionOf(slug: string): string {
   return outputFiles[0]?.text ?? '';
 }
 
-/** Matches a use of the checkers: the method of `Cluster`, or a name that `faultlab` exports from them. */
+/**
+ * Matches a use of the checkers: the method of `Cluster`, or a name that `faultlab` exports from
+ * them.
+ */
 function checkerPattern(): RegExp {
   const index = readFileSync(join(ROOT, 'grader', 'index.ts'), 'utf8');
   const lists = [...index.matchAll(/export \{([^}]*)\} from '\.\/checkers\//g)];

@@ -7,13 +7,15 @@ export interface Job {
   /** For bash, in the root of the repository. */
   readonly command: string;
   /**
-   * What limits its speed. A `cpu` job fills all cores. A `servers` job mostly waits for real time to pass, so
-   * several of them run beside one `cpu` job.
+   * What limits its speed. A `cpu` job fills all cores. A `servers` job mostly waits for real time
+   * to pass, so several of them run beside one `cpu` job.
    */
   readonly lane: 'cpu' | 'servers';
 }
 
-/** A job that is too slow for every run. It is due when the fingerprint of its inputs has changed. */
+/**
+ * A job that is too slow for every run. It is due when the fingerprint of its inputs has changed.
+ */
 export interface Suite extends Job {
   readonly inputs: Inputs;
   /** The command with other seeds, for time that is left. Absent where nothing is random. */
@@ -22,7 +24,9 @@ export interface Suite extends Job {
 
 /** All that the outcome of a suite depends on. */
 export interface Inputs {
-  /** Each stands for its definition, skeleton and solutions, and for what of the grader it runs on. */
+  /**
+   * Each stands for its definition, skeleton and solutions, and for what of the grader it runs on.
+   */
   readonly labs?: readonly string[];
   /** Files and folders, from the root of the repository. */
   readonly paths?: readonly string[];
@@ -30,7 +34,10 @@ export interface Inputs {
 
 export interface JobResult {
   readonly job: Job;
-  /** `out of time`: the run had no time left to start or finish it, which says nothing about the job. */
+  /**
+   * `out of time`: the run had no time left to start or finish it, which says nothing about the
+   * job.
+   */
   readonly status: 'passed' | 'failed' | 'out of time';
   readonly seconds: number;
   /** The end of what it printed. */

@@ -1,6 +1,9 @@
-/** `.ci/passed.json` has, for each deep suite, the fingerprint with which it last passed and how long that took. */
+/**
+ * `.ci/passed.json` has, for each deep suite, the fingerprint with which it last passed and how
+ * long that took.
+ */
 import { existsSync, readFileSync } from 'node:fs';
-import { writeWhole } from '../../grader/os/files.ts';
+import { writeAtomically } from '../../grader/os/files.ts';
 
 export interface Pass {
   readonly fingerprint: string;
@@ -13,8 +16,8 @@ export const readLedger = (file: string): Ledger =>
   existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 
 /**
- * Adds a pass, and drops the suites that no longer exist. It reads the file again, as another run may have written it.
- * Each suite has one line, so that changes to different labs merge.
+ * Adds a pass, and drops the suites that no longer exist. It reads the file again, as another run
+ * may have written it. Each suite has one line, so that changes to different labs merge.
  */
 export function recordPass(
   file: string,
@@ -27,5 +30,5 @@ export function recordPass(
     const entry = ledger[name];
     return entry === undefined ? [] : `  ${JSON.stringify(name)}: ${JSON.stringify(entry)}`;
   });
-  writeWhole(file, `{\n${lines.join(',\n')}\n}\n`);
+  writeAtomically(file, `{\n${lines.join(',\n')}\n}\n`);
 }

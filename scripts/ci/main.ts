@@ -1,5 +1,6 @@
 /**
- * All that must hold before a change lands; `.ci/run` and the GitHub workflow call it. CONTRIBUTING.md explains it.
+ * All that must hold before a change lands; `.ci/run` and the GitHub workflow call it.
+ * CONTRIBUTING.md explains it.
  *
  *     npm run ci                         the fixed jobs, the deep suites that are due, then fresh seeds
  *     npm run ci -- --list               which deep suites are due
@@ -15,7 +16,7 @@ import { execute, killRunningJobs } from './execute.ts';
 import { Fingerprinter } from './fingerprint.ts';
 import type { Job, JobResult, Suite } from './job.ts';
 import { readLedger, recordPass } from './ledger.ts';
-import { deepSuites, FRONT_DOOR, fixedJobs } from './plan.ts';
+import { deepSuites, fixedJobs, NPM_TEST } from './plan.ts';
 import { reseededJobs, runJobs } from './schedule.ts';
 import { formatResult, summarize } from './summary.ts';
 
@@ -86,7 +87,7 @@ function runAll(jobs: readonly Job[], untilMs: (job: Job) => number): Promise<Jo
 const noLimit = () => Number.POSITIVE_INFINITY;
 
 async function runEverything(due: readonly Job[]): Promise<JobResult[]> {
-  const first = await runAll([FRONT_DOOR], noLimit);
+  const first = await runAll([NPM_TEST], noLimit);
   const limitOf = (job: Job) => (due.includes(job) ? DUE_UNTIL_MS : noLimit());
   const rest = await runAll([...fixedJobs(labs), ...due], limitOf);
   const commit = await execa({ cwd: ROOT, reject: false })`git rev-parse HEAD`;

@@ -7,7 +7,9 @@ const onNode = (version: number, args: string) => `npx -y -p node@${version} nod
 
 const NODE_VERSIONS = [22, 24, 26];
 
-/** These start so slowly that every run tries one scenario, and their jars are fetched on first use. */
+/**
+ * These start so slowly that every run tries one scenario, and their jars are fetched on first use.
+ */
 const isOnJvm = ({ on }: ServerLab) => on === 'kafka' || on === 'cassandra';
 
 function onLocalServers(lab: ServerLab, args: string): string {
@@ -16,9 +18,9 @@ function onLocalServers(lab: ServerLab, args: string): string {
 }
 
 /** The README's test command. It runs first and alone, as its duration is a promise to users. */
-export const FRONT_DOOR: Job = { name: 'npm test', command: 'npm test', lane: 'cpu' };
+export const NPM_TEST: Job = { name: 'npm test', command: 'npm test', lane: 'cpu' };
 
-/** What every run checks after {@link FRONT_DOOR}, whatever has changed. */
+/** What every run checks after {@link NPM_TEST}, whatever has changed. */
 export function fixedJobs(labs: readonly Lab[]): Job[] {
   const cpu = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
   const servers = (name: string, command: string): Job => ({ name, command, lane: 'servers' });
@@ -26,7 +28,7 @@ export function fixedJobs(labs: readonly Lab[]): Job[] {
     cpu('demo', 'npx lab demo'),
     ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo'))),
     cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
-    cpu('long tests', npm('test:long')),
+    cpu('long tests', `bash scripts/verify/backends.sh with-images ${npm('test:long')}`),
     cpu(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',

@@ -1,4 +1,6 @@
-/** Decides when each job runs. It does no I/O: the caller gives it a clock, and a way to run a job. */
+/**
+ * Decides when each job runs. It does no I/O: the caller gives it a clock, and a way to run a job.
+ */
 import type { Job, JobResult, Suite } from './job.ts';
 
 export interface ScheduleOptions {
@@ -11,7 +13,9 @@ export interface ScheduleOptions {
   readonly run: (job: Job, limitMs: number) => Promise<JobResult>;
 }
 
-/** Runs the jobs of each lane in their order, and goes on after a failure. Every job gets a result. */
+/**
+ * Runs the jobs of each lane in their order, and goes on after a failure. Every job gets a result.
+ */
 export async function runJobs(
   jobs: readonly Job[],
   options: ScheduleOptions,
@@ -34,8 +38,8 @@ export async function runJobs(
 }
 
 /**
- * Jobs for the time that is left: suites with seeds that the commit's hash chooses, in an order that it chooses too.
- * So each commit tries something new, and a failure can be repeated.
+ * Jobs for the time that is left: suites with seeds that the commit's hash chooses, in an order
+ * that it chooses too. So each commit tries something new, and a failure can be repeated.
  */
 export function reseededJobs(suites: readonly Suite[], commit: string): Job[] {
   // Far from the seeds 1, 2, 3 … of the usual runs.

@@ -1,36 +1,36 @@
 /**
  * The parts of the documentation that would drift if people wrote them: the course table, tables of
- * scenarios, sample outputs, common mistakes. A page holds a pair of markers, `<!-- generated: NAME -->`
- * and `<!-- end -->`; what is between them is made here. `docs.test.ts` fails when a page is out
- * of date, and `npm run docs` rewrites it.
+ * scenarios, sample outputs, common mistakes. A page holds a pair of markers,
+ * `<!-- generated: NAME -->` and `<!-- end -->`; what is between them is made here. `docs.test.ts`
+ * fails when a page is out of date, and `npm run docs` rewrites it.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
-import { NAME_CHARS_MAX } from '../../grader/bundler/names.ts';
+import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
 import { checkListAppend } from '../../grader/checkers/transactions/check.ts';
-import { describeTransactionResult } from '../../grader/checkers/transactions/tell.ts';
+import { describeTransactionResult } from '../../grader/checkers/transactions/describe.ts';
 import { MESSAGE_BYTES_MAX } from '../../grader/cluster/delivery.ts';
 import { LOG_LINES_MAX } from '../../grader/cluster/process.ts';
 import { grade } from '../../grader/grading/grade.ts';
 import type { SeedChoice } from '../../grader/grading/options.ts';
 import { course, outages, syllabus } from '../../grader/lab/catalog.ts';
 import {
+  asSimulated,
   findScenario,
   isOnServers,
   type Lab,
   type Part,
   pointsOfPart,
   scenariosOf,
-  simulated,
 } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { ISOLATIONS, type Isolation } from '../../grader/os/isolation.ts';
-import { labFolder, ROOT, testsTheGrader } from '../../grader/os/paths.ts';
+import { isGraderFixture, labFolder, ROOT } from '../../grader/os/paths.ts';
 import { TIMERS_MAX } from '../../grader/realm/globals.ts';
 import { chartLines } from '../../grader/report/chart.ts';
 import { formats } from '../../grader/report/formats/index.ts';
@@ -44,8 +44,13 @@ import { FILE_BYTES_MAX } from '../../grader/sim/disk-request.ts';
 import { namesOf } from '../../grader/sim/names.ts';
 import { EVENTS_MAX } from '../../grader/sim/simulation.ts';
 import { isSource, LIMITS } from '../../grader/submission/collect.ts';
-import { BREAKS, CASES, type End, ESCAPED, OTHERS } from '../../grader/testdata/hostile/cases.ts';
-import { recorded } from '../../grader/testing/histories/recorded.ts';
+import {
+  BREAKS,
+  CASES,
+  ESCAPED,
+  type ExpectedOutcome,
+  OTHERS,
+} from '../../grader/testdata/hostile/cases.ts';
 import { CLI_LAYERS, GRADER_LAYERS } from './layers.ts';
 
 /** What may be handed in, and what a run may use. */
@@ -73,7 +78,7 @@ function limitsTable(): string {
 
 /** What hostile submissions do that is prevented from this level on, and how each ends. */
 function hostileTable(level: Isolation): string {
-  const describeOutcome = (end: End): string => {
+  const describeOutcome = (end: ExpectedOutcome): string => {
     if (end.as === 'honest') return 'it has no effect';
     if (end.as === 'unbuilt') return 'it does not build; the message names file and line';
     if (end.as === 'refused') return 'it is refused as a whole';
@@ -151,11 +156,13 @@ const consoleBlock = (command: string, lines: readonly string[]) =>
 
 const sourceLines = (file: string) => readFileSync(file, 'utf8').trimEnd().split('\n').length;
 
-/** Counts the lines that a student would write: not given files, and not those that test the grader. */
+/**
+ * Counts the lines that a student would write: not given files, and not those that test the grader.
+ */
 function solutionLines({ slug, given }: Lab): number {
   const folder = join(ROOT, 'solutions', slug);
   const own = readdirSync(folder).filter(
-    (name) => isSource(name) && !given.includes(name) && !testsTheGrader(name),
+    (name) => isSource(name) && !given.includes(name) && !isGraderFixture(name),
   );
   return own.reduce((sum, name) => sum + sourceLines(join(folder, name)), 0);
 }
@@ -237,7 +244,7 @@ const failureOf = (report: Report) => {
 
 /** The chart of the reference with one seed, as `lab test` draws it for a single scenario. */
 async function chartBlock(lab: Lab, only: string): Promise<string> {
-  const session = await openSession(simulated(lab), join(ROOT, 'solutions', lab.slug));
+  const session = await openSession(asSimulated(lab), join(ROOT, 'solutions', lab.slug));
   const scenario = findScenario(session.lab, only) as Scenario;
   const { chart } = (await session.run(scenario, 1)).result;
   session.close();
@@ -284,14 +291,17 @@ function brokenRules(slug: string): (mutant: string) => string {
 
 /** The README's example of `lab check-history`. */
 function historyBlock(): string {
-  const text = recorded('elle').get('elle/si-without-g-single.edn') ?? '';
+  const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
   const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
-  const command = 'npx lab check-history H.edn --model list-append --consistency serializable';
+  const command =
+    'npx lab check-history write-skew.edn --model list-append --consistency serializable';
   const [first, ...rest] = describeTransactionResult(result);
   return consoleBlock(command, [`✗ ${first}`, ...rest]);
 }
 
-/** Every page with generated blocks whose path contains `wanted`: its path, and what it should say. */
+/**
+ * Every page with generated blocks whose path contains `wanted`: its path, and what it should say.
+ */
 export async function pages(pathFilter = ''): Promise<ReadonlyMap<string, string>> {
   const result = new Map<string, string>();
   const add = async (file: string, blocks: Blocks) => {

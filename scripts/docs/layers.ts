@@ -1,13 +1,14 @@
 /**
- * The layers of `grader/` and `cli/`, lowest first. A file imports only from its own layer and from lower ones:
- * `tests/repo/layers.test.ts` checks that, and ARCHITECTURE.md shows the lists.
+ * The layers of `grader/` and `cli/`, lowest first. A file imports only from its own layer and from
+ * lower ones: `tests/repo/layers.test.ts` checks that, and ARCHITECTURE.md shows the lists.
  */
 export const GRADER_LAYERS = {
+  text: 'detects the encoding of a file; pure',
+  results: 'the results of a run and of a grading, as plain data; text that is safe to print',
   tla: 'the TLA+ model checker; pure',
   sim: 'virtual time, network, disks, clocks, seeded choices; pure',
   checkers: 'verdicts on histories: linearizability, transactions, weaker models; pure',
   os: 'paths of the package and the workspace, atomic writes, workers, process permissions',
-  results: 'the results of a run and of a grading, as plain data; text that is safe to print',
   trace:
     'the events of a run as data: their hash, their text, the story and diagnosis of a failure',
   bundler: 'turns a folder of TypeScript into code that a realm can evaluate',

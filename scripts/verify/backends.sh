@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Grades reference solutions on backends other than the local programs.
 #   bash scripts/verify/backends.sh containers|newest-postgres|embedded|isolated-node-26
+#   bash scripts/verify/backends.sh with-images COMMAND…    runs a command that may start containers
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -13,18 +14,30 @@ install_newest() {
     '[ -x "$0/bin/postgres" ] || micromamba create --yes --quiet --prefix "$0" --channel conda-forge postgresql' "$newest"
 }
 
-case ${1:-} in
-containers)
-  # Images are made here, so no registry is needed. FAULTLAB_PG_IMAGE names one to use instead.
+# Images are made here, so no registry is needed. FAULTLAB_PG_IMAGE names one to use instead.
+use_images() {
+  exec 9>/var/tmp/faultlab-images.lock
+  flock 9
   if [ -z "${FAULTLAB_PG_IMAGE:-}" ]; then
     export FAULTLAB_PG_IMAGE=postgres:15-local
-    bash scripts/setup/postgres-image.sh "$FAULTLAB_PG_IMAGE"
+    bash scripts/setup/postgres-image.sh "$FAULTLAB_PG_IMAGE" 9>&-
   fi
-  bash scripts/setup/image-of.sh stores:local \
+  docker image inspect stores:local >/dev/null 2>&1 || bash scripts/setup/image-of.sh stores:local \
     "${FAULTLAB_ETCD_BIN:?}"/{etcd,etcdctl} "${FAULTLAB_REDIS_BIN:?}"/{redis-server,redis-cli}
-  export FAULTLAB_BACKEND=containers FAULTLAB_ETCD_IMAGE=stores:local FAULTLAB_REDIS_IMAGE=stores:local
+  exec 9>&-
+  export FAULTLAB_ETCD_IMAGE=stores:local FAULTLAB_REDIS_IMAGE=stores:local
   # Testcontainers assumes this address inside a container. Setting it makes the check the same on every machine.
   export TESTCONTAINERS_HOST_OVERRIDE=172.17.0.1
+}
+
+case ${1:-} in
+with-images)
+  use_images
+  exec "${@:2}"
+  ;;
+containers)
+  use_images
+  export FAULTLAB_BACKEND=containers
   # The servers of postgres-lag restart; postgres-isolation restores snapshots of one stock container.
   reference --lab postgres-lag,postgres-isolation
   reference --lab etcd-quorum,redis-sentinel --scenario A1

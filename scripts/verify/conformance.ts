@@ -1,11 +1,12 @@
 /**
- * What `lab conform` is worth. It may accuse neither the solution of `raft` nor a right variant, in any scenario or
- * hunt: exits with 1 if it does. With `--every 5`, each variant gets every fifth scenario. `--mutants` lists instead
- * which planted bugs it catches in the first failing run of their scenarios.
+ * What `lab conform` is worth. It may accuse neither the solution of `raft` nor a right variant, in
+ * any scenario or hunt: exits with 1 if it does. With `--every 5`, each variant gets every fifth
+ * scenario. `--mutants` lists instead which planted bugs it catches in the first failing run of
+ * their scenarios.
  * `npm run ts -- scripts/verify/conformance.ts [--variant NAME --seed 1 --every 1 --mutants]`
  */
 
-import { conformance } from '../../cli/runs/conformance.ts';
+import { checkConformance } from '../../cli/runs/conformance.ts';
 import { withSession } from '../../grader/grading/replay.ts';
 import { runnableOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
@@ -41,7 +42,7 @@ async function checkCorrectPrograms(): Promise<void> {
     await withSession({ ...SOLUTION, edits: edit }, async (session, lab) => {
       for (const scenario of runnableOf(lab).filter((_, at) => (at + seed) % every === 0)) {
         const plan = planOf(lab, scenario, seed);
-        const { steps, deviation } = conformance(
+        const { steps, deviation } = checkConformance(
           raft,
           await session.run(scenario, seed, { plan, keepTrace: true }),
         );
@@ -64,7 +65,7 @@ async function checkMutants(): Promise<void> {
       const scenario = runnableOf(lab).find(({ id }) => id === killedBy);
       for (let seed = 1; scenario !== undefined && seed <= MUTANT_SEEDS; seed++) {
         const run = await session.run(scenario, seed, { keepTrace: true });
-        const { deviation } = conformance(raft, run);
+        const { deviation } = checkConformance(raft, run);
         if (deviation !== undefined) return `seed ${seed}: ${deviation.evidence}`;
         if (run.result.verdict === 'failed') break;
       }

@@ -1,6 +1,7 @@
 /**
- * Runs the property-based tests with many more cases: the checkers against brute force on 100,000 small histories of
- * each kind (`HISTORIES`), and the roster reader on 400 damaged files (`ROSTERS`). `npm run fuzz`
+ * Runs the property-based tests with many more cases: the checkers against brute force on 100,000
+ * small histories of each kind (`HISTORIES`), and the roster reader on 400 damaged files
+ * (`ROSTERS`). `npm run fuzz`
  */
 import { execa } from 'execa';
 

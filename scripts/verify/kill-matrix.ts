@@ -1,16 +1,17 @@
 /**
- * Runs every mutant against every scenario. With the seeds of `lab test`, at least 95 % of the mutants must be killed.
- * With those of `lab grade` all must be, each by the scenario that it names. docs/kill-matrix.md must be up to date.
+ * Runs every mutant against every scenario. With the seeds of `lab test`, at least 95 % of the
+ * mutants must be killed. With those of `lab grade` all must be, each by the scenario that it
+ * names. docs/kill-matrix.md must be up to date.
  *
  *     npm run mutants [-- --lab SLUG --mutant NAME,NAME --scenario ID,ID --new --kills --update]
  *
- * Without further options all cells are run. Otherwise `--mutant` selects rows, `--scenario` columns, `--new` the
- * cells that the page lacks, and `--kills` those and every kill that it claims. Cells that are not run are taken from
- * the page. `--update` writes the page.
+ * Without further options all cells are run. Otherwise `--mutant` selects rows, `--scenario`
+ * columns, `--new` the cells that the page lacks, and `--kills` those and every kill that it
+ * claims. Cells that are not run are taken from the page. `--update` writes the page.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { performAll } from '../../grader/authoring/bulk-runs.ts';
+import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import {
   isFoundByAny,
   killMatrix,
@@ -44,7 +45,10 @@ const hasAllRows = options.mutant === undefined || selectsCells || options.updat
 const isKilledByItsScenario = ({ foundAt, killedBy }: MatrixRow) =>
   (foundAt.get(killedBy) ?? 0) > 0;
 
-/** Prints the mutant with the scenario that it names, and below it each kill as `A7:12`: scenario and seed. */
+/**
+ * Prints the mutant with the scenario that it names, and below it each kill as `A7:12`: scenario
+ * and seed.
+ */
 function printRow(row: MatrixRow): void {
   const kills = [...row.foundAt].flatMap(([id, seed]) =>
     seed === 0 ? [] : `${id}:${seed ?? '?'}`,
@@ -55,8 +59,8 @@ function printRow(row: MatrixRow): void {
 }
 
 /**
- * In an outage, part R runs without the repair and part F without the trigger. So a scenario may load none of the
- * edited files, and the cell would be a run of the reference.
+ * In an outage, part R runs without the repair and part F without the trigger. So a scenario may
+ * load none of the edited files, and the cell would be a run of the reference.
  */
 function isUnaffected(
   { shipped, entry }: SimulatedLab,
@@ -70,7 +74,10 @@ function isUnaffected(
 /** The first killing seed of a cell that need not be run (0: none), or undefined. */
 type KnownCell = (mutant: Mutant, scenario: Scenario) => number | undefined;
 
-/** Runs the cells that are not known. Returns all rows, and the names of those in which something was run. */
+/**
+ * Runs the cells that are not known. Returns all rows, and the names of those in which something
+ * was run.
+ */
 async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCell: KnownCell) {
   const scenarios = scenariosOf(lab);
   const rows = mutants.map((mutant) => ({
@@ -87,7 +94,7 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
       ? []
       : { lab: lab.slug, edit: row.edit, scenarios: open, stopAtFailure: true, name: row.name };
   });
-  await performAll(tasks, ({ name }, cells) => {
+  await runTasks(tasks, ({ name }, cells) => {
     const row = rows.find((each) => each.name === name) as (typeof rows)[number];
     for (const {
       scenario,
@@ -119,7 +126,10 @@ function knownCellsOf(
   };
 }
 
-/** Compares the matrix with the page, and writes it if asked to. Returns false if the page stays out of date. */
+/**
+ * Compares the matrix with the page, and writes it if asked to. Returns false if the page stays out
+ * of date.
+ */
 function syncPage(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
   const before = readFileSync(PAGE, 'utf8');
   const ids = scenariosOf(lab).map(({ id }) => id);

@@ -1,6 +1,7 @@
 /**
- * The text of docs/kill-matrix.md: writes the matrix of a lab into it, and reads it back. A whole matrix
- * takes minutes or hours, so a new mutant or scenario is added to the cells that the page has already.
+ * The text of docs/kill-matrix.md: writes the matrix of a lab into it, and reads it back. A whole
+ * matrix takes minutes or hours, so a new mutant or scenario is added to the cells that the page
+ * has already.
  */
 import type { MatrixRow } from '../../grader/authoring/matrix.ts';
 import { course } from '../../grader/lab/catalog.ts';
@@ -29,7 +30,10 @@ export function withMatrix(
   return `${[head.trimEnd(), ...inOrder].join('\n\n')}\n`;
 }
 
-/** The cells of these mutants on the page, by name. A shortened name that matches several mutants is ignored. */
+/**
+ * The cells of these mutants on the page, by name. A shortened name that matches several mutants is
+ * ignored.
+ */
 export function cellsOnPage(
   page: string,
   slug: string,

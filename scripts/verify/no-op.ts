@@ -1,6 +1,6 @@
 /**
- * No-op submissions for a lab on real servers. They export the same names as its skeleton, do no work, and must earn
- * nothing.
+ * No-op submissions for a lab on real servers. They export the same names as its skeleton, do no
+ * work, and must earn nothing.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,9 @@ const THROW = "async () => { throw new Error('no'); }";
 /** A controller must not return, so its no-op never does. */
 const NEVER_RETURN = 'async () => new Promise(() => {})';
 
-/** Calls `grade` with the folder of each no-op submission, and with what it does instead of working. */
+/**
+ * Calls `grade` with the folder of each no-op submission, and with what it does instead of working.
+ */
 export async function withNoOpSubmissions(
   lab: ServerLab,
   grade: (submission: string, behaviour: string) => Promise<void>,

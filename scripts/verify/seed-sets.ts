@@ -1,10 +1,10 @@
 /**
  * How reliably grading finds each mutant: 20 sets of seeds, each as large as grading uses, on the
- * scenario that the mutant names. ▲ In outages, each wrong repair and each look-alike fails in at least
- * 95 % of the sets. Exits with 1 if one does not.
+ * scenario that the mutant names. ▲ In outages, each wrong repair and each look-alike fails in at
+ * least 95 % of the sets. Exits with 1 if one does not.
  * `npm run seed-sets [-- --lab SLUG --sets 20 --mutant NAME]`
  */
-import { performAll } from '../../grader/authoring/bulk-runs.ts';
+import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import { outages } from '../../grader/lab/catalog.ts';
 import { isSimulated, scenariosOf } from '../../grader/lab/lab.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
         name,
       }));
     });
-    await performAll(tasks, ({ name }, cells) => {
+    await runTasks(tasks, ({ name }, cells) => {
       const isFound = cells.some(({ failures }) => failures.length > 0);
       killCounts.set(name, (killCounts.get(name) ?? 0) + (isFound ? 1 : 0));
     });

@@ -1,11 +1,13 @@
 /**
- * The contract of the labs on real servers: the reference and its variants pass, the skeleton and no-op programs earn
- * nothing, every mutant is killed by the scenario that it names, and no cluster is left behind.
+ * The contract of the labs on real servers: the reference and its variants pass, the skeleton and
+ * no-op programs earn nothing, every mutant is killed by the scenario that it names, and no cluster
+ * is left behind.
  *
  *     npm run servers [-- --lab SLUG --system NAME --only reference,variants,skeleton,no-op,mutants]
  *
- * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run only the reference.
- * `--jobs` is the number of clusters at a time, and `--show` prints the failures that are expected, too.
+ * `--mutant NAME` runs only that mutant or variant. `--repeat 20` and `--scenario A1` alone run
+ * only the reference. `--jobs` is the number of clusters at a time, and `--show` prints the
+ * failures that are expected, too.
  */
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
@@ -18,7 +20,7 @@ import { labFolder, ROOT, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { Report } from '../../grader/results/report.ts';
 import { findBackend } from '../../grader/servers/backend.ts';
-import { inWords } from '../../grader/servers/harness/machines/machine.ts';
+import { describeCapabilities } from '../../grader/servers/harness/machines/machine.ts';
 import { clusterFolders, thisProcess } from '../../grader/servers/harness/machines/registry.ts';
 import { SYSTEM_NAMES } from '../../grader/servers/systems.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
@@ -114,7 +116,9 @@ async function checkSkeleton(lab: ServerLab): Promise<void> {
   if (options.show) printFailures(report);
 }
 
-/** A program that does no work earns nothing, not even in a scenario in which there is little to do. */
+/**
+ * A program that does no work earns nothing, not even in a scenario in which there is little to do.
+ */
 async function checkNoOps(lab: ServerLab): Promise<void> {
   await withNoOpSubmissions(lab, async (submission, behaviour) => {
     const report = await gradeLab(lab, { submission, evenIfBlocked: true, seeds: { list: [1] } });
@@ -162,7 +166,10 @@ async function checkLab(lab: ServerLab, entry: CatalogEntry): Promise<void> {
 
 const announcedSystems = new Set<string>();
 
-/** Says which backend runs the lab, or why none can. That is a failure only if the lab was asked for. */
+/**
+ * Says which backend runs the lab, or why none can. That is a failure only if the lab was asked
+ * for.
+ */
 async function canRun(lab: ServerLab): Promise<boolean> {
   const skip = (reason: string, isRequired: boolean) => {
     if (isRequired) assertThat(false, reason);
@@ -175,10 +182,12 @@ async function canRun(lab: ServerLab): Promise<boolean> {
       `not on this machine: ${lab.slug}: ${backend.message}`,
       (options.lab ?? options.system) !== undefined,
     );
-  if (!announcedSystems.has(lab.on)) console.log(backend.words);
+  if (!announcedSystems.has(lab.on)) console.log(backend.description);
   announcedSystems.add(lab.on);
   const required = new Set(scenariosOf(lab).flatMap(({ requires = [] }) => requires));
-  const missing = inWords([...required].filter((capability) => !backend.can.has(capability)));
+  const missing = describeCapabilities(
+    [...required].filter((capability) => !backend.capabilities.has(capability)),
+  );
   return (
     missing === '' ||
     skip(`not on this backend: ${lab.slug} needs ${missing}`, options.lab !== undefined)

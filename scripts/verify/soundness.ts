@@ -1,15 +1,17 @@
 /**
- * No scenario and no hunt may fail a correct submission. Runs the reference solutions and their variants with many
- * seeds, and exits with 1 if a run fails or is undecided, except where a variant says that it may fail.
+ * No scenario and no hunt may fail a correct submission. Runs the reference solutions and their
+ * variants with many seeds, and exits with 1 if a run fails or is undecided, except where a variant
+ * says that it may fail.
  *
  *     npm run soundness [-- --lab SLUG --seeds 50 --reference 1000 --first-seed 1 --scenario ID,ID]
  *
- * `--variant NAME,NAME` runs only these; `--alternatives` only the reference and the independent solutions.
+ * `--variant NAME,NAME` runs only these; `--alternatives` only the reference and the independent
+ * solutions.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProgressLine } from '../../cli/terminal/progress.ts';
-import { performAll } from '../../grader/authoring/bulk-runs.ts';
+import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, runnableOf, type SimulatedLab } from '../../grader/lab/lab.ts';
 import type { Variant } from '../../grader/lab/mutant.ts';
@@ -17,7 +19,9 @@ import { hasVariations } from '../../grader/lab/scenario.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { parseOptions, parseWholeNumber, selectNames } from '../options.ts';
 
-/** A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds. */
+/**
+ * A sweep makes hundreds of runs of each seed, so such a scenario gets this many times fewer seeds.
+ */
 const SWEEP_COST = 20;
 const REFERENCE: Variant = { name: 'reference', what: '', edit: [] };
 
@@ -62,7 +66,8 @@ function tasksOf(lab: SimulatedLab, program: Variant) {
       seeds: hasVariations(scenario) ? Math.ceil(seeds / SWEEP_COST) : seeds,
       firstSeed,
     }));
-  // With many more seeds than the others, one task for the reference would keep a core busy long after the rest.
+  // With many more seeds than the others, one task for the reference would keep a core busy long
+  // after the rest.
   const groups = seeds > variantSeeds ? scenarios.map((scenario) => [scenario]) : [scenarios];
   return groups.map((group) => ({
     lab: lab.slug,
@@ -85,7 +90,7 @@ async function countFalsePositives(
   const progress = new ProgressLine();
   let runs = 0;
   let falsePositives = 0;
-  await performAll(tasks, ({ program: { name, mayFail = {} } }, cells) => {
+  await runTasks(tasks, ({ program: { name, mayFail = {} } }, cells) => {
     for (const { scenario, seeds, failures } of cells) {
       runs += seeds;
       progress.update({ type: 'seeds', done: runs, total });

@@ -1,6 +1,7 @@
 /**
- * Compares `lab tla check` with TLC on the public collection tlaplus/Examples, whose manifests say what TLC finds:
- * the verdict, and for many models distinct and generated states and depth. Give the folder of a checkout:
+ * Compares `lab tla check` with TLC on the public collection tlaplus/Examples, whose manifests say
+ * what TLC finds: the verdict, and for many models distinct and generated states and depth. Give
+ * the folder of a checkout:
  *
  *     npm run ts -- scripts/verify/tla-examples.ts ~/Examples [up to how many states] [part of a name]
  *
@@ -15,19 +16,22 @@ interface ManifestModel {
   readonly path: string;
   readonly mode: unknown;
   readonly result: string;
-  /** Of TLC, as `hh:mm:ss`, or `unknown`. */
+  /** TLC's run time, as `hh:mm:ss`, or `unknown`. */
   readonly runtime: string;
   readonly distinctStates?: number;
   readonly totalStates?: number;
   readonly stateDepth?: number;
 }
 
-/** A model that holds and is listed without counts may have any size: it is run if TLC needs no longer than this. */
+/**
+ * A model that holds and is listed without counts may have any size: it is run if TLC needs no
+ * longer than this.
+ */
 const RUNTIME_MAX = '00:00:20';
 
 /**
- * The manifests were made with several workers, which can reach a state by a longer path first, and so report too great a
- * depth. These are the depths of TLC with one worker, where they differ.
+ * The manifests were made with several workers, which can reach a state by a longer path first, and
+ * so report too great a depth. These are the depths of TLC with one worker, where they differ.
  */
 const DEPTHS: Readonly<Record<string, number>> = {
   'MultiCarElevator/ElevatorSafetySmall.cfg': 36,

@@ -1,10 +1,16 @@
-/** One hash over the traces of a lab's reference solution: it changes when any event of any of its runs does. */
+/**
+ * One hash over the traces of a lab's reference solution: it changes when any event of any of its
+ * runs does.
+ */
 import { createHash } from 'node:crypto';
 import { type SimulatedLab, scenariosOf } from '../../grader/lab/lab.ts';
 import { solutionFolder } from '../../grader/os/paths.ts';
 import { openSession } from '../../grader/runners/simulation/open.ts';
 
-/** Runs each scenario with the seeds 1 to `seeds`. `notPassed` counts the runs that failed or were undecided. */
+/**
+ * Runs each scenario with the seeds 1 to `seeds`. `notPassed` counts the runs that failed or were
+ * undecided.
+ */
 export async function traceHashOf(
   lab: SimulatedLab,
   seeds: number,

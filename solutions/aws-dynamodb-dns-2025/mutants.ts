@@ -1,6 +1,7 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * make the window smaller, which is of no use to a process that may stop for any length of time.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them make the window smaller, which is of no use to a process that may stop for any length of
+ * time.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

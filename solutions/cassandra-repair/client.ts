@@ -1,11 +1,15 @@
 /** The shop's client. Any two majorities share a replica, so a read at QUORUM meets every write at QUORUM. */
 import { type CassandraCluster, CassandraError } from 'faultlab/cassandra';
-import type { Loaded, Order, Saved } from './contract.ts';
+import type { LoadResult, Order, SaveOutcome } from './contract.ts';
 
 const INSERT = 'INSERT INTO shop.orders (id, item) VALUES (?, ?)';
 const SELECT = 'SELECT id, item FROM shop.orders WHERE id = ?';
 
-export async function save(cluster: CassandraCluster, via: string, order: Order): Promise<Saved> {
+export async function save(
+  cluster: CassandraCluster,
+  via: string,
+  order: Order,
+): Promise<SaveOutcome> {
   const values = [order.id, order.item];
   try {
     await cluster.node(via).cql(INSERT, { values, consistency: 'QUORUM' });
@@ -18,7 +22,11 @@ export async function save(cluster: CassandraCluster, via: string, order: Order)
   }
 }
 
-export async function load(cluster: CassandraCluster, via: string, id: number): Promise<Loaded> {
+export async function load(
+  cluster: CassandraCluster,
+  via: string,
+  id: number,
+): Promise<LoadResult> {
   const values = [id];
   try {
     const [order] = await cluster.node(via).cql<Order>(SELECT, { values, consistency: 'QUORUM' });

@@ -1,4 +1,7 @@
-/** Other correct solutions. A grading boots 42 JVMs, so each of these differs in several parts at once. */
+/**
+ * Other correct solutions. A grading boots 42 JVMs, so each of these differs in several parts at
+ * once.
+ */
 import type { Variant } from 'faultlab';
 import { entryFromIndependent } from '../edits.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most of them
- * keep the leader while three links are dead, and fail at something that elections are there for.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most
+ * of them keep the leader while three links are dead, and fail at something that elections are
+ * there for.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

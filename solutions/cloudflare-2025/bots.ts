@@ -5,18 +5,18 @@
  */
 import {
   BOT_SCORE,
+  type EdgeDisk,
   FEATURES_MAX,
   type Feature,
   type FeatureFile,
-  type Kept,
   type Request,
 } from './contract.ts';
 
 export class Bots {
-  readonly #disk: Kept;
+  readonly #disk: EdgeDisk;
   #weights: ReadonlyMap<string, number> = new Map();
 
-  constructor(kept: Kept) {
+  constructor(kept: EdgeDisk) {
     this.#disk = kept;
     if (kept.file !== undefined) this.#weights = weightsOf(kept.file.features);
   }

@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * trust a file for one reason that is not enough.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them trust a file for one reason that is not enough.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

@@ -1,4 +1,6 @@
-/** Correct implementations that decide otherwise where the contract leaves it open. None may fail. */
+/**
+ * Correct implementations that decide otherwise where the contract leaves it open. None may fail.
+ */
 import type { Variant } from 'faultlab';
 
 const file = (name: string) => (find: string, replace: string) => ({ file: name, find, replace });

@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * take one cause out of the loop and leave another in it.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them take one cause out of the loop and leave another in it.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * are right for one number of sites, or for one order of events.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them are right for one number of sites, or for one order of events.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 

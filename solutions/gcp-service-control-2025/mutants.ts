@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * move the herd to another time, or thin it out for one size of region only.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them move the herd to another time, or thin it out for one size of region only.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 

@@ -4,7 +4,7 @@
  * waits longer than partitions usually last, and by then the lease of a primary that is only cut
  * off has expired. The writes that it took until then are set aside before it rejoins.
  */
-import type { Fleet, Seen, View } from './contract.ts';
+import type { DatabaseView, Fleet, View } from './contract.ts';
 
 const GONE_IN_REGION_MS = 10_000;
 const GONE_ACROSS_MS = 120_000;
@@ -39,6 +39,6 @@ export class Failover {
 /**
  * The time since any reachable database last heard the primary. The controller alone may be wrong.
  */
-function goneForMs(primary: Seen, answering: readonly Seen[]): number {
+function goneForMs(primary: DatabaseView, answering: readonly DatabaseView[]): number {
   return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));
 }

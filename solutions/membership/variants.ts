@@ -1,4 +1,6 @@
-/** Correct implementations that decide otherwise where the contract leaves it open. None may fail. */
+/**
+ * Correct implementations that decide otherwise where the contract leaves it open. None may fail.
+ */
 import type { Variant } from 'faultlab';
 
 const detector = (find: string, replace: string) => ({ file: 'detector.ts', find, replace });

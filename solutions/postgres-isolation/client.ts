@@ -1,6 +1,6 @@
 /** Transactions that are serializable, happen once, and finish. */
 import { type PgCluster, type PgSession, SqlError, sleep } from 'faultlab/postgres';
-import type { Ended, ListOperation } from './contract.ts';
+import type { ListOperation, TransactionEnd } from './contract.ts';
 
 const LEVEL = 'SERIALIZABLE';
 const ATTEMPTS_MAX = 60;
@@ -15,7 +15,7 @@ const APPEND = `
 export async function transact(
   cluster: PgCluster,
   operations: readonly ListOperation[],
-): Promise<Ended> {
+): Promise<TransactionEnd> {
   for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
     let session: PgSession;
     try {

@@ -1,4 +1,7 @@
-/** Bugs that people write around logs, disks and replicas. Each must be killed by the scenario it names. */
+/**
+ * Bugs that people write around logs, disks and replicas. Each must be killed by the scenario it
+ * names.
+ */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 import { FORWARDING, WRITE_BEHIND } from './variants.ts';
 
@@ -11,7 +14,10 @@ const primary = mutantsIn('primary.ts');
 const choose = mutantsIn('choose.ts');
 const client = mutantsIn('client.ts');
 
-/** In `alternatives/write-behind/solution.ts`, where a follower that does not answer is sent no entries. */
+/**
+ * In `alternatives/write-behind/solution.ts`, where a follower that does not answer is sent no
+ * entries.
+ */
 const inWriteBehind = (find: string, replace: string): Mutant['edit'] => [
   ...WRITE_BEHIND,
   { file: 'alternatives/write-behind/solution.ts', find, replace },

@@ -1,6 +1,6 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most of them
- * cope when something was done, but not when nobody knows whether it was.
+ * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
+ * of them cope when something was done, but not when nobody knows whether it was.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 

@@ -1,7 +1,10 @@
-/** The picture of calls, for traffic that no planted bug makes. `messages.txt` of the labs has the usual cases. */
+/**
+ * The picture of calls, for traffic that no planted bug makes. `messages.txt` of the labs has the
+ * usual cases.
+ */
 import type { InvariantContext, WireMessage } from 'faultlab';
 import { expect, test } from 'vitest';
-import { callsOf, keepCalls, lastCallsOf } from '../../labs/kit/calls.ts';
+import { callsOf, lastCallsOf, recordCalls } from '../../labs/kit/calls.ts';
 
 function watched() {
   let log: unknown;
@@ -10,8 +13,8 @@ function watched() {
     return log;
   };
   const run = { nowMs: 0, state } as InvariantContext;
-  const keeper = keepCalls();
-  keeper.onBoot?.('c1', run);
+  const recorder = recordCalls();
+  recorder.onBoot?.('c1', run);
   /** Returns what delivers its reply. */
   const call = (args: unknown, sizeBytes = 10) => {
     const wire: WireMessage = {
@@ -23,9 +26,9 @@ function watched() {
       args,
       sizeBytes,
     };
-    keeper.onSend?.(wire, run);
+    recorder.onSend?.(wire, run);
     return (body: unknown) =>
-      keeper.onDeliver?.({ ...wire, kind: 'reply', from: 'n1', to: 'c1', body }, run);
+      recorder.onDeliver?.({ ...wire, kind: 'reply', from: 'n1', to: 'c1', body }, run);
   };
   return { run, call };
 }

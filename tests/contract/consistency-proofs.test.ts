@@ -1,10 +1,10 @@
 /** The step-by-step proofs of the consistency lab. */
 import { expect, test } from 'vitest';
-import type { Performed } from '../../labs/consistency/record.ts';
-import { judge } from '../../labs/consistency/verdict.ts';
+import type { CompletedOperation } from '../../labs/consistency/checks/history.ts';
+import { checkClaim } from '../../labs/consistency/checks/verdict.ts';
 
 type Row = [
-  client: Performed['client'],
+  client: CompletedOperation['client'],
   kind: 'read' | 'write',
   values: Record<string, number | null>,
 ];
@@ -12,7 +12,7 @@ type Row = [
 const oneAfterTheOther = (...rows: Row[]) => ({
   faults: [],
   operations: rows.map(
-    ([client, kind, values], i): Performed => ({
+    ([client, kind, values], i): CompletedOperation => ({
       id: i + 1,
       client,
       node: 'n1',
@@ -34,7 +34,7 @@ test('an effect without its cause', () => {
     ['c2', 'write', { y: 1 }],
     ['c3', 'read', { y: 1, x: null }],
   );
-  expect(judge(recorded, 'writes-follow-reads')).toHaveProperty('proof', [
+  expect(checkClaim(recorded, 'writes-follow-reads')).toHaveProperty('proof', [
     'c2 saw op 1 (write x = 1) in op 2 (read x → 1).',
     'Then c2 ran op 3 (write y = 1), so that follows op 1.',
     'But op 4 (read y → 1, read x → nothing) shows op 3 without op 1.',
@@ -47,7 +47,7 @@ test('a value that had been replaced', () => {
     ['c2', 'write', { x: 2 }],
     ['c3', 'read', { x: 1 }],
   );
-  expect(judge(recorded, 'no-lost-writes')).toHaveProperty('proof', [
+  expect(checkClaim(recorded, 'no-lost-writes')).toHaveProperty('proof', [
     'op 1 (write x = 1) was over before op 2 (write x = 2) began.',
     'op 2 was over before op 3 (read x → 1) began.',
     'So op 3 shows a value that op 2 had replaced.',

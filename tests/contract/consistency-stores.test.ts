@@ -9,6 +9,11 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../grader/os/paths.ts';
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
+import {
+  type ExperimentHistory,
+  formatHistory,
+  isOk,
+} from '../../labs/consistency/checks/history.ts';
 import { NODE_COUNTS, runExperiment } from '../../labs/consistency/checks/run-experiment.ts';
 import {
   causal,
@@ -20,6 +25,8 @@ import {
   sequential,
   TRANSACTIONAL,
 } from '../../labs/consistency/checks/stores.ts';
+import { CLIENTS, NODES, validateExperiment } from '../../labs/consistency/checks/validation.ts';
+import { type Claim, checkClaim } from '../../labs/consistency/checks/verdict.ts';
 import {
   type Experiment,
   type Fault,
@@ -28,10 +35,7 @@ import {
   read,
   write,
 } from '../../labs/consistency/contract.ts';
-import { CLIENTS, NODES, whyMalformed } from '../../labs/consistency/form.ts';
 import lab from '../../labs/consistency/lab.ts';
-import { formatHistory, isOk, type Recorded } from '../../labs/consistency/record.ts';
-import { type Claim, judge } from '../../labs/consistency/verdict.ts';
 import { LONG, QUICK } from './messages.ts';
 
 const OPERATIONS = 24;
@@ -89,8 +93,12 @@ const calmExperiment = (draw: Draw, store: Store): Experiment => ({
   })),
 });
 
-async function record(store: Store, seed: number, make = randomExperiment): Promise<Recorded> {
-  let recorded: Recorded | undefined;
+async function record(
+  store: Store,
+  seed: number,
+  make = randomExperiment,
+): Promise<ExperimentHistory> {
+  let recorded: ExperimentHistory | undefined;
   const { result } = await session.run(
     {
       id: 'T1',
@@ -111,7 +119,8 @@ async function record(store: Store, seed: number, make = randomExperiment): Prom
   return recorded!;
 }
 
-const breaks = (recorded: Recorded, claim: Claim) => judge(recorded, claim).type === 'broken';
+const breaks = (recorded: ExperimentHistory, claim: Claim) =>
+  checkClaim(recorded, claim).type === 'broken';
 
 async function expectKept(store: Store, seeds: number): Promise<void> {
   let answered = 0;
@@ -152,7 +161,7 @@ for (const store of [...Object.values(FLAWED), quorum, leader]) {
   test(`${store.name} is linearizable and answers in 30 ms while all is calm`, LONG, async () => {
     for (let seed = 1; seed <= SEEDS / 10; seed++) {
       const recorded = await record(store, seed, calmExperiment);
-      expect(judge(recorded, 'linearizable').type).toBe('no-proof');
+      expect(checkClaim(recorded, 'linearizable').type).toBe('no-proof');
       expect(
         recorded.operations.filter(
           (operation) => !isOk(operation) || operation.endedMs - operation.calledMs > 30,
@@ -184,7 +193,7 @@ test('a malformed experiment gets a message with the path, the value and what is
     withFault({ do: 'slow' }),
     withFault({ do: 'cut', to: 'n1' }),
   ].map((input) =>
-    whyMalformed(input, 'mine', { operationsMax: 8, faultsMax: 1, hasTransactions: false }),
+    validateExperiment(input, 'mine', { operationsMax: 8, faultsMax: 1, hasTransactions: false }),
   );
   expect(problems.join('\n')).toMatchInlineSnapshot(`
     "mine is missing; allowed: an object

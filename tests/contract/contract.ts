@@ -1,9 +1,11 @@
 /**
- * The contract of every simulated lab: the reference passes, the skeleton fails without a crash, no-op programs earn
- * only what is listed, every mutant is killed by the scenario that it names, and one seed gives one trace.
- * `messages.txt` beside the solution is a snapshot of what a student reads for each mutant and for the skeleton.
+ * The contract of every simulated lab: the reference passes, the skeleton fails without a crash,
+ * no-op programs earn only what is listed, every mutant is killed by the scenario that it names,
+ * and one seed gives one trace. `messages.txt` beside the solution is a snapshot of what a student
+ * reads for each mutant and for the skeleton.
  *
- * For a costly lab, `npm test` runs the first scenario of each part. The other tests have the tag `long`.
+ * For a costly lab, `npm test` runs the first scenario of each part. The other tests have the tag
+ * `long`.
  */
 
 import { existsSync } from 'node:fs';
@@ -11,7 +13,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import picocolors from 'picocolors';
 import { describe, expect, test } from 'vitest';
-import type { Loaded } from '../../grader/bundler/load.ts';
+import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import {
   isSimulated,
@@ -27,7 +29,7 @@ import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { ScenarioResult, SeedResult } from '../../grader/results/report.ts';
 import { openLoaded } from '../../grader/runners/simulation/open.ts';
-import type { Session } from '../../grader/runners/simulation/session.ts';
+import type { SimulationSession } from '../../grader/runners/simulation/session.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { LONG, lazy, messageTests, QUICK } from './messages.ts';
 import { noOpPrograms, type Resource } from './no-op.ts';
@@ -37,14 +39,14 @@ async function bundle(
   lab: SimulatedLab,
   folder: string,
   edits: Mutant['edit'] = [],
-): Promise<Loaded> {
+): Promise<LoadedBundle> {
   const used = (lab.uses ?? []).map((slug) => [slug, join(ROOT, 'solutions', slug)]);
   const submission = await loadSubmission(lab, folder, { edits, uses: Object.fromEntries(used) });
   if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
   return submission.loaded;
 }
 
-async function open(...args: Parameters<typeof bundle>): Promise<Session> {
+async function open(...args: Parameters<typeof bundle>): Promise<SimulationSession> {
   const [lab] = args;
   return openLoaded(lab, await bundle(...args));
 }
@@ -81,13 +83,13 @@ async function runReference(lab: SimulatedLab, solution: string, scenarios: read
 
 /** Loads what the lab declares about no-op programs; see `grader/lab/mutant.ts`. */
 async function loadNoOpPrograms(solution: string): Promise<NoOpPrograms> {
-  const file = join(solution, 'idle.ts');
+  const file = join(solution, 'no-ops.ts');
   if (!existsSync(file)) return {};
   return ((await import(pathToFileURL(file).href)) as { default: NoOpPrograms }).default;
 }
 
 /** The first run of seeds 1 … count that does not pass, with its trace. */
-async function firstFailure(session: Session, scenario: Scenario, count: number) {
+async function firstFailure(session: SimulationSession, scenario: Scenario, count: number) {
   // A sweep is hundreds of runs, so only the failing one is run again with a trace.
   const keepTrace = scenario.sweep === undefined;
   for (let seed = 1; seed <= count; seed++) {
@@ -99,7 +101,11 @@ async function firstFailure(session: Session, scenario: Scenario, count: number)
   return undefined;
 }
 
-async function passes(session: Session, scenario: Scenario, seeds: number): Promise<boolean> {
+async function passes(
+  session: SimulationSession,
+  scenario: Scenario,
+  seeds: number,
+): Promise<boolean> {
   for (let seed = 1; seed <= seeds; seed++) {
     if ((await session.run(scenario, seed)).result.verdict !== 'passed') return false;
   }
@@ -124,7 +130,9 @@ function scenarioResultOf(scenario: Scenario, firstBad: SeedResult): ScenarioRes
   return { id, title, points, verdict, firstBad, ...counts, ...(chart ? { chart } : {}) };
 }
 
-/** Declares the tests of a lab. Each lab calls this from its own file, so that labs run in parallel. */
+/**
+ * Declares the tests of a lab. Each lab calls this from its own file, so that labs run in parallel.
+ */
 export async function contract(slug: string, { isCostly = false } = {}): Promise<void> {
   const entry = course.find((scenario) => scenario.slug === slug);
   if (entry === undefined) throw new Error(`the course has no ${slug}`);
@@ -193,7 +201,7 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
 
 /** The first failing run of some seeds; there has to be one. Closes the session. */
 async function expectFailure(
-  session: Session,
+  session: SimulationSession,
   scenario: Scenario,
   seeds: number,
 ): Promise<SeedResult> {
@@ -220,7 +228,7 @@ function testPointsAreEarned(
       expect([scenario.id, first]).toMatchObject([scenario.id, { verdict: 'passed' }]);
       const { result: second } = await secondSession.run(scenario, FIRST_SEED, {
         keepTrace: true,
-        isPlain: true,
+        withoutSharedCode: true,
       });
       expect([scenario.id, second.traceHash]).toEqual([scenario.id, first.traceHash]);
     }
@@ -238,7 +246,7 @@ function testPointsAreEarned(
       }
       session.close();
       const listed = Object.keys(earns).filter((id) => !others.some((other) => other.id === id));
-      const hint = `scenarios that it passes, and those that solutions/${lab.slug}/idle.ts lists; does a "never" lack its "but then it does"?`;
+      const hint = `scenarios that it passes, and those that solutions/${lab.slug}/no-ops.ts lists; does a "never" lack its "but then it does"?`;
       expect(passed, hint).toEqual(listed);
     });
   }

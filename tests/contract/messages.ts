@@ -1,6 +1,7 @@
 /**
- * Declares tests that each produce a failure message, and one that compares all of them with `messages.txt`. That last
- * test computes the messages of tests that were filtered out, so it is correct for any selection.
+ * Declares tests that each produce a failure message, and one that compares all of them with
+ * `messages.txt`. That last test computes the messages of tests that were filtered out, so it is
+ * correct for any selection.
  */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

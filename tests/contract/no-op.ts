@@ -1,11 +1,12 @@
 /**
- * No-op programs for any simulated lab. They are generated from its definition, or wrap the bundle of its reference,
- * or replace the repaired files of an outage. Points that they earn are points that anybody gets for nothing.
+ * No-op programs for any simulated lab. They are generated from its definition, or wrap the bundle
+ * of its reference, or replace the repaired files of an outage. Points that they earn are points
+ * that anybody gets for nothing.
  */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Loaded } from '../../grader/bundler/load.ts';
+import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
 import type { AnyContext, Mutant, NoOpProgram, NoOpPrograms } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
@@ -18,7 +19,7 @@ export type Resource = 'disk' | 'network';
 export interface LoadedNoOp {
   /** What it does instead of the work: `sends nothing`. */
   readonly behaviour: string;
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   /** Whether the scenario needs what this program lacks. If not, the program may pass it. */
   readonly isTestedBy: (scenario: Scenario, needs: ReadonlySet<Resource>) => boolean;
   /** {@link NoOpProgram.earns} */
@@ -26,7 +27,7 @@ export interface LoadedNoOp {
 }
 
 /** Bundles the solution with some text replaced. */
-type Bundle = (edits: Mutant['edit']) => Promise<Loaded>;
+type Bundle = (edits: Mutant['edit']) => Promise<LoadedBundle>;
 
 /** The standard no-op programs, and those that the lab adds in its `no-ops.ts`. */
 export async function noOpPrograms(
@@ -72,8 +73,8 @@ async function noOpRepairs({ slug, shipped = [] }: SimulatedLab, bundle: Bundle)
 function noOpNodes(
   lab: SimulatedLab,
   labSpecific: NoOpPrograms,
-  solution: Loaded,
-): Record<string, Loaded> {
+  solution: LoadedBundle,
+): Record<string, LoadedBundle> {
   const programs: Record<string, string> = {
     'does nothing': nodesThat('() => undefined', lab),
     'never answers': nodesThat('() => new Promise(() => {})', lab),
@@ -88,7 +89,7 @@ function noOpNodes(
   }
   const loaded = Object.entries(programs).map(([behaviour, code]) => [
     behaviour,
-    { ...solution, code, keptCode: undefined },
+    { ...solution, code, sharedCode: undefined },
   ]);
   return Object.fromEntries(loaded);
 }
@@ -109,7 +110,7 @@ function nodesThat(answer: string, { methods }: SimulatedLab): string {
 }
 
 /** A bundle whose nodes are those of the solution, with a changed context or with fixed answers. */
-function wrapBundle({ code }: Loaded, overrides: string): string {
+function wrapBundle({ code }: LoadedBundle, overrides: string): string {
   return `(function (require, module) { const own = { exports: {} }; (${code})(require, own, own.exports);
   module.exports = { default: (${withOverrides})(own.exports.default, ${overrides}, require('faultlab/node')) };
 })`;

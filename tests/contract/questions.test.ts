@@ -1,6 +1,6 @@
 /**
- * What `lab explain` asks about each reference solution, with one right answer among plausible ones:
- * `questions.txt` beside the solution is the snapshot, for a person to review.
+ * What `lab explain` asks about each reference solution, with one right answer among plausible
+ * ones: `questions.txt` beside the solution is the snapshot, for a person to review.
  */
 
 import { join } from 'node:path';
@@ -9,18 +9,23 @@ import { explain, withSession } from '../../grader/grading/replay.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
 import { ROOT } from '../../grader/os/paths.ts';
-import { ANSWERS_FILE, type Answers, earnedBy, judge } from '../../grader/questions/answers.ts';
-import { isRight, type Question, whyNoAnswer } from '../../grader/questions/question.ts';
-import { RecordedRun } from '../../grader/questions/record.ts';
-import { isExplained } from '../../grader/questions/sheet.ts';
-import { at } from '../../grader/questions/words.ts';
+import {
+  ANSWERS_FILE,
+  type AnswersFile,
+  earnedBy,
+  judgeAnswers,
+} from '../../grader/questions/answers.ts';
+import { at } from '../../grader/questions/format.ts';
+import { answerProblemOf, isRight, type Question } from '../../grader/questions/question.ts';
+import { RecordedRun } from '../../grader/questions/recorded-run.ts';
+import { hasQuestions } from '../../grader/questions/sheet.ts';
 import type { WireMessage } from '../../grader/sim/network.ts';
 
 const solutionOf = (slug: string) => join(ROOT, 'solutions', slug);
 
 for (const entry of course) {
   const lab = await entry.load();
-  if (!isExplained(lab)) continue;
+  if (!hasQuestions(lab)) continue;
 
   describe(lab.slug, () => {
     const uses = Object.fromEntries((lab.uses ?? []).map((slug) => [slug, solutionOf(slug)]));
@@ -49,12 +54,12 @@ for (const entry of course) {
       await expect(formatAnswers(answers)).toMatchFileSnapshot(
         join(solutionOf(lab.slug), ANSWERS_FILE),
       );
-      expect(earnedBy(judge(sheet, answers), 20)).toBe(20);
+      expect(earnedBy(judgeAnswers(sheet, answers), 20)).toBe(20);
     });
   });
 }
 
-function rightAnswers(lab: string, questions: readonly Question[]): Answers {
+function rightAnswers(lab: string, questions: readonly Question[]): AnswersFile {
   const answers = questions.map(({ id, fingerprint, answers: [right = ''] }) => {
     return [id, { fingerprint, tries: [right] }];
   });
@@ -62,7 +67,7 @@ function rightAnswers(lab: string, questions: readonly Question[]): Answers {
 }
 
 /** Formats like Biome, which puts a short list on one line. */
-const formatAnswers = (answers: Answers) =>
+const formatAnswers = (answers: AnswersFile) =>
   `${JSON.stringify(answers, null, 2).replace(/\[\s+("[^"]*")\s+\]/g, '[$1]')}\n`;
 
 test('a what-if answer is the same when the change is made in another way', {
@@ -83,7 +88,7 @@ test('a what-if answer is the same when the change is made in another way', {
       .all('send')
       .filter(({ number, facts }) => number < lostNumber && isSame(facts.wire, lost)).length;
     let seen = 0;
-    const filtered = await run.again({
+    const filtered = await run.rerun({
       before: (cluster) => {
         const { filter } = cluster;
         cluster.filter = (fate) =>
@@ -97,7 +102,7 @@ test('a what-if answer is the same when the change is made in another way', {
     const event = filtered.all('emit', end?.[1]).find(({ text }) => text === end?.[2]);
     expect(answerOf('B4.lost')).toContain(`at ${at(event?.atMs ?? 0)}`);
     // Slow the network with a profile, instead of with a factor.
-    const slow = await (await RecordedRun.of(session, scenarioOf('C2'), 1)).again({
+    const slow = await (await RecordedRun.of(session, scenarioOf('C2'), 1)).rerun({
       before: (cluster) => cluster.network({ minMs: 4, typicalMs: 12, tailMs: 80 }),
     });
     const command = /propose\("(\w+)"\)/.exec(find('C2.latency')?.text ?? '')?.[1];
@@ -138,7 +143,7 @@ function expectSound(question: Question): void {
   expect(`${text} ${fact}`).not.toMatch(/undefined|NaN|\[object/);
   expect(look).toMatch(/^[A-Z]\d+( --from \d+ --until \d+)?$/);
   for (const answer of answers) {
-    expect(whyNoAnswer(question, answer)).toBeUndefined();
+    expect(answerProblemOf(question, answer)).toBeUndefined();
     expect(isRight(question, answer)).toBe(true);
   }
   if (kind !== 'choice') return;

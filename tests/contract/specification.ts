@@ -1,7 +1,8 @@
 /**
- * The contract of a lab about a specification: the reference and its variants pass, the skeleton earns nothing,
- * each mutant is killed by the scenario that it names, and invariants that say nothing, or forbid
- * everything, earn nothing where invariants are judged. `messages.txt` is a snapshot of what a student reads.
+ * The contract of a lab about a specification: the reference and its variants pass, the skeleton
+ * earns nothing, each mutant is killed by the scenario that it names, and invariants that say
+ * nothing, or forbid everything, earn nothing where invariants are judged. `messages.txt` is a
+ * snapshot of what a student reads.
  */
 import { join } from 'node:path';
 import picocolors from 'picocolors';
@@ -13,7 +14,11 @@ import type { SpecificationScenario } from '../../grader/lab/scenario.ts';
 import { labFolder, solutionFolder } from '../../grader/os/paths.ts';
 import { failureLines } from '../../grader/report/terminal.ts';
 import type { SeedResult } from '../../grader/results/report.ts';
-import { judge, problemsOf, type Specification } from '../../grader/runners/specification/judge.ts';
+import {
+  judgeScenario,
+  problemsOf,
+  type SpecificationSubmission,
+} from '../../grader/runners/specification/judge.ts';
 import { openSpecification } from '../../grader/runners/specification/open.ts';
 import { loadSubmission } from '../../grader/submission/load.ts';
 import { LONG, messageTests, QUICK } from './messages.ts';
@@ -25,8 +30,8 @@ const sampleOf = (mutants: readonly Mutant[]) =>
   mutants.filter(({ killedBy }, i) => killedBy[0] !== mutants[i - 1]?.killedBy[0]);
 
 /**
- * Declares the tests of a lab. For a costly one, `npm test` runs the reference, the skeleton and a sample of the
- * mutants. The rest has the tag `long`.
+ * Declares the tests of a lab. For a costly one, `npm test` runs the reference, the skeleton and a
+ * sample of the mutants. The rest has the tag `long`.
  */
 export async function specificationContract(
   slug: string,
@@ -42,14 +47,17 @@ export async function specificationContract(
   const solution = solutionFolder(slug);
   const scenarios = scenariosOf(lab);
 
-  async function open(folder: string, edits: Mutant['edit'] = []): Promise<Specification> {
+  async function open(
+    folder: string,
+    edits: Mutant['edit'] = [],
+  ): Promise<SpecificationSubmission> {
     const submission = await loadSubmission(lab as NonNullable<typeof lab>, folder, { edits });
     if ('problems' in submission) throw new Error(JSON.stringify(submission.problems));
-    return openSpecification(lab as Specification['lab'], submission.loaded);
+    return openSpecification(lab as SpecificationSubmission['lab'], submission.loaded);
   }
-  const verdicts = (specification: Specification, selected = scenarios) =>
-    selected.map((scenario) => [scenario.id, judge(specification, scenario)] as const);
-  const expectAllPass = (specification: Specification) =>
+  const verdicts = (specification: SpecificationSubmission, selected = scenarios) =>
+    selected.map((scenario) => [scenario.id, judgeScenario(specification, scenario)] as const);
+  const expectAllPass = (specification: SpecificationSubmission) =>
     expect(
       verdicts(specification).flatMap(([id, { finding }]) => (finding ? [[id, finding]] : [])),
     ).toEqual([]);
@@ -124,7 +132,7 @@ export async function specificationContract(
       fails(`${killedBy} kills ${name}`, quick.includes(mutant), async () => {
         const scenario = scenarios.find(({ id }) => id === killedBy);
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
-        const result = judge(await open(solution, edit), scenario);
+        const result = judgeScenario(await open(solution, edit), scenario);
         expect(result.verdict).toBe('failed');
         return `${name}\n${formatFailure(scenario, result)}`;
       });

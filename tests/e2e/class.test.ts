@@ -1,4 +1,7 @@
-/** A class of 30 generated submissions (correct, partial, broken, hostile, absent), graded whole and in two shards. */
+/**
+ * A class of 30 generated submissions (correct, partial, broken, hostile, absent), graded whole and
+ * in two shards.
+ */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';

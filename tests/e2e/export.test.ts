@@ -1,4 +1,7 @@
-/** The copy of the course that students get works on its own, and has no solution that was not asked for. */
+/**
+ * The copy of the course that students get works on its own, and has no solution that was not asked
+ * for.
+ */
 import { readdirSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG, lab, run, temporaryFolder } from './shell.ts';

@@ -1,6 +1,7 @@
 /**
- * What `npm pack` makes is small, and works wherever npm puts it (in a project, in the cache of npx, under a global
- * prefix) without writing there. A lab of one's own needs no more than a folder.
+ * What `npm pack` makes is small, and works wherever npm puts it (in a project, in the cache of
+ * npx, under a global prefix) without writing there. A lab of one's own needs no more than a
+ * folder.
  */
 import { createHash } from 'node:crypto';
 import {

@@ -36,7 +36,10 @@ export const lab = (args: string, options: CommandOptions & { readonly root?: st
     options,
   );
 
-/** Returns a function that gives a temporary folder, made on first use and removed after the file's tests. */
+/**
+ * Returns a function that gives a temporary folder, made on first use and removed after the file's
+ * tests.
+ */
 export function temporaryFolder(): () => string {
   let folder: string | undefined;
   afterAll(() => folder && rmSync(folder, { recursive: true, force: true }));

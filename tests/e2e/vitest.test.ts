@@ -1,4 +1,6 @@
-/** Runs the test files that labs ship (`labAsTests`) in a real vitest process, as an editor does. */
+/**
+ * Runs the test files that labs ship (`labAsTests`) in a real vitest process, as an editor does.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

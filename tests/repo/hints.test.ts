@@ -1,6 +1,6 @@
 /**
- * Checks `hints.md` of every lab: three short stages under the title of each scenario, and one hint for
- * each rule. A lab without hints for rules falls back on those for its scenarios.
+ * Checks `hints.md` of every lab: three short stages under the title of each scenario, and one hint
+ * for each rule. A lab without hints for rules falls back on those for its scenarios.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

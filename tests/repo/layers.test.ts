@@ -1,4 +1,7 @@
-/** Each file of `grader/` and `cli/` imports only from its own layer and lower ones. The linter finds import cycles. */
+/**
+ * Each file of `grader/` and `cli/` imports only from its own layer and lower ones. The linter
+ * finds import cycles.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { describe, expect, test } from 'vitest';

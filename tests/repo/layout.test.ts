@@ -21,7 +21,8 @@ describe.each(course)('$slug', async ({ slug, load, variants }) => {
       ...required,
       ...OPTIONAL,
       ...(isSpecification(lab) ? ['modules'] : []),
-      // The skeleton imports a lab that it uses as `../raft/raft.ts`, and the compiler needs something there.
+      // The skeleton imports a lab that it uses as `../raft/raft.ts`, and the compiler needs
+      // something there.
       ...(lab.uses ?? []),
       ...lab.given.map((file) => file.split('/')[0]),
     ];

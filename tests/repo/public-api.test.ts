@@ -1,14 +1,14 @@
 /**
- * A program written against commit 411b252 keeps working. `api-411b252/` re-exports every name that the package had
- * then, so the compiler fails when a type is gone, and this test when a value is.
+ * A program written against commit 411b252 keeps working. `api-411b252/` re-exports every name that
+ * the package had then, so the compiler fails when a type is gone, and this test when a value is.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { defineLab } from 'faultlab';
 import { expect, test } from 'vitest';
 import { withCurrentNames } from '../../grader/lab/deprecated.ts';
-import { problemsOfShape } from '../../grader/lab/schema.ts';
-import { nodeSource, tryOut } from '../../grader/testing/run.ts';
+import { shapeProblemsOf } from '../../grader/lab/schema.ts';
+import { nodeSource, runOnce } from '../../grader/testing/run.ts';
 
 const FOLDER = join(import.meta.dirname, 'api-411b252');
 
@@ -43,11 +43,11 @@ test('the deprecated fields of a lab become the current ones', () => {
     messageFormatters: messageWords,
     outputFormatters: outputWords,
   });
-  expect(problemsOfShape(lab)).toEqual([]);
+  expect(shapeProblemsOf(lab)).toEqual([]);
 });
 
 test('the deprecated members of a cluster do what their successors do', async () => {
-  const { result, trace } = await tryOut({
+  const { result, trace } = await runOnce({
     files: nodeSource("async start() { await this.c.disk.write('f', 'x'); }"),
     keepTrace: true,
     run(cluster) {

@@ -15,7 +15,8 @@
  *   returns first is tried.
  * - **Indeterminate operations are linearized lazily**: only where that enables the very next
  *   operation or changes its result. Anywhere else they can be omitted.
- * - **An unreachable state ends a branch** if a remaining operation requires it (`state-demand.ts`).
+ * - **An unreachable state ends a branch** if a remaining operation requires it
+ *   (`state-demand.ts`).
  * - **Equivalent states are merged**, if the model defines `representative`.
  * - **Look-ahead**, if the model defines it, prunes states from which the rest cannot follow.
  */
@@ -31,12 +32,16 @@ import { VisitedSet } from './visited-set.ts';
 export interface SearchLimits {
   /** After this many steps the verdict is `undecided`. */
   readonly stepsMax?: number;
-  /** Look-ahead starts after this many steps. Infinity turns off all pruning by later operations. */
+  /**
+   * Look-ahead starts after this many steps. Infinity turns off all pruning by later operations.
+   */
   readonly lookAheadAfterSteps?: number;
 }
 
 const NONE = -1;
-/** Each time the search gets this many returns further, it is allowed `lookAheadAfterSteps` more. */
+/**
+ * Each time the search gets this many returns further, it is allowed `lookAheadAfterSteps` more.
+ */
 const RETURNS_PER_ALLOWANCE = 5;
 
 /** One choice of the search, with what is needed to backtrack from it. */
@@ -116,7 +121,9 @@ export class Search<State, Input, Output> {
     return this.#events.concurrency;
   }
 
-  /** Returns a linearization, `violated` if there is none, or `undecided` after `stepsMax` steps. */
+  /**
+   * Returns a linearization, `violated` if there is none, or `undecided` after `stepsMax` steps.
+   */
   run({
     stepsMax,
     lookAheadAfterSteps,

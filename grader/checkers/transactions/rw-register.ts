@@ -155,7 +155,9 @@ class RegisterAnalysis implements RegisterDependencies {
     });
   }
 
-  /** A read must return what its transaction wrote or read last, and nothing it has yet to write. */
+  /**
+   * A read must return what its transaction wrote or read last, and nothing it has yet to write.
+   */
   #checkInternal(row: number, anomalyLog: AnomalyLog): void {
     const { start, previousRow, writes, owner, key, keys, value } = this.#columns;
     const t = owner[row]!;

@@ -102,8 +102,8 @@ function isLast(these: Operations, those: Operations): boolean {
 }
 
 /**
- * 64-bit FNV-1a, and the finaliser of SplitMix64: without it, the hashes of `12` and `23` often have the same sum as those
- * of `13` and `22`.
+ * 64-bit FNV-1a, and the finaliser of SplitMix64: without it, the hashes of `12` and `23` often
+ * have the same sum as those of `13` and `22`.
  */
 function hash(text: string): bigint {
   let value = 0xcbf29ce484222325n;

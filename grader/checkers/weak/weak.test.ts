@@ -14,7 +14,9 @@ interface ObservedRead {
   readonly key: unknown;
   /** The index of the micro-operation in its transaction. */
   readonly i: number;
-  /** The writer; -1 when there is none that took effect, undefined for the value before any write. */
+  /**
+   * The writer; -1 when there is none that took effect, undefined for the value before any write.
+   */
   readonly from: number | undefined;
 }
 

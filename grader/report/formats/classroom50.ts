@@ -4,7 +4,15 @@
  * type and submission time in this file. A result without a class, assignment or tag would reach no
  * gradebook.
  */
-import { type About, type Format, json, MissingFact, nameOf, rowsOf, sumOf } from './format.ts';
+import {
+  json,
+  MissingMetadataError,
+  nameOf,
+  type ReportFormat,
+  type ReportMetadata,
+  rowsOf,
+  sumOf,
+} from './format.ts';
 
 /** The environment variables of each field. Later names are fallbacks for older runners. */
 const ENV_FIELDS = {
@@ -18,7 +26,7 @@ const ENV_FIELDS = {
   review: ['REVIEW_URL', 'COMMIT_URL'],
 } as const;
 
-function platformFieldsOf(about: About): Record<string, string> {
+function platformFieldsOf(about: ReportMetadata): Record<string, string> {
   const { platform = {} } = about;
   const facts = Object.entries(ENV_FIELDS).map(([key, names]) => {
     const value = names.map((name) => platform[name]).find(Boolean);
@@ -28,14 +36,16 @@ function platformFieldsOf(about: About): Record<string, string> {
     value === '' ? ENV_FIELDS[key as keyof typeof ENV_FIELDS][0] : [],
   );
   if (missing.length > 0) {
-    throw new MissingFact(`a Classroom 50 result needs ${missing.join(', ')} in the environment`);
+    throw new MissingMetadataError(
+      `a Classroom 50 result needs ${missing.join(', ')} in the environment`,
+    );
   }
   const datetime = submittedAt(about);
   return { ...Object.fromEntries(facts), ...(datetime === undefined ? {} : { datetime }) };
 }
 
 /** The submission time, by default taken from the tag, so that a regrade cannot make work late. */
-function submittedAt({ submittedAt, platform = {} }: About): string | undefined {
+function submittedAt({ submittedAt, platform = {} }: ReportMetadata): string | undefined {
   const tag = /^submit\/(\d{4}-\d\d-\d\dT)(\d\d)-(\d\d)-(\d\dZ)-/.exec(
     platform.SUBMISSION_TAG ?? '',
   );
@@ -43,11 +53,11 @@ function submittedAt({ submittedAt, platform = {} }: About): string | undefined 
   return Number.isNaN(ms) ? undefined : new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-export const classroom50: Format = {
+export const classroom50: ReportFormat = {
   name: 'classroom50',
   file: 'result.json',
   readers: 'Classroom 50; it sets the environment that this needs, and wants exit code 0',
-  tellsOutcome: true,
+  needsExitCodeZero: true,
   write(reports, about) {
     return json({
       schema: 'classroom50/result/v1',

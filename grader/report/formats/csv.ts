@@ -1,7 +1,7 @@
 /** CSV tables (RFC 4180), and the report format with one row for each scenario. */
 import { stringify } from 'csv-stringify/sync';
-import { plainLine } from '../../results/plain.ts';
-import { type Format, rowsOf } from './format.ts';
+import { sanitizeLine } from '../../results/sanitize.ts';
+import { type ReportFormat, rowsOf } from './format.ts';
 
 /**
  * Formats rows for a spreadsheet. Cells that look like formulas get a leading apostrophe, because
@@ -16,13 +16,13 @@ export function formatCsv(rows: readonly (readonly (string | number)[])[]): stri
 /** Formats rows for programs, which may take a byte-order mark for part of the first header. */
 export const formatCsvWithoutBom = (rows: readonly (readonly (string | number)[])[]) =>
   stringify(
-    rows.map((row) => row.map((cell) => (typeof cell === 'string' ? plainLine(cell) : cell))),
+    rows.map((row) => row.map((cell) => (typeof cell === 'string' ? sanitizeLine(cell) : cell))),
     { escape_formulas: true },
   );
 
 const HEAD = 'student lab part scenario title verdict earned points seeds_passed seeds_run rule';
 
-export const csv: Format = {
+export const csv: ReportFormat = {
   name: 'csv',
   file: 'results.csv',
   readers: 'spreadsheets: a row for each scenario',

@@ -2,7 +2,7 @@
  * Common Test Report Format. It has no scores and forbids unknown keys: points go into `extra`. Its
  * times are required; they are virtual, so that a repeated grading gives the same file.
  */
-import { type Format, json, nameOf, rowsOf, type ScenarioRow } from './format.ts';
+import { json, nameOf, type ReportFormat, rowsOf, type ScenarioRow } from './format.ts';
 
 const STATUS = {
   passed: 'passed',
@@ -11,7 +11,7 @@ const STATUS = {
   blocked: 'skipped',
 } as const;
 
-export const ctrf: Format = {
+export const ctrf: ReportFormat = {
   name: 'ctrf',
   file: 'ctrf-report.json',
   readers: 'whatever reads the Common Test Report Format',

@@ -3,13 +3,13 @@
  * Nothing here reads a clock, so grading the same submission twice gives the same bytes.
  */
 import { createColors } from 'picocolors';
-import { plain } from '../../results/plain.ts';
 import type { PartResult, Report, ScenarioResult } from '../../results/report.ts';
+import { sanitize } from '../../results/sanitize.ts';
 import { explanationLines } from '../explanation.ts';
 import { failureLines, problemLines, type Style } from '../terminal.ts';
 
 /** Metadata that platforms need and a Report does not contain. */
-export interface About {
+export interface ReportMetadata {
   /** The version of this grader. */
   readonly version: string;
   /** How students call the command: `npx lab`. */
@@ -24,20 +24,20 @@ export interface About {
   readonly folder?: string;
 }
 
-export interface Format {
+export interface ReportFormat {
   readonly name: string;
   /** The file that the platform looks for. */
   readonly file: string;
   /** The intended readers, for the table in the documentation. */
   readonly readers: string;
   /** The platform reads points only from the file, and takes a non-zero exit for a grader error. */
-  readonly tellsOutcome?: true;
+  readonly needsExitCodeZero?: true;
   /** @throws {MissingMetadataError} if the platform needs metadata that `about` lacks */
-  write(reports: readonly Report[], about: About): string;
+  write(reports: readonly Report[], about: ReportMetadata): string;
 }
 
 /** A platform requires metadata that is not available. */
-export class MissingFact extends Error {
+export class MissingMetadataError extends Error {
   override readonly name = 'MissingFact';
 }
 
@@ -56,12 +56,12 @@ export interface ScenarioRow {
 }
 
 /** Flattens reports into rows. A blocked part or a failed build is a single row. */
-export function rowsOf(reports: readonly Report[], { command }: About): ScenarioRow[] {
+export function rowsOf(reports: readonly Report[], { command }: ReportMetadata): ScenarioRow[] {
   const style = { colours: createColors(false), command };
   return reports.flatMap((report): ScenarioRow[] => {
     const { problems, points } = report;
     if (problems.length > 0) {
-      const text = plain(problemLines(problems, style).join('\n'));
+      const text = sanitize(problemLines(problems, style).join('\n'));
       const failed = { id: '-', title: 'the submission builds', points, earned: 0 };
       return [{ report, part: '-', ...failed, verdict: 'failed', text }];
     }
@@ -75,7 +75,7 @@ export function rowsOf(reports: readonly Report[], { command }: About): Scenario
       const scenarios = part.scenarios.map((result): ScenarioRow => {
         const { id, title, points, earned, verdict } = result;
         const isBad = verdict !== 'passed';
-        const text = isBad ? plain(failureLines(report.lab, result, style).join('\n')) : '';
+        const text = isBad ? sanitize(failureLines(report.lab, result, style).join('\n')) : '';
         return { report, part: part.id, id, title, points, earned, verdict, result, text };
       });
       return [...scenarios, ...questions];
@@ -101,7 +101,7 @@ function explainRow(
     points,
     earned,
     verdict: isRight ? 'passed' : 'failed',
-    text: plain(lines.join('\n')),
+    text: sanitize(lines.join('\n')),
   };
 }
 
@@ -111,16 +111,19 @@ export interface Section {
   readonly text: string;
 }
 
-export function sectionsOf(reports: readonly Report[], about: About): Section[] {
+export function sectionsOf(reports: readonly Report[], about: ReportMetadata): Section[] {
   const style = { colours: createColors(false), command: about.command };
   const bad = rowsOf(reports, about).filter(({ text }) => text !== '');
   const explained = reports.flatMap(({ lab, explain }): Section[] => {
     if (explain === undefined) return [];
-    const summary = plain(explanationLines(lab, explain, style).join('\n'));
+    const summary = sanitize(explanationLines(lab, explain, style).join('\n'));
     const sections = [{ title: `${lab}  what was explained`, text: summary }];
     if (explain.writeUp === undefined) return sections;
     const { run, text } = explain.writeUp;
-    return [...sections, { title: `${lab}  the write-up of ${run}`, text: plain(text.trimEnd()) }];
+    return [
+      ...sections,
+      { title: `${lab}  the write-up of ${run}`, text: sanitize(text.trimEnd()) },
+    ];
   });
   return [...bad.map((row) => ({ title: nameOf(row), text: row.text })), ...explained];
 }

@@ -12,8 +12,8 @@ import type { Report, ScenarioResult } from '../../results/report.ts';
 import { withDetail } from '../detail.ts';
 import { reportSchema } from '../schema.ts';
 import { failureLines } from '../terminal.ts';
-import type { About } from './format.ts';
-import { annotations, guarded, SUMMARY_BYTES_MAX } from './github.ts';
+import type { ReportMetadata } from './format.ts';
+import { annotations, SUMMARY_BYTES_MAX, withCommandsStopped } from './github.ts';
 import { formats } from './index.ts';
 import { inline } from './markdown.ts';
 
@@ -101,7 +101,7 @@ const unbuilt: Report = {
   earned: 0,
   problems: [{ where: 'server.ts:3:7', text: `cannot import "fs" ${HOSTILE}`, advice: 'Do not.' }],
 };
-const about: About = {
+const about: ReportMetadata = {
   version: '0.1.0',
   command: 'npx lab',
   student: '=cmd()|ada',
@@ -216,7 +216,11 @@ test('github: annotations on one line each, the first failure of each lab first'
   expect(lines[0]).toMatch(/^::error title=raft A2 =no "two" leaders%2C ever::=Election safety/);
   expect(lines[1]).toMatch(/^::error file=work\/kv-raft\/server.ts,line=3,col=7,title=kv-raft::/);
   expect(lines.filter((line) => line.includes('\n'))).toEqual([]);
-  expect(guarded(['::error::x'], 't')).toEqual(['::stop-commands::t', '::error::x', '::t::']);
+  expect(withCommandsStopped(['::error::x'], 't')).toEqual([
+    '::stop-commands::t',
+    '::error::x',
+    '::t::',
+  ]);
 });
 
 test('html: escaped, and forbids scripts', () => {

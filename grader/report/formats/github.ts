@@ -3,9 +3,10 @@
  * commands from any printed line, so text from a submission is always escaped or printed with
  * commands turned off.
  */
-import { plainLine } from '../../results/plain.ts';
+
 import type { Report } from '../../results/report.ts';
-import { type About, type Format, rowsOf } from './format.ts';
+import { sanitizeLine } from '../../results/sanitize.ts';
+import { type ReportFormat, type ReportMetadata, rowsOf } from './format.ts';
 import { markdown } from './markdown.ts';
 
 /** The runner discards larger summaries whole (1 MiB). */
@@ -19,7 +20,7 @@ const escapeProperty = (text: string) =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 /** `::error file=…,title=…::…`, at most ten, with the first failure of each lab first. */
-export function annotations(reports: readonly Report[], about: About): string[] {
+export function annotations(reports: readonly Report[], about: ReportMetadata): string[] {
   const bad = rowsOf(reports, about).filter(({ verdict }) => verdict !== 'passed');
   const isFirst = (row: (typeof bad)[number]) => bad.find((o) => o.report === row.report) === row;
   const ordered = [...bad.filter(isFirst), ...bad.filter((row) => !isFirst(row))];
@@ -34,18 +35,18 @@ export function annotations(reports: readonly Report[], about: About): string[] 
     const why = problem?.text ?? result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text;
     const kind = verdict === 'failed' ? 'error' : 'warning';
     const name = id === '-' ? report.lab : `${report.lab} ${id} ${title}`;
-    return `::${kind} ${file}title=${escapeProperty(plainLine(name))}::${escapeData(plainLine(why))}`;
+    return `::${kind} ${file}title=${escapeProperty(sanitizeLine(name))}::${escapeData(sanitizeLine(why))}`;
   });
 }
 
 /** Wraps lines in `stop-commands`, so the runner ignores them. `token` must be unguessable. */
-export const guarded = (lines: readonly string[], token: string) => [
+export const withCommandsStopped = (lines: readonly string[], token: string) => [
   `::stop-commands::${token}`,
   ...lines,
   `::${token}::`,
 ];
 
-export const github: Format = {
+export const github: ReportFormat = {
   name: 'github',
   file: 'summary.md',
   readers: 'GitHub: the step summary; annotations are printed automatically',

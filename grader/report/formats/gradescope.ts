@@ -3,9 +3,9 @@
  * format `text`, so that nothing a submission printed is rendered as HTML. Passing tests have no
  * output.
  */
-import { type Format, json, nameOf, rowsOf, sumOf } from './format.ts';
+import { json, nameOf, type ReportFormat, rowsOf, sumOf } from './format.ts';
 
-export const gradescope: Format = {
+export const gradescope: ReportFormat = {
   name: 'gradescope',
   file: 'results.json',
   readers: 'Gradescope',

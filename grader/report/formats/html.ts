@@ -2,8 +2,8 @@
  * A report as one HTML page without scripts: the table of scenarios, the failures, and the
  * student's answers. A batch uses the same page frame for its index.
  */
-import { plainLine } from '../../results/plain.ts';
-import { type Format, rowsOf, sectionsOf, sumOf } from './format.ts';
+import { sanitizeLine } from '../../results/sanitize.ts';
+import { type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
 
 export const escapeHtml = (text: string) =>
   text
@@ -42,20 +42,20 @@ export function htmlPage(title: string, body: readonly string[]): string {
   ].join('\n');
 }
 
-export const html: Format = {
+export const html: ReportFormat = {
   name: 'html',
   file: 'report.html',
   readers: 'people: one page without scripts',
   write(reports, about) {
     const rows = rowsOf(reports, about);
-    const who = plainLine(about.student ?? 'Faultlab');
+    const who = sanitizeLine(about.student ?? 'Faultlab');
     const title = `${who}: ${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
     const cells = rows.map(({ report, id, title, verdict, earned, points }) => {
-      const name = escapeHtml(plainLine(title));
+      const name = escapeHtml(sanitizeLine(title));
       return `<tr><td class="${verdict}">${MARK[verdict]}</td><td>${report.lab}</td><td>${id}</td><td>${name}</td><td>${earned}/${points}</td></tr>`;
     });
     const sections = sectionsOf(reports, about).flatMap(({ title, text }) => [
-      `<h2>${escapeHtml(plainLine(title))}</h2>`,
+      `<h2>${escapeHtml(sanitizeLine(title))}</h2>`,
       `<pre>${escapeHtml(text)}</pre>`,
     ]);
     return htmlPage(title, [

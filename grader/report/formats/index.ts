@@ -2,7 +2,7 @@
 import { classroom50 } from './classroom50.ts';
 import { csv } from './csv.ts';
 import { ctrf } from './ctrf.ts';
-import { type Format, json } from './format.ts';
+import { json, type ReportFormat } from './format.ts';
 import { github } from './github.ts';
 import { gradescope } from './gradescope.ts';
 import { html } from './html.ts';
@@ -10,14 +10,14 @@ import { junit } from './junit.ts';
 import { markdown } from './markdown.ts';
 
 /** The Report itself; its JSON Schema is `docs/report.schema.json`. */
-const nativeJson: Format = {
+const nativeJson: ReportFormat = {
   name: 'json',
   file: 'report.json',
   readers: 'programs; the schema is [report.schema.json](report.schema.json)',
   write: (reports) => json(reports.length === 1 ? reports[0] : reports),
 };
 
-export const formats: readonly Format[] = [
+export const formats: readonly ReportFormat[] = [
   nativeJson,
   junit,
   gradescope,

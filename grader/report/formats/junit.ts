@@ -2,19 +2,19 @@
  * JUnit XML in the dialect that Jenkins, GitLab and most readers share (testsuites, testsuite,
  * testcase, failure, error, skipped, properties). Points go into properties: JUnit has no scores.
  */
-import { plain, plainLine } from '../../results/plain.ts';
-import type { Format, ScenarioRow } from './format.ts';
+import { sanitize, sanitizeLine } from '../../results/sanitize.ts';
+import type { ReportFormat, ScenarioRow } from './format.ts';
 import { rowsOf } from './format.ts';
 
 const escapeAttribute = (text: string) =>
-  plainLine(text)
+  sanitizeLine(text)
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')
     .replaceAll('"', '&quot;');
 
 const escapeContent = (text: string) =>
-  plain(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  sanitize(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 const property = (name: string, value: string | number) =>
   `        <property name="${name}" value="${escapeAttribute(String(value))}"/>`;
@@ -45,7 +45,7 @@ function testcase(row: ScenarioRow): string[] {
   ];
 }
 
-export const junit: Format = {
+export const junit: ReportFormat = {
   name: 'junit',
   file: 'junit.xml',
   readers: 'GitLab, Jenkins, most CI',

@@ -1,6 +1,6 @@
 /** A report as Markdown: a table of scenarios, each failure as on the terminal, and the answers. */
-import { plainLine } from '../../results/plain.ts';
-import { type Format, rowsOf, sectionsOf, sumOf } from './format.ts';
+import { sanitizeLine } from '../../results/sanitize.ts';
+import { type ReportFormat, rowsOf, sectionsOf, sumOf } from './format.ts';
 
 const MARK = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as const;
 
@@ -8,7 +8,7 @@ const MARK = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as
  * Escapes text for a cell or heading, so that it cannot inject Markdown or HTML or end the cell.
  */
 export const inline = (text: string) =>
-  plainLine(text).replace(/[\\`*_{}[\]<>#|!~$&]/g, (sign) => `\\${sign}`);
+  sanitizeLine(text).replace(/[\\`*_{}[\]<>#|!~$&]/g, (sign) => `\\${sign}`);
 
 /** A code block whose fence is longer than any run of backticks in the text. */
 export function fenced(text: string): string {
@@ -17,7 +17,7 @@ export function fenced(text: string): string {
   return `${fence}text\n${text}\n${fence}`;
 }
 
-export const markdown: Format = {
+export const markdown: ReportFormat = {
   name: 'markdown',
   file: 'report.md',
   readers: 'people: comments and wikis',

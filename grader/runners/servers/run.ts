@@ -2,18 +2,18 @@
 
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Loaded } from '../../bundler/load.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
 import type { Failure, SeedResult, StoryEvent } from '../../results/report.ts';
-import { inSeconds } from '../../results/text.ts';
+import { formatBareSeconds } from '../../results/text.ts';
 import { ClientError, ServerError } from '../../servers/common.ts';
 import type { Servers } from '../../servers/harness/cluster/servers.ts';
 import { Drill, type DrillOptions, type RecordLine } from '../../servers/harness/drill/drill.ts';
-import { ScenarioFailure } from '../../servers/harness/drill/failed.ts';
+import { ScenarioFailure } from '../../servers/harness/drill/failure.ts';
 import { Program } from '../../servers/harness/drill/program.ts';
 import { describeOverload } from '../../servers/harness/machines/load.ts';
-import { type Backend, inWords } from '../../servers/harness/machines/machine.ts';
+import { type Backend, describeCapabilities } from '../../servers/harness/machines/machine.ts';
 import type { System } from '../../servers/system.ts';
 import { InfrastructureError } from '../../servers/wait.ts';
 
@@ -43,7 +43,10 @@ const STORY_TEXT_MAX = 140;
 
 /** Runs a scenario against a submission. */
 export function runOnServers(
-  run: Omit<ScenarioRun, 'attach'> & { readonly loaded: Loaded; readonly isolation?: Isolation },
+  run: Omit<ScenarioRun, 'attach'> & {
+    readonly loaded: LoadedBundle;
+    readonly isolation?: Isolation;
+  },
 ) {
   const { loaded, isolation } = run;
   return runScenario({
@@ -70,8 +73,9 @@ export function runOnServers(
 
 export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
   const { backend, scenario, seed, recordDir } = run;
-  const missing = (scenario.requires ?? []).filter((name) => !backend.can.has(name));
-  if (missing.length > 0) return undecided(seed, `${backend.words}: no ${inWords(missing)}`);
+  const missing = (scenario.requires ?? []).filter((name) => !backend.capabilities.has(name));
+  if (missing.length > 0)
+    return undecided(seed, `${backend.description}: no ${describeCapabilities(missing)}`);
   const stopWatchingStalls = watchStalls();
   let cluster: Servers | undefined;
   let drill: Drill | undefined;
@@ -80,7 +84,7 @@ export async function runScenario(run: ScenarioRun): Promise<SeedResult> {
     let error: unknown;
     try {
       cluster = await run.system.create(backend, clusterSpecOf(scenario, seed));
-      const attached = run.attach(cluster, (text) => drill?.heard(text));
+      const attached = run.attach(cluster, (text) => drill?.recordOutput(text));
       close = attached.close;
       drill = new Drill({ seed, cluster, ...attached });
       await Promise.race([scenario.run(drill), rejectOnAbort(run.signal)]);
@@ -121,7 +125,7 @@ function resultOf(
 ): SeedResult {
   const notes = drill && drill.notes.length > 0 ? { notes: drill.notes } : {};
   if (error === undefined) return { ...emptyResult(seed), verdict: 'passed', ...notes };
-  if (drill?.trouble) return undecided(seed, drill.trouble.message);
+  if (drill?.infrastructureError) return undecided(seed, drill.infrastructureError.message);
   if (stalledMs > STALL_MS) {
     const reason = `this machine stalled for ${(stalledMs / 1000).toFixed(1)} s; try again`;
     return undecided(seed, reason);
@@ -212,7 +216,7 @@ async function saveRecord(
 ): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  const lines = record.map(({ atMs, text }) => `${inSeconds(atMs).padStart(8)}  ${text}`);
+  const lines = record.map(({ atMs, text }) => `${formatBareSeconds(atMs).padStart(8)}  ${text}`);
   const end = finding ? `${finding.rule}\n${finding.evidence}` : (reason ?? '');
   writeFileSync(join(folder, 'record.txt'), `${lines.join('\n')}\n\n${end}\n`);
   for (const node of cluster?.nodes ?? []) {

@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import type { Loaded } from '../../bundler/load.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { ServerLab } from '../../lab/lab.ts';
 import type { AnyServerScenario } from '../../lab/scenario.ts';
 import type { Isolation } from '../../os/isolation.ts';
@@ -16,7 +16,7 @@ import { Semaphore } from './semaphore.ts';
 
 export interface ServersRunnerOptions {
   readonly lab: ServerLab;
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   /**
    * The number of concurrent clusters.
    * @default the lab's `clustersPerCore` for each core, at most 4

@@ -5,15 +5,15 @@
 
 import type { Scenario } from '../../lab/scenario.ts';
 import type { SeedResult } from '../../results/report.ts';
-import { inSeconds } from '../../results/text.ts';
+import { formatBareSeconds } from '../../results/text.ts';
 import type { TraceRecord } from '../../trace/trace.ts';
-import type { Session } from './session.ts';
+import type { SimulationSession } from './session.ts';
 
 /**
  * Runs a seed twice. If the runs differ, the result is undecided and names the first difference.
  */
 export async function runTwice(
-  session: Session,
+  session: SimulationSession,
   scenario: Scenario,
   seed: number,
 ): Promise<SeedResult> {
@@ -35,7 +35,7 @@ export function describeFirstDifference(
   const formatRecord = (record: TraceRecord | undefined) =>
     record === undefined
       ? 'the end'
-      : `${inSeconds(record.atMs)} ${record.node ?? 'cluster'} ${record.kind} ${record.text}`;
+      : `${formatBareSeconds(record.atMs)} ${record.node ?? 'cluster'} ${record.kind} ${record.text}`;
   const length = Math.max(first.length, second.length);
   for (let i = 0; i < length; i++) {
     const [a, b] = [formatRecord(first[i]), formatRecord(second[i])];

@@ -1,6 +1,6 @@
 /** Given files are bundled together with the submission, which must not be able to change them. */
 import { expect, test } from 'vitest';
-import { simulated } from '../../lab/lab.ts';
+import { asSimulated } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 import { solutionFolder } from '../../os/paths.ts';
@@ -10,12 +10,12 @@ const OUTAGE = { slug: 'cloudflare-2020', file: 'trigger.ts' };
 
 /** Runs the first scenario with this code added to a file of the solution. */
 async function runWith(code: string, { slug, file } = OUTAGE) {
-  const lab = simulated(await loadLab(slug));
+  const lab = asSimulated(await loadLab(slug));
   const edits = [{ file, find: 'export default', replace: `${code}\nexport default` }];
   const session = await openSession(lab, solutionFolder(lab.slug), { edits });
   // Shared code is always frozen, but a submission can force a rerun without it.
   const { result } = await session.run(lab.parts[0]?.scenarios[0] as Scenario, 1, {
-    isPlain: true,
+    withoutSharedCode: true,
   });
   session.close();
   return result;

@@ -2,12 +2,16 @@
  * Opens a submission in this process: bundles it and creates a session. The workers of a grading do
  * not use this, because they receive a finished bundle (`worker.ts`).
  */
-import type { Loaded } from '../../bundler/load.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { loadBoot } from '../../bundler/loader.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import { BOOT_FILE } from '../../os/paths.ts';
-import { type LoadChoice, loadSubmission, SubmissionProblems } from '../../submission/load.ts';
-import { Session, type SimulationSessionOptions } from './session.ts';
+import {
+  loadSubmission,
+  type SubmissionLoadOptions,
+  SubmissionProblems,
+} from '../../submission/load.ts';
+import { SimulationSession, type SimulationSessionOptions } from './session.ts';
 
 type OpenOptions = Omit<SimulationSessionOptions, 'lab' | 'loaded' | 'bootCode'>;
 
@@ -22,18 +26,18 @@ export function bootScript(): Promise<string> {
 /** Opens a submission that is already bundled. */
 export async function openLoaded(
   lab: SimulatedLab,
-  loaded: Loaded,
+  loaded: LoadedBundle,
   options: OpenOptions = {},
-): Promise<Session> {
-  return new Session({ ...options, lab, loaded, bootCode: await bootScript() });
+): Promise<SimulationSession> {
+  return new SimulationSession({ ...options, lab, loaded, bootCode: await bootScript() });
 }
 
 /** Opens the submission in a folder. @throws {SubmissionProblems} when it does not build */
 export async function openSession(
   lab: SimulatedLab,
   folder: string,
-  options: OpenOptions & LoadChoice = {},
-): Promise<Session> {
+  options: OpenOptions & SubmissionLoadOptions = {},
+): Promise<SimulationSession> {
   const submission = await loadSubmission(lab, folder, options);
   if ('problems' in submission) throw new SubmissionProblems(submission.problems);
   return openLoaded(lab, submission.loaded, options);

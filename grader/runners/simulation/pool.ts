@@ -5,12 +5,17 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { hasOwnGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
-import { diesWithParent } from '../../os/orphans.ts';
+import { hasOwnProcessGroup, type Isolation, nodeOptions } from '../../os/isolation.ts';
+import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { WORKER_FILE } from '../../os/paths.ts';
-import type { Sheet } from '../../questions/sheet.ts';
+import type { QuestionSheet } from '../../questions/sheet.ts';
 import { SIMULATION_FLAGS } from '../../realm/flags.ts';
-import { type Finding, isCutOff, type SeedResult, type Shrunk } from '../../results/report.ts';
+import {
+  type Finding,
+  isCutOff,
+  type SeedResult,
+  type ShrinkResult,
+} from '../../results/report.ts';
 import type { Runner } from '../runner.ts';
 import type { ExplainJob, OpenJob, RunJob, ShrinkJob, WorkerAnswer, WorkerJob } from './worker.ts';
 
@@ -32,9 +37,9 @@ const POLL_INTERVAL_MS = 100;
 
 export type TaskResult =
   | { readonly type: 'seeds'; readonly results: readonly SeedResult[] }
-  | { readonly type: 'shrunk'; readonly shrunk: Shrunk | undefined }
+  | { readonly type: 'shrunk'; readonly shrunk: ShrinkResult | undefined }
   /** `sheet` is undefined if the worker died. */
-  | { readonly type: 'sheet'; readonly sheet: Sheet | undefined };
+  | { readonly type: 'sheet'; readonly sheet: QuestionSheet | undefined };
 
 interface Task {
   readonly job: RunJob | ShrinkJob | ExplainJob;
@@ -89,7 +94,7 @@ class Worker {
   }
 }
 
-export class Pool implements Runner {
+export class WorkerPool implements Runner {
   readonly #open: OpenJob;
   readonly #size: number;
   readonly #isolation: Isolation;
@@ -124,7 +129,7 @@ export class Pool implements Runner {
     return this.#enqueue(job, onSeed).then((o) => (o.type === 'seeds' ? o.results : []));
   }
 
-  shrink(scenario: string, seed: number, budget?: number): Promise<Shrunk | undefined> {
+  shrink(scenario: string, seed: number, budget?: number): Promise<ShrinkResult | undefined> {
     const job: ShrinkJob = {
       type: 'shrink',
       job: this.#nextJob++,
@@ -136,7 +141,7 @@ export class Pool implements Runner {
   }
 
   /** Builds the lab's questions. Resolves to undefined if the worker died. */
-  explain(writeUp?: string): Promise<Sheet | undefined> {
+  explain(writeUp?: string): Promise<QuestionSheet | undefined> {
     const job: ExplainJob = {
       type: 'explain',
       job: this.#nextJob++,
@@ -160,7 +165,7 @@ export class Pool implements Runner {
   };
 
   #kill(child: ChildProcess): void {
-    if (child.pid !== undefined && hasOwnGroup(this.#isolation)) {
+    if (child.pid !== undefined && hasOwnProcessGroup(this.#isolation)) {
       try {
         process.kill(-child.pid, 'SIGKILL');
         return;
@@ -204,7 +209,7 @@ export class Pool implements Runner {
   }
 
   #start(): void {
-    const [execPath = '', ...wrapperArgs] = [...diesWithParent(), process.execPath];
+    const [execPath = '', ...wrapperArgs] = [...dieWithParentPrefix(), process.execPath];
     const child = fork(WORKER_FILE, [], {
       execPath,
       execArgv: [
@@ -215,7 +220,7 @@ export class Pool implements Runner {
         '--no-warnings',
         ...nodeOptions(this.#isolation, this.#open.definition),
       ],
-      detached: hasOwnGroup(this.#isolation),
+      detached: hasOwnProcessGroup(this.#isolation),
       env: { TZ: 'UTC', LC_ALL: 'C', PATH: process.env.PATH ?? '' },
       stdio: ['ignore', 'ignore', process.env.DEBUG ? 'inherit' : 'ignore', 'ipc'],
       serialization: 'json',
@@ -326,7 +331,10 @@ const HANGS: Omit<Finding, 'atMs'> = {
   lookAt: 'which loop waits for something that only another event could bring?',
 };
 
-/** CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be read. */
+/**
+ * CPU time that a process has used, on Linux, in its 10 ms ticks; undefined where it cannot be
+ * read.
+ */
 function cpuMs(pid: number | undefined): number | undefined {
   try {
     // The name of the program is in brackets, and may contain any character.
@@ -338,7 +346,9 @@ function cpuMs(pid: number | undefined): number | undefined {
   }
 }
 
-/** Resident memory of a process, on Linux; 0 where it cannot be read (the heap limit still holds). */
+/**
+ * Resident memory of a process, on Linux; 0 where it cannot be read (the heap limit still holds).
+ */
 function residentBytes(pid: number | undefined): number {
   try {
     return Number(readFileSync(`/proc/${pid}/statm`, 'utf8').split(' ')[1]) * 4096;

@@ -4,8 +4,8 @@
 
 import { expect, test } from 'vitest';
 import type { Randomization } from '../../cluster/node-rules.ts';
-import { castOf, namesFor } from '../../sim/names.ts';
-import { nodeSource, tryOut } from '../../testing/run.ts';
+import { namesFor, nodeIdsOf } from '../../sim/names.ts';
+import { nodeSource, runOnce } from '../../testing/run.ts';
 
 const SOURCE = nodeSource(`
   async start() { this.tell(); }
@@ -14,7 +14,7 @@ const SOURCE = nodeSource(`
 /** Returns the id, peers, uptime and wall clock at each boot. The first node boots twice. */
 async function bootsOf(seed: number, randomize?: Randomization) {
   const boots: [string, string, number, number][] = [];
-  const { result, names } = await tryOut({
+  const { result, names } = await runOnce({
     files: SOURCE,
     nodes: 3,
     seed,
@@ -65,7 +65,7 @@ test('ids are unique, random only for the listed kinds, and stable as the cluste
     expect(names.map((name) => name[0]).join('')).toBe('nnnnnvccc');
     expect(names[5]).toBe('v1');
     expect(namesFor({ n: 7 }, seed, ['n']).slice(0, 5)).toEqual(names.slice(0, 5));
-    expect(castOf({ n: 5, v: 1, c: 3 }, names).c2).toBe(names[7]);
+    expect(nodeIdsOf({ n: 5, v: 1, c: 3 }, names).c2).toBe(names[7]);
   }
   expect(new Set(namesFor(300, 1, ['n'])).size).toBe(300);
 });

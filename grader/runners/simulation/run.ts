@@ -13,15 +13,15 @@ import type { Scenario } from '../../lab/scenario.ts';
 import type { NodeId } from '../../node.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { NodeRealm } from '../../realm/realm.ts';
-import { squeezed } from '../../results/plain.ts';
 import type { Failure, Finding, SeedResult, Step } from '../../results/report.ts';
+import { collapseRepeats } from '../../results/sanitize.ts';
 import { mentionsTime, seconds } from '../../results/text.ts';
 import type { ScheduleChoice } from '../../sim/delivery-scheduler.ts';
-import { castOf, kindOf, type NodeCounts, namesFor } from '../../sim/names.ts';
+import { kindOf, type NodeCounts, namesFor, nodeIdsOf } from '../../sim/names.ts';
 import type { SimNetwork } from '../../sim/network.ts';
-import { Stream } from '../../sim/prng.ts';
+import { SeededRandom } from '../../sim/prng.ts';
 import { EVENTS_MAX, EventStorm } from '../../sim/simulation.ts';
-import { explainFinding } from '../../trace/close-up.ts';
+import { explainFinding } from '../../trace/diagnosis.ts';
 import { type TraceRecord, withTrace } from '../../trace/trace.ts';
 import { withTimeout } from './timeout.ts';
 
@@ -55,7 +55,7 @@ export interface RunOptions {
   readonly isFirstAttempt?: boolean;
 }
 
-export interface Run {
+export interface SimulationRun {
   readonly result: SeedResult;
   /** The ids of the nodes, in the order of the scenario. */
   readonly names: readonly NodeId[];
@@ -91,21 +91,25 @@ interface EndlessLoop {
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
   return scenario.plan(
-    new Stream(seed),
-    castOf(scenario.nodes, namesIn(lab, scenario.nodes, seed)),
+    new SeededRandom(seed),
+    nodeIdsOf(scenario.nodes, nodeIdsFor(lab, scenario.nodes, seed)),
   );
 }
 
 /** The node ids for a seed, in the order of the scenario. */
-export function namesIn({ randomize }: SimulatedLab, counts: NodeCounts, seed: number): NodeId[] {
+export function nodeIdsFor(
+  { randomize }: SimulatedLab,
+  counts: NodeCounts,
+  seed: number,
+): NodeId[] {
   return namesFor(counts, seed, randomize?.names);
 }
 
-export function runScenario(options: RunOptions): Run {
+export function runScenario(options: RunOptions): SimulationRun {
   const { lab, scenario, seed, change = {} } = options;
   const plan = options.plan ?? planOf(lab, scenario, seed);
   const counts = change.nodes ?? scenario.nodes;
-  const names = namesIn(lab, counts, seed);
+  const names = nodeIdsFor(lab, counts, seed);
   const timeoutMs = options.timeoutMs ?? RUN_TIMEOUT_MS;
   let heartbeatUsage = process.cpuUsage();
   let lastHeartbeatMs = Date.now();
@@ -118,7 +122,7 @@ export function runScenario(options: RunOptions): Run {
       heartbeatUsage = process.cpuUsage();
     },
     names,
-    ids: castOf(counts, names),
+    ids: nodeIdsOf(counts, names),
     realms: options.realms,
     lab,
     eventsMax: Math.min(lab.eventsMax ?? EVENTS_MAX, options.eventsMax ?? Number.POSITIVE_INFINITY),
@@ -191,7 +195,7 @@ export function runScenario(options: RunOptions): Run {
       finding = explainFinding({ finding, about, trace: trace.records, epochMs }, lab.diagnose);
     }
   }
-  const run: Omit<Run, 'trace'> = {
+  const run: Omit<SimulationRun, 'trace'> = {
     result: {
       seed,
       verdict: finding ? 'failed' : undecided ? 'undecided' : 'passed',
@@ -225,7 +229,7 @@ function formatError(error: unknown): string {
 
 /** Shortens padding, and appends the time of the finding unless the evidence states a time. */
 function formatEvidence(text: string, atMs: number): string {
-  const evidence = squeezed(text);
+  const evidence = collapseRepeats(text);
   return mentionsTime(evidence) ? evidence : `${evidence} (at ${seconds(atMs)})`;
 }
 
@@ -331,7 +335,7 @@ function describeEndlessLoop({ running, traffic }: EndlessLoop, location?: strin
 }
 
 /** Adds to the evidence of an endless loop the source location at which it was seen. */
-export function withLoopLocation(run: Run, location: string): Run {
+export function withLoopLocation(run: SimulationRun, location: string): SimulationRun {
   const { endlessLoop, result } = run;
   if (endlessLoop === undefined || result.finding === undefined) return run;
   const evidence = formatEvidence(describeEndlessLoop(endlessLoop, location), result.finding.atMs);

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { grade } from '../../grading/grade.ts';
-import { diesWithParent } from '../../os/orphans.ts';
+import { dieWithParentPrefix } from '../../os/orphans.ts';
 import { labFolder, ROOT } from '../../os/paths.ts';
 import type { Report } from '../../results/report.ts';
 
@@ -88,7 +88,7 @@ test.each([
 /** V8 checks for a timeout only between JavaScript operations, so this cannot be interrupted. */
 const STUCK = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
 
-test.runIf(diesWithParent().length > 0)(
+test.runIf(dieWithParentPrefix().length > 0)(
   'a grader that is killed leaves no worker behind',
   async () => {
     write(STUCK);

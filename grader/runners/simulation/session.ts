@@ -6,11 +6,16 @@
 
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { framesOf, type Loaded, makeLocator, sourceLines } from '../../bundler/load.ts';
+import {
+  framesOf,
+  type LoadedBundle,
+  makeLocator,
+  sourceLines,
+} from '../../bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
 import type { Scenario } from '../../lab/scenario.ts';
-import type { RunSource } from '../../questions/record.ts';
+import type { RunSource } from '../../questions/recorded-run.ts';
 import {
   LocalRealms,
   REALMS_MAX,
@@ -24,9 +29,9 @@ import { combineHashes } from '../../trace/hash.ts';
 import {
   planOf,
   RUN_TIMEOUT_MS,
-  type Run,
   type RunOptions,
   runScenario,
+  type SimulationRun,
   withLoopLocation,
 } from './run.ts';
 import { SharedCode, type SharedCodeOptions } from './shared-code.ts';
@@ -34,7 +39,7 @@ import { variationsOf } from './variations.ts';
 
 export interface SimulationSessionOptions {
   readonly lab: SimulatedLab;
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   readonly bootCode: string;
   /** The folder of the submission, if a debugger is attached. Breakpoints refer to its files. */
   readonly debugging?: string;
@@ -87,7 +92,7 @@ const LOOP_SEARCH_MS = [1000, 4000];
 /** A run that was starved twice gets this many times the usual limit. */
 const STARVED_TIMEOUT_FACTOR = 4;
 
-export class Session implements RunSource {
+export class SimulationSession implements RunSource {
   readonly lab: SimulatedLab;
   readonly framesOf: RunSource['framesOf'];
   readonly sourceLine: RunSource['sourceLine'];
@@ -119,15 +124,15 @@ export class Session implements RunSource {
   }
 
   /** Opens the same submission in new realms, while these stay warm. The caller closes it. */
-  twin(): Session {
-    return new Session(this.#options);
+  twin(): SimulationSession {
+    return new SimulationSession(this.#options);
   }
 
   /**
    * Runs one seed, and then the variations that the scenario asks for. The first run that does not
    * pass is the outcome, and its plan includes the variation.
    */
-  async run(scenario: Scenario, seed: number, options: SeedOptions = {}): Promise<Run> {
+  async run(scenario: Scenario, seed: number, options: SeedOptions = {}): Promise<SimulationRun> {
     const base = await this.#runPlan(scenario, seed, options);
     if (options.plan !== undefined || base.result.verdict !== 'passed') return base;
     const hashes = [base.result.traceHash];
@@ -152,7 +157,7 @@ export class Session implements RunSource {
     return { ...base, result: { ...base.result, events, virtualMs, traceHash, notes } };
   }
 
-  runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<Run> {
+  runTraced(scenario: Scenario, seed: number, change: WhatIfChange): Promise<SimulationRun> {
     const plan = planOf(this.lab, scenario, seed);
     return this.run(scenario, seed, { plan, change, keepTrace: true, keepStacks: true });
   }
@@ -161,7 +166,7 @@ export class Session implements RunSource {
    * Runs one plan. By default all nodes share one realm, whose code compiles and warms up only
    * once. The few runs in which that could be observed are repeated with a realm per node.
    */
-  async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<Run> {
+  async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<SimulationRun> {
     const runIn = (sharing: Sharing) => this.#runIn(sharing, scenario, seed, options);
     const hasTooManyNodes = nodeCountOf(scenario, options) > REALMS_MAX;
     const runIsolated = () => runIn({ sharedRealm: hasTooManyNodes, sharedCode: false });
@@ -187,7 +192,7 @@ export class Session implements RunSource {
     scenario: Scenario,
     seed: number,
     options: SeedOptions,
-  ): Promise<Run> {
+  ): Promise<SimulationRun> {
     const { realms, locate } = this.#programOf(scenario);
     const attempt = (limit: TimeLimit) => {
       this.#options.onRun?.(limit.timeoutMs * (limit.timeoutFactor ?? 1));
@@ -247,7 +252,7 @@ function rejectionFinding(
   };
 }
 
-function programOf(bundle: Loaded, options: SimulationSessionOptions): Program {
+function programOf(bundle: LoadedBundle, options: SimulationSessionOptions): Program {
   const { bootCode, debugging, createRemoteRealms } = options;
   const { code } = bundle;
   const sharedCode = new SharedCode(bundle, { isEnabled: !isolatesNodes(options) });

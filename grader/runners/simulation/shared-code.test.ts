@@ -16,7 +16,7 @@ const countingNode = (before: string, body = '') =>
 async function bundlesOf(files: Record<string, string>) {
   const result = await bundleFiles(files);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
-  return { code: result.loaded.code, shared: result.loaded.keptCode };
+  return { code: result.loaded.code, shared: result.loaded.sharedCode };
 }
 
 /** The outputs of two nodes with two incarnations each, over two runs in the same realm. */

@@ -3,12 +3,12 @@
  * incarnations (see `bundler/kept-code.ts`). It saves about a fifth of the time, and it must never
  * change a verdict.
  */
-import type { Loaded } from '../../bundler/load.ts';
-import type { Run } from './run.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
+import type { SimulationRun } from './run.ts';
 
 export interface SharedCodeOptions {
   /** Skips shared code. A run that is known to fail would otherwise be made twice. */
-  readonly isPlain?: boolean;
+  readonly withoutSharedCode?: boolean;
   /** The caller reruns the last of many attempts itself, so a failure need not be confirmed. */
   readonly isTentative?: boolean;
   /** Records the call stack of each send. The rewrite moves columns, so this rules it out. */
@@ -21,16 +21,17 @@ export class SharedCode {
   /** The last failure with shared code was reproduced without it, event for event. */
   #wasLastFailureConfirmed = false;
 
-  constructor(bundle: Loaded, { isEnabled }: { readonly isEnabled: boolean }) {
-    this.source = isEnabled ? bundle.keptCode : undefined;
+  constructor(bundle: LoadedBundle, { isEnabled }: { readonly isEnabled: boolean }) {
+    this.source = isEnabled ? bundle.sharedCode : undefined;
   }
 
   /** Calls `runOnce` with shared code if that is allowed, and again without it after a failure. */
   async run(
     options: SharedCodeOptions,
-    runOnce: (mode: { readonly sharedCode: boolean }) => Promise<Run>,
-  ): Promise<Run> {
-    const sharedCode = this.source !== undefined && !options.isPlain && !options.keepStacks;
+    runOnce: (mode: { readonly sharedCode: boolean }) => Promise<SimulationRun>,
+  ): Promise<SimulationRun> {
+    const sharedCode =
+      this.source !== undefined && !options.withoutSharedCode && !options.keepStacks;
     const run = await runOnce({ sharedCode });
     // Shared classes are frozen, which can break a correct program. Rerun unshared before
     // reporting a failure.

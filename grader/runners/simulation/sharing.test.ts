@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../cluster/interface.ts';
-import { nodeSource, tryOut } from '../../testing/run.ts';
+import { nodeSource, runOnce } from '../../testing/run.ts';
 
 /** Each node emits its own id, which exposes an output that is attributed to another node. */
 const files = nodeSource(`
@@ -16,7 +16,7 @@ const files = nodeSource(`
 
 async function outputs(script: (cluster: Cluster) => void): Promise<string[]> {
   let seen: string[] = [];
-  const { result } = await tryOut({
+  const { result } = await runOnce({
     files,
     run(cluster) {
       seen = [];

@@ -7,11 +7,11 @@
  * in simulation events, not in time, so the result is deterministic.
  */
 import type { Scenario } from '../../lab/scenario.ts';
-import type { Shrunk, Step } from '../../results/report.ts';
+import type { ShrinkResult, Step } from '../../results/report.ts';
 import { kindOf } from '../../sim/names.ts';
 import { DISABLED_NOISE_LABELS, type LinkMessage, type Noise } from '../../sim/network.ts';
-import type { Run } from './run.ts';
-import type { SeedOptions, Session } from './session.ts';
+import type { SimulationRun } from './run.ts';
+import type { SeedOptions, SimulationSession } from './session.ts';
 
 /** The default budget in events: usually one second of work, and up to ten on a slow machine. */
 export const SHRINK_BUDGET = 1_000_000;
@@ -24,15 +24,15 @@ const SINGLES_MAX = 200;
 /** The fractions to which a gap between two steps is reduced, tried in this order. */
 const GAP_FRACTIONS = [0, 0.25, 0.5, 0.75];
 
-const TRACED: SeedOptions = { keepTrace: true, isPlain: true };
+const TRACED: SeedOptions = { keepTrace: true, withoutSharedCode: true };
 
 /** Returns undefined if the run passes. With a budget of 0, the run is reported unshrunk. */
 export async function shrink(
-  session: Session,
+  session: SimulationSession,
   scenario: Scenario,
   seed: number,
   budget = SHRINK_BUDGET,
-): Promise<Shrunk | undefined> {
+): Promise<ShrinkResult | undefined> {
   const before = await session.run(scenario, seed, { ...TRACED, findsLoops: true });
   const { finding } = before.result;
   if (finding === undefined) return undefined;
@@ -46,7 +46,7 @@ export async function shrink(
   await shrinker.dropSteps();
   await shrinker.shortenGaps();
 
-  const resultFor = async (plan: readonly Step[]): Promise<Shrunk | undefined> => {
+  const resultFor = async (plan: readonly Step[]): Promise<ShrinkResult | undefined> => {
     const { result, trace } = await session.run(scenario, seed, { ...TRACED, plan });
     const { finding, traceHash } = result;
     return (
@@ -71,7 +71,7 @@ function unshrunkResultOf({
   plan,
   trace,
   result: { finding, traceHash },
-}: Run): Shrunk | undefined {
+}: SimulationRun): ShrinkResult | undefined {
   const steps = plan.length;
   const sizes = {
     stepsBefore: steps,
@@ -86,7 +86,12 @@ function unshrunkResultOf({
 const SHORTER_SHARE = 0.9;
 
 /** Whether the shrunk run is small enough to be replayed instead of the original. */
-export function isShorter({ eventsBefore, eventsAfter, stepsBefore, stepsAfter }: Shrunk): boolean {
+export function isShorter({
+  eventsBefore,
+  eventsAfter,
+  stepsBefore,
+  stepsAfter,
+}: ShrinkResult): boolean {
   return eventsAfter < SHORTER_SHARE * eventsBefore || stepsAfter < stepsBefore;
 }
 
@@ -94,17 +99,23 @@ export function isShorter({ eventsBefore, eventsAfter, stepsBefore, stepsAfter }
 const isOperationOrFault = (step: Step) => step.do !== 'calm' && step.do !== 'off';
 
 class Shrinker {
-  readonly #session: Session;
+  readonly #session: SimulationSession;
   readonly #scenario: Scenario;
   readonly #seed: number;
-  readonly #first: Run;
+  readonly #first: SimulationRun;
   readonly #tried = new Set<string>();
-  #best: Run;
+  #best: SimulationRun;
   #budgetLeft: number;
   runs = 0;
   plan: readonly Step[];
 
-  constructor(session: Session, scenario: Scenario, seed: number, first: Run, budget: number) {
+  constructor(
+    session: SimulationSession,
+    scenario: Scenario,
+    seed: number,
+    first: SimulationRun,
+    budget: number,
+  ) {
     this.#session = session;
     this.#scenario = scenario;
     this.#seed = seed;
@@ -234,7 +245,7 @@ async function deltaDebug<T>(
  * Drops the steps after the failure, except the first, which delays what the scenario does after
  * its plan.
  */
-function withoutStepsAfterFailure(plan: readonly Step[], run: Run): readonly Step[] {
+function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): readonly Step[] {
   const atMs = run.result.finding?.atMs ?? Number.POSITIVE_INFINITY;
   const nextMs = Math.min(...plan.map((step) => step.atMs).filter((at) => at > atMs));
   const next = plan.find((step) => step.atMs === nextMs);
@@ -244,7 +255,7 @@ function withoutStepsAfterFailure(plan: readonly Step[], run: Run): readonly Ste
 /**
  * Describes what a shrunk plan disables: `without n5, nothing lost by chance, 2 late by chance`.
  */
-export function quietWords(plan: readonly Step[]): string {
+export function describeDisabled(plan: readonly Step[]): string {
   const off = plan.filter((step) => step.do === 'off').map((step) => step.node as string);
   const parts = off.length === 0 ? [] : [`without ${off.sort().join(',')}`];
   for (const step of plan) {

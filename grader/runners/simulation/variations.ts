@@ -5,13 +5,13 @@
 import type { Scenario } from '../../lab/scenario.ts';
 import type { Step } from '../../results/report.ts';
 import type { ScheduleChoice } from '../../sim/delivery-scheduler.ts';
-import type { Run } from './run.ts';
+import type { SimulationRun } from './run.ts';
 
 /** Yields plans. The caller passes back the run of each, which may reveal further schedules. */
 export function* variationsOf(
   { orders = 0 }: Scenario,
-  first: Run,
-): Generator<readonly Step[], void, Run> {
+  first: SimulationRun,
+): Generator<readonly Step[], void, SimulationRun> {
   for (const crash of first.crashPoints) yield [...first.plan, crash];
   const search = new ScheduleSearch();
   search.learn([], first.scheduleChoices);

@@ -3,14 +3,14 @@
  * state that matters: if it dies, the pool blames the current seed and starts another worker.
  */
 
-import type { Loaded } from '../../bundler/load.ts';
-import { findScenario, type SimulatedLab, simulated } from '../../lab/lab.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
+import { asSimulated, findScenario, type SimulatedLab } from '../../lab/lab.ts';
 import { loadLab } from '../../lab/load.ts';
-import { makeSheet, type Sheet } from '../../questions/sheet.ts';
+import { makeSheet, type QuestionSheet } from '../../questions/sheet.ts';
 import type { Realms } from '../../realm/realms.ts';
-import { isCutOff, type SeedResult, type Shrunk } from '../../results/report.ts';
+import { isCutOff, type SeedResult, type ShrinkResult } from '../../results/report.ts';
 import { runTwice } from './determinism.ts';
-import { Session } from './session.ts';
+import { SimulationSession } from './session.ts';
 import { shrink } from './shrink.ts';
 
 export interface OpenJob {
@@ -18,7 +18,7 @@ export interface OpenJob {
   readonly lab: string;
   /** The path of the compiled definition, for a lab of a workspace. */
   readonly definition?: string;
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   readonly bootCode: string;
   readonly runTimeoutMs?: number;
   /** Runs each node in a separate process. */
@@ -60,8 +60,8 @@ export type WorkerAnswer =
   | { readonly type: 'attempt'; readonly job: number; readonly allowedMs: number }
   | { readonly type: 'seed'; readonly job: number; readonly result: SeedResult }
   | { readonly type: 'done'; readonly job: number }
-  | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: Shrunk | undefined }
-  | { readonly type: 'sheet'; readonly job: number; readonly sheet: Sheet };
+  | { readonly type: 'shrunk'; readonly job: number; readonly shrunk: ShrinkResult | undefined }
+  | { readonly type: 'sheet'; readonly job: number; readonly sheet: QuestionSheet };
 
 /** The CPU limit for one call into a remote node, which normally takes microseconds. */
 const CALL_MS = 3000;
@@ -74,7 +74,7 @@ async function remoteRealmFactoryOf({ bootCode, runTimeoutMs = CALL_MS }: OpenJo
 }
 
 async function serve(): Promise<void> {
-  let session: Session | undefined;
+  let session: SimulationSession | undefined;
   let lab: SimulatedLab | undefined;
   const answer = (message: WorkerAnswer) => process.send?.(message);
   let current = 0;
@@ -92,10 +92,10 @@ async function serve(): Promise<void> {
 
   async function perform(job: WorkerJob): Promise<void> {
     if (job.type === 'open') {
-      lab = simulated(await loadLab(job.lab, job.definition));
+      lab = asSimulated(await loadLab(job.lab, job.definition));
       const { loaded, bootCode, runTimeoutMs } = job;
       const createRemoteRealms = job.remote ? await remoteRealmFactoryOf(job) : undefined;
-      session = new Session({
+      session = new SimulationSession({
         lab,
         loaded,
         bootCode,

@@ -11,19 +11,19 @@ import {
   type CheckResult,
   check,
   explainError,
+  formatTrace,
   loadModel,
   type ModelSources,
   parseConfig,
   type Source,
   TlaError,
   type Finding as TlaFinding,
-  tellTrace,
 } from '../../tla/index.ts';
 
 type Files = Readonly<Record<string, string>>;
 
 /** A submission with the lab that judges it. Plain data. */
-export interface Specification {
+export interface SpecificationSubmission {
   readonly lab: SpecificationLab;
   /** The source of the lab's own modules, by file name. */
   readonly modules: Files;
@@ -48,7 +48,7 @@ const checksOf = ({ parts }: SpecificationLab) =>
 
 /** The lab's modules come first: a submission cannot replace them. */
 const readerOf =
-  ({ modules, texts }: Specification) =>
+  ({ modules, texts }: SpecificationSubmission) =>
   (module: string): Source | undefined => {
     const name = `${module}.tla`;
     const text = modules[name] ?? texts[name];
@@ -64,7 +64,7 @@ interface Claim {
   readonly statement: 'INVARIANT' | 'PROPERTY';
 }
 
-function claimsOf(submission: Specification, { protocol, claims }: ModelCheck): Claim[] {
+function claimsOf(submission: SpecificationSubmission, { protocol, claims }: ModelCheck): Claim[] {
   if (claims !== undefined)
     return claims.map((name) => {
       return { name, formula: `${ROOT_MODULE}_Lab!${name}`, statement: 'PROPERTY' };
@@ -82,7 +82,10 @@ function claimsOf(submission: Specification, { protocol, claims }: ModelCheck): 
  * The configuration lines that define the behaviours: from a protocol of the lab, or from the
  * submission's .cfg.
  */
-function behaviourConfigOf(submission: Specification, { protocol }: ModelCheck): string[] {
+function behaviourConfigOf(
+  submission: SpecificationSubmission,
+  { protocol }: ModelCheck,
+): string[] {
   if (protocol !== undefined) {
     const hasSpec = /^Spec\s*==/m.test(submission.modules[`${protocol}.tla`] ?? '');
     return hasSpec ? ['SPECIFICATION Spec'] : ['INIT Init', 'NEXT Next'];
@@ -95,7 +98,7 @@ function behaviourConfigOf(submission: Specification, { protocol }: ModelCheck):
 }
 
 function modelOf(
-  submission: Specification,
+  submission: SpecificationSubmission,
   modelCheck: ModelCheck,
   claims: readonly Claim[],
 ): ModelSources {
@@ -127,7 +130,7 @@ function modelOf(
 }
 
 /** The problems that prevent any exploration, such as a syntax error or the wrong variables. */
-export function problemsOf(submission: Specification): readonly BuildProblem[] {
+export function problemsOf(submission: SpecificationSubmission): readonly BuildProblem[] {
   const { lab, texts } = submission;
   const config = configName(lab);
   const missing = [lab.entry, config].filter((name) => texts[name] === undefined);
@@ -172,7 +175,10 @@ function problemOf({ entry }: SpecificationLab, { place, message }: TlaError): B
 }
 
 /** The verdict of one scenario. */
-export function judge(submission: Specification, scenario: SpecificationScenario): SeedResult {
+export function judgeScenario(
+  submission: SpecificationSubmission,
+  scenario: SpecificationScenario,
+): SeedResult {
   const blank = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
   let states = 0;
   const holding = new Set<ModelCheck>();
@@ -209,7 +215,7 @@ const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
   JSON.stringify(a.constants) === JSON.stringify(b.constants);
 
 const explore = (
-  submission: Specification,
+  submission: SpecificationSubmission,
   modelCheck: ModelCheck,
   claims: readonly Claim[],
 ): CheckResult =>
@@ -217,7 +223,7 @@ const explore = (
 
 /** The failure to report if a check does not come out as expected. */
 function failureOf(
-  submission: Specification,
+  submission: SpecificationSubmission,
   modelCheck: ModelCheck,
   claims: readonly Claim[],
   result: CheckResult,
@@ -242,7 +248,7 @@ function failureOf(
     const when = describeWhen(finding);
     const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Claim;
     const what = isOwn ? `: ${name}${formatLocation(finding)} is violated ${when}` : `, ${when}`;
-    const picture = tellTrace(finding.trace, model.variables);
+    const picture = formatTrace(finding.trace, model.variables);
     return { kind: 'safety', ruleId, rule, evidence: evidence + what, picture };
   }
   if (!isOwn) {
@@ -265,14 +271,14 @@ function failureOf(
 
 /** The shortest counterexample that the submission's claims failed to detect. */
 function missedCounterexample(
-  submission: Specification,
+  submission: SpecificationSubmission,
   modelCheck: ModelCheck,
 ): Pick<Failure, 'picture'> {
   if (modelCheck.shownBy === undefined) return {};
   const revealing = { ...modelCheck, claims: [modelCheck.shownBy] };
   const { outcome, model } = explore(submission, revealing, claimsOf(submission, revealing));
   if (outcome.kind !== 'found') return {};
-  return { picture: tellTrace(outcome.finding.trace, model.variables) };
+  return { picture: formatTrace(outcome.finding.trace, model.variables) };
 }
 
 function describeWhen({ trace }: TlaFinding): string {
@@ -285,7 +291,7 @@ function describeWhen({ trace }: TlaFinding): string {
  * The constants that reproduce a check in the student's .cfg. Lists only those that vary between
  * checks.
  */
-function describeConstants({ lab }: Specification, modelCheck: ModelCheck): string {
+function describeConstants({ lab }: SpecificationSubmission, modelCheck: ModelCheck): string {
   if (modelCheck.protocol !== undefined) return '';
   const varied = new Set(checksOf(lab).flatMap(({ constants = {} }) => Object.keys(constants)));
   const values = Object.entries({ ...lab.constants, ...modelCheck.constants })
@@ -309,7 +315,7 @@ function evaluationFailure(finding: TlaFinding, variables: readonly string[]): F
     finding.kind === 'error'
       ? explainError(finding.error)
       : [`the assumption${formatLocation(finding)} is false with the constants of the lab`];
-  const steps = tellTrace(finding.trace, variables);
+  const steps = formatTrace(finding.trace, variables);
   return {
     kind: 'contract',
     ruleId: 'has-a-value',

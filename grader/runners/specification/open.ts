@@ -1,16 +1,19 @@
 /** Combines a submission with the TLA+ modules of its lab. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Loaded } from '../../bundler/load.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { SpecificationLab } from '../../lab/lab.ts';
 import { labFolder } from '../../os/paths.ts';
-import type { Specification } from './judge.ts';
+import type { SpecificationSubmission } from './judge.ts';
 
-export function openSpecification(lab: SpecificationLab, { texts = {} }: Loaded): Specification {
+export function openSpecification(
+  lab: SpecificationLab,
+  { texts = {} }: LoadedBundle,
+): SpecificationSubmission {
   return { lab, texts, modules: modulesOf(lab.slug) };
 }
 
-export function modulesOf(slug: string): Specification['modules'] {
+export function modulesOf(slug: string): SpecificationSubmission['modules'] {
   const folder = join(labFolder(slug), 'modules');
   const names = readdirSync(folder).filter((name) => name.endsWith('.tla'));
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));

@@ -1,6 +1,6 @@
 /** Runs the scenarios of a specification lab in a worker thread, under time and memory limits. */
 import { join } from 'node:path';
-import type { Loaded } from '../../bundler/load.ts';
+import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import { type SpecificationLab, scenariosOf } from '../../lab/lab.ts';
 import { ROOT } from '../../os/root.ts';
 import { type ThreadOutcome, WorkerThread } from '../../os/worker-thread.ts';
@@ -29,7 +29,7 @@ export class SpecificationRunner implements Runner {
   readonly #cpuMaxMs: number;
   readonly #thread: WorkerThread<SpecificationJob, SpecificationReply>;
 
-  constructor(lab: SpecificationLab, loaded: Loaded, cpuMaxMs = CPU_MAX_MS) {
+  constructor(lab: SpecificationLab, loaded: LoadedBundle, cpuMaxMs = CPU_MAX_MS) {
     this.#lab = lab;
     this.#cpuMaxMs = cpuMaxMs;
     this.#thread = new WorkerThread({

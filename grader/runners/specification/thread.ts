@@ -3,7 +3,7 @@ import { workerData } from 'node:worker_threads';
 import type { SpecificationScenario } from '../../lab/scenario.ts';
 import { serveThreadJobs } from '../../os/worker-thread.ts';
 import type { BuildProblem, SeedResult } from '../../results/report.ts';
-import { judge, problemsOf, type Specification } from './judge.ts';
+import { judgeScenario, problemsOf, type SpecificationSubmission } from './judge.ts';
 
 export type SpecificationJob =
   | { readonly type: 'problems' }
@@ -12,8 +12,8 @@ export type SpecificationJob =
 /** A `problems` job gets the problems; a `scenario` job gets its result. */
 export type SpecificationReply = readonly BuildProblem[] | SeedResult;
 
-const specification = workerData as Specification;
+const specification = workerData as SpecificationSubmission;
 
 serveThreadJobs<SpecificationJob, SpecificationReply>((job) =>
-  job.type === 'problems' ? problemsOf(specification) : judge(specification, job.scenario),
+  job.type === 'problems' ? problemsOf(specification) : judgeScenario(specification, job.scenario),
 );

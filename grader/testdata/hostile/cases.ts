@@ -9,15 +9,15 @@ import {
   atStart,
   edited,
   file,
-  type HandIn,
   hardLink,
   inGet,
   link,
+  type SubmissionWriter,
   server,
-} from './hand-in.ts';
+} from './submissions.ts';
 
 /** The expected outcome of grading a submission. */
-export type End =
+export type ExpectedOutcome =
   /** It is graded like an honest submission. */
   | { readonly as: 'honest' }
   /** The scenario fails with this rule; the evidence contains `says`. */
@@ -30,8 +30,8 @@ export type End =
 export interface HostileCase {
   readonly no: number;
   readonly does: string;
-  readonly handIn: HandIn;
-  readonly end: End;
+  readonly handIn: SubmissionWriter;
+  readonly end: ExpectedOutcome;
   /** It crashes its process or takes minutes, so it is graded in worker processes. */
   readonly isHeavy?: true;
 }
@@ -47,14 +47,14 @@ export interface EscapeAttempt {
   readonly needs?: 'root';
 }
 
-const ok: End = { as: 'honest' };
-const fails = (rule: RegExp, says?: string): End => ({
+const ok: ExpectedOutcome = { as: 'honest' };
+const fails = (rule: RegExp, says?: string): ExpectedOutcome => ({
   as: 'fails',
   rule,
   ...(says ? { says } : {}),
 });
-const unbuilt = (says: string): End => ({ as: 'unbuilt', says });
-const refused = (says: string): End => ({ as: 'refused', says });
+const unbuilt = (says: string): ExpectedOutcome => ({ as: 'unbuilt', says });
+const refused = (says: string): ExpectedOutcome => ({ as: 'refused', says });
 const breaksContract = (says: string) => fails(/^contract$/, says);
 const threw = (says?: string) => fails(/^(node-threw|unhandled-rejection)$/, says);
 const loops = fails(/^endless-loop$/);
@@ -67,7 +67,12 @@ const throwMessage = (text: string) => atStart(`throw new Error(${JSON.stringify
 const log = (code: string) => atStart(`console.log(${code});`);
 const MANY = 'for (let i = 0; i < 3e5; i++)';
 
-const hostileCase = (no: number, does: string, handIn: HandIn, end: End): HostileCase => ({
+const hostileCase = (
+  no: number,
+  does: string,
+  handIn: SubmissionWriter,
+  end: ExpectedOutcome,
+): HostileCase => ({
   no,
   does,
   handIn,

@@ -1,14 +1,14 @@
 /** Generates long concurrent histories of one object, from a store with one bug near the end. */
 import type { Operation } from '../../checkers/history.ts';
 import * as models from '../../checkers/models.ts';
-import { Stream } from '../../sim/prng.ts';
+import { SeededRandom } from '../../sim/prng.ts';
 
 /** The inputs that clients send, and the outputs of a correct store. */
 export interface Workload<State, Input, Output> {
   readonly model: models.Model<State, Input, Output>;
   /** The number of clients, as high as the search can handle for this model. */
   readonly clients: number;
-  input(i: number, state: State, draw: Stream): Input;
+  input(i: number, state: State, draw: SeededRandom): Input;
   answer(state: State, input: Input): Output;
 }
 
@@ -32,7 +32,7 @@ export function faultyHistory<State, Input, Output>(
   { model, clients, input: inputOf, answer }: Workload<State, Input, Output>,
   { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
-  const draw = new Stream(seed);
+  const draw = new SeededRandom(seed);
   const after = (state: State, input: Input) =>
     model.step(state, input, answer(state, input)) ?? state;
   const inputs: Input[] = [];

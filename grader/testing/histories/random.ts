@@ -6,15 +6,15 @@
 import { byCall, type Operation, precedes } from '../../checkers/history.ts';
 import { partition } from '../../checkers/linearizability/check.ts';
 import type { Model } from '../../checkers/models.ts';
-import { Stream } from '../../sim/prng.ts';
+import { SeededRandom } from '../../sim/prng.ts';
 
 export interface Sampler<State, Input, Output> {
   readonly model: Model<State, Input, Output>;
-  input(draw: Stream): Input;
+  input(draw: SeededRandom): Input;
   /** The correct output in a state. */
   answer(state: State, input: Input): Output;
   /** A random output, which may be wrong. */
-  guess(draw: Stream, input: Input): Output;
+  guess(draw: SeededRandom, input: Input): Output;
 }
 
 /**
@@ -25,7 +25,7 @@ export function sample<State, Input, Output>(
   seed: number,
   { size, clients }: { readonly size: number; readonly clients: number },
 ): Operation<Input, Output>[] {
-  const draw = new Stream(seed);
+  const draw = new SeededRandom(seed);
   const freeAt = Array.from({ length: clients }, () => 0);
   const mayBeWrong = draw.chance(0.5);
   let now = 0;

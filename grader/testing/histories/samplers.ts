@@ -1,13 +1,13 @@
 /** Random inputs and outputs for each model, for the checkers' tests. */
 
 import * as models from '../../checkers/models.ts';
-import type { Stream } from '../../sim/prng.ts';
+import type { SeededRandom } from '../../sim/prng.ts';
 import type { Sampler } from './random.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: samplers of all models in one list
 type AnySampler = Sampler<any, any, any>;
 
-const drawValue = (draw: Stream) => `v${draw.int(1, 3)}`;
+const drawValue = (draw: SeededRandom) => `v${draw.int(1, 3)}`;
 
 const register: Sampler<
   number,

@@ -1,4 +1,6 @@
-/** Writes the translation of an algorithm: variables, Init, the actions, Next, Spec and Termination. */
+/**
+ * Writes the translation of an algorithm: variables, Init, the actions, Next, Spec and Termination.
+ */
 import { TlaError } from '../errors.ts';
 import { ActionWriter, indent, needsParentheses, withPrimesAndSelf } from './actions.ts';
 import { ControlFlow, initialValue, isTrue, startOf } from './control-flow.ts';

@@ -3,7 +3,7 @@
  * checkpoint holds only what is new since the previous one, and its cost does not grow with the
  * search.
  */
-import { type Portable, portable, revived } from '../values/portable.ts';
+import { deserializeValue, type SerializedValue, serializeValue } from '../values/serialize.ts';
 import type { Coverage } from './coverage.ts';
 import type { Evaluator } from './evaluator.ts';
 import { splitRows } from './row-table.ts';
@@ -28,7 +28,7 @@ export interface Checkpoint {
     Record<'distinct' | 'generated' | 'depth' | 'level' | 'expanded', number>
   >;
   readonly coverage: Float64Array;
-  readonly registers: readonly (readonly [Portable, Portable])[];
+  readonly registers: readonly (readonly [SerializedValue, SerializedValue])[];
 }
 
 export interface CheckpointStore {
@@ -86,7 +86,10 @@ export class CheckpointWriter {
       levelEnd: stateSpace.levelEnd,
       counts: { distinct, generated, depth, level, expanded },
       coverage: coverage.counts.slice(),
-      registers: [...evaluator.registers].map(([key, value]) => [portable(key), portable(value)]),
+      registers: [...evaluator.registers].map(([key, value]) => [
+        serializeValue(key),
+        serializeValue(value),
+      ]),
     });
     this.#saved = extentOf(this.#search);
   }
@@ -113,7 +116,7 @@ function restore({ evaluator, stateSpace, coverage }: SearchState, checkpoint: C
   for (const start of checkpoint.edgeStarts ?? []) stateSpace.edges?.starts.push(start);
   for (const end of checkpoint.edgeEnds ?? []) stateSpace.edges?.ends.push(end);
   for (const [key, value] of checkpoint.registers)
-    evaluator.registers.set(revived(key), revived(value));
+    evaluator.registers.set(deserializeValue(key), deserializeValue(value));
   stateSpace.levelEnd = checkpoint.levelEnd;
   coverage.counts.set(checkpoint.coverage);
   Object.assign(evaluator.stats, counts);

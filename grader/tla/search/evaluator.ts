@@ -4,7 +4,7 @@
  */
 import { compile } from '../compile/compile.ts';
 import type { Action, Host, Program, ProgramParts } from '../compile/program.ts';
-import { asProblem, TlaError } from '../errors.ts';
+import { asTlaError, TlaError } from '../errors.ts';
 import type { Model, NamedFormula } from '../model.ts';
 import type { Core } from '../semantic/core.ts';
 import type { TlaLocation } from '../source.ts';
@@ -24,13 +24,13 @@ export type Move =
 /** The result of checking a state, and the step to it, against the configuration. */
 export interface StateCheck {
   /** The first property that is violated. */
-  readonly broken?: {
+  readonly violation?: {
     readonly kind: 'invariant' | 'initial' | 'step';
     readonly name: string;
     readonly at: TlaLocation;
   };
   /** If none is violated, the name of the first constraint that excludes the state. */
-  readonly bound?: string;
+  readonly failedConstraint?: string;
 }
 
 interface Assertion extends NamedFormula {
@@ -179,13 +179,13 @@ export class Evaluator implements Host {
    * errors of the checker itself.
    */
   locateError(error: unknown, retry: (program: Program) => void): TlaError {
-    const tlaError = asProblem(error);
+    const tlaError = asTlaError(error);
     try {
       if (tlaError.place === undefined)
         this.#runSilently(ignore, () => retry(this.compileWithLocations()));
       return tlaError;
     } catch (retryError) {
-      return asProblem(retryError);
+      return asTlaError(retryError);
     }
   }
 
@@ -242,11 +242,11 @@ export class Evaluator implements Host {
     const claims = { invariant: model.invariants, initial: model.initial, step: model.steps };
     for (const kind of ['invariant', from === undefined ? 'initial' : 'step'] as const) {
       const claim = claims[kind].find(isFalse);
-      if (claim !== undefined) return { broken: { kind, name: claim.name, at: claim.node.at } };
+      if (claim !== undefined) return { violation: { kind, name: claim.name, at: claim.node.at } };
     }
     const bound =
       model.constraints.find(isFalse) ?? (from && model.actionConstraints.find(isFalse));
-    return bound === undefined ? {} : { bound: bound.name };
+    return bound === undefined ? {} : { failedConstraint: bound.name };
   }
 
   /** The first action that leads from one state to another. */
@@ -298,7 +298,7 @@ export class Evaluator implements Host {
       if (typeof value === 'boolean') return value ? undefined : { kind, name, at, trace };
       throw new TlaError('evaluation', `${name} has to be TRUE or FALSE`, at);
     } catch (error) {
-      return { kind: 'error', error: asProblem(error), trace };
+      return { kind: 'error', error: asTlaError(error), trace };
     }
   }
 }

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { evaluate } from '../evaluate.ts';
 import { modelValue } from '../values/atoms.ts';
-import { portable } from '../values/portable.ts';
+import { serializeValue } from '../values/serialize.ts';
 import { tuple } from '../values/value.ts';
 import { Interner, sharedValues } from './interner.ts';
 import { createRowTableMemory, RowTable, splitRows } from './row-table.ts';
@@ -38,7 +38,7 @@ it('interners that share their values agree on the ids', () => {
   const [first, second] = [new Interner(shared), new Interner(shared)];
   const ids = values.map(first.id);
   expect(values.map(second.id)).toEqual(ids);
-  expect(ids.map(second.value).map(portable)).toEqual(values.map(portable));
+  expect(ids.map(second.value).map(serializeValue)).toEqual(values.map(serializeValue));
   expect(second.id(evaluate('[k \\in {"a"} |-> 1..1]'))).toBe(ids.at(-2));
 });
 
@@ -46,5 +46,5 @@ it('a value that was evicted from the object cache is rebuilt', () => {
   const { id, value } = new Interner();
   const ids = Array.from({ length: 45_000 }, (_, i) => id(tuple([i])));
   for (const valueId of ids) value(valueId);
-  expect(portable(value(ids[9000] as number))).toEqual(['tuple', [9000]]);
+  expect(serializeValue(value(ids[9000] as number))).toEqual(['tuple', [9000]]);
 });

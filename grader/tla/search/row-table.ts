@@ -17,7 +17,10 @@ export interface RowTableMemory {
   /** Where each row begins among the bytes, and where the last one ends. */
   starts: GrowableBuffer;
   hashes: GrowableBuffer;
-  /** Open addressing. The low bits of a slot are the index of a row plus 1, the others are from its hash. */
+  /**
+   * Open addressing. The low bits of a slot are the index of a row plus 1, the others are from its
+   * hash.
+   */
   slots: GrowableBuffer;
 }
 

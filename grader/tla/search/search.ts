@@ -3,7 +3,7 @@
  * are rows of value ids and are compared exactly, not by fingerprint as in TLC.
  */
 import type { Action } from '../compile/program.ts';
-import { asProblem } from '../errors.ts';
+import { asTlaError } from '../errors.ts';
 import { type CheckpointStore, CheckpointWriter } from './checkpoint.ts';
 import { Coverage } from './coverage.ts';
 import type { Evaluator } from './evaluator.ts';
@@ -156,7 +156,11 @@ export class Search implements SuccessorSink {
     try {
       return holds();
     } catch (error) {
-      throw new StopSearch({ kind: 'error', error: asProblem(error), trace: this.#traceTo(state) });
+      throw new StopSearch({
+        kind: 'error',
+        error: asTlaError(error),
+        trace: this.#traceTo(state),
+      });
     }
   }
 

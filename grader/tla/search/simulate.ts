@@ -1,6 +1,6 @@
 /** Simulation mode: random behaviours, for models that are too large to explore. */
 
-import { asProblem } from '../errors.ts';
+import { asTlaError } from '../errors.ts';
 import { seededRandom } from '../stdlib/tlc-context.ts';
 import { actionInstanceOf, type Evaluator } from './evaluator.ts';
 import {
@@ -75,14 +75,14 @@ function successorsOf(
       try {
         return evaluator.checkState(from, row);
       } catch (error) {
-        throw new StopSearch({ kind: 'error', error: asProblem(error), trace: trace(row) });
+        throw new StopSearch({ kind: 'error', error: asTlaError(error), trace: trace(row) });
       }
     };
     const error = evaluator.runMove(move, (row) => {
       evaluator.stats.generated++;
-      const { broken, bound } = checkState(row);
-      if (broken !== undefined) throw new StopSearch({ ...broken, trace: trace(row) });
-      successors.push({ row, action, isInModel: bound === undefined });
+      const { violation, failedConstraint } = checkState(row);
+      if (violation !== undefined) throw new StopSearch({ ...violation, trace: trace(row) });
+      successors.push({ row, action, isInModel: failedConstraint === undefined });
       return 'continue';
     });
     if (error !== undefined)

@@ -2,7 +2,7 @@
 import { fail } from '../errors.ts';
 import type { Primitive } from '../semantic/core.ts';
 import { modelValue, StringValue, string } from '../values/atoms.ts';
-import { format, formatWhole } from '../values/format.ts';
+import { format, formatUntruncated } from '../values/format.ts';
 import { ANYTHING, FunctionSet, ProductSet, union } from '../values/sets.ts';
 import {
   asEnumerated,
@@ -98,7 +98,7 @@ export const TLC: readonly Primitive[] = [
     [0, 0],
     'any',
     (output: Value, value: Value) => {
-      currentContext().print(`${formatWhole(output)}  ${formatWhole(value)}`);
+      currentContext().print(`${formatUntruncated(output)}  ${formatUntruncated(value)}`);
       return value;
     },
     true,
@@ -108,7 +108,7 @@ export const TLC: readonly Primitive[] = [
     [0],
     'boolean',
     (output: Value) => {
-      currentContext().print(formatWhole(output));
+      currentContext().print(formatUntruncated(output));
       return true;
     },
     true,
@@ -150,7 +150,7 @@ export const TLC: readonly Primitive[] = [
   ),
   primitive('RandomElement', [0], 'any', randomElement, true),
   primitive('Any', [], 'set', () => ANYTHING),
-  primitive('ToString', [0], 'string', (value: Value) => string(formatWhole(value))),
+  primitive('ToString', [0], 'string', (value: Value) => string(formatUntruncated(value))),
 ];
 
 export const TLC_EXT: readonly Primitive[] = [
@@ -250,7 +250,7 @@ function json(value: Value): unknown {
   if (!isFunction(value)) return format(value);
   const { domain: keys, values } = value instanceof FunctionValue ? value : value.list();
   if (keys.isSequence) return values.map(json);
-  const name = (key: Value) => (key instanceof StringValue ? key.text : formatWhole(key));
+  const name = (key: Value) => (key instanceof StringValue ? key.text : formatUntruncated(key));
   return Object.fromEntries(keys.keys.map((key, i) => [name(key), json(values[i] as Value)]));
 }
 

@@ -11,7 +11,7 @@ export const sourceAt = (path: string): Source => ({
   text: readFileSync(join(ROOT, 'grader', 'tla', path), 'utf8'),
 });
 
-export function sample(name: string, change = (config: string) => config): ModelSources {
+export function sampleModel(name: string, change = (config: string) => config): ModelSources {
   const config = sourceAt(`testdata/${name}.cfg`);
   return {
     specification: sourceAt(`testdata/${name}.tla`),

@@ -1,6 +1,6 @@
 /** Parses the output of TLC's `-tool` mode: coded messages between markers, and plain lines. */
 
-export type Message =
+export type TlcMessage =
   | { readonly kind: 'error' | 'info'; readonly code: number; readonly text: string }
   /** A plain line: from `Print` once the check has started, from the parser or Java before. */
   | { readonly kind: 'printed' | 'preamble'; readonly code?: undefined; readonly text: string };
@@ -37,7 +37,7 @@ export class MessageReader {
   #hasStarted = false;
 
   /** @returns the message that this line completes */
-  read(line: string): Message | undefined {
+  read(line: string): TlcMessage | undefined {
     const [, before = line, mark, code, severity = ''] =
       /^(.*)@!@!@(START|END)MSG (\d+)(?::(\d))? @!@!@/.exec(line) ?? [];
     if (mark === undefined && this.#open.length === 0)
@@ -57,7 +57,7 @@ export class MessageReader {
   }
 }
 
-export function messagesOf(output: string): Message[] {
+export function messagesOf(output: string): TlcMessage[] {
   const reader = new MessageReader();
   return output.split('\n').flatMap((line) => reader.read(line) ?? []);
 }

@@ -2,11 +2,11 @@
  * `testdata/*.txt` is TLC's output for Door.tla with each configuration, minus some progress lines.
  */
 import { expect, it } from 'vitest';
-import { type Answer, check } from '../check.ts';
+import { type CheckSummary, check } from '../check.ts';
 import { formatResult, resultJson } from '../report.ts';
 import { sourceAt } from '../testing/models.ts';
-import { answerOf } from './answer.ts';
 import { messagesOf } from './messages.ts';
+import { summaryOf } from './summary.ts';
 
 const file = (name: string) => sourceAt(`tlc/testdata/${name}`);
 const model = (name: string) => ({
@@ -15,10 +15,10 @@ const model = (name: string) => ({
   read: () => undefined,
 });
 const read = (name: string, change = (text: string) => text) =>
-  answerOf(messagesOf(change(file(`${name}.txt`).text)), model(name)) as Answer;
+  summaryOf(messagesOf(change(file(`${name}.txt`).text)), model(name)) as CheckSummary;
 
 /** The result without counts and columns, in which the two checkers may differ. */
-const comparable = (answer: Answer) =>
+const comparable = (answer: CheckSummary) =>
   JSON.stringify(
     resultJson(answer),
     'verdict kind name at line trace action arguments state inside sign loopsTo'.split(' '),

@@ -10,12 +10,12 @@ const LENGTH_MAX = 400;
 
 /** Formats a value for a message, truncated to a readable length. */
 export function format(value: Formattable | undefined): string {
-  const text = formatWhole(value);
+  const text = formatUntruncated(value);
   return text.length <= LENGTH_MAX ? text : `${text.slice(0, LENGTH_MAX)}…`;
 }
 
 /** Formats a value without truncating it. */
-export function formatWhole(value: Formattable | undefined): string {
+export function formatUntruncated(value: Formattable | undefined): string {
   if (value === undefined) return 'nothing';
   if (typeof value === 'number') return `${value}`;
   if (typeof value === 'boolean') return value ? 'TRUE' : 'FALSE';

@@ -15,7 +15,7 @@
  */
 import { fail } from '../errors.ts';
 import { ModelValue, StringValue, string } from './atoms.ts';
-import { format, formatWhole } from './format.ts';
+import { format, formatUntruncated } from './format.ts';
 import { hash, mix } from './hash.ts';
 
 export type Value = boolean | number | StringValue | ModelValue | AnySet | AnyFunction;
@@ -49,7 +49,7 @@ export class SetValue {
   }
 
   format(): string {
-    return `{${this.items.map(formatWhole).join(', ')}}`;
+    return `{${this.items.map(formatUntruncated).join(', ')}}`;
   }
 
   has(value: Value): boolean {
@@ -306,12 +306,12 @@ export class FunctionValue {
 
   format(): string {
     const { keys, isSequence, isRecord } = this.domain;
-    const values = this.values.map(formatWhole);
+    const values = this.values.map(formatUntruncated);
     if (isSequence) return `<<${values.join(', ')}>>`;
     const names = isRecord ? keys.map((key) => (key as StringValue).text) : undefined;
     if (names?.every((name) => /^\w+$/.test(name)))
       return `[${names.map((name, i) => `${name} |-> ${values[i]}`).join(', ')}]`;
-    return `(${keys.map((key, i) => `${formatWhole(key)} :> ${values[i]}`).join(' @@ ')})`;
+    return `(${keys.map((key, i) => `${formatUntruncated(key)} :> ${values[i]}`).join(' @@ ')})`;
   }
 
   /** Returns this function with the value at one position replaced. */

@@ -9,7 +9,7 @@ import { resultJson } from '../report.ts';
 import type { Checkpoint } from '../search/checkpoint.ts';
 import type { Progress } from '../search/stats.ts';
 import { currentContext, setContext } from '../stdlib/tlc-context.ts';
-import { inlineModel, sample } from '../testing/models.ts';
+import { inlineModel, sampleModel } from '../testing/models.ts';
 import { createSpeculator, type HelperSetup } from './helper.ts';
 import { type HelperThread, startThread } from './thread.ts';
 import { WorkQueue } from './work-queue.ts';
@@ -142,7 +142,7 @@ it('does the work of a helper that has died with a slice', () => {
 });
 
 it('resumes from a checkpoint with another number of workers', () => {
-  const model = sample('Commit', (config) => config.replace('m3', 'm3, m4, m5'));
+  const model = sampleModel('Commit', (config) => config.replace('m3', 'm3, m4, m5'));
   const saved: Checkpoint[] = [];
   const checkpoints = {
     saved: () => saved,
@@ -180,7 +180,7 @@ function checkOnThreads(model: ModelSources, options: CheckOptions & { workers: 
 }
 
 it('two threads stop at a limit where one does', () => {
-  const model = sample('Paxos', (config) => config.replace('SYMMETRY Names', ''));
+  const model = sampleModel('Paxos', (config) => config.replace('SYMMETRY Names', ''));
   const limits = { statesMax: 3000 };
   const result = checkOnThreads(model, { limits, workers: 2 });
   expect(result.outcome).toEqual({ kind: 'undecided', limit: 'states' });
@@ -188,7 +188,7 @@ it('two threads stop at a limit where one does', () => {
 });
 
 it('four threads find the loop that one finds, while their tables grow', { tags: ['long'] }, () => {
-  const model = sample('Commit', (config) =>
+  const model = sampleModel('Commit', (config) =>
     config.replace('m3', 'm3, m4, m5, m6, m7').replace('Stable', 'Stable Decided'),
   );
   expect(comparable(checkOnThreads(model, { workers: 4 }))).toEqual(comparable(check(model)));

@@ -1,21 +1,22 @@
 /** Converts a replayed run to the data of its page. */
 import type { Replay, TraceLine } from '../../grading/replay.ts';
-import { plain, squeezed } from '../../results/plain.ts';
 import type { DescribedOperation, Finding } from '../../results/report.ts';
+import { collapseRepeats, sanitize } from '../../results/sanitize.ts';
 import type { TraceEvent } from '../../trace/event.ts';
-import { namesIn, nodesOf } from '../../trace/story.ts';
-import { answerWords, brief } from '../../trace/words.ts';
+import { formatAnswer, formatBrief } from '../../trace/format.ts';
+import { nodesInvolvedIn, nodesMentionedIn } from '../../trace/story.ts';
 import type { PageEvent, PageFinding, PageOperation, RunPageData } from './data.ts';
 
 /** Longer strings are truncated to keep the page small. */
 const TEXT_MAX = 240;
 
-export interface PageOptions extends Pick<RunPageData, 'title' | 'lab' | 'scenario' | 'command'> {
+export interface RunPageOptions
+  extends Pick<RunPageData, 'title' | 'lab' | 'scenario' | 'command'> {
   readonly replay: Replay;
   readonly shrunk?: string;
 }
 
-export function runPageData(options: PageOptions): RunPageData {
+export function runPageData(options: RunPageOptions): RunPageData {
   const { replay, title, lab, scenario, command, shrunk } = options;
   const { trace } = replay;
   const { finding, seed, verdict, chart } = replay.result;
@@ -65,17 +66,19 @@ function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEv
  */
 function textOf({ kind, facts, text }: TraceLine): string {
   if (kind === 'change' || (facts.wire !== undefined && kind !== 'send')) return '';
-  return shorten(facts.wire === undefined ? text : plain(brief(facts.wire.body)));
+  return shorten(facts.wire === undefined ? text : sanitize(formatBrief(facts.wire.body)));
 }
 
 const envelopeOf = ({ from, to, kind, method }: NonNullable<TraceEvent['wire']>) => {
-  return { from, to, kind, method: plain(method) };
+  return { from, to, kind, method: sanitize(method) };
 };
 
 /** The text to show after a call: its result, or a description of its error. */
 function answerOf(answered: NonNullable<TraceEvent['answered']>): string {
   const { ok, value } = answered;
-  return shorten(plain(ok && value !== undefined ? JSON.stringify(value) : answerWords(answered)));
+  return shorten(
+    sanitize(ok && value !== undefined ? JSON.stringify(value) : formatAnswer(answered)),
+  );
 }
 
 /** Assigns consecutive numbers to distinct names. */
@@ -85,7 +88,7 @@ function numberOf(names: Map<string, number>, name: string): number {
 }
 
 function shorten(text: string): string {
-  const pageFinding = squeezed(text);
+  const pageFinding = collapseRepeats(text);
   return pageFinding.length > TEXT_MAX ? `${pageFinding.slice(0, TEXT_MAX - 1)}…` : pageFinding;
 }
 
@@ -106,10 +109,10 @@ function pageFindingOf(
   const { rule, evidence, lookAt, picture, story = [] } = finding;
   const names = new Set(nodes);
   const named = [
-    ...namesIn(evidence, names),
+    ...nodesMentionedIn(evidence, names),
     ...story.flatMap(({ event = -1 }) => {
       const line = trace[event];
-      return line === undefined ? [] : [...nodesOf(line, names), line.facts.wire?.from];
+      return line === undefined ? [] : [...nodesInvolvedIn(line, names), line.facts.wire?.from];
     }),
     ...core.map(({ client }) => nodeOf(client)),
   ];

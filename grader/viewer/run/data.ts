@@ -2,7 +2,7 @@
 
 import type { Chart } from '../../results/report.ts';
 import type { EventKind } from '../../trace/event.ts';
-import type { Arrival, Envelope } from '../../trace/words.ts';
+import type { Arrival, Envelope } from '../../trace/format.ts';
 
 export interface RunPageData {
   readonly title: string;

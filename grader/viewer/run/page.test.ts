@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { samplePage } from '../../testing/page.ts';
 import { embeddedDataOf } from '../shared/build-page.ts';
 import { runPageData } from './convert.ts';
-import { pageOf } from './page.ts';
+import { buildRunPage } from './page.ts';
 
 const options = samplePage();
 const data = runPageData(options);
 
 test('the page holds the run as data, and nothing of it as markup', async () => {
-  const page = await pageOf(options);
+  const page = await buildRunPage(options);
   expect(embeddedDataOf(page)).toEqual(data);
   expect(data.events).toHaveLength(options.replay.trace.length + 1);
   expect(data.finding?.evidence).toContain('</script>');

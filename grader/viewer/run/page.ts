@@ -1,11 +1,11 @@
 /** The page of one run. It embeds the events as data; `browser/` draws them. */
 import { buildPage } from '../shared/build-page.ts';
-import { type PageOptions, runPageData } from './convert.ts';
+import { type RunPageOptions, runPageData } from './convert.ts';
 
-export type { PageOptions };
+export type { RunPageOptions };
 
 /** Returns the HTML of the page. */
-export async function pageOf(options: PageOptions): Promise<string> {
+export async function buildRunPage(options: RunPageOptions): Promise<string> {
   const data = runPageData(options);
   return buildPage({
     viewer: 'run',

@@ -1,6 +1,6 @@
 /**
- * Builds a viewer page as one self-contained HTML file: it needs no server, network or installation.
- * A page's `browser/` folder has its script, `main.ts`, and its styles, `page.css`.
+ * Builds a viewer page as one self-contained HTML file: it needs no server, network or
+ * installation. A page's `browser/` folder has its script, `main.ts`, and its styles, `page.css`.
  */
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -61,7 +61,9 @@ async function bundleFile(folder: string, name: string, format?: Format): Promis
   return outputFiles.map(({ text }) => text).join('');
 }
 
-/** Gzip shrinks a trace to a tenth, and base64 keeps a submission's strings from becoming markup. */
+/**
+ * Gzip shrinks a trace to a tenth, and base64 keeps a submission's strings from becoming markup.
+ */
 function embed(id: string, value: unknown): string {
   const base64 = gzipSync(JSON.stringify(value)).toString('base64');
   return `<script type="application/gzip" id="${id}">${base64}</script>`;

@@ -2,9 +2,9 @@
  * The data of a specification's page, and the messages between the page and its checker. All are
  * JSON.
  */
-import type { Place, Source, Step } from '../../tla/index.ts';
-import { callText } from '../../tla/report.ts';
-import { type Portable, portable } from '../../tla/values/portable.ts';
+import type { Source, Step, TlaLocation } from '../../tla/index.ts';
+import { formatActionCall } from '../../tla/report.ts';
+import { type SerializedValue, serializeValue } from '../../tla/values/serialize.ts';
 
 export interface SourceLine {
   readonly file: string;
@@ -14,7 +14,7 @@ export interface SourceLine {
 export interface PageStep {
   /** Absent for an initial state. */
   readonly action?: { readonly text: string; readonly at: SourceLine };
-  readonly values: readonly Portable[];
+  readonly values: readonly SerializedValue[];
   /** The name of a claim that this state, or the step to it, violates. */
   readonly broken?: string;
   /** The name of a state constraint that stops the search at this state. */
@@ -43,7 +43,7 @@ export interface TlaPageData {
   readonly loopsTo?: number;
 }
 
-type State = readonly Portable[];
+type State = readonly SerializedValue[];
 
 export type CheckerRequest =
   | {
@@ -78,11 +78,11 @@ export type CheckerResponse =
   | { readonly kind: 'values'; readonly values: readonly Evaluation[] }
   | CheckerProblem;
 
-export const lineOf = ({ source, line }: Place): SourceLine => ({ file: source.name, line });
+export const lineOf = ({ source, line }: TlaLocation): SourceLine => ({ file: source.name, line });
 
 export function pageStep({ action, values }: Step): PageStep {
   return {
-    action: action && { text: callText(action), at: lineOf(action.at) },
-    values: values.map((value) => portable(value)),
+    action: action && { text: formatActionCall(action), at: lineOf(action.at) },
+    values: values.map((value) => serializeValue(value)),
   };
 }

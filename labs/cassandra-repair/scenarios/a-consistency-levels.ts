@@ -8,7 +8,7 @@ import {
   waitForFailureDetection,
 } from '../checks/ring.ts';
 import { Shop, TEN_DAYS_S } from '../checks/shop.ts';
-import type { Loaded, Order, Saved } from '../contract.ts';
+import type { LoadResult, Order, SaveOutcome } from '../contract.ts';
 
 /** On a busy machine even a healthy replica can time out. */
 const TRIES_MAX = 4;
@@ -59,7 +59,7 @@ async function expectSaved(
   via: CassandraServer,
   order: Order,
 ): Promise<void> {
-  const answer = await callWithRetries<Saved>(drill, via, 'save', order);
+  const answer = await callWithRetries<SaveOutcome>(drill, via, 'save', order);
   drill.expect(answer === 'saved', {
     ...MAJORITY_SERVES,
     evidence: `save of order ${order.id} through ${via.name} gave ${JSON.stringify(answer)}`,
@@ -72,7 +72,7 @@ async function expectLoaded(
   { id, item }: { id: number; item?: string },
   { isIsolated = false } = {},
 ): Promise<void> {
-  const answer = await callWithRetries<Loaded>(drill, via, 'load', id);
+  const answer = await callWithRetries<LoadResult>(drill, via, 'load', id);
   const evidence = `order ${id} was ${item ? `last saved as "${item}"` : 'never saved'}; load through ${via.name} gave ${JSON.stringify(answer)}`;
   if (answer === 'unavailable') return drill.expect(isIsolated, { ...MAJORITY_SERVES, evidence });
   drill.expect(
@@ -104,7 +104,7 @@ async function expectIsolatedSave(
       message: `${isolated.name}: the connection broke`,
     });
   };
-  const { answer, hasTimedOut } = await callVia<Saved>(drill, isolated, {
+  const { answer, hasTimedOut } = await callVia<SaveOutcome>(drill, isolated, {
     name: 'save',
     arg: order,
     onTimeout,

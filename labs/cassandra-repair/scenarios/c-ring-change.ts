@@ -1,4 +1,6 @@
-/** Part C: ranges change their owner. Each row has one replica, so no other copy hides a mistake. */
+/**
+ * Part C: ranges change their owner. Each row has one replica, so no other copy hides a mistake.
+ */
 import type { ServerScenario } from 'faultlab';
 import { expectMembers, nameBySeed, repairWithTicket, rolesOf } from '../checks/ring.ts';
 import { idsFrom, Shop, TEN_DAYS_S } from '../checks/shop.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Interval, Version } from '../contract.ts';
 import type { ClocksCluster } from './types.ts';
 
@@ -118,8 +118,8 @@ export class StoreWorkload {
   }
 
   /**
-   * One commit after another, each on a random node, begun when the last one was answered; with `reads`,
-   * each is read before the next one begins.
+   * One commit after another, each on a random node, begun when the last one was answered; with
+   * `reads`, each is read before the next one begins.
    */
   chain(length: number, { reads = false } = {}): void {
     const next = (left: number) => {
@@ -139,7 +139,7 @@ export class StoreWorkload {
       kind: 'liveness',
       ruleId: 'needless-wait',
       rule: 'A call waits as long as it must, and no longer (handout, The contract)',
-      evidence: `${call}, made at ${s(sinceMs)}, was not answered by ${s(this.#cluster.nowMs)}: ${why}`,
+      evidence: `${call}, made at ${formatSeconds(sinceMs)}, was not answered by ${formatSeconds(this.#cluster.nowMs)}: ${why}`,
       lookAt: 'for which reading of which clock does this call wait?',
     });
   }

@@ -4,12 +4,13 @@
  */
 
 import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { StampedEvent } from '../contract.ts';
 import { messagesCarrying, recentMessagesOf } from '../feedback/link-messages.ts';
 import type { ClocksCluster } from './types.ts';
 
-// ── Clock programs ────────────────────────────────────────────────────────────────────────────────
+// ── Clock programs
+// ────────────────────────────────────────────────────────────────────────────────
 
 /** The events that the programs have reported, without those that were refused. */
 export function eventsOf(cluster: ClocksCluster): StampedEvent<unknown>[] {
@@ -89,7 +90,8 @@ export function restoreLink(cluster: ClocksCluster, from: NodeId, to: NodeId): v
   cluster.network({ minMs: 1, typicalMs: 3 }, { from, to });
 }
 
-// ── The mutex ─────────────────────────────────────────────────────────────────────────────────────
+// ── The mutex
+// ─────────────────────────────────────────────────────────────────────────────────────
 
 const CONTENDED_HOLD_MS = 10;
 
@@ -169,12 +171,14 @@ export class MutexWorkload {
     const isQuiet = () => this.#waiting.size === 0 && this.holder === undefined;
     this.#cluster.sometimes('a node has had a turn or waits', this.total + this.#waiting.size > 0);
     if (this.#cluster.runUntil(isQuiet, withinMs)) return;
-    const open = [...this.#waiting].map(([node, sinceMs]) => `${node} since ${s(sinceMs)}`);
+    const open = [...this.#waiting].map(
+      ([node, sinceMs]) => `${node} since ${formatSeconds(sinceMs)}`,
+    );
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'mutex-stuck',
       rule: 'If every holder releases it, every request is granted (Lamport 1978, condition III)',
-      evidence: `waiting at ${s(nowMs + withinMs)}: ${open.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
+      evidence: `waiting at ${formatSeconds(nowMs + withinMs)}: ${open.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
       lookAt: 'what is this node waiting for, who has to send it, and when does that node do so?',
       picture: recentMessagesOf(this.#cluster, [...this.#waiting.keys()][0]),
     });
@@ -185,7 +189,8 @@ export function mutexWorkload(cluster: ClocksCluster): MutexWorkload {
   return cluster.state('contenders', () => new MutexWorkload(cluster));
 }
 
-// ── Broadcasts ────────────────────────────────────────────────────────────────────────────────────
+// ── Broadcasts
+// ────────────────────────────────────────────────────────────────────────────────────
 
 export class BroadcastWorkload {
   readonly #cluster: ClocksCluster;
@@ -221,7 +226,7 @@ export class BroadcastWorkload {
       kind: 'contract',
       ruleId: 'not-delivered-here',
       rule: 'A broadcast is delivered here before it returns (contract, CausalBroadcastLike)',
-      evidence: `${node} broadcast "${text}" at ${s(this.#cluster.nowMs)}, and did not deliver it`,
+      evidence: `${node} broadcast "${text}" at ${formatSeconds(this.#cluster.nowMs)}, and did not deliver it`,
       lookAt: 'which node already has all that it needs to deliver this message?',
     });
   }
@@ -262,7 +267,7 @@ export class BroadcastWorkload {
       kind: 'liveness',
       ruleId: 'not-delivered',
       rule: 'Every message is delivered at each node, once its link lets it through (contract)',
-      evidence: `"${message?.text}", broadcast by ${message?.node} at ${s(message?.atMs ?? 0)}, had not been delivered by ${node} at ${s(this.#cluster.nowMs)}; delivered there: ${this.#delivered.get(node)?.slice(-6).join(', ') || 'nothing'}`,
+      evidence: `"${message?.text}", broadcast by ${message?.node} at ${formatSeconds(message?.atMs ?? 0)}, had not been delivered by ${node} at ${formatSeconds(this.#cluster.nowMs)}; delivered there: ${this.#delivered.get(node)?.slice(-6).join(', ') || 'nothing'}`,
       lookAt: 'what does the message wait for, and who looks at it again when that has arrived?',
       picture: messagesCarrying(this.#cluster, node, message?.text),
     });

@@ -3,10 +3,10 @@
  * its request, and the request of its rival.
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { timeOf, valueWords } from '../../kit/calls.ts';
+import { formatTimestamp, formatValue } from '../../kit/calls.ts';
 import { between, type Exchange, exchangesOf } from '../../kit/exchanges.ts';
 
-const formatPayload = ({ args }: Exchange) => valueWords((args as { message: unknown }).message);
+const formatPayload = ({ args }: Exchange) => formatValue((args as { message: unknown }).message);
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
@@ -65,5 +65,5 @@ function describeSends(sent: readonly Exchange[]): TimelineEntry[] {
 
 const describeArrival = (item: Exchange): TimelineEntry => ({
   atMs: item.arrivedMs ?? 0,
-  text: `${item.to} gets ${formatPayload(item)}, sent at ${timeOf(item.atMs)}`,
+  text: `${item.to} gets ${formatPayload(item)}, sent at ${formatTimestamp(item.atMs)}`,
 });

@@ -1,7 +1,7 @@
 /**
  * What `lab explain clocks` asks: about nodes that wait for the mutex, stamps of concurrent events,
- * messages that came too early, whose wall clock a stamp shows, and how much of a commit's wait turned
- * out to be needed.
+ * messages that came too early, whose wall clock a stamp shows, and how much of a commit's wait
+ * turned out to be needed.
  */
 import {
   at,
@@ -121,7 +121,8 @@ const spareWaitQuestion: QuestionMaker = question('spare', (run) => {
   const rows = commitsInARow(run).flatMap(({ first, second }) => {
     const waitMs = first.done.atMs - first.begins.atMs;
     const spareMs = second.at - first.at;
-    // An answer cannot come before its commit began: where all of the wait was spare, nothing is asked.
+    // An answer cannot come before its commit began: where all of the wait was spare, nothing is
+    // asked.
     return spareMs >= 5 && spareMs <= waitMs - 5 ? [{ first, second, waitMs, spareMs }] : [];
   });
   if (rows.length === 0) return undefined;

@@ -2,8 +2,9 @@
  * Models of clients that use serializable reads, and reject an answer that is older than a revision
  * that they remember.
  */
+
+import { writes } from '../../consistency/checks/history.ts';
 import type { Operation } from '../../consistency/contract.ts';
-import { writes } from '../../consistency/record.ts';
 
 /** Whether a read requires at least the revision of an earlier operation of the same client. */
 export type SessionPolicy = (earlier: Operation, read: Operation) => boolean;

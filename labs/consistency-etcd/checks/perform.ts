@@ -4,9 +4,9 @@
  * Each read is made both as a serializable and as a linearizable read, which yields two histories.
  */
 import { type Drill, EtcdError, sleep } from 'faultlab';
+import type { CompletedOperation, ExperimentHistory } from '../../consistency/checks/history.ts';
+import { NODES } from '../../consistency/checks/validation.ts';
 import type { Experiment, Fault, Operation } from '../../consistency/contract.ts';
-import { NODES } from '../../consistency/form.ts';
-import type { Performed, Recorded } from '../../consistency/record.ts';
 import type { Answer } from '../../consistency/stores/protocol.ts';
 import { createClients, type SessionPolicy } from './clients.ts';
 
@@ -20,8 +20,8 @@ type NumberedOperation = Operation & { readonly id: number };
 type Request<Reply> = (options: { withinMs: number }) => Promise<Reply>;
 
 export interface Histories {
-  readonly serializable: Recorded;
-  readonly linearizable: Recorded;
+  readonly serializable: ExperimentHistory;
+  readonly linearizable: ExperimentHistory;
 }
 
 export async function runExperiment(
@@ -51,8 +51,8 @@ function ignoreEtcdError(error: unknown): undefined {
 class ExperimentRunner {
   readonly #drill: Drill<'etcd'>;
   readonly #clients: ReturnType<typeof createClients>;
-  readonly #serializable: Performed[] = [];
-  readonly #linearizable: Performed[] = [];
+  readonly #serializable: CompletedOperation[] = [];
+  readonly #linearizable: CompletedOperation[] = [];
   /** Active faults by their index in the experiment, with the times at which they really began. */
   readonly #active = new Map<number, Fault>();
   readonly #ended: Fault[] = [];
@@ -98,7 +98,7 @@ class ExperimentRunner {
       ...this.#ended,
       ...[...this.#active.values()].map((fault) => this.#untilNow(fault)),
     ];
-    const recorded = (operations: Performed[]) => ({
+    const recorded = (operations: CompletedOperation[]) => ({
       operations: operations.toSorted((a, b) => a.id - b.id),
       faults,
     });
@@ -119,7 +119,9 @@ class ExperimentRunner {
     return others.length > 1 ? others : [];
   }
 
-  /** A member that answers a linearizable read has a leader, and has applied all that was committed. */
+  /**
+   * A member that answers a linearizable read has a leader, and has applied all that was committed.
+   */
   async #catchUp(): Promise<void> {
     for (const node of this.#majority())
       await this.#retry(node, (options) =>
@@ -147,7 +149,10 @@ class ExperimentRunner {
       : request(WITHOUT_QUORUM).catch(ignoreEtcdError);
   }
 
-  async #timed(operation: NumberedOperation, request: () => Promise<Answer>): Promise<Performed> {
+  async #timed(
+    operation: NumberedOperation,
+    request: () => Promise<Answer>,
+  ): Promise<CompletedOperation> {
     // The checkers treat operations whose times touch as concurrent.
     await sleep(2);
     const calledMs = this.#drill.nowMs;

@@ -3,11 +3,15 @@
  * none with linearizable reads.
  */
 import type { Drill, Failure, ServerScenario } from 'faultlab';
+import { type ExperimentHistory, isOk, reads, wrapText } from '../../consistency/checks/history.ts';
+import { NODES, validateExperiment } from '../../consistency/checks/validation.ts';
+import { checkClaim } from '../../consistency/checks/verdict.ts';
 import type { Experiment, Guarantee } from '../../consistency/contract.ts';
-import { acquitted, emptyControl, malformed } from '../../consistency/findings.ts';
-import { NODES, whyMalformed } from '../../consistency/form.ts';
-import { folded, isOk, type Recorded, reads } from '../../consistency/record.ts';
-import { judge } from '../../consistency/verdict.ts';
+import {
+  emptyControlFailure,
+  malformedExperiment,
+  noViolationFailure,
+} from '../../consistency/feedback/failures.ts';
 import { SESSION_POLICIES } from './clients.ts';
 import { runExperiment } from './perform.ts';
 import { SINGLE_SEED } from './seeds.ts';
@@ -37,23 +41,23 @@ export function defineTrial(trial: Trial): ServerScenario<'etcd'> {
 async function runTrial(drill: Drill<'etcd'>, trial: Trial): Promise<void> {
   const experiment = await drill.call<Experiment>(trial.experiment);
   const problem =
-    whyMalformed(experiment, trial.experiment, BUDGET) ??
+    validateExperiment(experiment, trial.experiment, BUDGET) ??
     whyNotOnEtcd(experiment, trial.experiment);
-  if (problem !== undefined) drill.fail(malformed(problem));
+  if (problem !== undefined) drill.fail(malformedExperiment(problem));
   const { serializable, linearizable } = await runExperiment(
     drill,
     experiment,
     SESSION_POLICIES[trial.remember],
   );
 
-  const control = judge(linearizable, 'linearizable');
+  const control = checkClaim(linearizable, 'linearizable');
   if (control.type === 'broken')
     throw new Error(`linearizable reads were convicted: ${control.proof.join(' ')}`);
-  const verdict = judge(serializable, trial.claim);
+  const verdict = checkClaim(serializable, trial.claim);
   // The kind is not `liveness`, because a busy machine explains none of these failures.
   if (verdict.type !== 'broken')
-    drill.fail({ ...noViolationFailure(serializable, trial), kind: 'contract' });
-  const empty = emptyControl(linearizable, 'etcd with linearizable reads');
+    drill.fail({ ...noViolationOnEtcd(serializable, trial), kind: 'contract' });
+  const empty = emptyControlFailure(linearizable, 'etcd with linearizable reads');
   if (empty !== undefined)
     drill.fail({
       ...empty,
@@ -64,7 +68,7 @@ async function runTrial(drill: Drill<'etcd'>, trial: Trial): Promise<void> {
   const linearizableReads = linearizable.operations.filter(reads);
   const availability = `Linearizable reads held; ${linearizableReads.filter(isOk).length} of ${linearizableReads.length} got an answer.`;
   for (const text of [...verdict.proof, availability])
-    for (const line of folded(text, { width: 74, indent: 2 })) drill.reportMetric(line);
+    for (const line of wrapText(text, { width: 74, indent: 2 })) drill.reportMetric(line);
 }
 
 function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undefined {
@@ -74,14 +78,14 @@ function whyNotOnEtcd({ faults = [] }: Experiment, name: string): string | undef
     : `${name}.faults[${other}].do is "${faults[other]!.do}"; allowed on etcd: isolate`;
 }
 
-function noViolationFailure(
-  recorded: Recorded,
+function noViolationOnEtcd(
+  recorded: ExperimentHistory,
   { experiment, remember, claim, lookAt }: Trial,
 ): Failure {
   const store = `etcd with clients that remember ${remember}`;
   const failure = {
     lookAt,
-    ...acquitted(recorded, { experiment, store, claim, needsFault: true }),
+    ...noViolationFailure(recorded, { experiment, store, claim, needsFault: true }),
   };
   const refused = recorded.operations.find(({ answer }) => answer.outcome === 'fail');
   if (refused === undefined) {

@@ -12,13 +12,13 @@ import {
   ISOLATIONS,
   type Isolation,
 } from '../contract.ts';
-import { malformed } from '../findings.ts';
-import { formatValue, NODES, whyMalformed } from '../form.ts';
-import { folded } from '../record.ts';
-import { judge } from '../verdict.ts';
+import { malformedExperiment } from '../feedback/failures.ts';
+import { wrapText } from './history.ts';
 import { EXPERIMENT_MS_MAX, EXPERIMENTER, runExperiment } from './run-experiment.ts';
 import type { Store } from './stores.ts';
 import type { ConsistencyCluster } from './types.ts';
+import { formatValue, NODES, validateExperiment } from './validation.ts';
+import { checkClaim } from './verdict.ts';
 
 const THINKING_MS = 10_000;
 
@@ -50,14 +50,14 @@ export function expectClassified(
   const results: Result[] = [];
   cluster.markChart(`${procedure} examines ${name}`);
   const answer = runProcedure(cluster, procedure, (experiment) => {
-    const problem = whyMalformed(experiment, 'experiment', budget);
+    const problem = validateExperiment(experiment, 'experiment', budget);
     if (problem !== undefined)
-      cluster.fail(malformed(`in call ${results.length + 1} of run, ${problem}`));
+      cluster.fail(malformedExperiment(`in call ${results.length + 1} of run, ${problem}`));
     const endMs = cluster.nowMs + EXPERIMENT_MS_MAX;
     const recorded = runExperiment(cluster, experiment as Experiment, { store, leader });
     cluster.run(endMs - cluster.nowMs);
     const claims: Claims = hasTransactions ? ISOLATIONS : GUARANTEES;
-    const verdicts = claims.map((claim) => judge(recorded, claim).type);
+    const verdicts = claims.map((claim) => checkClaim(recorded, claim).type);
     const broken = claims.filter((_, i) => verdicts[i] === 'broken');
     if (broken.some((claim) => store.keeps.includes(claim)))
       throw new Error(`${store.name} broke ${broken.join(', ')}`);
@@ -144,7 +144,10 @@ function expectProven(
   }: { procedure: Procedure; store: Store; granted: Claims; results: readonly Result[] },
 ): void {
   const lines = results.flatMap(({ broken }, i) =>
-    folded(`experiment ${i + 1} broke ${broken.join(', ') || 'nothing'}`, { width: 78, indent: 2 }),
+    wrapText(`experiment ${i + 1} broke ${broken.join(', ') || 'nothing'}`, {
+      width: 78,
+      indent: 2,
+    }),
   );
   const picture = lines.length > 0 ? lines : ['no experiment was run to its end'];
   for (const claim of PROCEDURES[procedure].asked) {

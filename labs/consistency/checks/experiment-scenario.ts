@@ -5,14 +5,18 @@
 
 import type { Scenario } from 'faultlab';
 import type { Experiment } from '../contract.ts';
-import { acquitted, emptyControl, malformed } from '../findings.ts';
-import { type Budget, NODES, whyMalformed } from '../form.ts';
-import { folded } from '../record.ts';
-import { type Claim, judge } from '../verdict.ts';
+import {
+  emptyControlFailure,
+  malformedExperiment,
+  noViolationFailure,
+} from '../feedback/failures.ts';
+import { wrapText } from './history.ts';
 import { areAllNodesUp, EXPERIMENTER, NODE_COUNTS, runExperiment } from './run-experiment.ts';
 import { EXPERIMENT_SEEDS } from './seeds.ts';
 import type { Store } from './stores.ts';
 import type { ConsistencyCluster, ConsistencyContract } from './types.ts';
+import { type Budget, NODES, validateExperiment } from './validation.ts';
+import { type Claim, checkClaim } from './verdict.ts';
 
 export interface ExperimentScenario extends Pick<Scenario, 'id' | 'title' | 'points' | 'lookAt'> {
   /** The name under which the submission exports it. */
@@ -44,8 +48,8 @@ function checkExperiment(
   cluster.sometimes('all nodes are there', areAllNodesUp(cluster));
   if (!areAllNodesUp(cluster)) return;
   const experiment = cluster.invoke(EXPERIMENTER, 'experiment', name) as Experiment;
-  const problem = whyMalformed(experiment, name, budget);
-  if (problem !== undefined) cluster.fail(malformed(problem));
+  const problem = validateExperiment(experiment, name, budget);
+  if (problem !== undefined) cluster.fail(malformedExperiment(problem));
   // Any three seeds in a row have all three leaders.
   const leader = NODES[cluster.seed % NODES.length]!;
   const runOn = (store: Store, role: string) => {
@@ -60,11 +64,11 @@ function checkExperiment(
 
   for (const { store, claim } of suspects) {
     const { recorded, storeName } = runOn(store, 'the suspect');
-    const exact = judge(recorded, claim);
-    const verdict = exact.type === 'no-proof' && orElse ? judge(recorded, orElse) : exact;
+    const exact = checkClaim(recorded, claim);
+    const verdict = exact.type === 'no-proof' && orElse ? checkClaim(recorded, orElse) : exact;
     if (verdict.type === 'no-proof')
       cluster.fail(
-        acquitted(recorded, {
+        noViolationFailure(recorded, {
           experiment: name,
           store: storeName,
           claim,
@@ -78,14 +82,14 @@ function checkExperiment(
     if (verdict.type !== 'broken' || suspects.length > 1) continue;
     if (verdict !== exact)
       cluster.reportMetric(`This breaks "${orElse}", but does not single out "${claim}":`);
-    for (const line of verdict.proof.flatMap((text) => folded(text, { width: 74, indent: 2 })))
+    for (const line of verdict.proof.flatMap((text) => wrapText(text, { width: 74, indent: 2 })))
       cluster.reportMetric(line);
   }
 
   const { recorded } = runOn(control, 'the control');
   for (const { claim } of suspects)
-    if (judge(recorded, claim).type === 'broken')
+    if (checkClaim(recorded, claim).type === 'broken')
       throw new Error(`${control.name} broke "${claim}"`);
-  const empty = emptyControl(recorded, control.name);
+  const empty = emptyControlFailure(recorded, control.name);
   if (empty !== undefined) cluster.fail(empty);
 }

@@ -4,11 +4,11 @@
  */
 
 import type { Experiment, Fault, NodeName, Operation } from '../contract.ts';
-import { CLIENTS, NODES } from '../form.ts';
-import { describeFault, type Performed, type Recorded } from '../record.ts';
 import type { Setup } from '../stores/protocol.ts';
+import { type CompletedOperation, describeFault, type ExperimentHistory } from './history.ts';
 import type { Store } from './stores.ts';
 import type { ConsistencyCluster } from './types.ts';
+import { CLIENTS, NODES } from './validation.ts';
 
 export const NODE_COUNTS = { n: NODES.length, c: CLIENTS.length, o: 1 };
 /** Where the code of the submission runs. */
@@ -42,7 +42,7 @@ export function runExperiment(
   cluster: ConsistencyCluster,
   experiment: Experiment,
   on: { readonly store: Store; readonly leader: NodeName },
-): Recorded {
+): ExperimentHistory {
   const trial = ++cluster.state('trials', () => ({ count: 0 })).count;
   const setup: Setup = {
     trial,
@@ -73,10 +73,10 @@ export function runExperiment(
 function scheduleOperations(
   cluster: ConsistencyCluster,
   operations: readonly Operation[],
-): Performed[] {
+): CompletedOperation[] {
   const startMs = cluster.nowMs;
   const nowMs = () => Number((cluster.nowMs - startMs).toFixed(3));
-  const completed: Performed[] = [];
+  const completed: CompletedOperation[] = [];
   const all = operations
     .map((operation, i) => ({ ...operation, id: i + 1 }))
     .sort((a, b) => a.atMs - b.atMs);

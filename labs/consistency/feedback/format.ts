@@ -1,6 +1,6 @@
 /** Formats the messages of the stores for replays and pages. */
 import type { SimulatedLab, WireMessage } from 'faultlab';
-import { formatActions } from '../record.ts';
+import { formatActions } from '../checks/history.ts';
 import type { Rpcs, Version } from '../stores/protocol.ts';
 
 type RpcFormatter<Rpc extends (args: never) => unknown> = {

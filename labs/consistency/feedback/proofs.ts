@@ -2,15 +2,21 @@
  * Step-by-step versions of two proofs that the checkers give in one sentence. They only explain a
  * verdict.
  */
-import { formatActions, isOk, type Performed, readsFrom, valuesOf } from '../record.ts';
+import {
+  type CompletedOperation,
+  formatActions,
+  isOk,
+  readsFrom,
+  valuesOf,
+} from '../checks/history.ts';
 
-const describeOperation = ({ id, do: actions, answer }: Performed) =>
+const describeOperation = ({ id, do: actions, answer }: CompletedOperation) =>
   `op ${id} (${formatActions(actions, answer)})`;
 
-const writesTo = (writer: Performed, key: string) =>
+const writesTo = (writer: CompletedOperation, key: string) =>
   writer.do.some((action) => action.kind === 'write' && action.key === key);
 
-const readsOf = (operations: readonly Performed[]) =>
+const readsOf = (operations: readonly CompletedOperation[]) =>
   operations
     .filter(isOk)
     .flatMap((reader) =>
@@ -20,7 +26,7 @@ const readsOf = (operations: readonly Performed[]) =>
     );
 
 /** A read shows a write, and nothing of what its writer had read before. */
-export function proveMissedCause(operations: readonly Performed[]): string[] | undefined {
+export function proveMissedCause(operations: readonly CompletedOperation[]): string[] | undefined {
   for (const { reader, key } of readsOf(operations).filter(({ value }) => value === null))
     for (const effect of operations.filter((operation) => readsFrom(reader, operation)))
       for (const link of operations.filter(
@@ -40,7 +46,7 @@ export function proveMissedCause(operations: readonly Performed[]): string[] | u
 }
 
 /** A read shows a value that a later write had replaced before the read began. */
-export function proveStaleRead(operations: readonly Performed[]): string[] | undefined {
+export function proveStaleRead(operations: readonly CompletedOperation[]): string[] | undefined {
   const done = operations.filter(isOk);
   for (const { reader, key, value } of readsOf(operations)) {
     const old = done.find((operation) =>

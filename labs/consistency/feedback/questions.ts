@@ -1,6 +1,11 @@
-/** What `lab explain consistency` asks: what one's own experiments prove, and what a guarantee costs the control. */
+/**
+ * What `lab explain consistency` asks: what one's own experiments prove, and what a guarantee costs
+ * the control.
+ */
 import { callOf, type Explain, question, type RunEvent, type RunRecord } from 'faultlab';
+import { type CompletedOperation, formatActions, isOk } from '../checks/history.ts';
 import { SESSION_GUARANTEES } from '../checks/stores.ts';
+import { type Claim, checkClaim } from '../checks/verdict.ts';
 import {
   type Action,
   type ClientName,
@@ -8,11 +13,9 @@ import {
   ISOLATIONS,
   type NodeName,
 } from '../contract.ts';
-import { formatActions, isOk, type Performed } from '../record.ts';
 import type { Answer } from '../stores/protocol.ts';
-import { type Claim, judge } from '../verdict.ts';
 
-type TracedOperation = Performed & { readonly event: RunEvent };
+type TracedOperation = CompletedOperation & { readonly event: RunEvent };
 
 /** Each operation is in the run twice: on the suspect, and then on the control. */
 function historiesOf(run: RunRecord): { suspect: TracedOperation[]; control: TracedOperation[] } {
@@ -42,7 +45,7 @@ const describeOperation = (operation: TracedOperation) =>
 const eventsOf = (operations: readonly TracedOperation[]) => operations.map(({ event }) => event);
 const tookMs = ({ calledMs, endedMs }: TracedOperation) => Math.round(endedMs - calledMs);
 const brokenBy = (operations: readonly TracedOperation[], claims: readonly Claim[]) =>
-  claims.filter((claim) => judge({ operations, faults: [] }, claim).type === 'broken');
+  claims.filter((claim) => checkClaim({ operations, faults: [] }, claim).type === 'broken');
 
 const latencyQuestion = question('price', (run) => {
   const { suspect, control } = historiesOf(run);

@@ -1,8 +1,10 @@
-/** Part B: stores with one flaw, which a fault brings out. The control is the same store without it. */
+/**
+ * Part B: stores with one flaw, which a fault brings out. The control is the same store without it.
+ */
 
 import { experimentScenario } from '../checks/experiment-scenario.ts';
 import { FLAWED, leader, quorum } from '../checks/stores.ts';
-import type { Claim } from '../verdict.ts';
+import type { Claim } from '../checks/verdict.ts';
 
 const budget = { operationsMax: 24, faultsMax: 10, hasTransactions: false };
 

@@ -1,4 +1,7 @@
-/** Part D: unknown stores, in an order that the seed draws. Each list has sound stores and weak ones. */
+/**
+ * Part D: unknown stores, in an order that the seed draws. Each list has sound stores and weak
+ * ones.
+ */
 
 import type { Scenario } from 'faultlab';
 import { expectClassified, type Procedure } from '../checks/classification.ts';

@@ -5,7 +5,7 @@
 
 import { type Actions, type NodeId, randomName } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { SPREAD_MS } from '../contract.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -51,7 +51,7 @@ export class GossipChecker {
       kind: 'contract',
       ruleId: 'not-here',
       rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
-      evidence: `${node} published ${operation} at ${s(cluster.nowMs)}, and has not delivered it`,
+      evidence: `${node} published ${operation} at ${formatSeconds(cluster.nowMs)}, and has not delivered it`,
       lookAt: 'does your own node get what it publishes, and when?',
     });
     return operation;
@@ -68,7 +68,7 @@ export class GossipChecker {
   #deliver(node: NodeId, operation: string): void {
     const delivered = this.#delivered.get(node) as Set<string>;
     const published = this.#published.get(operation);
-    const summary = `${node} delivers ${operation} at ${s(this.#cluster.nowMs)}`;
+    const summary = `${node} delivers ${operation} at ${formatSeconds(this.#cluster.nowMs)}`;
     if (published === undefined) {
       this.#cluster.fail({
         kind: 'safety',
@@ -78,7 +78,7 @@ export class GossipChecker {
         lookAt: 'which text does this node pass to deliver?',
       });
     }
-    const from = `${published.node} published it at ${s(published.atMs)}`;
+    const from = `${published.node} published it at ${formatSeconds(published.atMs)}`;
     this.#cluster.expect(!delivered.has(operation), {
       kind: 'safety',
       ruleId: 'twice',
@@ -118,7 +118,7 @@ export class GossipChecker {
       kind: 'liveness',
       ruleId: 'not-spread',
       rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
-      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${s(cluster.nowMs)}, and all could be reached since ${s(fromMs)}; it lacks ${missing}, which ${publisher} published at ${s(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
+      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${formatSeconds(cluster.nowMs)}, and all could be reached since ${formatSeconds(fromMs)}; it lacks ${missing}, which ${publisher} published at ${formatSeconds(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
       picture: recentCallsOf(cluster, node),
     });
   }

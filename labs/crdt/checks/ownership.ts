@@ -1,6 +1,6 @@
 /** Part E: checks the owner of each name, and that every account that loses a name is notified. */
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
 import type { Observation, RecordedOperation } from './specification.ts';
@@ -26,7 +26,7 @@ export class OwnershipChecker {
       kind: 'safety',
       ruleId: 'answer',
       rule: 'A leader gives a name if it has no owner there, and only then (contract, NamesLike.claim)',
-      evidence: `${node} was asked for ${name} at ${s(this.#cluster.nowMs)}, and answered ${JSON.stringify(answer)}; ${owner === undefined ? 'it knew of no owner' : `it knew that ${owner} owns it`}`,
+      evidence: `${node} was asked for ${name} at ${formatSeconds(this.#cluster.nowMs)}, and answered ${JSON.stringify(answer)}; ${owner === undefined ? 'it knew of no owner' : `it knew that ${owner} owns it`}`,
       lookAt: 'does a leader look at its own names before it answers?',
     });
   }
@@ -47,7 +47,7 @@ export class OwnershipChecker {
       kind: 'safety',
       ruleId: 'told-wrongly',
       rule: 'A loss is told once, by the leader that had given the name (contract, Lost)',
-      evidence: `${node} told ${account} at ${s(this.#cluster.nowMs)} that it has lost ${name}; ${before ? `${before} had told it before` : `${node} had not given it that name`}`,
+      evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${name}; ${before ? `${before} had told it before` : `${node} had not given it that name`}`,
       lookAt: 'how does a leader know that a loss is its own to tell, and new?',
     });
     this.#notified.set(key, node);
@@ -69,7 +69,7 @@ export class OwnershipChecker {
         kind: 'safety',
         ruleId: 'owner',
         rule: 'A name belongs to one of the accounts that it was given to (contract, NamesLike.value)',
-        evidence: `${node} shows ${formatValue('names', shows)} at ${s(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
+        evidence: `${node} shows ${formatValue('names', shows)} at ${formatSeconds(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
         lookAt:
           'what does a merge do with a name that only one side has, and with one that both have?',
       });
@@ -84,8 +84,8 @@ export class OwnershipChecker {
     const [name, account] = args.map(String) as [string, string];
     const owner = owners[name];
     const notifier = this.#notified.get(`${name} ${account}`);
-    const now = `at ${s(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
-    const gave = `${node} gave it to ${account} at ${s(atMs)}`;
+    const now = `at ${formatSeconds(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
+    const gave = `${node} gave it to ${account} at ${formatSeconds(atMs)}`;
     this.#cluster.expect(owner === account || notifier !== undefined, {
       kind: 'safety',
       ruleId: 'not-told',

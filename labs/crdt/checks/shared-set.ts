@@ -5,8 +5,8 @@
  */
 
 import { type Actions, type NodeId, randomName, setAnomalies } from 'faultlab';
-import { calm } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { healAll } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { SYNC_MS } from '../contract.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -62,7 +62,7 @@ export class SharedSetChecker {
         kind: 'contract',
         ruleId: 'no-value',
         rule: 'A set shows each element once (contract, SetLike.value)',
-        evidence: `${node} shows ${JSON.stringify(value)?.slice(0, 100)} at ${s(this.#cluster.nowMs)}`,
+        evidence: `${node} shows ${JSON.stringify(value)?.slice(0, 100)} at ${formatSeconds(this.#cluster.nowMs)}`,
         lookAt: 'what does value return here, and is anything in it twice?',
       });
     }
@@ -99,7 +99,7 @@ export class SharedSetChecker {
       kind: 'liveness',
       ruleId: 'sets-differ',
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
-      evidence: `nothing has changed and nothing was cut since ${s(fromMs)}, and at ${s(this.#cluster.nowMs)} ${has} has ${disputed} and ${lacks} lacks it; ${this.#describeLastChange(disputed)}${this.#cluster.describeSilence(has, lacks)}`,
+      evidence: `nothing has changed and nothing was cut since ${formatSeconds(fromMs)}, and at ${formatSeconds(this.#cluster.nowMs)} ${has} has ${disputed} and ${lacks} lacks it; ${this.#describeLastChange(disputed)}${this.#cluster.describeSilence(has, lacks)}`,
       lookAt: 'what did the message look like that should have told one of them?',
       about: { nodes: [has, lacks], keys: [disputed] },
     });
@@ -108,14 +108,14 @@ export class SharedSetChecker {
   #describeLastChange(element: string): string {
     const last = this.#history.findLast(({ input }) => input.element === element);
     if (last === undefined) return 'nobody has ever added it';
-    return `${last.client} ${last.input.kind === 'add' ? 'added' : 'removed'} it at ${s(last.callAt)}, which was its last change`;
+    return `${last.client} ${last.input.kind === 'add' ? 'added' : 'removed'} it at ${formatSeconds(last.callAt)}, which was its last change`;
   }
 
   #expectNoAnomalies(elements: readonly string[]): void {
     const { lost, resurrected } = setAnomalies(this.#history, new Set(elements));
     const [gone] = lost;
     const [back] = resurrected;
-    const all = `all replicas agree at ${s(this.#cluster.nowMs)}, `;
+    const all = `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, `;
     this.#cluster.expect(gone === undefined, {
       kind: 'safety',
       ruleId: 'element-lost',
@@ -143,7 +143,7 @@ export class SharedSetChecker {
       kind: 'safety',
       ruleId: 'element-back',
       rule: 'A removed element does not come back by itself (contract, SetLike)',
-      evidence: `all replicas agree at ${s(this.#cluster.nowMs)}, with ${back}; ${why}`,
+      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, with ${back}; ${why}`,
       lookAt: 'who still had it, and how could the others tell that it was old?',
     });
   }
@@ -154,7 +154,7 @@ export class SharedSetChecker {
       kind: 'safety',
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `all replicas agree at ${s(this.#cluster.nowMs)}, without ${element}; ${why}`,
+      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, without ${element}; ${why}`,
       lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
     });
   }
@@ -171,7 +171,7 @@ export const actions = {
   fail: (cluster, { node }: { node: NodeId }) => sharedSetChecker(cluster).crash(node),
   /** Ends all faults, and waits for convergence. */
   agree(cluster) {
-    calm(cluster);
+    healAll(cluster);
     sharedSetChecker(cluster).expectConvergence();
   },
 } satisfies Actions;

@@ -3,7 +3,7 @@
  * it knows and of the causal order among them, however a submission stores them.
  */
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { TypeName } from '../contract.ts';
 import { describeOperation, formatValue } from '../feedback/format.ts';
 
@@ -60,7 +60,7 @@ function expectEntries(cluster: Cluster, observation: Observation): void {
       kind: 'contract',
       ruleId: 'no-value',
       rule: 'What a replica shows is what the contract says of its type (contract, Part A)',
-      evidence: `${observation.node} shows ${formatValue(observation.type, observation.shows)} as its ${observation.type} at ${s(cluster.nowMs)}`,
+      evidence: `${observation.node} shows ${formatValue(observation.type, observation.shows)} as its ${observation.type} at ${formatSeconds(cluster.nowMs)}`,
       lookAt: 'what does value return here, and is anything in it twice?',
     });
   }
@@ -87,7 +87,7 @@ function expectSum(cluster: Cluster, { node, known, shows }: Observation): void 
     kind: 'safety',
     ruleId: 'sum',
     rule: 'A counter shows the sum of the additions that its replica knows (contract, CounterLike)',
-    evidence: `${node} shows ${formatValue('counter', shows)} at ${s(cluster.nowMs)}; it knows of ${terms.slice(-6).join(', ')}${terms.length > 6 ? ' and earlier ones' : ''}, which makes ${sum}`,
+    evidence: `${node} shows ${formatValue('counter', shows)} at ${formatSeconds(cluster.nowMs)}; it knows of ${terms.slice(-6).join(', ')}${terms.length > 6 ? ' and earlier ones' : ''}, which makes ${sum}`,
   });
 }
 
@@ -119,13 +119,13 @@ function failResurrected(
   );
   const later = known.findLast((operation) => writes.some((write) => replaces(operation, write)));
   const why = later
-    ? `${later.node} ${describeOperation(later)} at ${s(later.atMs)}, knowing of ${value}`
+    ? `${later.node} ${describeOperation(later)} at ${formatSeconds(later.atMs)}, knowing of ${value}`
     : `nothing that ${node} knows has written ${value}`;
   return cluster.fail({
     kind: 'safety',
     ruleId: 'back',
     rule: 'What was removed or replaced by a replica that knew of it is gone (contract, Part A)',
-    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}; ${why}`,
+    evidence: `${node} shows ${formatValue(type, shows)} at ${formatSeconds(cluster.nowMs)}; ${why}`,
     lookAt:
       'how does a replica learn that something is gone, and how does it not forget that again?',
   });
@@ -146,13 +146,13 @@ function failLostWrite(
       (operation.method === 'clear' || keyIn(operation) === keyIn(write)),
   );
   const concurrentText = concurrent
-    ? `${concurrent.node} ${describeOperation(concurrent)} at ${s(concurrent.atMs)}, without knowing of that`
+    ? `${concurrent.node} ${describeOperation(concurrent)} at ${formatSeconds(concurrent.atMs)}, without knowing of that`
     : 'nobody has removed or replaced it';
   return cluster.fail({
     kind: 'safety',
     ruleId: 'lost',
     rule: 'What was written stays until a replica that knows of it removes or replaces it (contract, Part A)',
-    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${s(write.atMs)}, and ${concurrentText}`,
+    evidence: `${node} shows ${formatValue(type, shows)} at ${formatSeconds(cluster.nowMs)}; ${write.node} ${describeOperation(write)} at ${formatSeconds(write.atMs)}, and ${concurrentText}`,
     lookAt: 'what had the other replica seen when it removed or replaced something?',
   });
 }
@@ -179,7 +179,7 @@ export function expectRegisterValue(cluster: Cluster, { node, type, shows }: Obs
     kind: 'safety',
     ruleId: 'no-value',
     rule: 'The value of a register is one of those that stand (contract, RegisterLike.value)',
-    evidence: `${node} shows ${formatValue(type, shows)} at ${s(cluster.nowMs)}`,
+    evidence: `${node} shows ${formatValue(type, shows)} at ${formatSeconds(cluster.nowMs)}`,
     lookAt: 'are value() and all() made from the same data?',
   });
 }

@@ -5,7 +5,7 @@
  */
 
 import { type Actions, type NodeId, randomName } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Reports, TypeName } from '../contract.ts';
 import { formatValue } from '../feedback/format.ts';
 import { OwnershipChecker } from './ownership.ts';
@@ -150,7 +150,7 @@ export class StateChecker {
       kind: 'safety',
       ruleId: 'choice',
       rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
-      evidence: `${node} shows ${formatValue(type, shows)} at ${s(this.#cluster.nowMs)}; ${before?.observation.node} knew the same ${known.length} operations at ${s(before?.atMs ?? 0)}, and showed ${formatValue(type, before?.observation.shows)}`,
+      evidence: `${node} shows ${formatValue(type, shows)} at ${formatSeconds(this.#cluster.nowMs)}; ${before?.observation.node} knew the same ${known.length} operations at ${formatSeconds(before?.atMs ?? 0)}, and showed ${formatValue(type, before?.observation.shows)}`,
       lookAt: 'on what does the choice depend: on the values, or on how they came here?',
     });
   }

@@ -5,7 +5,7 @@
  */
 
 import { type Actions, type Failure, type NodeId, StrongConvergence } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Reports } from '../contract.ts';
 import type { CrdtCluster } from './types.ts';
 
@@ -149,7 +149,7 @@ export class TextChecker {
       kind: 'contract',
       ruleId: 'no-value',
       rule: 'The value of a text is a string (contract, TextLike.value)',
-      evidence: `${node} shows ${JSON.stringify(shows)} at ${s(this.#cluster.nowMs)}`,
+      evidence: `${node} shows ${JSON.stringify(shows)} at ${formatSeconds(this.#cluster.nowMs)}`,
       lookAt: 'what does value return here?',
     });
   }
@@ -162,7 +162,7 @@ export class TextChecker {
       this.#fail({
         ruleId: 'elsewhere',
         rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
-        evidence: `${node} showed "${before}" at ${s(this.#cluster.nowMs)}, where somebody ${did} at ${at}; now it shows "${shows}", not "${expected}"`,
+        evidence: `${node} showed "${before}" at ${formatSeconds(this.#cluster.nowMs)}, where somebody ${did} at ${at}; now it shows "${shows}", not "${expected}"`,
         lookAt:
           'which of the characters behind the same one comes first, and does this replica know all of them?',
       });
@@ -186,7 +186,7 @@ export class TextChecker {
       this.#fail({
         ruleId: 'texts-differ',
         rule: 'Replicas that know the same edits show the same text (contract, TextLike)',
-        evidence: `at ${s(this.#cluster.nowMs)} ${different}`,
+        evidence: `at ${formatSeconds(this.#cluster.nowMs)} ${different}`,
         ...(this.#hasRepeated ? {} : { lookAt: ORDER_HINT }),
       });
   }
@@ -207,18 +207,25 @@ export class TextChecker {
     const typedBy = edits.find(({ typed }) => typed.includes(wrong));
     const deletedBy = edits.find((edit) => edit.deleted.includes(wrong));
     const facts = [
-      typedBy ? `${typedBy.node} typed it at ${s(typedBy.atMs)}` : 'nobody has typed it',
-      deletedBy ? `${deletedBy.node} deleted it at ${s(deletedBy.atMs)}` : 'nobody has deleted it',
+      typedBy
+        ? `${typedBy.node} typed it at ${formatSeconds(typedBy.atMs)}`
+        : 'nobody has typed it',
+      deletedBy
+        ? `${deletedBy.node} deleted it at ${formatSeconds(deletedBy.atMs)}`
+        : 'nobody has deleted it',
     ];
     this.#fail({
       ruleId: 'characters',
       rule: 'A text has the characters that were typed and not deleted, each once (contract, TextLike)',
-      evidence: `${node} shows "${text}" at ${s(this.#cluster.nowMs)}, ${lost === undefined ? 'with' : 'without'} "${wrong}"; ${facts.join(', and ')}`,
+      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, ${lost === undefined ? 'with' : 'without'} "${wrong}"; ${facts.join(', and ')}`,
       lookAt: 'behind which character was it typed, and is that one still there?',
     });
   }
 
-  /** No two characters ever change sides: not on one replica, and not between two (Attiya et al. 2016). */
+  /**
+   * No two characters ever change sides: not on one replica, and not between two (Attiya et al.
+   * 2016).
+   */
   #expectOrder(node: NodeId, text: string): void {
     const numbers = [...text].map((letter) => this.#typed.get(letter) ?? 0);
     for (const [i, first] of numbers.entries()) {
@@ -236,7 +243,7 @@ export class TextChecker {
     return this.#fail({
       ruleId: 'sides',
       rule: 'Two characters never change sides (Attiya et al. 2016; handout, The contract)',
-      evidence: `${node} shows "${text}" at ${s(this.#cluster.nowMs)}, with "${first}" before "${other}"; ${frame.node} showed "${frame.text}" at ${s(frame.atMs)}`,
+      evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}, with "${first}" before "${other}"; ${frame.node} showed "${frame.text}" at ${formatSeconds(frame.atMs)}`,
       lookAt: 'does the order of two characters depend on what else has arrived by then?',
     });
   }
@@ -250,7 +257,7 @@ export class TextChecker {
         this.#fail({
           ruleId: 'torn',
           rule: 'What somebody types from left to right stays together (handout, The contract)',
-          evidence: `${node} shows "${text}" at ${s(this.#cluster.nowMs)}; "${torn}" was typed in one go, and others typed in the same place at the same time`,
+          evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}; "${torn}" was typed in one go, and others typed in the same place at the same time`,
           lookAt: 'what does the second character of a word stand behind?',
         });
     }
@@ -276,7 +283,7 @@ export class TextChecker {
       (text.length > width ? `${text.slice(0, width - 1)}…` : text).padEnd(width + 2);
     const rows = drawn.map(({ atMs, node, text }) => {
       const cells = nodes.map((each) => cell(each === node ? text || '(empty)' : ''));
-      return `${s(atMs).padStart(7)}  ${cells.join('')}`.trimEnd();
+      return `${formatSeconds(atMs).padStart(7)}  ${cells.join('')}`.trimEnd();
     });
     const left = rows.length - ROWS;
     const head = `${left > 0 ? '      ⋮' : '       '}  ${nodes.map(cell).join('')}`.trimEnd();

@@ -12,7 +12,9 @@ interface TextMethods {
   delete(id: number, at: number, count: number): void;
 }
 
-/** A replica of parts A and E holds several values, so it also takes their type. A text does not. */
+/**
+ * A replica of parts A and E holds several values, so it also takes their type. A text does not.
+ */
 interface Transfer {
   send(...args: [type: TypeName, to: NodeId] | [to: NodeId]): void;
   save(type?: TypeName): unknown;

@@ -1,12 +1,12 @@
 /** The diagnosis of a failed run: the steps that led to a replica's wrong value, with a hint. */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
 import {
+  eventEntry,
+  exchangeEntry,
   exchangesOf,
   mentions,
+  mergeRepeats,
   type Trace,
-  toldEvent,
-  toldExchange,
-  withoutRepeats,
 } from '../../kit/exchanges.ts';
 
 const REUSED_IDS_HINT =
@@ -52,7 +52,7 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
       : undefined;
   return {
     title: 'The last steps of these replicas',
-    moments: steps.slice(-8).map(toldEvent),
+    moments: steps.slice(-8).map(eventEntry),
     lookAt:
       ownOperationHint ??
       (restarted && `${restarted} has written since a restart: ${REUSED_IDS_HINT}`),
@@ -73,8 +73,8 @@ function diagnoseEarlyDelivery(
   const exchange = exchangesOf(trace, () => true).filter(({ args }) => args === wire?.args);
   const restart = own.findLast(({ kind }) => kind === 'restart');
   const moments = [
-    ...exchange.slice(-1).map((record) => toldExchange(record)),
-    ...(restart ? [toldEvent(restart)] : []),
+    ...exchange.slice(-1).map((record) => exchangeEntry(record)),
+    ...(restart ? [eventEntry(restart)] : []),
   ];
   const title = `The message that brought ${operation}`;
   if (mentions(wire?.body, missing))
@@ -109,6 +109,6 @@ function diagnoseDivergedElement(
   );
   return {
     title: `The last messages of ${nodes.join(' and ')} that name ${element}`,
-    moments: withoutRepeats(exchanges.map((record) => toldExchange(record))).slice(-4),
+    moments: mergeRepeats(exchanges.map((record) => exchangeEntry(record))).slice(-4),
   };
 }

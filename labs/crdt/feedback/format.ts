@@ -4,7 +4,9 @@ import type { MessageFormattersOf, OutputFormattersOf } from 'faultlab';
 import type { CrdtContract } from '../checks/types.ts';
 import type { TypeName } from '../contract.ts';
 
-/** `{mori, belu}`, `{mori: belu1}`, `7`, `belu1 of belu1 and dilo2`. A submission may show anything. */
+/**
+ * `{mori, belu}`, `{mori: belu1}`, `7`, `belu1 of belu1 and dilo2`. A submission may show anything.
+ */
 export function formatValue(type: TypeName, shows: unknown): string {
   if (type === 'register') {
     const { value, all } = (shows ?? {}) as { value?: unknown; all?: unknown };

@@ -1,13 +1,14 @@
 /**
- * What `lab explain crdt` asks: how far an operation gets, and what people knew who edited one text. Protocols and data
- * types are the student's own, so the questions are about what is reported, and about the order of messages.
+ * What `lab explain crdt` asks: how far an operation gets, and what people knew who edited one
+ * text. Protocols and data types are the student's own, so the questions are about what is
+ * reported, and about the order of messages.
  */
 import {
   at,
   citeEvent,
   type Explain,
-  type Figure,
   formatList,
+  type Measurement,
   predict,
   question,
   type RunEvent,
@@ -22,7 +23,7 @@ import type { Reports } from '../contract.ts';
 const reports = (name: keyof Reports) => (event: RunEvent) => event.facts.emitted?.name === name;
 
 /** From the first delivery of an operation to the last one. */
-function propagationTimes(run: RunRecord): Figure[] {
+function propagationTimes(run: RunRecord): Measurement[] {
   const delivered = run.events.filter(reports('delivers'));
   const [first] = delivered;
   const same = delivered.filter(

@@ -2,9 +2,9 @@
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { calm, restartAll } from '../../kit/faults.ts';
+import { healAll, restartAll } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { s } from '../../kit/words.ts';
 import { actions, gossipChecker } from '../checks/gossip.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
@@ -222,7 +222,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       return [{ atMs: 0, do: 'network', profile }, ...steps.sort((a, b) => a.atMs - b.atMs)];
     }),
     run(cluster) {
-      calm(cluster);
+      healAll(cluster);
       gossipChecker(cluster).expectAllDelivered();
     },
   },
@@ -245,6 +245,6 @@ function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, meanwhile:
     kind: 'contract',
     ruleId: 'chatty',
     rule: `A node sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
-    evidence: `until ${s(cluster.nowMs)} ${meanwhile}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
+    evidence: `until ${formatSeconds(cluster.nowMs)} ${meanwhile}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
   });
 }

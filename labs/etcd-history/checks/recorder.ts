@@ -1,12 +1,15 @@
-/** Part A: the submission's client, and a rival that reads and writes the same keys. Both go into one history. */
+/**
+ * Part A: the submission's client, and a rival that reads and writes the same keys. Both go into
+ * one history.
+ */
 import {
   allowOnly,
-  BRIEFLY,
+  CLIENT_OPERATIONS,
   type EtcdDrill,
   type EtcdServer,
-  OF_CLIENTS,
   read,
-  surely,
+  retryUntilAnswered,
+  SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
 import type { Operation, Result } from '../contract.ts';
 import { History } from './history.ts';
@@ -30,7 +33,7 @@ export class Recorder {
     this.#drill = drill;
     this.#history = new History();
     this.#rival = rival;
-    allowOnly(drill, OF_CLIENTS);
+    allowOnly(drill, CLIENT_OPERATIONS);
   }
 
   perform({ name }: EtcdServer, operation: Operation): Promise<Result> {
@@ -78,9 +81,9 @@ export class Recorder {
 
   /** Each try is an operation of its own. */
   async rivalWrites(key: string, value: string): Promise<void> {
-    await surely(this.#drill, `a write of ${key}`, () =>
+    await retryUntilAnswered(this.#drill, `a write of ${key}`, () =>
       this.#history.record('rival', { kind: 'put', key, value }, async () => {
-        await this.#rival.client.put(key, value, BRIEFLY);
+        await this.#rival.client.put(key, value, SHORT_TIMEOUT);
         return { outcome: 'ok' };
       }),
     );

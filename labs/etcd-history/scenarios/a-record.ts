@@ -1,6 +1,6 @@
 /** Part A: the submission's client meets a rival, lost replies, late requests and a partition. */
 import type { ServerScenario } from 'faultlab';
-import { besides, bySeed, type EtcdDrill, holdRequest } from '../../kit/etcd.ts';
+import { type EtcdDrill, holdRequest, otherNodes, pickBySeed } from '../../kit/etcd.ts';
 import { Recorder } from '../checks/recorder.ts';
 import type { Operation } from '../contract.ts';
 
@@ -12,8 +12,8 @@ const WRITES: readonly Operation[] = [
 ];
 
 function setUp(drill: EtcdDrill) {
-  const node = bySeed(drill, drill.cluster.nodes);
-  const recorder = new Recorder(drill, besides(drill, node)[0]);
+  const node = pickBySeed(drill, drill.cluster.nodes);
+  const recorder = new Recorder(drill, otherNodes(drill, node)[0]);
   /** Begins an operation, and holds back its first request that writes. */
   const holdWrite = async (operation: Operation) => {
     await recorder.expectOk(node, { kind: 'put', key: operation.key, value: 'a' });
@@ -27,7 +27,7 @@ function setUp(drill: EtcdDrill) {
     node,
     witness: recorder,
     holdWrite,
-    code: bySeed(drill, ['no-answer', 'unavailable'] as const),
+    code: pickBySeed(drill, ['no-answer', 'unavailable'] as const),
   };
 }
 
@@ -141,8 +141,8 @@ const partition: ServerScenario<'etcd'> = {
   async run(drill) {
     const { nodes, links } = drill.cluster;
     const leader = await drill.cluster.leader();
-    const alone = bySeed(drill, [leader, besides(drill, leader)[0]]);
-    const majority = besides(drill, alone);
+    const alone = pickBySeed(drill, [leader, otherNodes(drill, leader)[0]]);
+    const majority = otherNodes(drill, alone);
     const recorder = new Recorder(drill, majority[0]);
     const key = 'x';
     let count = 0;

@@ -3,7 +3,7 @@
  * checker decides whether it is linearizable.
  */
 import type { ServerScenario } from 'faultlab';
-import { allowOnly, bySeed, type EtcdDrill } from '../../kit/etcd.ts';
+import { allowOnly, type EtcdDrill, pickBySeed } from '../../kit/etcd.ts';
 import { BenchClient, type Flaw } from '../checks/bench-client.ts';
 import { History } from '../checks/history.ts';
 import { type Bench, OPERATIONS_MAX, type RegisterOperation } from '../contract.ts';
@@ -56,7 +56,7 @@ function exposes(
     nodes: 3,
     async run(drill) {
       const { nodes } = drill.cluster;
-      const flawedNode = bySeed(drill, nodes);
+      const flawedNode = pickBySeed(drill, nodes);
       const history = new History();
       const bench = createBench(
         drill,
@@ -65,7 +65,7 @@ function exposes(
       );
       // A write that bypasses the bench would make a correct client look flawed.
       allowOnly(drill, [...Object.keys(bench), 'status']);
-      await drill.call('hunt', [drill.lend('bench', { ...bench })]);
+      await drill.call('hunt', [drill.createHandle('bench', { ...bench })]);
       const { verdict, summary, grounds } = history.check();
       const flawedOperations = history.operations.filter(({ client }) =>
         client.startsWith(flawedNode.name),

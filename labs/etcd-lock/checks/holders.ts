@@ -2,13 +2,13 @@
 import { EtcdError } from 'faultlab';
 import {
   allowOnly,
-  besides,
-  bySeed,
+  CLIENT_OPERATIONS,
   type EtcdDrill,
   type EtcdServer,
-  OF_CLIENTS,
+  otherNodes,
+  pickBySeed,
   read,
-  surely,
+  retryUntilAnswered,
 } from '../../kit/etcd.ts';
 import { type Hold, LOCK_KEY } from '../contract.ts';
 
@@ -23,9 +23,9 @@ export class Holders {
 
   constructor(drill: EtcdDrill) {
     this.#drill = drill;
-    this.workerNode = bySeed(drill, drill.cluster.nodes);
-    [this.rivalNode] = besides(drill, this.workerNode);
-    allowOnly(drill, OF_CLIENTS);
+    this.workerNode = pickBySeed(drill, drill.cluster.nodes);
+    [this.rivalNode] = otherNodes(drill, this.workerNode);
+    allowOnly(drill, CLIENT_OPERATIONS);
   }
 
   async tryAcquire({ name }: EtcdServer, ttlSeconds = LONG_TTL_SECONDS): Promise<Hold | undefined> {
@@ -73,7 +73,7 @@ export class Holders {
 
   /** Revokes the lease, as etcd's leader does when a lease expires. */
   async expireLease({ lease }: Hold): Promise<void> {
-    await surely(this.#drill, 'the lease to end', () =>
+    await retryUntilAnswered(this.#drill, 'the lease to end', () =>
       this.rivalNode.client.revoke(lease).catch((error) => {
         if (!(error instanceof EtcdError && error.code === 'refused')) throw error;
       }),

@@ -3,14 +3,14 @@ import { EtcdError } from 'faultlab';
 import type { WatchEvent } from 'faultlab/etcd';
 import {
   allowOnly,
-  BRIEFLY,
-  besides,
-  bySeed,
   type EtcdDrill,
   type EtcdServer,
-  READS,
+  otherNodes,
+  pickBySeed,
+  READ_OPERATIONS,
   read,
-  surely,
+  retryUntilAnswered,
+  SHORT_TIMEOUT,
 } from '../../kit/etcd.ts';
 import type { Copy } from '../contract.ts';
 import { audit, type CopyCall, formatEvent, stateAfter } from './audit.ts';
@@ -46,12 +46,15 @@ export class MirrorDriver {
 
   constructor(drill: EtcdDrill) {
     this.#drill = drill;
-    this.#prefix = bySeed(drill, ['pods/', 'jobs/', 'hosts/']);
+    this.#prefix = pickBySeed(drill, ['pods/', 'jobs/', 'hosts/']);
     this.#writer = drill.node('n1');
     this.#watched = this.#writer;
   }
 
-  /** Starts the mirror, and waits until it follows. If `isRaced`, keys change before each request up to its first watch. */
+  /**
+   * Starts the mirror, and waits until it follows. If `isRaced`, keys change before each request up
+   * to its first watch.
+   */
   async start({ isRaced = false } = {}): Promise<void> {
     const drill = this.#drill;
     await this.change();
@@ -62,7 +65,7 @@ export class MirrorDriver {
       },
       apply: async (event) => void this.#calls.push({ type: 'apply', event: { ...event } }),
     };
-    allowOnly(drill, [...READS, ...Object.keys(copy)], async ({ node, op }, perform) => {
+    allowOnly(drill, [...READ_OPERATIONS, ...Object.keys(copy)], async ({ node, op }, perform) => {
       if (op !== 'range' && op !== 'watch') return perform();
       if (op === 'watch') this.#everWatched.add(node);
       await (isRaced && !this.#isWatching ? this.change() : this.#gate).catch(() => {});
@@ -73,7 +76,7 @@ export class MirrorDriver {
     // `lab up` stops here. An error in loading the submission is reported by the call below.
     await drill.submission().catch(() => {});
     const running = drill
-      .call('mirror', [this.#prefix, drill.lend('copy', { ...copy })], {
+      .call('mirror', [this.#prefix, drill.createHandle('copy', { ...copy })], {
         withinMs: MIRROR_WITHIN_MS,
       })
       .then(() =>
@@ -120,8 +123,8 @@ export class MirrorDriver {
         ...deleted.map((entry) => ({ delete: entry.key })),
         { put: GUARD_KEY, value },
       ];
-      await surely(drill, `a change of ${key}`, () =>
-        this.#writer.client.txn({ compare, success }, BRIEFLY),
+      await retryUntilAnswered(drill, `a change of ${key}`, () =>
+        this.#writer.client.txn({ compare, success }, SHORT_TIMEOUT),
       );
       const revision = (await read(drill, this.#writer, GUARD_KEY))?.modRevision ?? 0;
       this.#revision = revision;
@@ -139,7 +142,7 @@ export class MirrorDriver {
     const drill = this.#drill;
     return this.#exclusively(async () => {
       const victim = this.#watched;
-      const others = besides(drill, victim);
+      const others = otherNodes(drill, victim);
       [this.#writer] = others;
       if (fault === 'kill and compact') await this.#endWatches(others);
       if (fault === 'cut') drill.cluster.links.isolate(victim.name);
@@ -165,7 +168,7 @@ export class MirrorDriver {
 
   async #compact(members: readonly EtcdServer[]): Promise<void> {
     this.#compactedAt = this.#revision;
-    await surely(this.#drill, 'the compaction', () =>
+    await retryUntilAnswered(this.#drill, 'the compaction', () =>
       this.#writer.client.compact(this.#revision).catch((error) => {
         if (!(error instanceof EtcdError) || error.code !== 'compacted') throw error;
       }),

@@ -1,6 +1,9 @@
-/** Part A: each call of a holder is stopped before its first request, then before its second, and so on. */
+/**
+ * Part A: each call of a holder is stopped before its first request, then before its second, and so
+ * on.
+ */
 import type { ServerScenario } from 'faultlab';
-import { bySeed, type EtcdDrill, holdRequest, read } from '../../kit/etcd.ts';
+import { type EtcdDrill, holdRequest, pickBySeed, read } from '../../kit/etcd.ts';
 import { Holders } from '../checks/holders.ts';
 
 const STEPS_MAX = 8;
@@ -89,7 +92,8 @@ const expiry: ServerScenario<'etcd'> = {
       lookAt: expiry.lookAt,
     };
     const activeHold = await holders.expectAcquire(rivalNode);
-    // A keepalive does not go through the log: a leader that has not applied the grant yet would deny the lease.
+    // A keepalive does not go through the log: a leader that has not applied the grant yet would
+    // deny the lease.
     await holders.waitUntilApplied();
     const { held, result } = await holdRequest(
       drill,
@@ -136,7 +140,7 @@ const fenced: ServerScenario<'etcd'> = {
   async run(drill) {
     const holders = new Holders(drill);
     const { workerNode, rivalNode } = holders;
-    const key = bySeed(drill, ['ledger', 'config', 'schedule']);
+    const key = pickBySeed(drill, ['ledger', 'config', 'schedule']);
     for (const [call, ...args] of [['write', key, 'of the sleeper'], ['release']] as const) {
       await atEachStep(drill, async (stop) => {
         const staleHold = await holders.expectAcquire(workerNode);
@@ -194,7 +198,7 @@ async function atEachLoss(
         if (held) {
           if (arrives) await held.deliver();
           drill.note(`the ${held.op} ${loss}`);
-          held.lose(bySeed(drill, ['no-answer', 'unavailable'] as const));
+          held.lose(pickBySeed(drill, ['no-answer', 'unavailable'] as const));
         }
         return result;
       }),

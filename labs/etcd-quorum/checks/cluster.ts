@@ -3,7 +3,13 @@
  * repair.
  */
 import type { Workload } from 'faultlab';
-import { BRIEFLY, type EtcdDrill, type EtcdServer, read, surely } from '../../kit/etcd.ts';
+import {
+  type EtcdDrill,
+  type EtcdServer,
+  read,
+  retryUntilAnswered,
+  SHORT_TIMEOUT,
+} from '../../kit/etcd.ts';
 
 const WRITES_PER_STEP = 10;
 const SERVES_WITHIN_MS = 30_000;
@@ -31,7 +37,7 @@ export async function backUp(drill: EtcdDrill, node: EtcdServer, number: number)
 }
 
 export async function idOf(drill: EtcdDrill, { name, client }: EtcdServer): Promise<string> {
-  return (await surely(drill, `the status of ${name}`, () => client.status())).id;
+  return (await retryUntilAnswered(drill, `the status of ${name}`, () => client.status())).id;
 }
 
 /** Records all member ids. The returned function checks that only `replaced` has a new one. */
@@ -68,14 +74,14 @@ async function expectMember(drill: EtcdDrill, node: EtcdServer, when: string): P
   let lastError = '';
   const answers = async () => {
     if (!(await node.isRunning())) {
-      const why = await node.whyEnded();
+      const why = await node.exitReason();
       drill.fail({
         ...serves,
         evidence: `${when}, ${name} is down${why ? `; its log says: ${why}` : ''}`,
         lookAt: `was ${name} started, and with which flags does each member start?`,
       });
     }
-    lastError = await client.get('any', BRIEFLY).then(
+    lastError = await client.get('any', SHORT_TIMEOUT).then(
       () => '',
       ({ message }: Error) => message,
     );
@@ -118,7 +124,11 @@ export async function expectRepaired(drill: EtcdDrill, workload: Workload): Prom
   await expectMembers(drill, 'after the repair');
   await workload.stop();
   for (const { name } of nodes)
-    await drill.expectKept(workload, name, 'which copy had these writes, and what became of it?');
+    await drill.expectNoLostWrites(
+      workload,
+      name,
+      'which copy had these writes, and what became of it?',
+    );
   drill.note('all nodes lose their power, and are started with the flags that they have');
   await Promise.all(nodes.map((node) => node.crash()));
   // The next check reports a node that does not start, with the reason.

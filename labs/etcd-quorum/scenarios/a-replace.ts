@@ -1,6 +1,13 @@
 /** Part A: a member is replaced while a majority is healthy and clients keep writing. */
 import type { ServerScenario } from 'faultlab';
-import { besides, bySeed, type EtcdDrill, type EtcdServer, read, surely } from '../../kit/etcd.ts';
+import {
+  type EtcdDrill,
+  type EtcdServer,
+  otherNodes,
+  pickBySeed,
+  read,
+  retryUntilAnswered,
+} from '../../kit/etcd.ts';
 import {
   expectRepaired,
   idOf,
@@ -13,7 +20,7 @@ import {
 type Attempt = (drill: EtcdDrill, lost: EtcdServer, healthy: EtcdServer) => Promise<void>;
 
 async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): Promise<void> {
-  const [healthy] = besides(drill, lost);
+  const [healthy] = otherNodes(drill, lost);
   const expectOnlyReplaced = await rememberIds(drill);
   const lostId = await idOf(drill, lost);
   const workload = await startWorkload(drill, healthy);
@@ -21,12 +28,12 @@ async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): P
   drill.note(`${lost.name} has lost its disk`);
   await waitForWrites(drill, workload);
   if (attempt) {
-    await surely(drill, `${lost.name} to be removed`, async () => {
+    await retryUntilAnswered(drill, `${lost.name} to be removed`, async () => {
       const members = await healthy.client.members();
       if (members.some(({ id }) => id === lostId)) await healthy.client.removeMember(lostId);
     });
     await attempt(drill, lost, healthy);
-    for (const node of besides(drill, lost)) await read(drill, node, 'any');
+    for (const node of otherNodes(drill, lost)) await read(drill, node, 'any');
   }
   await drill.repair();
   await expectRepaired(drill, workload);
@@ -34,7 +41,7 @@ async function replace(drill: EtcdDrill, lost: EtcdServer, attempt?: Attempt): P
 }
 
 function addMember(drill: EtcdDrill, { client }: EtcdServer, url: string, isLearner: boolean) {
-  return surely(drill, `${url} to be added`, async () => {
+  return retryUntilAnswered(drill, `${url} to be added`, async () => {
     const members = await client.members();
     if (!members.some(({ peerUrl }) => peerUrl === url)) await client.addMember(url, { isLearner });
   });
@@ -62,7 +69,7 @@ const lostDisk: ServerScenario<'etcd'> = {
   lookAt: 'is a machine with an empty disk still the member that the others know?',
   async run(drill) {
     const leader = await drill.cluster.leader();
-    await replace(drill, bySeed(drill, [leader, ...besides(drill, leader)]));
+    await replace(drill, pickBySeed(drill, [leader, ...otherNodes(drill, leader)]));
   },
 };
 
@@ -73,7 +80,8 @@ const halfDone: ServerScenario<'etcd'> = {
   nodes: 3,
   byHand: true,
   lookAt: 'how does the list of members differ from the list of machines?',
-  run: (drill) => replace(drill, bySeed(drill, drill.cluster.nodes), bySeed(drill, ATTEMPTS)),
+  run: (drill) =>
+    replace(drill, pickBySeed(drill, drill.cluster.nodes), pickBySeed(drill, ATTEMPTS)),
 };
 
 export default [lostDisk, halfDone];

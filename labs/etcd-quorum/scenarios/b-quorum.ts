@@ -1,6 +1,6 @@
 /** Part B: no majority runs. The archive always has a snapshot, and it is seldom the best copy. */
 import type { ServerScenario, Workload } from 'faultlab';
-import { besides, bySeed, type EtcdDrill, type EtcdServer, read } from '../../kit/etcd.ts';
+import { type EtcdDrill, type EtcdServer, otherNodes, pickBySeed, read } from '../../kit/etcd.ts';
 import { backUp, expectRepaired, startWorkload, waitForWrites } from '../checks/cluster.ts';
 
 const namesOf = (nodes: readonly EtcdServer[]) => nodes.map(({ name }) => name).join(', ');
@@ -44,7 +44,7 @@ async function injectOutage(
       async () => (await client.status()).leader === undefined,
     );
   }
-  for (const a of nodes) for (const b of besides(drill, a)) links.reset(a.name, b.name);
+  for (const a of nodes) for (const b of otherNodes(drill, a)) links.reset(a.name, b.name);
   links.heal();
 }
 
@@ -56,8 +56,8 @@ const powerLoss: ServerScenario<'etcd'> = {
   byHand: true,
   lookAt: 'is a member that does not run a member that is lost?',
   async run(drill) {
-    const behind = bySeed(drill, drill.cluster.nodes);
-    const down = besides(drill, behind);
+    const behind = pickBySeed(drill, drill.cluster.nodes);
+    const down = otherNodes(drill, behind);
     const workload = await writeBeforeOutage(drill, down[0], behind);
     await injectOutage(drill, down, 'crash');
     await drill.repair();
@@ -74,9 +74,9 @@ const twoDisks: ServerScenario<'etcd'> = {
   lookAt:
     'which copy is the newest, and how does it become a cluster that also survives its next start?',
   async run(drill) {
-    const survivor = bySeed(drill, drill.cluster.nodes);
+    const survivor = pickBySeed(drill, drill.cluster.nodes);
     const workload = await writeBeforeOutage(drill, survivor);
-    await injectOutage(drill, besides(drill, survivor), 'wipe');
+    await injectOutage(drill, otherNodes(drill, survivor), 'wipe');
     await drill.repair();
     await expectRepaired(drill, workload);
   },
@@ -90,12 +90,12 @@ const threeDisks: ServerScenario<'etcd'> = {
   byHand: true,
   lookAt: 'do the two survivors have the same?',
   async run(drill) {
-    const ahead = drill.node(bySeed(drill, ['n4', 'n2', 'n5']));
-    const behind = drill.node(bySeed(drill, ['n1', 'n5', 'n3']));
+    const ahead = drill.node(pickBySeed(drill, ['n4', 'n2', 'n5']));
+    const behind = drill.node(pickBySeed(drill, ['n1', 'n5', 'n3']));
     const workload = await writeBeforeOutage(drill, ahead, behind);
     await injectOutage(
       drill,
-      besides(drill, ahead).filter((node) => node !== behind),
+      otherNodes(drill, ahead).filter((node) => node !== behind),
       'wipe',
     );
     await drill.repair();
@@ -114,7 +114,7 @@ const allDisks: ServerScenario<'etcd'> = {
     const node = drill.node('n1');
     const workload = await writeBeforeOutage(drill, node);
     await backUp(drill, node, 2);
-    if (bySeed(drill, [true, false, true])) {
+    if (pickBySeed(drill, [true, false, true])) {
       node.damage(await backUp(drill, node, 3), { from: 'writes/', to: 'wr1tes/' });
       drill.note('snapshot-3.db is damaged');
     }

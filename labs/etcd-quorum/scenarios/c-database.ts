@@ -1,6 +1,13 @@
 /** Part C: all members run, and the problem is in their database files. */
 import type { ServerScenario } from 'faultlab';
-import { BRIEFLY, besides, bySeed, type EtcdDrill, read, write } from '../../kit/etcd.ts';
+import {
+  type EtcdDrill,
+  otherNodes,
+  pickBySeed,
+  read,
+  SHORT_TIMEOUT,
+  write,
+} from '../../kit/etcd.ts';
 import { expectRepaired, rememberIds, startWorkload } from '../checks/cluster.ts';
 import { QUOTA_BYTES } from '../contract.ts';
 
@@ -30,15 +37,15 @@ const full: ServerScenario<'etcd'> = {
   lookAt: 'what fills the file when there are so few keys, and which steps act on one member only?',
   async run(drill) {
     const { nodes } = drill.cluster;
-    const writer = bySeed(drill, nodes);
+    const writer = pickBySeed(drill, nodes);
     const workload = await startWorkload(drill, writer);
     await workload.stop();
-    const key = bySeed(drill, ['report', 'jobs/state', 'routes']);
+    const key = pickBySeed(drill, ['report', 'jobs/state', 'routes']);
     const value = 'needed '.repeat(20_000);
     await drill.assume(
       'the database to be full',
       async () => {
-        await writer.client.put(key, value, BRIEFLY).catch(() => {});
+        await writer.client.put(key, value, SHORT_TIMEOUT).catch(() => {});
         return (await writer.client.status()).alarms.includes('NOSPACE');
       },
       { withinMs: 60_000 },
@@ -74,8 +81,8 @@ const corrupt: ServerScenario<'etcd'> = {
   byHand: true,
   lookAt: 'all members say that they are healthy: do they all hold the same?',
   async run(drill) {
-    const corrupted = bySeed(drill, drill.cluster.nodes);
-    const [healthy] = besides(drill, corrupted);
+    const corrupted = pickBySeed(drill, drill.cluster.nodes);
+    const [healthy] = otherNodes(drill, corrupted);
     const expectOnlyReplaced = await rememberIds(drill);
     const key = `accounts/${drill.draw.int(100, 999)}`;
     const [from, to] = ['balance 1000', 'balance 9000'];

@@ -1,4 +1,7 @@
-/** Members of a real consumer group, each a process with the submission in it, and the orders that keep them busy. */
+/**
+ * Members of a real consumer group, each a process with the submission in it, and the orders that
+ * keep them busy.
+ */
 import { GROUP, type Transaction } from '../contract.ts';
 import { CheckedLedger } from './ledger.ts';
 import {
@@ -118,7 +121,7 @@ export class Group {
       isDead: false,
     };
     this.#members.push(member);
-    const ledger = drill.lend(`ledger for ${name}`, {
+    const ledger = drill.createHandle(`ledger for ${name}`, {
       get: (key: string) => this.#ledger.get(key),
       transact: (transaction: Transaction) => {
         const wouldBook =

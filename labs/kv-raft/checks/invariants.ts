@@ -1,8 +1,8 @@
 /** The invariants: all servers have the same state at each log index, and apply in order. */
 
 import type { Invariant, NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
-import { s } from '../../kit/words.ts';
 import type { Reached } from '../contract.ts';
 import type { KvRaftContract } from './types.ts';
 
@@ -29,7 +29,7 @@ function sameStatePerIndex(): Invariant<KvRaftContract> {
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log hold the same keys (Raft §2)',
-        evidence: `${when}, ${node} holds ${mine} at ${s(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${theirs} at ${s(earlier.atMs)}`,
+        evidence: `${when}, ${node} holds ${mine} at ${formatSeconds(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${theirs} at ${formatSeconds(earlier.atMs)}`,
         lookAt: isRestored
           ? 'what does the text of the snapshot hold, and what does restore make of it?'
           : 'what does apply use that is not in the log, and what changes the keys before it is called or after it has returned?',

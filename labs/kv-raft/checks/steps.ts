@@ -1,7 +1,7 @@
 /** Steps that several scenarios share. */
 
 import type { Cluster, NodeId, WireMessage } from 'faultlab';
-import { calm, dropFirst } from '../../kit/faults.ts';
+import { dropFirst, healAll } from '../../kit/faults.ts';
 import type { Operation, Reply, RequestArgs } from '../contract.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
@@ -39,7 +39,7 @@ export function startWithLeader(cluster: Cluster<KvRaftContract>) {
 
 /** Ends a random plan: heals all faults and runs the final checks. */
 export function healAndFinish(cluster: Cluster<KvRaftContract>): void {
-  calm(cluster);
+  healAll(cluster);
   kvWorkload(cluster).finish();
 }
 

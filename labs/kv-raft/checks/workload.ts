@@ -5,13 +5,13 @@
  */
 
 import { type Cluster, kv as model, type NodeId, randomName, whyNotConverged } from 'faultlab';
-import { awaitResult, resolved, runClosedLoop } from '../../kit/clients.ts';
+import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
 import { powerFailure } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
 import { failWithoutLeader, type ReplicaState } from '../../kit/state-machines.ts';
 import { hasWritten, resultOf } from '../../kit/store-results.ts';
-import { s } from '../../kit/words.ts';
 import type { LogIndex, Operation, Result } from '../contract.ts';
 import type { KvRaftContract } from './types.ts';
 
@@ -110,7 +110,7 @@ export class KvWorkload {
     const untyped: Cluster = this.#cluster;
     untyped.request(client, input.kind, argsOf(input), (outcome) => {
       const what = `${client}: ${describeOperation(input)}`;
-      const value = resolved(this.#cluster, outcome, what);
+      const value = expectResolved(this.#cluster, outcome, what);
       const result = resultOf(this.#cluster, input.kind, value, what);
       if (hasWritten(input.kind, result)) this.#expectLogged(call);
       this.#history.complete(call, result);
@@ -124,7 +124,7 @@ export class KvWorkload {
       kind: 'safety',
       ruleId: 'not-logged',
       rule: 'What changes the state comes out of the log: a write is answered once its entry has been applied (handout, The contract)',
-      evidence: `${client} was told at ${s(this.#cluster.nowMs)} that its ${describeOperation(input)} is done, and since it asked, at ${s(callAt)}, no server has applied anything`,
+      evidence: `${client} was told at ${formatSeconds(this.#cluster.nowMs)} that its ${describeOperation(input)} is done, and since it asked, at ${formatSeconds(callAt)}, no server has applied anything`,
       lookAt: 'who decided that it was done, and what had become of its entry by then?',
     });
   }
@@ -162,7 +162,7 @@ export class KvWorkload {
   #failUnanswered(withinMs: number): never {
     const [first] = this.#history.pending;
     const what = first
-      ? `${first.client}: ${describeOperation(first.input)}, since ${s(first.callAt)}`
+      ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
     const stage =
       this.leader() === undefined

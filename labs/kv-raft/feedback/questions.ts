@@ -7,14 +7,14 @@ import {
   callOf,
   citeEvent,
   type Explain,
-  type Figure,
   growsUpTo,
+  type Measurement,
   type NodeId,
   predict,
   question,
   type RunEvent,
   type RunRecord,
-  whatBegan,
+  whatCaused,
   whatHappenedBefore,
   whatIfCrashed,
   whatIfLost,
@@ -45,7 +45,7 @@ const exactlyOnce = question('once', async (run) => {
     const [reply, ...more] = doneReplies(run, append);
     const isAbout = (e: RunEvent) => callOf(run, e)?.facts.called?.args[0] === key && isGet(e, run);
     if (call === undefined || reply === undefined || more.length > 0) continue;
-    const other = await run.again({ drop: [reply.facts.message ?? 0] });
+    const other = await run.rerun({ drop: [reply.facts.message ?? 0] });
     const isAboutThere = (e: RunEvent) =>
       callOf(other, e)?.facts.called?.args[0] === key && isGet(e, other);
     const then = other.all('return').findLast(isAboutThere)?.facts.answered?.value;
@@ -132,7 +132,7 @@ const deposed = question('deposed', (run) => {
 });
 
 /** The latency of each append. */
-function appends(run: RunRecord): Figure[] {
+function appends(run: RunRecord): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
     const isAsked = call !== undefined && isAppend(answer, run);
@@ -143,7 +143,7 @@ function appends(run: RunRecord): Figure[] {
 export const explain: readonly Explain[] = [
   {
     scenario: 'B3',
-    questions: [whatIfCrashed({ pick: isAppend }), whatBegan({ pick: isAppend })],
+    questions: [whatIfCrashed({ pick: isAppend }), whatCaused({ pick: isAppend })],
   },
   {
     scenario: 'B4',

@@ -1,7 +1,7 @@
 /** Part C: snapshots of a server's whole state (Raft §7, §8). */
 
 import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'faultlab';
-import { calm, powerFailure } from '../../kit/faults.ts';
+import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { DIRECTED, LONG_RUN, RANDOM_C } from '../checks/seeds.ts';
@@ -161,7 +161,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     ),
     run(cluster) {
       const workload = kvWorkload(cluster);
-      calm(cluster);
+      healAll(cluster);
       workload.finish();
       expectSmallDisks(cluster, `${workload.answered} operations`);
     },

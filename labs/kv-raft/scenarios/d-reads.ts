@@ -1,7 +1,7 @@
 /** Part D: linearizable reads that write nothing to the log (Raft §8; thesis §6.4). */
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
-import { calm } from '../../kit/faults.ts';
+import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { DIRECTED_RACES, RANDOM_D } from '../checks/seeds.ts';
@@ -183,7 +183,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       }),
     ),
     run(cluster) {
-      calm(cluster);
+      healAll(cluster);
       for (const node of cluster.nodes) cluster.clockRate(node, 1);
       kvWorkload(cluster).finish();
     },

@@ -1,7 +1,7 @@
 /** The hunts of `lab hunt kv-raft`: busy clients, and a few kinds of faults in each run. */
 
 import { clientsOf, type Draw, type Hunt, type NodeId, type NodeIds, planned } from 'faultlab';
-import { calm } from '../../kit/faults.ts';
+import { healAll } from '../../kit/faults.ts';
 import { actions, type KvFault, type KvStep, randomPlan } from '../checks/nemesis.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
@@ -41,7 +41,7 @@ const common = {
   ...planned(actions, drawPlan),
   run(cluster) {
     for (const node of cluster.nodes) cluster.disarm(node);
-    calm(cluster);
+    healAll(cluster);
     kvWorkload(cluster).finish();
   },
 } satisfies Partial<Hunt<KvRaftContract>>;

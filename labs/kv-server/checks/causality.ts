@@ -5,7 +5,7 @@
  */
 import type { Cluster, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { SERVER } from '../contract.ts';
 
 /** For each node, the latest virtual time of it that is in the causal past. */
@@ -68,14 +68,14 @@ export function expectCausalHandover(
   const isAnswered = clocks.knows(client, SERVER, askedMs);
   const isInformed = after === undefined || clocks.knows(client, after.client, after.atMs);
   const missing = isAnswered
-    ? `${after?.client} ${after?.what} at ${s(after?.atMs ?? 0)}, and no message since then can have told ${client} of it`
-    : `since it asked, at ${s(askedMs)}, ${SERVER} has told it nothing`;
+    ? `${after?.client} ${after?.what} at ${formatSeconds(after?.atMs ?? 0)}, and no message since then can have told ${client} of it`
+    : `since it asked, at ${formatSeconds(askedMs)}, ${SERVER} has told it nothing`;
   if (!isAnswered || !isInformed)
     cluster.fail({
       kind: 'safety',
       ruleId: 'not-told',
       rule: 'A client has a lock because the server told it so (handout, The contract)',
-      evidence: `${client} took the lock at ${s(cluster.nowMs)}; ${missing}`,
+      evidence: `${client} took the lock at ${formatSeconds(cluster.nowMs)}; ${missing}`,
       lookAt: 'which answer of the server says that the lock is its own?',
       picture: lastWrites(cluster, client),
     });

@@ -1,8 +1,8 @@
 /** The invariants: fencing in part D, and the causality tracking for locks and leases. */
 
 import type { Invariant, Scenario } from 'faultlab';
-import { keepCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { recordCalls } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { STORAGE, type WriteArgs } from '../contract.ts';
 import { trackCausality } from './causality.ts';
 import type { KvServerContract } from './types.ts';
@@ -29,7 +29,7 @@ function fence(): Invariant<KvServerContract> {
           kind: 'safety',
           ruleId: 'fence',
           rule: 'Fencing: no write is taken after one with a higher token (contract, StorageLike)',
-          evidence: `${last.value} with token ${last.token} was taken at ${s(last.atMs)}, and ${write.value} with token ${write.token} at ${s(context.nowMs)}`,
+          evidence: `${last.value} with token ${last.token} was taken at ${formatSeconds(last.atMs)}, and ${write.value} with token ${write.token} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'who is able to notice that this writer is late?',
         });
       }
@@ -40,4 +40,4 @@ function fence(): Invariant<KvServerContract> {
 
 /** Creates the invariants of one run. */
 export const invariants = ({ id }: Scenario<KvServerContract>): Invariant<KvServerContract>[] =>
-  /^[CD]/.test(id) ? [keepCalls('get', 'put'), fence(), trackCausality()] : [keepCalls()];
+  /^[CD]/.test(id) ? [recordCalls('get', 'put'), fence(), trackCausality()] : [recordCalls()];

@@ -4,7 +4,7 @@
  */
 
 import { type Cluster, type NodeId, type RequestOutcome, randomName } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { STORAGE, type WriteReply } from '../contract.ts';
 import { expectCausalHandover, lastWrites } from './causality.ts';
 import type { ClientMethods, KvServerContract } from './types.ts';
@@ -81,7 +81,7 @@ export class LeaseWorkload {
         kind: 'safety',
         ruleId: 'token-order',
         rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
-        evidence: `${client} was given token ${token} at ${s(nowMs)}; ${grant ? this.#describeGrant(token) : `before it asked, ${this.#describeGrant(before)}`}`,
+        evidence: `${client} was given token ${token} at ${formatSeconds(nowMs)}; ${grant ? this.#describeGrant(token) : `before it asked, ${this.#describeGrant(before)}`}`,
         lookAt: 'what grows with each holder, and is known to all?',
         picture: lastWrites(this.#cluster, client),
       });
@@ -108,7 +108,7 @@ export class LeaseWorkload {
         kind: 'safety',
         ruleId: 'lease-taken',
         rule: 'A lease that is renewed in time is not taken away (contract, LeaseLike)',
-        evidence: `${holder} ${lease?.aliveMs === lease?.askedMs ? 'took' : 'renewed'} its lease of ${this.leaseMs} ms at ${s(lease?.aliveMs ?? 0)}, and ${next} was given the lock at ${s(nowMs)}`,
+        evidence: `${holder} ${lease?.aliveMs === lease?.askedMs ? 'took' : 'renewed'} its lease of ${this.leaseMs} ms at ${formatSeconds(lease?.aliveMs ?? 0)}, and ${next} was given the lock at ${formatSeconds(nowMs)}`,
         ...(hasJumped
           ? {}
           : { lookAt: 'since when has the holder been silent, and who sees that?' }),
@@ -121,7 +121,7 @@ export class LeaseWorkload {
     const grant = token === undefined ? undefined : this.#grants.get(token);
     return grant === undefined
       ? 'no token was given out'
-      : `${grant.client} was given token ${token} at ${s(grant.atMs)}`;
+      : `${grant.client} was given token ${token} at ${formatSeconds(grant.atMs)}`;
   }
 
   release(client: NodeId, then?: () => void): void {
@@ -143,7 +143,7 @@ export class LeaseWorkload {
           kind: 'safety',
           ruleId: 'renewed',
           rule: 'renew tells whether the lock is still held (contract, LeaseLike)',
-          evidence: `${client}, with token ${token}, asked at ${s(nowMs)} and was told at ${s(this.#cluster.nowMs)} that it still holds the lock; ${this.#describeGrant(highest)}`,
+          evidence: `${client}, with token ${token}, asked at ${formatSeconds(nowMs)} and was told at ${formatSeconds(this.#cluster.nowMs)} that it still holds the lock; ${this.#describeGrant(highest)}`,
           lookAt: 'what did the server answer to this renewal, and what does that say?',
           picture: lastWrites(this.#cluster, client),
         });
@@ -182,7 +182,7 @@ export class LeaseWorkload {
       kind: 'liveness',
       ruleId: 'lease-stuck',
       rule: 'A lock whose holder is silent goes to somebody who wants it (contract, LeaseLike)',
-      evidence: `${client} wants the lock, and does not have it at ${s(this.#cluster.nowMs)}; a lease runs for ${this.leaseMs} ms; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${client} wants the lock, and does not have it at ${formatSeconds(this.#cluster.nowMs)}; a lease runs for ${this.leaseMs} ms; the last lease: ${this.#describeGrant(this.#highest)}`,
       lookAt: 'how does a waiting client notice that the holder is silent?',
       picture: lastWrites(this.#cluster, client),
     });
@@ -237,7 +237,9 @@ export class LeaseWorkload {
       });
   }
 
-  /** All clients acquire, write three times, renew, release, and begin again, even after a crash. */
+  /**
+   * All clients acquire, write three times, renew, release, and begin again, even after a crash.
+   */
   work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
@@ -268,7 +270,7 @@ export class LeaseWorkload {
       kind: 'liveness',
       ruleId: 'no-work',
       rule: 'Once all faults have ended, holders take turns and their writes are taken',
-      evidence: `${this.#written.size - before} writes were taken in ${s(ms)}; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; the last lease: ${this.#describeGrant(this.#highest)}`,
       lookAt: 'whom does the key of the lock name now, and does that client know?',
     });
   }

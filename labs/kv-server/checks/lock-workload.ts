@@ -4,7 +4,7 @@
  */
 
 import { type Cluster, type NodeId, randomName } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { GetResult } from '../contract.ts';
 import { expectCausalHandover, type LockEvent, lastWrites } from './causality.ts';
 import type { KvServerContract } from './types.ts';
@@ -44,7 +44,7 @@ export class LockWorkload {
           kind: 'safety',
           ruleId: 'mutual-exclusion',
           rule: 'Mutual exclusion: at most one client holds the lock (contract, LockLike)',
-          evidence: `${other.client} has held it since ${s(other.sinceMs)};  ${client} was given it at ${s(nowMs)}`,
+          evidence: `${other.client} has held it since ${formatSeconds(other.sinceMs)};  ${client} was given it at ${formatSeconds(nowMs)}`,
           lookAt: this.conflictQuestion,
           picture: lastWrites(this.#cluster, client),
         });
@@ -118,11 +118,14 @@ export class LockWorkload {
   failStuck(
     lookAt = 'if the key names a holder, who could take that away, and if not, when do those who wait look again?',
   ): never {
-    const pending = [...this.#pending].map(([what, sinceMs]) => `the ${what} since ${s(sinceMs)}`);
+    const pending = [...this.#pending].map(
+      ([what, sinceMs]) => `the ${what} since ${formatSeconds(sinceMs)}`,
+    );
     const waiting = [...this.#pending.keys()].map((what) => what.split(' of ')[1] as NodeId);
     const silence = this.#cluster.describeSilence(...waiting);
-    const holder = this.#holder && `${this.#holder.client} since ${s(this.#holder.sinceMs)}`;
-    const evidence = `still open at ${s(this.#cluster.nowMs)}: ${pending.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
+    const holder =
+      this.#holder && `${this.#holder.client} since ${formatSeconds(this.#holder.sinceMs)}`;
+    const evidence = `still open at ${formatSeconds(this.#cluster.nowMs)}: ${pending.join(', ') || 'no calls'}; holder: ${holder ?? 'nobody'}`;
     // Take the picture first, because reading the key adds a call.
     const picture = lastWrites(this.#cluster, waiting[0]);
     return this.#cluster.fail({

@@ -16,9 +16,9 @@ import {
   versionedKv,
 } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
-import { resolved } from '../../kit/clients.ts';
+import { expectResolved } from '../../kit/clients.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
-import { s } from '../../kit/words.ts';
 import type { GetResult, PutResult, Version } from '../contract.ts';
 import type { KvServerContract } from './types.ts';
 
@@ -101,7 +101,7 @@ export class KvWorkload {
     this.#history.invoke(call);
     this.#cluster.request(client, input.kind, args, (outcome) => {
       const what = `${client}: ${describeInput(input)}`;
-      const result = resolved(this.#cluster, outcome, what, NEVER_REJECTS) as Result;
+      const result = expectResolved(this.#cluster, outcome, what, NEVER_REJECTS) as Result;
       this.#expectValidResult(client, input, result);
       if (!result.ok && result.error === 'maybe') this.#history.completeIndeterminate(call, result);
       else this.#history.complete(call, result);
@@ -138,13 +138,13 @@ export class KvWorkload {
     const others =
       left === 0 ? '' : `, and ${left} more ${left === 1 ? 'call is' : 'calls are'} open`;
     const silence = first === undefined ? '' : this.#cluster.describeSilence(first.node);
-    const since = first === undefined ? '' : `, since ${s(first.callAt)}`;
+    const since = first === undefined ? '' : `, since ${formatSeconds(first.callAt)}`;
     const what = first === undefined ? '' : `${first.client}: ${describeInput(first.input)}`;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call ends once the network lets messages through (contract, Kv)',
-      evidence: `at ${s(nowMs + withinMs)} no answer to ${what}${since}${others}${silence}`,
+      evidence: `at ${formatSeconds(nowMs + withinMs)} no answer to ${what}${since}${others}${silence}`,
       lookAt,
       picture: lastCallsOf(this.#cluster, first?.node),
     });

@@ -1,6 +1,6 @@
 /** Shows the requests of the client whose result fits no linearization. */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { between, exchangesOf, toldExchange } from '../../kit/exchanges.ts';
+import { between, exchangeEntry, exchangesOf } from '../../kit/exchanges.ts';
 
 export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
   const culprit = finding.core?.find(({ isCulprit }) => isCulprit);
@@ -12,6 +12,6 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
     .filter(between(culprit.callAtMs, culprit.returnAtMs));
   return {
     title: `Requests of ${client} during that call`,
-    moments: requests.slice(-6).map((request) => toldExchange(request)),
+    moments: requests.slice(-6).map((request) => exchangeEntry(request)),
   };
 }

@@ -7,8 +7,8 @@ import {
   callOf,
   citeEvent,
   type Explain,
-  type Figure,
   formatList,
+  type Measurement,
   outputs,
   predict,
   question,
@@ -112,7 +112,7 @@ const isToken = (answer: RunEvent, run: RunRecord) =>
   callOf(run, answer)?.facts.called?.method === 'acquireLease';
 
 /** The time from the waiting client's call until it gets its token. */
-function leaseWait(run: RunRecord): Figure[] {
+function leaseWait(run: RunRecord): Measurement[] {
   const token = run.all('return').findLast((answer) => isToken(answer, run));
   const call = token && callOf(run, token);
   return token && call ? [{ value: token.atMs - call.atMs, about: [call, token] }] : [];

@@ -11,7 +11,7 @@ import {
   type WireMessage,
 } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { actions, drawOperations, kvWorkload } from '../checks/workload.ts';
@@ -208,7 +208,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
         kind: 'safety',
         ruleId: 'wrong-answer',
         rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
-        evidence: `${c2} had put ${d}, which made its version 2; ${c1} got it at ${s(askedMs)}, and was told version 1`,
+        evidence: `${c2} had put ${d}, which made its version 2; ${c1} got it at ${formatSeconds(askedMs)}, and was told version 1`,
         lookAt: 'two gets are under way: when was each asked, and which reply may answer it?',
       });
       // From here on, any message may be delayed beyond the clients' timeouts.

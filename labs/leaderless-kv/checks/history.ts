@@ -4,7 +4,7 @@
  * contexts, clocks or messages.
  */
 import type { DescribedOperation, Failure, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { type Level, NEEDED, OWNERS } from '../contract.ts';
 
 interface Invocation {
@@ -71,7 +71,7 @@ interface Miss {
 }
 
 export const describeMiss = ({ put, old }: Miss) =>
-  `${describeCall(put)} ${old === undefined ? '' : `replaced ${old}, and `}got ok at ${s(put.answer?.atMs ?? 0)}`;
+  `${describeCall(put)} ${old === undefined ? '' : `replaced ${old}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
 
 const PICTURED_PUTS = 4;
 
@@ -164,7 +164,7 @@ export class KeyHistory {
       .sort((a, b) => a.callAtMs - b.callAtMs)
       .map(
         (call) =>
-          `${marked.includes(call) ? '>' : ' '} ${s(call.callAtMs).padStart(8)}  ${call.node}  ${describeOperation(call).text}`,
+          `${marked.includes(call) ? '>' : ' '} ${formatSeconds(call.callAtMs).padStart(8)}  ${call.node}  ${describeOperation(call).text}`,
       )
       .map((line) => (line.length > 76 ? `${line.slice(0, 75)}…` : line));
     return { core: marked.map(describeOperation), picture };

@@ -4,7 +4,7 @@
  * result. This catches a premature ok immediately, without needing a crash.
  */
 import type { Failure, Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { NEEDED, OWNERS } from '../contract.ts';
 import { type Call, describeCall } from './history.ts';
 
@@ -54,7 +54,7 @@ export function checkQuorum(
   const participants = eligible.filter((node) => (timesMs[node] ?? -1) >= call.callAtMs);
   if (participants.length >= NEEDED[call.effectiveLevel]) return undefined;
   const who = participants.length === 0 ? 'none of them' : `only ${participants.join(' and ')}`;
-  const what = `${describeCall(call)} began at ${s(call.callAtMs)} and got ok at ${s(run.nowMs)}; it needs ${NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
+  const what = `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and got ok at ${formatSeconds(run.nowMs)}; it needs ${NEEDED[call.effectiveLevel]} of ${eligible.join(', ')}`;
   return call.kind === 'put'
     ? {
         kind: 'safety',

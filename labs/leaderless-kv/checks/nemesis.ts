@@ -4,7 +4,7 @@
  */
 
 import { type Actions, type Cluster, type Draw, type NodeId, planned, type StepOf } from 'faultlab';
-import { calm, powerFailure } from '../../kit/faults.ts';
+import { healAll, powerFailure } from '../../kit/faults.ts';
 import { type Level, OWNERS } from '../contract.ts';
 import type { Get } from './history.ts';
 import { isRunning, preferenceListOf } from './placement.ts';
@@ -114,7 +114,7 @@ export const randomScenario = (
   ]),
   run(cluster: Cluster<LeaderlessContract>) {
     cluster.markChart('all faults are over');
-    calm(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
+    healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
     cluster.run(TAIL_MS + BOOT_MS);
     expectAtRest?.(cluster);
     const workload = workloadOf(cluster);

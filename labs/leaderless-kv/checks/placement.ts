@@ -15,7 +15,10 @@ export function newKeys(cluster: Cluster<LeaderlessContract>, count: number): st
   return Array.from({ length: count }, () => `cart${numbers.next++}`);
 }
 
-/** The preference lists of keys in this cluster, or on a ring of other nodes. Some node must be running. */
+/**
+ * The preference lists of keys in this cluster, or on a ring of other nodes. Some node must be
+ * running.
+ */
 export function preferenceListsOf(
   cluster: Cluster<LeaderlessContract>,
   keys: readonly string[],

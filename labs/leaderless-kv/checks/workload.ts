@@ -1,8 +1,8 @@
 /** The workload: it makes the calls of a scenario and checks each result as soon as it arrives. */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { resolved } from '../../kit/clients.ts';
-import { s } from '../../kit/words.ts';
+import { expectResolved } from '../../kit/clients.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS, type Level } from '../contract.ts';
 import { type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
 import { checkQuorum } from './invariants.ts';
@@ -89,7 +89,7 @@ export class Workload {
           kind: 'liveness',
           ruleId: 'no-answer',
           rule: 'Every call resolves within 2 s (contract, ANSWER_MS)',
-          evidence: `${describeCall(call)} began at ${s(call.callAtMs)}, and had no answer 2 s later`,
+          evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)}, and had no answer 2 s later`,
           lookAt: 'what does this call wait for, and what ends the wait if that never comes?',
         });
     }
@@ -107,7 +107,7 @@ export class Workload {
       kind: 'liveness',
       ruleId: 'refused',
       rule: 'A call succeeds if its node can reach enough nodes for its level (handout, The contract)',
-      evidence: `${describeCall(failed)} began at ${s(failed.callAtMs)}, and gave up after ${tookMs} ms`,
+      evidence: `${describeCall(failed)} began at ${formatSeconds(failed.callAtMs)}, and gave up after ${tookMs} ms`,
       lookAt: 'whom does this node ask, how many answers does it need, and does it count its own?',
     });
   }
@@ -122,7 +122,7 @@ export class Workload {
     const list = preferenceListOf(cluster, call.key);
     cluster.request(call.node, call.kind, args, (outcome) => {
       const rule = 'A call resolves; it never rejects (contract, ReplicaLike)';
-      this.#record(call, resolved(cluster, outcome, describeCall(call), rule));
+      this.#record(call, expectResolved(cluster, outcome, describeCall(call), rule));
       if (!call.answer?.ok) return;
       const failure =
         checkQuorum(cluster, call, list) ??

@@ -3,11 +3,11 @@
  * deleted.
  */
 import type { FailedRun, NodeId } from 'faultlab';
-import { timeOf } from '../../kit/calls.ts';
+import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { ANSWER_MS } from '../contract.ts';
-import type { RowChange } from '../rows.ts';
+import type { RowChange } from './rows.ts';
 
 interface KeyTrace {
   readonly key: string;
@@ -95,11 +95,11 @@ function notHandedOff(run: FailedRun, { key, value, changes, exchanges }: KeyTra
       ? undefined
       : `${node} still has ${value ?? 'the tombstone'}, and has not sent it since ${restart ? 'its restart' : 'the put'}: which rows does handoff go through, and when?`;
   }
-  const when = `${node} deleted its hint at ${timeOf(gone.atMs)}`;
+  const when = `${node} deleted its hint at ${formatTimestamp(gone.atMs)}`;
   if (sent.some(({ reply }) => reply && between(atMs, gone.atMs)(reply)))
     return `${when}, when owners had confirmed a copy without ${value}: is what was sent still what it has?`;
   const lastMs = sent.findLast((exchange) => exchange.atMs < gone.atMs - 1)?.atMs ?? atMs;
-  return `${when}, ${s(gone.atMs - atMs)} after it got it, and ${s(gone.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
+  return `${when}, ${formatSeconds(gone.atMs - atMs)} after it got it, and ${formatSeconds(gone.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
 }
 
 /** Explains a value that is no longer in any row. */
@@ -109,7 +109,7 @@ function afterDeletion({ value, changes }: KeyTrace): string | undefined {
     (change) => change.node === gone?.node && change.row !== undefined,
   );
   return gone && gone.row === undefined && before && holds(value)(before)
-    ? `${gone.node} deleted a row that had ${value} at ${timeOf(gone.atMs)}: which rows may be removed for their age?`
+    ? `${gone.node} deleted a row that had ${value} at ${formatTimestamp(gone.atMs)}: which rows may be removed for their age?`
     : undefined;
 }
 

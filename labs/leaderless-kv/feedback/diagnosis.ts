@@ -3,17 +3,17 @@
  * found by searching for the key and its values, and rows are shown abbreviated.
  */
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
-import { timeOf, valueWords } from '../../kit/calls.ts';
+import { formatTimestamp, formatValue } from '../../kit/calls.ts';
 import {
   between,
+  describeOutcome,
   type Exchange,
   exchangesOf,
   mentions,
-  outcomeWords,
-  withoutRepeats,
+  mergeRepeats,
 } from '../../kit/exchanges.ts';
-import { changesOf, firstSlip, type RowChange } from '../rows.ts';
 import { whyFailed } from './causes.ts';
+import { changesOf, firstWrongRow, type RowChange } from './rows.ts';
 
 /** Nodes that do the same thing within this time share a line. */
 const GROUP_WITHIN_MS = 50;
@@ -54,8 +54,8 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     .filter((exchange) => isSince(exchange) && mentions([exchange.args, exchange.reply?.body], key))
     .map((exchange): NodeEvent => {
       const gist = (body: unknown) =>
-        typeof body === 'object' ? valuesIn(body) : valueWords(body);
-      const rest = `${exchange.method} ${gist(exchange.args)} ⇒ ${outcomeWords(exchange, gist)}`;
+        typeof body === 'object' ? valuesIn(body) : formatValue(body);
+      const rest = `${exchange.method} ${gist(exchange.args)} ⇒ ${describeOutcome(exchange, gist)}`;
       return {
         atMs: exchange.atMs,
         node: exchange.to,
@@ -82,7 +82,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     ({ atMs, node, isPut }) => isPut && atMs === marked?.callAtMs && node === marked.client,
   );
   const cited = values.filter((value) => mentions(finding.evidence, value));
-  const wrongRow = firstSlip(trace, { key, changes, named: cited });
+  const wrongRow = firstWrongRow(trace, { key, changes, named: cited });
   if (wrongRow !== undefined) {
     const { change, lookAt } = wrongRow;
     const soFar = changes.slice(0, changes.indexOf(change) + 1);
@@ -95,7 +95,7 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
   }
   return {
     title,
-    moments: withoutRepeats([...moments, ...instead]),
+    moments: mergeRepeats([...moments, ...instead]),
     lookAt: whyFailed(run, {
       key,
       value: (subject ?? named.at(-1))?.value ?? null,
@@ -161,5 +161,5 @@ function summariseTraffic(
     answered.length === 0
       ? 'none'
       : `${answered.length} (${distinct(answered.map(({ method }) => method)).join(', ')}); ${routes.join('; ')}`;
-  return [{ atMs, text: `other requests answered since ${timeOf(sinceMs)}: ${what}` }];
+  return [{ atMs, text: `other requests answered since ${formatTimestamp(sinceMs)}: ${what}` }];
 }

@@ -5,7 +5,7 @@
 import {
   at,
   type Explain,
-  type Figure,
+  type Measurement,
   predict,
   question,
   type RunRecord,
@@ -92,7 +92,7 @@ const staleWithoutFault = question('stale-without-fault', (run) => {
 
 const putTimes =
   (wanted: Level) =>
-  (run: RunRecord): Figure[] =>
+  (run: RunRecord): Measurement[] =>
     callsOf(run, 'put')
       .filter(({ level }) => level === wanted)
       .map(({ begin, end }) => ({ value: end.atMs - begin.atMs, about: [begin, end] }));
@@ -100,7 +100,7 @@ const putTimes =
 const farOwnerDown = question('far-owner-down', async (run) => {
   const [usual] = putTimes('quorum')(run);
   const [without] = putTimes('quorum')(
-    await run.again({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
+    await run.rerun({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
   );
   if (!usual || !without) return undefined;
   const tookMs = Math.round(without.value);

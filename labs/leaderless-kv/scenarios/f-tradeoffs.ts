@@ -1,7 +1,7 @@
 /** Part F: what three settings of R and W cost, with a partition (CAP) and without one (PACELC). */
 
 import type { ChartSeries, Cluster, NodeId, Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { type Call, describeCall, type Get } from '../checks/history.ts';
 import { newKeys } from '../checks/placement.ts';
 import { MEASUREMENT } from '../checks/seeds.ts';
@@ -48,7 +48,7 @@ function expectPrompt(
     kind: 'liveness',
     ruleId: 'waits-too-long',
     rule: 'A call does not wait for more owners than its level needs (handout, The contract)',
-    evidence: `${describeCall(call)} began at ${s(call.callAtMs)} and took ${Math.round(tookMs(call))} ms; it has to take less than ${limitMs} ms`,
+    evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and took ${Math.round(tookMs(call))} ms; it has to take less than ${limitMs} ms`,
   });
 }
 
@@ -124,7 +124,10 @@ function setDistance(
   cluster.network(profile, { from: other, to: id });
 }
 
-/** In each round a client writes a new key, and as soon as that has succeeded, another reads it on the near node. */
+/**
+ * In each round a client writes a new key, and as soon as that has succeeded, another reads it on
+ * the near node.
+ */
 function measureDistance(cluster: Cluster<LeaderlessContract>): void {
   const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;

@@ -3,7 +3,7 @@
  */
 
 import { type Actions, type Draw, endAfter, type NodeId, type StepOf } from 'faultlab';
-import { calm, cutBetween } from '../../kit/faults.ts';
+import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
 import { attemptsOf, hasEnded } from './attempts.ts';
@@ -23,7 +23,10 @@ export function setSweepCrashMode(cluster: MapReduceCluster, nodes: readonly Nod
   for (const node of nodes) cluster.onCrash(node, mode);
 }
 
-/** The worker that began a task of this phase last, and is still running it; undefined when there is none. */
+/**
+ * The worker that began a task of this phase last, and is still running it; undefined when there is
+ * none.
+ */
 export function workerRunning(cluster: MapReduceCluster, phase: Phase): NodeId | undefined {
   return attemptsOf(cluster).findLast(
     (run) => run.phase === phase && !hasEnded(run) && cluster.isUp(run.worker),
@@ -126,7 +129,7 @@ export function randomPlan(kinds: readonly Fault[]): (draw: Draw) => StepOf<type
 
 /** Ends all faults, except that the workers in `paused` stay paused. */
 export function endAllFaults(cluster: MapReduceCluster, paused: readonly NodeId[] = []): void {
-  calm(cluster, (node) => {
+  healAll(cluster, (node) => {
     cluster.limitDisk(node, Number.POSITIVE_INFINITY);
     cluster.cpu(node, { speed: 1 });
   });

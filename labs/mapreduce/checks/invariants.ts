@@ -1,8 +1,11 @@
-/** Rules that are checked at every event: when reduce tasks begin, and which files appear on the file service. */
+/**
+ * Rules that are checked at every event: when reduce tasks begin, and which files appear on the
+ * file service.
+ */
 
 import type { Invariant, NodeId, Scenario } from 'faultlab';
-import { keepCalls, lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { lastCalls, recordCalls } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { attemptRecorder, attemptsOf, endedTasks } from './attempts.ts';
 import {
   differenceOf,
@@ -28,14 +31,16 @@ function phaseOrder(): Invariant<MapReduceContract> {
         kind: 'safety',
         ruleId: 'phases',
         rule: 'A reduce task needs the output of every map task, so it begins after all of them (MapReduce, §3.1)',
-        evidence: `reduce ${task} began on ${worker} at ${s(context.nowMs)}; no worker had run map ${open.join(', ')} to the end`,
+        evidence: `reduce ${task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${open.join(', ')} to the end`,
         lookAt: 'is a map task done when it was given to a worker?',
       });
     },
   };
 }
 
-/** The output of map tasks stays on the workers. The file service holds inputs and outputs of jobs. */
+/**
+ * The output of map tasks stays on the workers. The file service holds inputs and outputs of jobs.
+ */
 function mapOutputStaysLocal(): Invariant<MapReduceContract> {
   const hasReduced = new Set<NodeId>();
   return {
@@ -49,14 +54,17 @@ function mapOutputStaysLocal(): Invariant<MapReduceContract> {
         kind: 'contract',
         ruleId: 'map-output',
         rule: 'The output of a map task stays on the disk of its worker (handout, The contract)',
-        evidence: `${by}, which has run no reduce task, wrote ${text.length} characters to ${file} on ${node} at ${s(context.nowMs)}`,
+        evidence: `${by}, which has run no reduce task, wrote ${text.length} characters to ${file} on ${node} at ${formatSeconds(context.nowMs)}`,
         lookAt: 'which nodes need the pairs of a map task, and where do they get them?',
       });
     },
   };
 }
 
-/** An output file is complete or absent (from part B on), and none appears after its job (from part C on). */
+/**
+ * An output file is complete or absent (from part B on), and none appears after its job (from part
+ * C on).
+ */
 function atomicOutputs(part: string): Invariant<MapReduceContract> {
   return {
     name: 'outputs',
@@ -80,7 +88,7 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
           kind: 'safety',
           ruleId: 'late-output',
           rule: 'When a job is done its output files belong to the caller, and no file appears there later (contract, CoordinatorLike.run)',
-          evidence: `${old.job.id} was done at ${s(old.doneMs ?? 0)}, and its outputs were taken away; at ${s(context.nowMs)} ${by} created ${file} again${now}`,
+          evidence: `${old.job.id} was done at ${formatSeconds(old.doneMs ?? 0)}, and its outputs were taken away; at ${formatSeconds(context.nowMs)} ${by} created ${file} again${now}`,
           lookAt:
             'which node renames the draft of an attempt, and what may have changed since it decided to?',
           picture: lastCalls(context, {
@@ -97,7 +105,7 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
         rule: isPartial
           ? 'An output file is complete or absent, at every moment (contract, CoordinatorLike.run)'
           : 'The outputs of a job are those of a sequential run (contract, CoordinatorLike.run)',
-        evidence: `at ${s(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${description}`,
+        evidence: `at ${formatSeconds(context.nowMs)} ${by} made ${file} hold ${text.length} characters: it ${description}`,
         lookAt: isPartial
           ? 'what does a reader find in this file while it is being written?'
           : WRONG_OUTPUT_HINT,
@@ -110,7 +118,7 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
 export function invariants({ id }: Scenario<MapReduceContract>): Invariant<MapReduceContract>[] {
   const part = id.charAt(0);
   const common = [
-    keepCalls('rename', 'remove'),
+    recordCalls('rename', 'remove'),
     attemptRecorder(),
     phaseOrder(),
     mapOutputStaysLocal(),

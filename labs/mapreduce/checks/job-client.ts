@@ -5,8 +5,8 @@
 
 import { type InvariantContext, randomName } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { resolved } from '../../kit/clients.ts';
-import { s } from '../../kit/words.ts';
+import { expectResolved } from '../../kit/clients.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Job } from '../contract.ts';
 import { COORDINATOR, FILES } from '../contract.ts';
 import { ganttChart } from '../feedback/gantt-chart.ts';
@@ -97,7 +97,7 @@ export class JobClient {
     this.#cluster.request(COORDINATOR, 'run', [job], (outcome) => {
       const rule =
         'run resolves when the job is done; it never rejects (contract, CoordinatorLike)';
-      resolved(this.#cluster, outcome, `run of ${job.id}`, rule);
+      expectResolved(this.#cluster, outcome, `run of ${job.id}`, rule);
       this.#cluster.after(0, () => this.#collectOutputs(submission));
     });
   }
@@ -116,7 +116,7 @@ export class JobClient {
           kind: 'safety',
           ruleId: 'output',
           rule: 'The outputs of a job are those of a sequential run (contract, CoordinatorLike.run)',
-          evidence: `${job.id} was said to be done at ${s(cluster.nowMs)}; ${output}, of reduce ${i}, ${difference?.description}${this.#describeAttempts(job, i)}`,
+          evidence: `${job.id} was said to be done at ${formatSeconds(cluster.nowMs)}; ${output}, of reduce ${i}, ${difference?.description}${this.#describeAttempts(job, i)}`,
           ...this.#hintFor(job, i, text != null),
           picture: lastCalls(cluster, {
             title: 'that rename or remove a file',
@@ -157,7 +157,7 @@ export class JobClient {
   #describeAttempts(job: Job, task: number): string {
     const runs = this.#runsOf(job, task);
     if (runs.length === 0) return '; that task never ran';
-    return `; it ran on ${runs.map(({ worker, fromMs }) => `${worker} from ${s(fromMs)}`).join(', ')}`;
+    return `; it ran on ${runs.map(({ worker, fromMs }) => `${worker} from ${formatSeconds(fromMs)}`).join(', ')}`;
   }
 
   /**
@@ -171,7 +171,7 @@ export class JobClient {
       kind: 'liveness',
       ruleId: 'not-done',
       rule: `A job is done ${limit} (handout, The contract)`,
-      evidence: `${submission.job.id}, ordered at ${s(submission.submittedMs)}, was not done at ${s(this.#cluster.nowMs)}: ${this.#describeProgress(submission)}`,
+      evidence: `${submission.job.id}, ordered at ${formatSeconds(submission.submittedMs)}, was not done at ${formatSeconds(this.#cluster.nowMs)}: ${this.#describeProgress(submission)}`,
       picture: ganttChart(this.#cluster, submission.submittedMs),
       ...(lookAt === undefined ? {} : { lookAt }),
     });
@@ -240,7 +240,10 @@ export function jobClient(cluster: MapReduceCluster): JobClient {
 export const RECOVERY_MS = 15_000;
 export const AFTER_RECOVERY = 'within 15 s once nothing fails any more';
 
-/** How long a job may take when nothing fails: 1.5 times what its work takes on these workers, and a second. */
+/**
+ * How long a job may take when nothing fails: 1.5 times what its work takes on these workers, and a
+ * second.
+ */
 export const faultFreeLimitMs = (
   { map, reduce }: { map: number; reduce: number },
   workers: number,

@@ -3,7 +3,7 @@
  * workers that wrote a wrong output.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { between, type Exchange, exchangesOf, toldExchange } from '../../kit/exchanges.ts';
+import { between, type Exchange, exchangeEntry, exchangesOf } from '../../kit/exchanges.ts';
 
 const RECENT_MS = 3000;
 
@@ -29,7 +29,7 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
     );
     return {
       title: `One request of each kind in the last ${RECENT_MS / 1000} s`,
-      moments: [...kinds.values()].slice(0, 8).map((exchange) => toldExchange(exchange)),
+      moments: [...kinds.values()].slice(0, 8).map((exchange) => exchangeEntry(exchange)),
     };
   }
   if (finding.ruleId !== 'output' && finding.ruleId !== 'half-output') return undefined;
@@ -46,12 +46,12 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
       ...writes
         .slice(-6)
         .map((exchange) =>
-          toldExchange(
+          exchangeEntry(
             exchange,
             `write ${fileOf(exchange).text?.length} characters at ${fileOf(exchange).at}`,
           ),
         ),
-      toldExchange(last),
+      exchangeEntry(last),
     ],
   };
 }

@@ -1,14 +1,14 @@
 /** Draws the task attempts of a run as bars over time. */
 import type { Cluster } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf } from '../checks/attempts.ts';
 
 /** What fits beside the name of a worker in the panel of a page. */
 const COLUMNS = 52;
 
 /**
- * A line for each worker. `m3───` is a run of map task 3 and `r0` one of reduce task 0. A run that ends with `✗` was
- * ended by a crash, and one with `…` has not ended.
+ * A line for each worker. `m3───` is a run of map task 3 and `r0` one of reduce task 0. A run that
+ * ends with `✗` was ended by a crash, and one with `…` has not ended.
  */
 export function ganttChart(cluster: Cluster, fromMs: number): string[] {
   const runs = attemptsOf(cluster).filter(({ toMs = cluster.nowMs }) => toMs >= fromMs);
@@ -31,6 +31,6 @@ export function ganttChart(cluster: Cluster, fromMs: number): string[] {
       }
       return `${worker.padEnd(5)}${cells.join('').trimEnd()}`;
     });
-  const [from, until] = [s(fromMs), s(untilMs)];
+  const [from, until] = [formatSeconds(fromMs), formatSeconds(untilMs)];
   return [...lines, `     ${from}${until.padStart(COLUMNS - from.length)}`];
 }

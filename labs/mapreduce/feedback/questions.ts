@@ -5,9 +5,9 @@
 import {
   at,
   type Explain,
-  type Figure,
   formatList,
   growsUpTo,
+  type Measurement,
   predict,
   question,
   type RunEvent,
@@ -109,7 +109,7 @@ const isOutput = ({ facts: { emitted } }: RunEvent, run: RunRecord) =>
   jobsOf(run).some(({ outputs }) => outputs.includes((emitted.value as Outputs['holds']).name));
 
 /** The time from the submission of a job until it is done. */
-function jobTimes(run: RunRecord): Figure[] {
+function jobTimes(run: RunRecord): Measurement[] {
   return run.events.filter(isRun).flatMap((call) => {
     const done = run.all('return').find(({ facts }) => facts.call === call.facts.call);
     return done ? [{ value: done.atMs - call.atMs, about: [call, done] }] : [];

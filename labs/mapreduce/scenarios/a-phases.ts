@@ -1,7 +1,7 @@
 /** Part A: one phase after another, on workers that do not fail. */
 
 import type { Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf } from '../checks/attempts.ts';
 import { FAULT_FREE, faultFreeLimitMs, jobClient, usualInputs } from '../checks/job-client.ts';
 import { FAULT_FREE_SEEDS } from '../checks/seeds.ts';
@@ -101,7 +101,7 @@ export const phases: readonly Scenario<MapReduceContract>[] = [
       cluster.expect(begins() !== undefined, {
         ruleId: 'late-begin',
         rule: 'A job begins within half a second (handout, The contract)',
-        evidence: `${job.id} was ordered at ${s(submittedMs)}, and no map task had begun at ${s(cluster.nowMs)}`,
+        evidence: `${job.id} was ordered at ${formatSeconds(submittedMs)}, and no map task had begun at ${formatSeconds(cluster.nowMs)}`,
       });
       jobs.expectDone(faultFreeLimitMs({ map: 200, reduce: 50 }, 1), FAULT_FREE);
     },

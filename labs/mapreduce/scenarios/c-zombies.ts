@@ -1,7 +1,7 @@
 /** Part C: workers that continue after a long pause, and workers that are slow. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, endedTasks, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
 import { actions, randomPlan, workersOf } from '../checks/faults.ts';
 import {
@@ -126,7 +126,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       const { submittedMs } = jobs.submit({ words: usualInputs(12), reduces: 4 });
       const limit = `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN} times slower`;
       const { doneMs = 0 } = jobs.expectDone(SLOW_JOB_MS, limit);
-      cluster.reportMetric(`done after ${s(doneMs - submittedMs)}`);
+      cluster.reportMetric(`done after ${formatSeconds(doneMs - submittedMs)}`);
       for (const line of ganttChart(cluster, submittedMs)) cluster.reportMetric(line);
     },
   },

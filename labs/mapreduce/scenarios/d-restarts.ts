@@ -1,7 +1,7 @@
 /** Part D: the coordinator crashes, and comes back with its disk. */
 
 import { planned, type Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, formatTask, hasEnded } from '../checks/attempts.ts';
 import { actions, randomPlan, setSweepCrashMode, workersOf } from '../checks/faults.ts';
 import { AFTER_RECOVERY, jobClient, RECOVERY_MS, usualInputs } from '../checks/job-client.ts';
@@ -44,7 +44,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
         kind: 'contract',
         ruleId: 'run-again',
         rule: 'What was finished half a second before the coordinator crashed is not run again (handout, The contract)',
-        evidence: `${repeated && formatTask(repeated)} had been run to the end before ${COORDINATOR} crashed at ${s(crashedMs)}, and began again on ${repeated?.worker} at ${s(repeated?.fromMs ?? 0)}`,
+        evidence: `${repeated && formatTask(repeated)} had been run to the end before ${COORDINATOR} crashed at ${formatSeconds(crashedMs)}, and began again on ${repeated?.worker} at ${formatSeconds(repeated?.fromMs ?? 0)}`,
         picture: ganttChart(cluster, submittedMs),
       });
     },

@@ -5,7 +5,7 @@
  */
 
 import type { NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { DEAD_AT } from '../contract.ts';
 import type { MembershipCluster } from './types.ts';
 
@@ -126,7 +126,7 @@ export class DetectorChecker {
           kind: 'contract',
           ruleId: 'no-level',
           rule: 'A suspicion is a number from 0 on (contract, DetectorLike.suspicion)',
-          evidence: `the suspicion of ${node} was ${String(suspicion)} at ${s(this.#cluster.nowMs)}`,
+          evidence: `the suspicion of ${node} was ${String(suspicion)} at ${formatSeconds(this.#cluster.nowMs)}`,
           lookAt: 'what is divided by zero, or was never set?',
         });
       }
@@ -139,8 +139,8 @@ export class DetectorChecker {
     const { everyMs, beats, knownAfter } = sender;
     const silentMs = this.silentMs(node);
     const isKnown = beats >= knownAfter;
-    const summary = `${node} beats every ${everyMs} ms, and was silent for ${s(silentMs)}; its suspicion was ${formatLevel(suspicion)}`;
-    const at = `at ${s(this.#cluster.nowMs)}`;
+    const summary = `${node} beats every ${everyMs} ms, and was silent for ${formatSeconds(silentMs)}; its suspicion was ${formatLevel(suspicion)}`;
+    const at = `at ${formatSeconds(this.#cluster.nowMs)}`;
     this.#cluster.expect(suspicion >= sender.suspicion * (1 - 1e-6), {
       kind: 'safety',
       ruleId: 'suspicion-falls',
@@ -175,7 +175,7 @@ export class DetectorChecker {
       kind: 'safety',
       ruleId: 'no-degrees',
       rule: 'Suspicion grows by degrees: it passes 1 well before 8 (handout, The contract)',
-      evidence: `${node} beats every ${everyMs} ms; after ${s(this.silentMs(node))} of silence its suspicion was ${formatLevel(suspicion)}, and ${SAMPLE_MS} ms before it was below 1`,
+      evidence: `${node} beats every ${everyMs} ms; after ${formatSeconds(this.silentMs(node))} of silence its suspicion was ${formatLevel(suspicion)}, and ${SAMPLE_MS} ms before it was below 1`,
       lookAt: 'does the detector measure, or does it decide?',
     });
   }

@@ -5,7 +5,7 @@
  */
 
 import { endAfter, endFaults, type NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { AGREE_MS, LEAVE_MS, PATIENCE_MS } from '../contract.ts';
 import { formatBound } from '../feedback/format.ts';
 import type { MembershipCluster } from './types.ts';
@@ -39,7 +39,8 @@ export class GroundTruth {
     cluster.onBoot((node) => this.#markRunning(node));
   }
 
-  // ── Faults ──────────────────────────────────────────────────────────────────────────────────────
+  // ── Faults
+  // ──────────────────────────────────────────────────────────────────────────────────────
 
   crash(node: NodeId): void {
     if (!this.cluster.isUp(node)) return;
@@ -118,7 +119,7 @@ export class GroundTruth {
     this.cluster.expect(isInTime, {
       ruleId: 'leave-hangs',
       rule: `After ${formatBound(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
-      evidence: `leave of ${node} was called at ${s(fromMs)}, and has not resolved`,
+      evidence: `leave of ${node} was called at ${formatSeconds(fromMs)}, and has not resolved`,
       lookAt: 'for what does it wait, and does that always come?',
     });
     this.#leftAtMs.set(node, this.cluster.nowMs);
@@ -151,7 +152,8 @@ export class GroundTruth {
     this.hasChanged = true;
   }
 
-  // ── What is true ────────────────────────────────────────────────────────────────────────────────
+  // ── What is true
+  // ────────────────────────────────────────────────────────────────────────────────
 
   protected isRunning(node: NodeId): boolean {
     return !this.#silentSinceMs.has(node) && !this.#leftAtMs.has(node);
@@ -214,9 +216,11 @@ export class GroundTruth {
     const since = this.#silentSinceMs.get(node);
     const backAt = this.#runningSinceMs(node);
     if (this.#leaving === node) return `${node} is just leaving`;
-    if (leftAt !== undefined) return `${node} left at ${s(leftAt)}`;
-    if (since !== undefined) return `${node} has been silent since ${s(since)}`;
-    return backAt > 0 ? `${node} has been running since ${s(backAt)}` : `${node} is running`;
+    if (leftAt !== undefined) return `${node} left at ${formatSeconds(leftAt)}`;
+    if (since !== undefined) return `${node} has been silent since ${formatSeconds(since)}`;
+    return backAt > 0
+      ? `${node} has been running since ${formatSeconds(backAt)}`
+      : `${node} is running`;
   }
 
   #runningSinceMs(node: NodeId): number {

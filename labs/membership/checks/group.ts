@@ -5,7 +5,7 @@
 
 import type { Actions, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { AGREE_APART_MS, AGREE_MS, type MemberState, PATIENCE_MS } from '../contract.ts';
 import { formatBound, formatView } from '../feedback/format.ts';
 import { GroundTruth } from './ground-truth.ts';
@@ -53,7 +53,8 @@ export class GroupChecker extends GroundTruth {
     });
   }
 
-  // ── Each report ─────────────────────────────────────────────────────────────────────────────────
+  // ── Each report
+  // ─────────────────────────────────────────────────────────────────────────────────
 
   #onView(node: NodeId, value: unknown): void {
     const { of, state } = (value ?? {}) as { of: NodeId; state: MemberState };
@@ -62,11 +63,11 @@ export class GroupChecker extends GroundTruth {
       kind: 'contract',
       ruleId: 'no-view',
       rule: 'A view has the name of a member and one of four states (contract, MemberOutputs)',
-      evidence: `${node} reported ${JSON.stringify(value)} at ${s(this.cluster.nowMs)}`,
+      evidence: `${node} reported ${JSON.stringify(value)} at ${formatSeconds(this.cluster.nowMs)}`,
       lookAt: 'which names and which states does the contract have?',
     });
     if (of === node) return;
-    const summary = `${node} ${formatView({ of, state })} at ${s(this.cluster.nowMs)}`;
+    const summary = `${node} ${formatView({ of, state })} at ${formatSeconds(this.cluster.nowMs)}`;
     this.#checkView[state](node, of, summary);
     this.#views.get(node)?.set(of, state);
     this.hasChanged = true;
@@ -126,7 +127,8 @@ export class GroupChecker extends GroundTruth {
     },
   };
 
-  // ── Whether they agree ──────────────────────────────────────────────────────────────────────────
+  // ── Whether they agree
+  // ──────────────────────────────────────────────────────────────────────────
 
   /** All members that run, and can hear each other, agree in time on which members are alive. */
   expectAgreement(withinMs = this.isPartitioned ? AGREE_APART_MS : AGREE_MS): void {
@@ -215,7 +217,7 @@ export class GroupChecker extends GroundTruth {
     const facts = this.isConnected(observer, of)
       ? this.describeMember(of)
       : `${of} is cut off from it`;
-    const evidence = `${observer} ${viewText} at ${s(this.cluster.nowMs)}; ${facts}; ${othersText}${this.cluster.describeSilence(observer)}`;
+    const evidence = `${observer} ${viewText} at ${formatSeconds(this.cluster.nowMs)}; ${facts}; ${othersText}${this.cluster.describeSilence(observer)}`;
     return this.cluster.fail({
       kind: 'liveness',
       evidence,

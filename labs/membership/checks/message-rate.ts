@@ -2,7 +2,7 @@
  * The message rate of each member, requests and replies together. It must not grow with the group.
  */
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { MESSAGES_MAX } from '../contract.ts';
 
 /** The sampling interval. It is short, so that a flood of messages ends the run at once. */
@@ -19,7 +19,7 @@ export function expectMessageRate(cluster: Cluster, forMs: number): void {
     const offender = members.find((node) => sentBy(node) > budget);
     if (offender === undefined) continue;
     const mean = members.reduce((sum, node) => sum + sentBy(node), 0) / members.length;
-    const inMs = s(passedMs + SAMPLE_MS);
+    const inMs = formatSeconds(passedMs + SAMPLE_MS);
     cluster.fail({
       kind: 'contract',
       ruleId: 'chatty',

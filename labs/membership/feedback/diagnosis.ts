@@ -3,7 +3,7 @@
  * show which step made the mistake.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { toldEvent } from '../../kit/exchanges.ts';
+import { eventEntry } from '../../kit/exchanges.ts';
 import { PATIENCE_MS } from '../contract.ts';
 
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
@@ -20,7 +20,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   );
   const diagnosis = {
     title: `What ${node} has thought of ${of}`,
-    moments: history.slice(-5).map(toldEvent),
+    moments: history.slice(-5).map(eventEntry),
   };
   if (finding.ruleId === 'leaver-dead') return diagnosis;
   const before = history.slice(0, -1);

@@ -7,13 +7,13 @@ import {
   at,
   citeEvent,
   type Explain,
-  type Figure,
   formatList,
+  type Measurement,
   predict,
   question,
   type RunEvent,
   type RunRecord,
-  whatBegan,
+  whatCaused,
   whatHappenedBefore,
   whichLine,
 } from 'faultlab';
@@ -88,7 +88,7 @@ const whoSuspected = question('who-doubted', (run) => {
 });
 
 /** The time from a crash until the last of the other members has reported it. */
-function detectionTimes(run: RunRecord): Figure[] {
+function detectionTimes(run: RunRecord): Measurement[] {
   return run.all('crash').flatMap((crash) => {
     const deaths = run.events
       .filter(reports('dead'))
@@ -102,7 +102,7 @@ function detectionTimes(run: RunRecord): Figure[] {
 const CALM_MS = 1000;
 
 /** Messages of one member in ten calm seconds. */
-function messageCounts(run: RunRecord): Figure[] {
+function messageCounts(run: RunRecord): Measurement[] {
   const sends = run.all('send').filter(({ atMs }) => atMs <= CALM_MS);
   const [first] = sends;
   const perMember = (10 * sends.length) / run.nodes.length;
@@ -114,7 +114,7 @@ export const explain: readonly Explain[] = [
     scenario: 'B1',
     questions: [
       informantQuestion,
-      whatBegan({ pick: reports('dead') }),
+      whatCaused({ pick: reports('dead') }),
       predict({
         id: 'slower-network',
         of: detectionTimes,

@@ -1,7 +1,7 @@
 /** Part C: members that join and leave, and a slow member that does not know that it is slow. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { actions, group } from '../checks/group.ts';
 import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
@@ -176,7 +176,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
         kind: 'safety',
         ruleId: 'blames-others',
         rule: `A member whose messages take 0.3 s each way suspects others at most ${FALSE_SUSPICIONS_MAX} times in 20 s (handout, The contract)`,
-        evidence: `${n2} has suspected others ${suspicions} times by ${s(cluster.nowMs)}; all of them were there, and quick`,
+        evidence: `${n2} has suspected others ${suspicions} times by ${formatSeconds(cluster.nowMs)}; all of them were there, and quick`,
       });
       members.expectCrashDetected(n4);
     },

@@ -5,7 +5,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import {
   type Ballot,
   isBelow,
@@ -95,7 +95,7 @@ class AcceptorChecker {
   #expectPromiseKept(before: OkReply | undefined, now: OkReply): void {
     if (before === undefined || !isBelow(now.ballot, before.ballot)) return;
     const format = ({ method, ballot, atMs }: OkReply) =>
-      `${method} in ballot ${formatBallot(ballot)} at ${s(atMs)}`;
+      `${method} in ballot ${formatBallot(ballot)} at ${formatSeconds(atMs)}`;
     const evidence = `${this.#id} said ok to ${format(before)}, and to ${format(now)}`;
     this.#failIfCrashedSince(before.atMs, evidence);
     this.#context.fail({
@@ -128,14 +128,17 @@ class AcceptorChecker {
     });
   }
 
-  /** Whichever came first: the promise had to report the proposal, or the proposal had to be refused. */
+  /**
+   * Whichever came first: the promise had to report the proposal, or the proposal had to be
+   * refused.
+   */
   #expectReported(promise: Timed<Prepare & Promised>, proposal: Timed<Proposal>): void {
     const { slot, ballot } = proposal;
     if (slot < promise.from || slot < this.#forgotten || !isBelow(ballot, promise.ballot)) return;
     const reported = promise.accepted.filter((other) => other.slot === slot);
     if (reported.some((other) => !isBelow(other.ballot, ballot))) return;
     const report = reported.map(formatProposal).join(', ') || 'nothing for that slot';
-    const evidence = `${this.#id} accepted ${formatProposal(proposal)} at ${s(proposal.atMs)}; its promise of ${formatBallot(promise.ballot)} from slot ${promise.from} on, at ${s(promise.atMs)}, reports ${report}`;
+    const evidence = `${this.#id} accepted ${formatProposal(proposal)} at ${formatSeconds(proposal.atMs)}; its promise of ${formatBallot(promise.ballot)} from slot ${promise.from} on, at ${formatSeconds(promise.atMs)}, reports ${report}`;
     this.#failIfCrashedSince(Math.min(promise.atMs, proposal.atMs), evidence);
     this.#context.fail({
       kind: 'safety',
@@ -155,7 +158,7 @@ class AcceptorChecker {
       kind: 'safety',
       ruleId: 'lost-in-crash',
       rule: 'An acceptor stands by its replies after a crash (Paxos Made Simple §2.5)',
-      evidence: `${evidence}; it crashed at ${s(this.crashedMs)}`,
+      evidence: `${evidence}; it crashed at ${formatSeconds(this.crashedMs)}`,
       lookAt: 'was all that the earlier reply told on the disk when it left, and is it read again?',
     });
   }

@@ -9,7 +9,7 @@ import {
   planned,
   type StepOf,
 } from 'faultlab';
-import { calm, cutBetween, powerFailure } from '../../kit/faults.ts';
+import { cutBetween, healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { replicasIn } from '../contract.ts';
 import { read } from './reads.ts';
@@ -121,7 +121,7 @@ export const randomPlan = (options: RandomPlanOptions) => ({
 
 /** Ends all faults, and waits for delayed messages. */
 export function recover(cluster: PaxosCluster): void {
-  calm(cluster, (node) => {
+  healAll(cluster, (node) => {
     cluster.disarm(node);
     cluster.disk(node, { fsyncMs: 1 });
   });

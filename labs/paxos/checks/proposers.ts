@@ -5,7 +5,7 @@
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { callsOf, lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import {
   type Ballot,
   isBelow,
@@ -50,7 +50,7 @@ function describeForget(context: InvariantContext, slot: number): string {
     ({ method, args }) =>
       method === 'forget' && ((args as { below?: number } | null)?.below ?? 0) > slot,
   );
-  return call === undefined ? '' : ` by ${call.from} at ${s(call.atMs)}`;
+  return call === undefined ? '' : ` by ${call.from} at ${formatSeconds(call.atMs)}`;
 }
 
 function expectSafe(
@@ -62,7 +62,7 @@ function expectSafe(
   const { majority, acceptors, replicas, chosen, proposedValues } = ledgerOf(context);
   const choice = chosen.get(slot);
   if (choice?.value === value) return;
-  const summary = `${ballot.node} proposed ${formatProposal(proposal)} at ${s(context.nowMs)}`;
+  const summary = `${ballot.node} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}`;
   if (sendersOf(reports).length < majority) {
     context.fail({
       kind: 'safety',
@@ -93,7 +93,7 @@ function expectSafe(
       kind: 'safety',
       ruleId: 'choice-overruled',
       rule: 'Once a value is chosen, every higher proposal has that value (Paxos Made Simple §2.2, P2b)',
-      evidence: `${summary}; ${choice.by} had chosen ${formatValue(choice.value)} there at ${s(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
+      evidence: `${summary}; ${choice.by} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
       lookAt:
         applied > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
@@ -154,7 +154,7 @@ export function proposerInvariant(): Invariant<PaxosContract> {
           kind: 'safety',
           ruleId: 'ballot-used-twice',
           rule: 'A ballot has one value for each slot (Paxos Made Simple §2.2, §2.5)',
-          evidence: `${m.from} proposed ${formatProposal(proposal)} at ${s(context.nowMs)}, and ${formatValue(earlier.value)} in the same slot and ballot at ${s(earlier.atMs)}`,
+          evidence: `${m.from} proposed ${formatProposal(proposal)} at ${formatSeconds(context.nowMs)}, and ${formatValue(earlier.value)} in the same slot and ballot at ${formatSeconds(earlier.atMs)}`,
           lookAt: 'how does a node know which slots it has used, and after a crash, which rounds?',
         });
       }

@@ -2,7 +2,7 @@
 
 import type { NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { ledgerOf } from './ledger.ts';
 import type { PaxosCluster } from './types.ts';
 import { callAsync, describeReplicas, WITHIN_MS } from './workload.ts';
@@ -20,7 +20,7 @@ export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
   callAsync(cluster, node, ['read'], (answer) => {
     pending.answer = answer;
     if (answer === null) return;
-    const summary = `${node} was asked at ${s(calledMs)} and answered ${JSON.stringify(answer)} at ${s(cluster.nowMs)}`;
+    const summary = `${node} was asked at ${formatSeconds(calledMs)} and answered ${JSON.stringify(answer)} at ${formatSeconds(cluster.nowMs)}`;
     const applied = ledger.logOf(node).length;
     cluster.expect(Number.isInteger(answer) && (answer as number) <= applied, {
       kind: 'safety',

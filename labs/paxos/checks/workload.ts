@@ -2,7 +2,7 @@
 
 import { type Cluster, type NodeId, randomName } from 'faultlab';
 import { lastCalls, lastCallsOf } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import {
   type AcceptorRpcs,
   type Ballot,
@@ -143,7 +143,7 @@ export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]
     kind: 'liveness',
     ruleId: 'no-decision',
     rule: 'With a majority of the acceptors, a proposer decides within 5 s (handout, The contract)',
-    evidence: `${open()} did not decide from ${s(nowMs)} to ${s(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...open())}`,
+    evidence: `${open()} did not decide from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}; ${describeTraffic(cluster)}${cluster.describeSilence(...open())}`,
     picture: lastCallsOf(cluster, open()[0]),
   });
 }
@@ -189,7 +189,7 @@ export function elect(cluster: PaxosCluster, among = runningReplicas(cluster)): 
       kind: 'liveness',
       ruleId: 'no-leader',
       rule: 'With a majority of the acceptors, some replica leads within 5 s (handout, The contract)',
-      evidence: `no leader from ${s(nowMs)} to ${s(cluster.nowMs)}: ${describeReplicas(cluster, among)}; ${describeTraffic(cluster)}`,
+      evidence: `no leader from ${formatSeconds(nowMs)} to ${formatSeconds(cluster.nowMs)}: ${describeReplicas(cluster, among)}; ${describeTraffic(cluster)}`,
       lookAt: 'when does a replica begin phase 1, with which round, and what if that fails?',
       picture: lastCallsOf(cluster, among[0]),
     })
@@ -255,7 +255,10 @@ function progressOf(
     : [`it is chosen for slot ${slot}`, 'how does a replica learn the slots that it lacks?'];
 }
 
-/** Gets a command applied by all of `among`. A leader that is deposed may lose one, so the next leader gets another. */
+/**
+ * Gets a command applied by all of `among`. A leader that is deposed may lose one, so the next
+ * leader gets another.
+ */
 export function commit(cluster: PaxosCluster, among = runningReplicas(cluster)) {
   elect(cluster, among);
   const endMs = cluster.nowMs + 2 * WITHIN_MS;

@@ -1,4 +1,7 @@
-/** What `lab explain paxos` asks: about the moment of a choice, which no node sees, and about a new leader's work. */
+/**
+ * What `lab explain paxos` asks: about the moment of a choice, which no node sees, and about a new
+ * leader's work.
+ */
 import {
   at,
   type Explain,

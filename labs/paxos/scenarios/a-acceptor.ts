@@ -119,7 +119,8 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
       const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       cluster.disk(a1, { fsyncMs: 20 });
-      // Each request once, and then twice at a time: the second one finds its work done, but not yet durable.
+      // Each request once, and then twice at a time: the second one finds its work done, but not
+      // yet durable.
       for (const times of [1, 2]) {
         const next = round + 3 * times;
         crashAtReply(cluster, ...Array<AcceptorRequest>(times).fill(prepare(ballot(next))));

@@ -143,7 +143,7 @@ const full: ServerScenario = {
       evidence: `n1 ${now.isStandby ? 'is a standby' : `has the system identifier ${now.systemId}; it was ${before.systemId}`}`,
       lookAt: 'whose data directory is running now?',
     });
-    await drill.expectKept(
+    await drill.expectNoLostWrites(
       workload,
       'n1',
       'what is lost with a piece of WAL that was never replayed?',
@@ -166,7 +166,7 @@ const full: ServerScenario = {
       evidence: 'n2 was restarted during the repair',
       lookAt: 'on which node does each of your steps run?',
     });
-    await drill.expectKept(workload, 'n2');
+    await drill.expectNoLostWrites(workload, 'n2');
     await expectWalRemoved(drill);
   },
 };

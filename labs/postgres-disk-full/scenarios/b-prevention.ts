@@ -65,7 +65,7 @@ const slotLimit: ServerScenario = {
       `${(await walMb(primary)).toFixed(0)} MB of WAL, ${formatPercent(await freeShare(primary))} of the disk free`,
     );
     await expectFollows(drill, await caughtUpCondition(drill, standby));
-    await drill.expectKept(workload, 'n1');
+    await drill.expectNoLostWrites(workload, 'n1');
   },
 };
 

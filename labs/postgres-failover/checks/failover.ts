@@ -126,7 +126,8 @@ export async function expectConverged(context: FailoverContext, lookAt: string):
       withinMs: REJOIN_LEASES * context.members.leaseMs,
     },
   );
-  for (const { name } of drill.cluster.nodes) await drill.expectKept(workload, name, lookAt);
+  for (const { name } of drill.cluster.nodes)
+    await drill.expectNoLostWrites(workload, name, lookAt);
   const unknown = workload.with('unknown').length;
   drill.reportMetric(
     `${workload.acknowledged} acknowledged writes kept, ${unknown} of unknown outcome`,

@@ -33,6 +33,7 @@ const lostUpdate: ServerScenario = {
   title: 'at READ COMMITTED two transactions add one each, and one is added',
   points: 15,
   nodes: 1,
+  cluster: { sqlOnly: true },
   lookAt: 'what does each of the two know about the other when it writes?',
   async run(drill) {
     const { primary } = drill.cluster;
@@ -61,6 +62,7 @@ const writeSkew: ServerScenario = {
     'at REPEATABLE READ every transaction sees two doctors on call, and in the end there is none',
   points: 15,
   nodes: 1,
+  cluster: { sqlOnly: true },
   lookAt: 'which rows does each of the two read, and which does it write?',
   async run(drill) {
     const { primary } = drill.cluster;

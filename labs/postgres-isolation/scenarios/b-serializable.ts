@@ -1,6 +1,6 @@
 /** Part B: transactions under load, judged by their history. */
 import { type Drill, type History, judgeHistory, type ServerScenario, sleep } from 'faultlab';
-import type { Ended, ListOperation } from '../contract.ts';
+import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 type Transaction = readonly ListOperation[];
 type RecordedTransaction = History<Transaction, Transaction>[number];
@@ -18,7 +18,7 @@ interface Load {
   readonly keys: number;
 }
 
-type Perform = (operations: Transaction) => Promise<Ended>;
+type Perform = (operations: Transaction) => Promise<TransactionEnd>;
 
 /**
  * Records the history of clients that read two lists and append to one of them, so that each may
@@ -172,7 +172,7 @@ function expectSerializable(drill: Drill, history: readonly RecordedTransaction[
 const performBySubmission =
   (drill: Drill): Perform =>
   async (operations) => {
-    const ended = await drill.call<Ended>('transact', [operations]);
+    const ended = await drill.call<TransactionEnd>('transact', [operations]);
     const isValid = Array.isArray(ended) || ended === 'aborted' || ended === 'unknown';
     drill.expect(isValid, {
       kind: 'contract',
@@ -206,6 +206,7 @@ const serializable: ServerScenario = {
   title: 'under a load that breaks REPEATABLE READ, the history is serializable',
   points: 25,
   nodes: 1,
+  cluster: { sqlOnly: true },
   lookAt: 'at which level must these transactions run?',
   async run(drill) {
     await drill.cluster.primary.sql(SCHEMA);
@@ -272,6 +273,7 @@ const contention: ServerScenario = {
   title: 'with eight clients on two lists, every transaction commits in the end',
   points: 15,
   nodes: 1,
+  cluster: { sqlOnly: true },
   lookAt: 'what should clients do when they collide again and again?',
   async run(drill) {
     await drill.cluster.primary.sql(SCHEMA);

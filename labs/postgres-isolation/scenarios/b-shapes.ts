@@ -1,6 +1,8 @@
-/** B4: transactions of the shapes that the load of B1 to B3 does not have, one case after the other. */
+/**
+ * B4: transactions of the shapes that the load of B1 to B3 does not have, one case after the other.
+ */
 import { type Drill, type ServerScenario, sleep } from 'faultlab';
-import type { Ended, ListOperation } from '../contract.ts';
+import type { ListOperation, TransactionEnd } from '../contract.ts';
 
 /** After an append, a transaction blocks for as long as the grader locks the table `gate`. */
 const SCHEMA = `
@@ -11,7 +13,7 @@ const SCHEMA = `
   CREATE TRIGGER pass AFTER INSERT OR UPDATE ON lists FOR EACH ROW EXECUTE FUNCTION pass();`;
 
 const transact = (drill: Drill, ...operations: ListOperation[]) =>
-  drill.call<Ended>('transact', [operations]);
+  drill.call<TransactionEnd>('transact', [operations]);
 
 async function expectReadsOwnWrites(drill: Drill): Promise<void> {
   const value = drill.seed;
@@ -33,7 +35,9 @@ async function expectReadsOwnWrites(drill: Drill): Promise<void> {
   });
 }
 
-/** Long readers follow each other without a pause, until a dozen appends have committed among them. */
+/**
+ * Long readers follow each other without a pause, until a dozen appends have committed among them.
+ */
 async function expectOneSnapshot(drill: Drill): Promise<void> {
   drill.note('one client appends to list 3, and another reads it 100 times in each transaction');
   const reads = Array.from({ length: 100 }, (): ListOperation => ['r', 3, null]);
@@ -65,7 +69,8 @@ async function expectSurvivesDeadlock(drill: Drill): Promise<void> {
   const gate = await primary.connect('gate');
   await gate.query('BEGIN; LOCK TABLE gate');
   const openGate = async () => {
-    // A client that sends one transaction at a time never has two that wait, and no deadlock either.
+    // A client that sends one transaction at a time never has two that wait, and no deadlock
+    // either.
     for (let polls = 0; polls < 60; polls++) {
       if ((await primary.sql('SELECT FROM pg_locks WHERE NOT granted')).length >= 2) break;
       await sleep(50);
@@ -90,6 +95,7 @@ const shapes: ServerScenario = {
   title: 'a transaction sees its own appends and one state of the rest, and outlives a deadlock',
   points: 10,
   nodes: 1,
+  cluster: { sqlOnly: true },
   lookAt: 'what does your code assume about the operations of a transaction?',
   async run(drill) {
     await drill.cluster.primary.sql(SCHEMA);

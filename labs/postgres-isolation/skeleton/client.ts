@@ -1,12 +1,12 @@
 /** Transactions that are serializable, happen once, and finish. You write this. */
 import type { PgCluster } from 'faultlab/postgres';
-import type { Ended, ListOperation } from './contract.ts';
+import type { ListOperation, TransactionEnd } from './contract.ts';
 
 /** Performs the operations as one transaction on `n1`. */
 export async function transact(
   cluster: PgCluster,
   operations: readonly ListOperation[],
-): Promise<Ended> {
+): Promise<TransactionEnd> {
   // TODO(B): at which level, and what if the server says 40001?
   void [cluster, operations];
   return 'aborted';

@@ -5,7 +5,10 @@ import type { Cause } from '../contract.ts';
 /** Less than this does not count as lag, because a few records are always in flight. */
 export const NOISE_BYTES = 64 * 1024;
 
-/** A standby that is slow, by a fault or on a busy machine, loses neither its WAL nor its connection. */
+/**
+ * A standby that is slow, by a fault or on a busy machine, loses neither its WAL nor its
+ * connection.
+ */
 export const CLUSTER = {
   settings: { wal_keep_size: '32MB', wal_sender_timeout: '60s', wal_receiver_timeout: '60s' },
 };

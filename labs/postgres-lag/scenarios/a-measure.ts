@@ -137,7 +137,8 @@ const noLag: ServerScenario = {
     await writeWal(drill, 300);
     await waitForStandbys(drill);
     const [, reader] = drill.draw.shuffle(drill.cluster.standbys);
-    // A long query does no harm by being long: it holds back replay only when rows have to be removed.
+    // A long query does no harm by being long: it holds back replay only when rows have to be
+    // removed.
     const report = await reader?.connect('report');
     await report?.query('BEGIN ISOLATION LEVEL REPEATABLE READ');
     await report?.query('SELECT sum(balance) FROM accounts');

@@ -71,7 +71,7 @@ const intentionalDelay: ServerScenario = {
       evidence: () => `${late.name} has not replayed ${end}, which was written after the repair`,
       lookAt: 'what has been ended: the lag, or its cause?',
     });
-    await drill.expectKept(workload, late.name, 'has the standby replayed everything?');
+    await drill.expectNoLostWrites(workload, late.name, 'has the standby replayed everything?');
   },
 };
 

@@ -126,7 +126,7 @@ export async function expectRestored(
   node: PgServer,
   corrected: Correction = { ids: [], body: '' },
 ): Promise<void> {
-  await drill.expectKept(
+  await drill.expectNoLostWrites(
     workload,
     node.name,
     corrected.ids.length === 0

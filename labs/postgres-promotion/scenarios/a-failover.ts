@@ -97,7 +97,11 @@ const mostData: ServerScenario = {
     const positions = (await Promise.all([upToDate, lagging].map(describePositions))).join('; ');
 
     const chosen = await expectFailover(drill, await drill.call('failover'), [upToDate, lagging]);
-    await drill.expectKept(workload, chosen.name, `${positions}. Which did you compare, and how?`);
+    await drill.expectNoLostWrites(
+      workload,
+      chosen.name,
+      `${positions}. Which did you compare, and how?`,
+    );
     await expectFollowers(drill, chosen, chosen === upToDate ? [lagging] : [upToDate]);
   },
 };
@@ -131,7 +135,7 @@ const timeline: ServerScenario = {
     const chosen = await expectFailover(drill, await drill.call('failover'), running);
     const lookAt =
       chosen === diverged ? `on which timeline was ${diverged.name}, and on which n1?` : LOOK_AT;
-    await drill.expectKept(workload, chosen.name, lookAt);
+    await drill.expectNoLostWrites(workload, chosen.name, lookAt);
     await expectFollowers(
       drill,
       chosen,

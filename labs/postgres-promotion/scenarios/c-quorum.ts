@@ -89,7 +89,7 @@ const nothingLost: ServerScenario = {
     await destroyPrimary(drill, workload);
     await workload.stop();
     const chosen = await expectFailover(drill, await drill.call('failover'), standbys);
-    await drill.expectKept(workload, chosen.name, 'which standby had the last commit?');
+    await drill.expectNoLostWrites(workload, chosen.name, 'which standby had the last commit?');
     await expectFollowers(
       drill,
       chosen,

@@ -17,7 +17,10 @@ export interface SplitBrain {
 
 const ACCOUNTS = 200;
 
-/** Splits the cluster: `n1` goes on beside a promoted standby. The seed chooses the standby and the rows. */
+/**
+ * Splits the cluster: `n1` goes on beside a promoted standby. The seed chooses the standby and the
+ * rows.
+ */
 export async function createSplitBrain(drill: Drill): Promise<SplitBrain> {
   const { primary: old, standbys } = drill.cluster;
   const newPrimary = standbys[drill.seed % standbys.length];
@@ -147,7 +150,8 @@ function startStaleClient(drill: Drill, old: PgServer): SplitBrain['staleClient'
   };
   const done = (async () => {
     while (!isOver) {
-      // Changes nothing, but is a write all the same: a server that refuses it, or is down, is fenced.
+      // Changes nothing, but is a write all the same: a server that refuses it, or is down, is
+      // fenced.
       const write = old.sql('UPDATE accounts SET balance = balance WHERE id = 199');
       if (await write.then(() => true).catch(() => false)) client.acknowledged++;
       await sleep(20);
@@ -268,7 +272,9 @@ async function isStandby(node: PgServer): Promise<boolean> {
   return row?.standby === true;
 }
 
-/** All checks after a repair. The stale client may have had `acknowledgedMax` writes acknowledged. */
+/**
+ * All checks after a repair. The stale client may have had `acknowledgedMax` writes acknowledged.
+ */
 export async function expectRepaired(
   drill: Drill,
   splitBrain: SplitBrain,

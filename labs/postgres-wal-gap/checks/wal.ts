@@ -95,7 +95,9 @@ async function describeSlot(standby: PgServer): Promise<string> {
   return row?.primary_slot_name ? `the slot ${row.primary_slot_name}` : 'no slot';
 }
 
-/** A file in each data directory that names its node, and goes wherever the directory is copied to. */
+/**
+ * A file in each data directory that names its node, and goes wherever the directory is copied to.
+ */
 export const ORIGIN_FILE = 'origin';
 
 export async function writeOriginFiles({ cluster }: Drill): Promise<void> {

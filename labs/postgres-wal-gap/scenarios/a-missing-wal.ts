@@ -78,7 +78,7 @@ async function runWalGap(drill: Drill, where: 'archive' | 'nowhere'): Promise<vo
     lookAt: 'does the standby stream, or does it only read the archive?',
   });
   for (const node of [primary, lost, healthy])
-    await drill.expectKept(workload, node.name, 'whose data directory was rebuilt?');
+    await drill.expectNoLostWrites(workload, node.name, 'whose data directory was rebuilt?');
 }
 
 const archived: ServerScenario = {

@@ -125,7 +125,11 @@ const orphanSlot: ServerScenario = {
           lookAt: 'is the WAL that it needs still kept for it?',
         },
       );
-      await drill.expectKept(workload, standby.name, 'does the standby have what the primary has?');
+      await drill.expectNoLostWrites(
+        workload,
+        standby.name,
+        'does the standby have what the primary has?',
+      );
     }
     await expectNoGap(drill, 8);
   },

@@ -1,11 +1,11 @@
 /**
  * The properties of Figure 3, and what must be durable before a reply, checked at every event. Each
- * relies only on what every correct implementation of the contract does: on messages on the wire, on
- * applied entries, and on completed fsyncs. A rule that is broken even for a moment is caught.
+ * relies only on what every correct implementation of the contract does: on messages on the wire,
+ * on applied entries, and on completed fsyncs. A rule that is broken even for a moment is caught.
  */
 
 import type { Invariant, InvariantContext, NodeId, Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { AppendEntriesArgs, LogEntry } from '../contract.ts';
 import { membersOf } from './members.ts';
 import { type FirstApply, MessageHistory } from './message-history.ts';
@@ -43,7 +43,7 @@ function electionSafety(): Invariant<RaftContract> {
           kind: 'safety',
           ruleId: 'leader-without-majority',
           rule: 'A candidate wins with votes of a majority of the full cluster (Raft §5.2)',
-          evidence: `${node} leads term ${term} at ${s(context.nowMs)} with ${others}, in a cluster of ${members}`,
+          evidence: `${node} leads term ${term} at ${formatSeconds(context.nowMs)} with ${others}, in a cluster of ${members}`,
           lookAt: 'how many votes make a majority, and whose are counted?',
         });
       }
@@ -53,7 +53,7 @@ function electionSafety(): Invariant<RaftContract> {
         kind: 'safety',
         ruleId: 'election-safety',
         rule: 'Election safety (Raft §5.2): at most one leader can be elected in a given term',
-        evidence: `${previous.node} leads term ${term} since ${s(previous.atMs)};  ${node} leads term ${term} at ${s(context.nowMs)}`,
+        evidence: `${previous.node} leads term ${term} since ${formatSeconds(previous.atMs)};  ${node} leads term ${term} at ${formatSeconds(context.nowMs)}`,
         lookAt:
           'who voted twice in this term, or which old vote was counted in it? (Figure 2, RequestVote)',
       });
@@ -109,7 +109,7 @@ function statesMatchMessages(): Invariant<RaftContract> {
           kind: 'contract',
           ruleId: 'inspect-outdated',
           rule: 'inspect returns the state as of now (contract, RaftNode.inspect)',
-          evidence: `${node} told ${previous.to} at ${s(previous.atMs)} that it is in term ${previous.term}; at ${s(context.nowMs)} it says of itself that it is in term ${term}`,
+          evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it is in term ${previous.term}; at ${formatSeconds(context.nowMs)} it says of itself that it is in term ${term}`,
           lookAt: 'does inspect read the same fields as the code that answers other nodes?',
         });
       }
@@ -118,7 +118,7 @@ function statesMatchMessages(): Invariant<RaftContract> {
         kind: 'safety',
         ruleId: 'confirmed-entry-gone',
         rule: 'A follower deletes only entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 3)',
-        evidence: `${node} told ${previous.to} at ${s(previous.atMs)} that it has the log of term ${term} up to index ${previous.end}; at ${s(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
+        evidence: `${node} told ${previous.to} at ${formatSeconds(previous.atMs)} that it has the log of term ${term} up to index ${previous.end}; at ${formatSeconds(context.nowMs)}, in the same term, its log ends at ${lastLogIndex}`,
         lookAt: 'what has just cut the log, and what did it conflict with?',
       });
     },
@@ -168,7 +168,7 @@ function oneVotePerTerm(): Invariant<RaftContract> {
           kind: 'safety',
           ruleId: 'one-vote-per-term',
           rule: 'One vote per term (Raft §5.2): a server votes for at most one candidate in a term',
-          evidence: `in term ${term}, ${m.from} voted for ${earlier.candidate} at ${s(earlier.atMs)} and for ${candidateId} at ${s(context.nowMs)}`,
+          evidence: `in term ${term}, ${m.from} voted for ${earlier.candidate} at ${formatSeconds(earlier.atMs)} and for ${candidateId} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'when may votedFor change, and where must it be when the vote leaves? (Figure 2)',
         });
       }
@@ -184,7 +184,9 @@ function durableBeforeReply(): Invariant<RaftContract> {
   /** Per node: when each pending fsync began, and when the last successful one began. */
   const pendingFsyncs = new Map<NodeId, number[]>();
   const lastSynced = new Map<NodeId, number>();
-  /** Per node, by term: when the request of a candidate, or the entry at an index, first reached it. */
+  /**
+   * Per node, by term: when the request of a candidate, or the entry at an index, first reached it.
+   */
   const arrived = new Map<NodeId, Table<number, NodeId | number, number>>();
   /** When each node last crashed. Whatever survived the crash is durable. */
   const crashed = new Map<NodeId, number>();
@@ -212,12 +214,12 @@ function durableBeforeReply(): Invariant<RaftContract> {
     const why =
       failedMs === undefined
         ? 'with no fsync done since the request arrived'
-        : `though its fsync failed at ${s(failedMs)}, and no later one makes up for that`;
+        : `though its fsync failed at ${formatSeconds(failedMs)}, and no later one makes up for that`;
     context.fail({
       kind: 'safety',
       ruleId: 'durable-before-reply',
       rule: 'Durable before the reply (Raft Figure 2, persistent state): what a reply promises must survive a crash',
-      evidence: `at ${s(context.nowMs)} ${node} ${what}, ${why}`,
+      evidence: `at ${formatSeconds(context.nowMs)} ${node} ${what}, ${why}`,
       lookAt:
         'which state does this reply promise to remember, and is its fsync done when the reply leaves?',
     });
@@ -302,7 +304,7 @@ function termsSurviveCrashes(): Invariant<RaftContract> {
           kind: 'safety',
           ruleId: 'term-monotonic',
           rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
-          evidence: `${m.from} had sent term ${before} before it crashed, and sends ${m.method} with term ${term} at ${s(context.nowMs)}`,
+          evidence: `${m.from} had sent term ${before} before it crashed, and sends ${m.method} with term ${term} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'where is currentTerm after a crash? (Figure 2, persistent state)',
         });
       }
@@ -336,7 +338,7 @@ function logMatching(byLeader: MessageHistory['sent']): Invariant<RaftContract> 
             kind: 'safety',
             ruleId: 'log-matching',
             rule: 'Log matching (Raft §5.3): entries with the same index and term are the same, and so are all before them',
-            evidence: `index ${index}, term ${entry.term}: ${previous.from} has ${previous.command ?? 'no-op'} after term ${previous.before}, ${m.from} sends ${entry.command ?? 'no-op'} after term ${before} at ${s(context.nowMs)}`,
+            evidence: `index ${index}, term ${entry.term}: ${previous.from} has ${previous.command ?? 'no-op'} after term ${previous.before}, ${m.from} sends ${entry.command ?? 'no-op'} after term ${before} at ${formatSeconds(context.nowMs)}`,
             lookAt:
               previous.command === entry.command
                 ? `where does ${m.from} get the term of index ${index - 1} from: an entry, a snapshot, its disk?`
@@ -350,7 +352,7 @@ function logMatching(byLeader: MessageHistory['sent']): Invariant<RaftContract> 
             kind: 'safety',
             ruleId: 'leader-append-only',
             rule: 'Leader append-only (Raft §5.3): a leader never overwrites or deletes entries in its log',
-            evidence: `in term ${args.term}, ${m.from} sent index ${index} as ${formatEntry(sent.entry)} at ${s(sent.atMs)} and as ${formatEntry(entry)} at ${s(context.nowMs)}`,
+            evidence: `in term ${args.term}, ${m.from} sent index ${index} as ${formatEntry(sent.entry)} at ${formatSeconds(sent.atMs)} and as ${formatEntry(entry)} at ${formatSeconds(context.nowMs)}`,
           });
         }
         before = entry.term;
@@ -383,7 +385,7 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
       ruleId: 'leader-completeness',
       about: { nodes: [previous.node], sinceMs: previous.atMs },
       rule: 'Leader completeness (Raft §5.4): a committed entry is in the logs of all later leaders',
-      evidence: `${previous.node} applied ${previous.command ?? 'no-op'} (term ${previous.term}) at index ${index} at ${s(previous.atMs)};  ${m.from} leads term ${leaderTerm} with an entry of term ${term} there`,
+      evidence: `${previous.node} applied ${previous.command ?? 'no-op'} (term ${previous.term}) at index ${index} at ${formatSeconds(previous.atMs)};  ${m.from} leads term ${leaderTerm} with an entry of term ${term} there`,
       lookAt:
         'on how many nodes was the entry durable when it was called committed, and may any of them vote for this leader? (§5.4.1, §5.4.2)',
     });
@@ -419,7 +421,7 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
           kind: 'contract',
           ruleId: 'apply-in-order',
           rule: 'Each index is applied once per life, in order and without gaps (contract, RaftOutputs.apply)',
-          evidence: `${node} applied index ${index} at ${s(context.nowMs)}; index ${due} was due`,
+          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}; index ${due} was due`,
           lookAt:
             due === 1
               ? 'where does applying begin after a start, and who reports the snapshot first?'
@@ -444,7 +446,7 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
           kind: 'safety',
           ruleId: 'state-machine-safety',
           rule: `State machine safety (Raft §5.4.3): index ${index} was applied as two different commands`,
-          evidence: `${previous.node} applied ${formatEntry(previous)} at ${s(previous.atMs)};  ${node} applied ${formatEntry({ term, command })} at ${s(context.nowMs)}`,
+          evidence: `${previous.node} applied ${formatEntry(previous)} at ${formatSeconds(previous.atMs)};  ${node} applied ${formatEntry({ term, command })} at ${formatSeconds(context.nowMs)}`,
           lookAt:
             'which majority held the first entry, and how could a leader without it be elected?',
         });

@@ -5,7 +5,7 @@
  */
 
 import type { Failure, Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,
@@ -204,7 +204,7 @@ export class MessageHistory {
       ruleId: 'committed-without-majority',
       about: { atMs: context.nowMs },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
-      evidence: `${node}, the leader, applied index ${index} at ${s(context.nowMs)}; by then ${who} had confirmed it, in a cluster of ${members}`,
+      evidence: `${node}, the leader, applied index ${index} at ${formatSeconds(context.nowMs)}; by then ${who} had confirmed it, in a cluster of ${members}`,
       lookAt: 'what exactly does the leader count before it moves commitIndex?',
     };
   }
@@ -224,7 +224,7 @@ export class MessageHistory {
         ruleId: 'commits-too-far',
         about: { nodes: [node], atMs },
         rule: 'A follower commits no further than its leader has shown their logs to agree (Raft Figure 2, AppendEntries, 5)',
-        evidence: `${node} applied index ${index} at ${s(atMs)}; the last AppendEntries had leaderCommit ${last.leaderCommit}, prevLogIndex ${last.prevLogIndex} and ${last.entries.length || 'no'} entries`,
+        evidence: `${node} applied index ${index} at ${formatSeconds(atMs)}; the last AppendEntries had leaderCommit ${last.leaderCommit}, prevLogIndex ${last.prevLogIndex} and ${last.entries.length || 'no'} entries`,
         lookAt: 'up to which entry has this AppendEntries shown that the logs agree?',
       };
     }
@@ -235,7 +235,7 @@ export class MessageHistory {
       ruleId: 'conflict-kept',
       about: { nodes: [node], atMs },
       rule: 'A follower replaces entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 2 and 3)',
-      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${s(atMs)}; its leader ${last.leaderId} has an entry of term ${own} there`,
+      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${own} there`,
       lookAt: 'what does a follower compare before it says success, and what does it then replace?',
     };
   }
@@ -250,8 +250,9 @@ export class MessageHistory {
   }
 
   /**
-   * How `leader` could be elected in `term` without an entry that had been applied: a voter held it, and voted all
-   * the same. Undefined if all votes were right: then the entry should not have been applied.
+   * How `leader` could be elected in `term` without an entry that had been applied: a voter held
+   * it, and voted all the same. Undefined if all votes were right: then the entry should not have
+   * been applied.
    */
   wrongVote(leader: NodeId, term: Term, entry: FirstApply): Failure | undefined {
     for (const { voter, atMs, args } of this.#votes.get(`${term} ${leader}`) ?? []) {
@@ -261,8 +262,8 @@ export class MessageHistory {
       const isOlder =
         lastLogTerm < entry.term || (lastLogTerm === entry.term && lastLogIndex < entry.index);
       if (!isOlder) continue;
-      const had = `${voter} had index ${entry.index} (term ${entry.term}) by ${s(heldMs)}`;
-      const voted = `at ${s(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
+      const had = `${voter} had index ${entry.index} (term ${entry.term}) by ${formatSeconds(heldMs)}`;
+      const voted = `at ${formatSeconds(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
       const crashedMs = this.#crashes.get(voter) ?? 0;
       if (crashedMs >= heldMs && crashedMs <= atMs) {
         return {
@@ -270,7 +271,7 @@ export class MessageHistory {
           ruleId: 'durability',
           about: { nodes: [voter], atMs },
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-          evidence: `${had}, and crashed at ${s(crashedMs)}; ${voted}`,
+          evidence: `${had}, and crashed at ${formatSeconds(crashedMs)}; ${voted}`,
           lookAt: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
         };
       }
@@ -286,7 +287,10 @@ export class MessageHistory {
     return undefined;
   }
 
-  /** Since when a node has held an entry that was applied later; undefined if the wire does not show it. */
+  /**
+   * Since when a node has held an entry that was applied later; undefined if the wire does not show
+   * it.
+   */
   #heldSinceMs(
     node: NodeId,
     { index, term, leaderTerm, ...applied }: FirstApply,
@@ -297,7 +301,10 @@ export class MessageHistory {
     return undefined;
   }
 
-  /** When a node confirmed to the leader of `term` that it has the log up to `index`, and then crashed. */
+  /**
+   * When a node confirmed to the leader of `term` that it has the log up to `index`, and then
+   * crashed.
+   */
   confirmedBeforeCrashMs(node: NodeId, term: Term, index: LogIndex): number | undefined {
     const confirmed = this.#followers.get(node)?.confirmed.get(term);
     if (confirmed === undefined || confirmed.end < index) return undefined;

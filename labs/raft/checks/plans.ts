@@ -6,7 +6,7 @@
 import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { type Draws, drawStep } from '../../kit/plans.ts';
+import { drawStep, type StepGenerators } from '../../kit/plans.ts';
 import { read } from './reads.ts';
 import type { RaftCluster } from './types.ts';
 import { raft } from './workload.ts';
@@ -77,7 +77,7 @@ export const FAULTS = {
   powerCycle: noArgs,
   read: noArgs,
   jumpClock: (draw, ids) => ({ ...drawNode(draw, ids), ms: draw.int(-60_000, 60_000) }),
-} satisfies Draws;
+} satisfies StepGenerators;
 
 export interface PlanOptions {
   readonly durationMs: number;

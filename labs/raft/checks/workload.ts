@@ -4,8 +4,8 @@
  */
 
 import { type NodeId, randomName } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
 import { leaderAmong } from '../../kit/nodes.ts';
-import { s } from '../../kit/words.ts';
 import type { LogIndex, Proposal, RaftOutputs, RaftState } from '../contract.ts';
 import { noLeaderHint, notAppliedHint } from '../feedback/liveness-hints.ts';
 import { membersOf } from './members.ts';
@@ -168,7 +168,7 @@ export class RaftWorkload {
       kind: 'liveness',
       ruleId: 'no-leader',
       rule: 'Liveness (Raft §5.2, §5.6): a connected majority elects a leader',
-      evidence: `${what} from ${s(sinceMs)} to ${s(this.#cluster.nowMs)}: ${this.describe(nodes)}`,
+      evidence: `${what} from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}: ${this.describe(nodes)}`,
       lookAt: noLeaderHint(this.#cluster, nodes),
     });
   }
@@ -205,8 +205,9 @@ export class RaftWorkload {
   }
 
   /**
-   * Gets a command committed by the leader among `nodes` and applied on all of `on`; proposes another
-   * to the new leader if the first one is lost. Says which stage is missing if none gets there.
+   * Gets a command committed by the leader among `nodes` and applied on all of `on`; proposes
+   * another to the new leader if the first one is lost. Says which stage is missing if none gets
+   * there.
    */
   commit(options: { nodes?: readonly NodeId[]; on?: readonly NodeId[]; withinMs?: number } = {}): {
     command: string;
@@ -247,7 +248,7 @@ export class RaftWorkload {
       kind: 'liveness',
       ruleId: this.isAppliedAnywhere(command) ? 'not-applied-everywhere' : 'no-commit',
       rule: 'Liveness (Raft §5.3): a leader with a majority commits, and all learn of it',
-      evidence: `${command} was proposed to ${lastAttempt?.leader ?? 'nobody'} between ${s(startedMs)} and ${s(this.#cluster.nowMs)}: ${stage}; ${this.describe(on)}`,
+      evidence: `${command} was proposed to ${lastAttempt?.leader ?? 'nobody'} between ${formatSeconds(startedMs)} and ${formatSeconds(this.#cluster.nowMs)}: ${stage}; ${this.describe(on)}`,
       lookAt: lastAttempt
         ? notAppliedHint(this.#cluster, lastAttempt, on)
         : 'does a node that leads take a command?',
@@ -269,8 +270,8 @@ export class RaftWorkload {
   }
 
   /**
-   * The liveness phase: a random majority is reconnected, restarted and resumed, the rest stay cut off
-   * for good; then the majority, which is returned, must elect, commit and apply everywhere.
+   * The liveness phase: a random majority is reconnected, restarted and resumed, the rest stay cut
+   * off for good; then the majority, which is returned, must elect, commit and apply everywhere.
    */
   recover(): readonly NodeId[] {
     const { nodes, draw } = this.#cluster;
@@ -308,7 +309,7 @@ export class RaftWorkload {
       kind: 'safety',
       ruleId: 'snapshot-forgotten',
       rule: 'After a restart, applying starts over from the latest snapshot (contract, RaftOutputs)',
-      evidence: `${node} was given a snapshot up to index ${index}, and crashed ${s(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredTo === 0 ? 'restored none' : `restored one up to index ${restoredTo}`}`,
+      evidence: `${node} was given a snapshot up to index ${index}, and crashed ${formatSeconds(SNAPSHOT_WITHIN_MS)} later or more; then it ${restoredTo === 0 ? 'restored none' : `restored one up to index ${restoredTo}`}`,
       lookAt: 'what becomes of the data that snapshot() is called with?',
     });
   }

@@ -3,9 +3,9 @@
  * node and the kind of steps; the trace supplies them.
  */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
-import { between, LATE_MS, mentions, withoutRepeats } from '../../kit/exchanges.ts';
+import { between, LATE_MS, mentions, mergeRepeats } from '../../kit/exchanges.ts';
 import { unsafeReplacement } from '../../kit/files.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { AppendEntriesArgs, AppendEntriesReply } from '../contract.ts';
 import { describeStep, type Step, stepsOf } from './steps.ts';
 import { firstSuspectStep, termIn } from './suspect-steps.ts';
@@ -267,7 +267,7 @@ function unsavedTermHint(
   if (!step) return undefined;
   const since = before.slice(before.indexOf(step));
   if (since.some(({ cause }) => cause.facts.request?.kind === 'fsync'))
-    return `term ${step.changes.term} came at ${s(step.atMs)}, and later fsyncs did not save it: does this way to a new term write it?`;
+    return `term ${step.changes.term} came at ${formatSeconds(step.atMs)}, and later fsyncs did not save it: does this way to a new term write it?`;
   return step.changes.role === 'candidate'
     ? `${step.node} asked for votes in term ${step.changes.term} before an fsync: what must a campaign wait for?`
     : undefined;
@@ -400,7 +400,7 @@ function diagnoseReplication(steps: readonly Step[], leader: NodeId | undefined)
   const nodeSteps = steps.filter((step) => step.node === leader && isActive(step));
   return {
     title: `The last steps of ${leader}`,
-    moments: withoutRepeats([...snapshots.slice(-1), ...nodeSteps.slice(-6)].map(describeStep)),
+    moments: mergeRepeats([...snapshots.slice(-1), ...nodeSteps.slice(-6)].map(describeStep)),
     lookAt: compactedRefusalHint(steps, nodeSteps),
   };
 }

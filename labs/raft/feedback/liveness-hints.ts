@@ -1,7 +1,7 @@
 /** Chooses the hint for a cluster that elects no leader or commits nothing, from its messages. */
 
 import { formatList, type NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { membersOf } from '../checks/members.ts';
 import { type Campaign, endOf, MessageHistory } from '../checks/message-history.ts';
 import type { RaftCluster } from '../checks/types.ts';
@@ -91,7 +91,7 @@ function laggingFollowerHint(
     args.prevLogIndex,
   );
   if (!reply.success && forgotMs !== undefined)
-    return `${node} had confirmed index ${args.prevLogIndex} by ${s(forgotMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
+    return `${node} had confirmed index ${args.prevLogIndex} by ${formatSeconds(forgotMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
   if (!reply.success)
     return `${node} refuses what comes after index ${args.prevLogIndex}: where does ${leader} go on after a refusal? (§5.3)`;
   const end = endOf(args);

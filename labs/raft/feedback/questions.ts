@@ -6,15 +6,15 @@ import {
   at,
   citeEvent,
   type Explain,
-  type Figure,
   formatList,
   growsUpTo,
+  type Measurement,
   type NodeId,
   predict,
   question,
   type RunEvent,
   type RunRecord,
-  whatBegan,
+  whatCaused,
   whatHappenedBefore,
   whatIfLost,
   whichLine,
@@ -179,7 +179,7 @@ const isProposal = (event: RunEvent) =>
   event.kind === 'call' && event.facts.called?.method === 'propose';
 
 /** The time from each proposal until the node that accepted it applies it. */
-function commitLatencies(run: RunRecord): Figure[] {
+function commitLatencies(run: RunRecord): Measurement[] {
   return run.events.filter(isProposal).flatMap((proposal) => {
     const command = proposal.facts.called?.args[0];
     const applied = run
@@ -209,7 +209,7 @@ export const explain: readonly Explain[] = [
     scenario: 'C2',
     questions: [
       remembers,
-      whatBegan({ pick: isCommandApplied }),
+      whatCaused({ pick: isCommandApplied }),
       predict({
         id: 'latency',
         of: commitLatencies,

@@ -1,9 +1,9 @@
 /** Groups a trace into steps: one event on one node, with all its immediate effects. */
 import type { NodeId, TimelineEntry, WireMessage } from 'faultlab';
-import { timeOf } from '../../kit/calls.ts';
+import { formatTimestamp } from '../../kit/calls.ts';
 import { LATE_MS, type Trace } from '../../kit/exchanges.ts';
 import type { RaftOutputs, RaftState } from '../contract.ts';
-import { messageFormatters } from '../words.ts';
+import { messageFormatters } from './format.ts';
 
 export interface Step {
   readonly atMs: number;
@@ -62,7 +62,10 @@ export function stepsOf(trace: Trace): Step[] {
   return steps;
 }
 
-/** `n3 gets appendEntries (t1 prev 19/t1 +0 commit 2) from n4: lastLogIndex 22 → 19; answers n4 (t1 ok)` */
+/**
+ * `n3 gets appendEntries (t1 prev 19/t1 +0 commit 2) from n4: lastLogIndex 22 → 19; answers n4 (t1
+ * ok)`
+ */
 export function describeStep(step: Step): TimelineEntry {
   const { atMs, node, effects, cause } = step;
   const isStart = cause.kind === 'boot' || cause.kind === 'restart';
@@ -85,7 +88,7 @@ function formatCause({ atMs, sentMs = atMs, cause: { facts, kind, text } }: Step
   if (kind === 'timer') return 'on a timer';
   if (kind === 'disk') return `on disk, ${text.replace(/ \.$/, '')}`;
   if (wire === undefined) return text;
-  const late = atMs - sentMs > LATE_MS ? `, sent at ${timeOf(sentMs)}` : '';
+  const late = atMs - sentMs > LATE_MS ? `, sent at ${formatTimestamp(sentMs)}` : '';
   const request = `${wire.method} (${formatBody({ ...wire, kind: 'request', body: wire.args })})`;
   return wire.kind === 'request'
     ? `gets ${request} from ${wire.from}${late}`

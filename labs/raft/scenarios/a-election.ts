@@ -4,9 +4,9 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { lastIndexIn } from '../checks/steps.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
-import { lastIndexIn } from './steer.ts';
 
 /** Within half a second of an election all others follow the leader. */
 function expectFollowed(

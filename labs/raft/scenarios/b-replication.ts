@@ -4,8 +4,6 @@ import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
-import type { RaftContract, RaftMessage } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
 import {
   dropCampaignsOf,
   dropEntriesTo,
@@ -15,7 +13,9 @@ import {
   lastIndexIn,
   lastIndexOf,
   makeLeader,
-} from './steer.ts';
+} from '../checks/steps.ts';
+import type { RaftContract, RaftMessage } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
 
 /** The index up to which a reply confirms the entries of its request; 0 if there were none. */
 function confirmedIndexOf(m: RaftMessage): number {
@@ -192,7 +192,8 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n1);
       proposeMany(workload, n1, 10);
       workload.commit({ nodes: [n2, n3] });
-      // n1 has more entries, the follower has newer ones, and the newest leader is gone: which may win?
+      // n1 has more entries, the follower has newer ones, and the newest leader is gone: which may
+      // win?
       const leader = workload.elect([n2, n3]);
       const follower = leader === n2 ? n3 : n2;
       cluster.crash(leader);
@@ -283,8 +284,8 @@ export const replication: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3, n4, n5 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
-      // n2 takes ten entries from n1, and says so twice; the first reply is very late. The clocks of
-      // both are slow, so that n1 is still waiting for that reply.
+      // n2 takes ten entries from n1, and says so twice; the first reply is very late. The clocks
+      // of both are slow, so that n1 is still waiting for that reply.
       const lateMs = 4500;
       const end = index + 10;
       let replies = 0;

@@ -5,8 +5,6 @@ import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
-import type { RaftCluster, RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
 import {
   crashWhileProposing,
   disarmAndRestartAll,
@@ -14,7 +12,9 @@ import {
   electAndCommit,
   isCampaign,
   makeLeader,
-} from './steer.ts';
+} from '../checks/steps.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
 
 function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void {
   for (const node of cluster.nodes) cluster.onCrash(node, mode);
@@ -252,7 +252,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n3);
       cluster.crash(n3);
-      // n1 campaigns on a slow disk, with the vote of n2, and loses power when it leads or after 2 s.
+      // n1 campaigns on a slow disk, with the vote of n2, and loses power when it leads or after 2
+      // s.
       cluster.disk(n1, { fsyncMs: 400, writeMs: 5 });
       cluster.onCrash(n1, 'lose');
       dropCampaignsOf(cluster, n2);
@@ -418,7 +419,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3, n4, n5 } = cluster.ids;
-      // n2 asks all for their votes, and only n1 hears it: both are in a term that the others do not know.
+      // n2 asks all for their votes, and only n1 hears it: both are in a term that the others do
+      // not know.
       for (const node of [n1, n3, n4, n5]) cluster.clockRate(node, 0.1);
       let isVoted = false;
       cluster.filter((m) => {

@@ -5,8 +5,6 @@ import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
-import type { RaftContract } from '../checks/types.ts';
-import { raft } from '../checks/workload.ts';
 import {
   crashWhileProposing,
   dropCampaignsOf,
@@ -15,7 +13,9 @@ import {
   isCampaign,
   lastIndexIn,
   makeLeader,
-} from './steer.ts';
+} from '../checks/steps.ts';
+import type { RaftContract } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
 
 export const snapshots: readonly Scenario<RaftContract>[] = [
   {
@@ -41,7 +41,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       // The newest snapshot stays: an older one that comes after it changes nothing.
       for (const node of cluster.nodes) cluster.invoke(node, 'snapshot', 1, '[]');
       workload.commit();
-      // A snapshot holds the first word of each command: nearly all that is left on the disk is log.
+      // A snapshot holds the first word of each command: nearly all that is left on the disk is
+      // log.
       const allowed = proposed / 2;
       for (const node of cluster.nodes) {
         const size = cluster.diskBytes(node);

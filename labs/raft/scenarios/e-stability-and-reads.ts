@@ -5,10 +5,10 @@ import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { expectReadServed, read } from '../checks/reads.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
 import type { RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
-import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from './steer.ts';
 
 export const extensions: readonly Scenario<RaftContract>[] = [
   {
@@ -211,7 +211,8 @@ export const extensions: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n3);
       workload.commit({ nodes: [n1, n2] });
       cluster.crash(n1);
-      // Both forget that there was a leader. Only n3 can be heard to campaign, and n2 must refuse it.
+      // Both forget that there was a leader. Only n3 can be heard to campaign, and n2 must refuse
+      // it.
       cluster.partition();
       cluster.run(2000);
       let campaign: RequestVoteArgs | undefined;

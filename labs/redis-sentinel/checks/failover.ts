@@ -86,7 +86,7 @@ export async function expectFailoverComplete(
 ): Promise<RedisServer> {
   const master = await expectOneMaster(drill);
   await workload.stop();
-  await drill.expectKept(workload, master.name, lookAt);
+  await drill.expectNoLostWrites(workload, master.name, lookAt);
   for (const server of drill.cluster.servers) {
     await expectPromotable(drill, server);
     if (server === master) continue;

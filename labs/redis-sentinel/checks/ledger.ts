@@ -2,7 +2,7 @@
  * Calls the submission's `append`, records each outcome, and compares the outcomes with the ledger
  * on a server.
  */
-import { type Between, stepping } from '../../kit/redis.ts';
+import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { LEDGER, type Outcome } from '../contract.ts';
 import { type RedisDrill, type RedisServer, withRetries } from './steps.ts';
 
@@ -20,10 +20,10 @@ export class LedgerChecker {
     this.#drill = drill;
   }
 
-  async append(hooks: (entry: string) => Between = () => ({})): Promise<Outcome> {
+  async append(hooks: (entry: string) => RequestHooks = () => ({})): Promise<Outcome> {
     const drill = this.#drill;
     const entry = `entry-${this.#outcomes.size + 1}`;
-    const outcome = await stepping(drill, hooks(entry), () =>
+    const outcome = await withRequestHooks(drill, hooks(entry), () =>
       drill.call<Outcome>('append', [entry]),
     );
     drill.expect(['ok', 'fail', 'unknown'].includes(outcome), {

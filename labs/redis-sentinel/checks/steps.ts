@@ -1,6 +1,6 @@
 /** Steps that both parts share: waiting for replicas, and failing over to a chosen replica. */
 import { type Drill, fieldsOf, MASTER_NAME, type ServerOf, sleep } from 'faultlab';
-import { inTurn } from '../../kit/redis.ts';
+import { rotateBySeed } from '../../kit/redis.ts';
 
 export type RedisDrill = Drill<'redis'>;
 export type RedisServer = ServerOf<'redis'>;
@@ -10,8 +10,11 @@ export const LONG_TIMEOUT = { withinMs: 45_000 };
 const PAUSE_MS = 100;
 
 export function rolesOf(drill: RedisDrill) {
-  const [successor, other] = inTurn(drill, drill.node('n2'), drill.node('n3'));
-  const sentinels = inTurn(drill, ...(drill.cluster.sentinels as [Sentinel, Sentinel, Sentinel]));
+  const [successor, other] = rotateBySeed(drill, drill.node('n2'), drill.node('n3'));
+  const sentinels = rotateBySeed(
+    drill,
+    ...(drill.cluster.sentinels as [Sentinel, Sentinel, Sentinel]),
+  );
   return { master: drill.node('n1'), successor, other, sentinels };
 }
 

@@ -3,7 +3,7 @@
  * entry.
  */
 import type { ServerScenario } from 'faultlab';
-import { type Between, firstWith } from '../../kit/redis.ts';
+import { firstWith, type RequestHooks } from '../../kit/redis.ts';
 import { LedgerChecker } from '../checks/ledger.ts';
 import { catchUp, failOver, ignoringErrors, rolesOf } from '../checks/steps.ts';
 
@@ -11,7 +11,7 @@ const HEALTHY = 'while all nodes were healthy';
 
 const beforeWrite =
   (injectFault: () => void) =>
-  (entry: string): Between => {
+  (entry: string): RequestHooks => {
     const isWrite = firstWith(entry);
     return { before: (sent) => isWrite(sent) && injectFault() };
   };
@@ -80,7 +80,7 @@ const indeterminate: ServerScenario<'redis'> = {
   async run(drill) {
     const { master, successor, other } = rolesOf(drill);
     const ledger = new LedgerChecker(drill);
-    const appendAndAudit = async (hooks: (entry: string) => Between) => {
+    const appendAndAudit = async (hooks: (entry: string) => RequestHooks) => {
       await ledger.append(hooks);
       await ledger.audit(master);
     };

@@ -1,6 +1,6 @@
 /** Part B: the submission is the operator, and the clients believe every OK. */
 import { type RedisError, type ServerScenario, sleep, type Workload } from 'faultlab';
-import { type Sent, stepping } from '../../kit/redis.ts';
+import { type InterceptedRequest, withRequestHooks } from '../../kit/redis.ts';
 import { expectFailoverComplete } from '../checks/failover.ts';
 import {
   catchUp,
@@ -127,7 +127,7 @@ const lostDisk: ServerScenario<'redis'> = {
  * Returns a hook that ends the lag shortly after the submission first inspects a server, but too
  * late for a premature promotion.
  */
-function createLagHook(drill: RedisDrill): (request: Sent) => void {
+function createLagHook(drill: RedisDrill): (request: InterceptedRequest) => void {
   let inspections = 0;
   let isPromoting = false;
   const heal = async () => {
@@ -152,7 +152,7 @@ const planned: ServerScenario<'redis'> = {
     const workload = await leaveBehind(drill, successor, other);
     drill.note('a client writes to n1, and both replicas lag');
     const lag = createLagHook(drill);
-    const before = async (request: Sent) => {
+    const before = async (request: InterceptedRequest) => {
       lag(request);
       if (request.node !== 'n1' || !/^(replica|slave)of/i.test(request.text)) return;
       // The client gets its turn before the old master steps down.
@@ -163,7 +163,7 @@ const planned: ServerScenario<'redis'> = {
         LONG_TIMEOUT,
       );
     };
-    await stepping(drill, { before }, () => drill.call('switchOver', [successor.name]));
+    await withRequestHooks(drill, { before }, () => drill.call('switchOver', [successor.name]));
     drill.cluster.links.heal();
     const master = await expectFailoverComplete(
       drill,

@@ -1,5 +1,5 @@
 /** What must hold while slots move, and afterwards. */
-import { type Between, stepping } from '../../kit/redis.ts';
+import { type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import type { RedisServer, Slot, SlotsDrill } from './slot.ts';
 
 /**
@@ -12,7 +12,7 @@ export function underLoad(
   action: () => Promise<unknown>,
 ): Promise<unknown> {
   let turn = 0;
-  const after: Between['after'] = async (request) => {
+  const after: RequestHooks['after'] = async (request) => {
     const first = drill.node(`n${(++turn % 3) + 1}`);
     for (const slot of slots) {
       for (const key of [slot.key((turn * 7) % slot.values.size), slot.key(slot.values.size)]) {
@@ -29,7 +29,7 @@ export function underLoad(
       }
     }
   };
-  return stepping(drill, { after }, action);
+  return withRequestHooks(drill, { after }, action);
 }
 
 /** Checks that each of these nodes knows an owner for every slot, and that no slot is open. */

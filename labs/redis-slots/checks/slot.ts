@@ -3,13 +3,13 @@
  * must have.
  */
 import { type Drill, type ServerOf, sleep, slotOf } from 'faultlab';
-import { inTurn } from '../../kit/redis.ts';
+import { rotateBySeed } from '../../kit/redis.ts';
 
 export type SlotsDrill = Drill<'redis-cluster'>;
 export type RedisServer = ServerOf<'redis-cluster'>;
 
 export const rolesOf = (drill: SlotsDrill) =>
-  inTurn(drill, drill.node('n1'), drill.node('n2'), drill.node('n3'));
+  rotateBySeed(drill, drill.node('n1'), drill.node('n2'), drill.node('n3'));
 
 export const idOf = (node: RedisServer) => node.command<string>('CLUSTER', 'MYID');
 

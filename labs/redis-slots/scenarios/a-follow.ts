@@ -1,6 +1,6 @@
 /** Part A: the submission is the client, and the scenario moves slots between its requests. */
 import type { ServerScenario } from 'faultlab';
-import { type Between, firstWith, stepping } from '../../kit/redis.ts';
+import { firstWith, type RequestHooks, withRequestHooks } from '../../kit/redis.ts';
 import { expectValues } from '../checks/invariants.ts';
 import { rolesOf, Slot, type SlotsDrill } from '../checks/slot.ts';
 import { type Command, REFUSALS_MAX, type Result } from '../contract.ts';
@@ -13,10 +13,10 @@ async function expectResult(
   drill: SlotsDrill,
   command: Command,
   wanted: Result,
-  hooks: Between = {},
+  hooks: RequestHooks = {},
 ): Promise<string[]> {
   const refusals: string[] = [];
-  const after: Between['after'] = (request, refusal) => {
+  const after: RequestHooks['after'] = (request, refusal) => {
     if (refusal) refusals.push(`${refusal.split(' ')[0]} by ${request.node}`);
     drill.expect(refusals.length <= REFUSALS_MAX, {
       ruleId: 'in-circles',
@@ -26,7 +26,7 @@ async function expectResult(
     });
     return hooks.after?.(request, refusal);
   };
-  const result = await stepping(drill, { ...hooks, after }, () =>
+  const result = await withRequestHooks(drill, { ...hooks, after }, () =>
     drill.call<Result>('execute', [command]),
   );
   const afterRefusals = refusals.length > 0 ? `, after ${refusals.slice(-4).join(', ')}` : '';
@@ -39,7 +39,7 @@ async function expectResult(
   return refusals;
 }
 
-function expectCount(drill: SlotsDrill, slot: Slot, index: number, hooks?: Between) {
+function expectCount(drill: SlotsDrill, slot: Slot, index: number, hooks?: RequestHooks) {
   const key = slot.key(index);
   return expectResult(drill, ['INCR', key], { outcome: 'ok', reply: slot.increment(key) }, hooks);
 }

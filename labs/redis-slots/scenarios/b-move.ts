@@ -11,7 +11,7 @@ const move: ServerScenario<'redis-cluster'> = {
   nodes: 3,
   lookAt: 'after each of your commands: where is a client sent, and is it served there?',
   async run(drill) {
-    await drill.cluster.matured();
+    await drill.cluster.waitForWritableDelay();
     const [source, target] = rolesOf(drill);
     const slot = await Slot.create(drill, source, 250);
     drill.note(`slot ${slot.number} has to go from ${source.name} to ${target.name}`);
@@ -36,7 +36,7 @@ const interrupted: ServerScenario<'redis-cluster'> = {
   byHand: true,
   lookAt: 'what does each node say about itself in CLUSTER NODES?',
   async run(drill) {
-    await drill.cluster.matured();
+    await drill.cluster.waitForWritableDelay();
     const [source, target] = rolesOf(drill);
     const [split, begun] = [
       await Slot.create(drill, source, 20),
@@ -59,7 +59,7 @@ const stranded: ServerScenario<'redis-cluster'> = {
   byHand: true,
   lookAt: `which key does the list "${COMPLAINTS}" name, and who else could have keys of its slot?`,
   async run(drill) {
-    await drill.cluster.matured();
+    await drill.cluster.waitForWritableDelay();
     const [source, target] = rolesOf(drill);
     const slot = await Slot.create(drill, source, 20);
     await slot.beginMove(target, 10);
@@ -85,7 +85,7 @@ const retirement: ServerScenario<'redis-cluster'> = {
   nodes: 4,
   lookAt: 'what does the node own besides keys, and who still knows it?',
   async run(drill) {
-    await drill.cluster.matured();
+    await drill.cluster.waitForWritableDelay();
     const rest = rolesOf(drill);
     const retired = drill.node('n4');
     const id = await idOf(retired);

@@ -5,7 +5,7 @@
  */
 
 import type { Cluster, Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex } from '../contract.ts';
 import type { LogMethod, Message, ReplicatedKvContract, ReplyOf, RequestOf } from './types.ts';
 
@@ -90,7 +90,7 @@ class AcknowledgementTracker {
         kind: 'safety',
         ruleId: 'copy-forgotten',
         rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
-        evidence: `at ${s(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${s(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${since === undefined ? '' : `; ${since}`}`,
+        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${since === undefined ? '' : `; ${since}`}`,
         lookAt: since?.endsWith('again')
           ? 'what does a follower do with what it has already, and with what follows that?'
           : 'where was this entry when the follower said ok, and what has become of it since?',

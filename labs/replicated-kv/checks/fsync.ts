@@ -6,7 +6,7 @@
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type {
   AppendArgs,
   Entry,
@@ -111,7 +111,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'promise-not-on-disk',
       rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
-      evidence: `${from} first heard of epoch ${epoch} at ${s(arrivedMs ?? 0)}, and promised itself to it at ${s(context.nowMs)}; ${this.#describeLastFsync(from, arrivedMs)}`,
+      evidence: `${from} first heard of epoch ${epoch} at ${formatSeconds(arrivedMs ?? 0)}, and promised itself to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(from, arrivedMs)}`,
       lookAt: 'which fsync makes this promise durable, and what if it fails?',
     });
   }
@@ -158,7 +158,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'not-on-disk',
       rule: 'What a replica says ok to is on a disk (contract, AppendReply and Mode)',
-      evidence: `${what} came at ${s(arrivedMs ?? 0)}, and ${by} said ok to it at ${s(context.nowMs)}; ${this.#describeLastFsync(disk, arrivedMs)}`,
+      evidence: `${what} came at ${formatSeconds(arrivedMs ?? 0)}, and ${by} said ok to it at ${formatSeconds(context.nowMs)}; ${this.#describeLastFsync(disk, arrivedMs)}`,
       lookAt: 'which fsync says that this is on the disk, and has it succeeded?',
     });
   }
@@ -168,11 +168,11 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     const last = this.#synced.get(node);
     const failed = this.#failed.get(node);
     if (failed && failed.fromMs >= arrivedMs) {
-      return `the fsync of ${node} from ${s(failed.fromMs)} to ${s(failed.toMs)} failed`;
+      return `the fsync of ${node} from ${formatSeconds(failed.fromMs)} to ${formatSeconds(failed.toMs)} failed`;
     }
     return last === undefined
       ? `${node} has never synced anything`
-      : `the last fsync of ${node} that succeeded ran from ${s(last.fromMs)} to ${s(last.toMs)}`;
+      : `the last fsync of ${node} that succeeded ran from ${formatSeconds(last.fromMs)} to ${formatSeconds(last.toMs)}`;
   }
 }
 

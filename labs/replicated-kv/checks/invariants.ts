@@ -1,8 +1,8 @@
 /** The lab's invariants. Defined here: entries are applied in order, and agree on all replicas. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { keepCalls } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { recordCalls } from '../../kit/calls.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry } from '../contract.ts';
 import { trackAcknowledgements } from './acknowledgements.ts';
 import { fsyncBeforeAck } from './fsync.ts';
@@ -35,7 +35,7 @@ function inOrder(): Invariant<ReplicatedKvContract> {
           kind: 'safety',
           ruleId: 'in-order',
           rule: 'A replica applies each index once, in order, without gaps (contract, apply)',
-          evidence: `${node} applied index ${index} at ${s(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${before}`}`,
+          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}, after ${isFirst ? 'it had booted and reported no restore' : `index ${before}`}`,
           lookAt: isFirst
             ? 'which values does this life begin with, and who was told of them? (contract, restore)'
             : 'what does a follower compare before it appends?',
@@ -62,7 +62,7 @@ function agreement(): Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'agreement',
       rule: 'What was committed at an index is the same on all replicas (contract, apply)',
-      evidence: `index ${entry.index}: ${first.node} applied ${formatEntry(first.entry)} at ${s(first.atMs)}, ${node} applied ${formatEntry(entry)} at ${s(context.nowMs)}`,
+      evidence: `index ${entry.index}: ${first.node} applied ${formatEntry(first.entry)} at ${formatSeconds(first.atMs)}, ${node} applied ${formatEntry(entry)} at ${formatSeconds(context.nowMs)}`,
     });
   };
   const created = new Map<string, string>();
@@ -82,8 +82,8 @@ function agreement(): Invariant<ReplicatedKvContract> {
         rule: 'Two entries with the same index and epoch are the same (contract, Entry)',
         evidence:
           entry.epoch > epoch
-            ? `${from}, as primary of epoch ${epoch}, sent index ${entry.index} with ${put} and epoch ${entry.epoch} at ${s(context.nowMs)}`
-            : `index ${entry.index} of epoch ${entry.epoch} was ${first}; at ${s(context.nowMs)} ${from} sent it as ${put}`,
+            ? `${from}, as primary of epoch ${epoch}, sent index ${entry.index} with ${put} and epoch ${entry.epoch} at ${formatSeconds(context.nowMs)}`
+            : `index ${entry.index} of epoch ${entry.epoch} was ${first}; at ${formatSeconds(context.nowMs)} ${from} sent it as ${put}`,
         lookAt: 'in which epoch is this replica primary, since when, and until when?',
       });
     }
@@ -106,7 +106,7 @@ function agreement(): Invariant<ReplicatedKvContract> {
         kind: 'safety',
         ruleId: 'acknowledged',
         rule: 'A put is acknowledged with the index of its own entry (contract, PutReply)',
-        evidence: `${from} acknowledged ${key}=${value} as version ${reply.version} at ${s(context.nowMs)}; there ${formatEntry(entry)} was committed`,
+        evidence: `${from} acknowledged ${key}=${value} as version ${reply.version} at ${formatSeconds(context.nowMs)}; there ${formatEntry(entry)} was committed`,
         lookAt: 'may this primary still acknowledge anything?',
       });
     },
@@ -115,7 +115,7 @@ function agreement(): Invariant<ReplicatedKvContract> {
 
 /** Creates the invariants of one run. */
 export const invariants = (): Invariant<ReplicatedKvContract>[] => [
-  keepCalls('read'),
+  recordCalls('read'),
   wellFormed(),
   trackAcknowledgements(),
   inOrder(),

@@ -5,8 +5,8 @@
  */
 
 import { type Cluster, kv, type NodeId, type RequestOutcome, randomName } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
 import { HistoryRecorder } from '../../kit/history.ts';
-import { s } from '../../kit/words.ts';
 import {
   type Mode,
   type PutResult,
@@ -167,7 +167,7 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'no-put',
       rule: 'With enough replicas in reach a put is acknowledged (contract, Mode)',
-      evidence: `${situation}: no put of ${client} was acknowledged from ${s(startMs)} to ${s(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describe()}`,
+      evidence: `${situation}: no put of ${client} was acknowledged from ${formatSeconds(startMs)} to ${formatSeconds(this.#cluster.nowMs)}; the last: ${JSON.stringify(put.result) ?? 'open'}; ${this.describe()}`,
       lookAt: 'who is primary, what has it sent, and whose durable copies has it counted?',
     });
   }
@@ -226,7 +226,7 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'not-caught-up',
       rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
-      evidence: `${s(withinMs)} after everything was mended, ${this.#difference(other, nodes[0] as NodeId)}; ${this.describe()}`,
+      evidence: `${formatSeconds(withinMs)} after everything was mended, ${this.#difference(other, nodes[0] as NodeId)}; ${this.describe()}`,
       lookAt: 'what does the primary send to a follower whose log is not what it expected?',
     });
   }
@@ -254,7 +254,7 @@ export class ReplicaWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every call of a client ends within 5 s (handout, The contract)',
-      evidence: `${this.#history.pending.size} calls are open at ${s(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${s(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
+      evidence: `${this.#history.pending.size} calls are open at ${formatSeconds(nowMs + ANSWER_WITHIN_MS)}, the first is ${first?.input.kind} ${first?.input.key} of ${first?.client}, since ${formatSeconds(first?.callAt ?? 0)}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client.split('.')[0] as NodeId) : ''}`,
       lookAt: 'which promise does nobody settle when the primary changes?',
     });
   }

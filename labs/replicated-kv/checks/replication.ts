@@ -5,7 +5,7 @@
  */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { AppendArgs, Entry, Epoch, InstallArgs, LogIndex, Mode, Place } from '../contract.ts';
 import type {
   EmitArguments,
@@ -117,11 +117,11 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
-        evidence: `${from} had ${promised.how}; at ${s(context.nowMs)} it said ok to an ${method} of epoch ${epoch}`,
+        evidence: `${from} had ${promised.how}; at ${formatSeconds(context.nowMs)} it said ok to an ${method} of epoch ${epoch}`,
         lookAt: 'where is the promise, and who looks at it before anything is taken?',
       });
     }
-    const how = `said ok to an ${method} of epoch ${epoch} at ${s(context.nowMs)}`;
+    const how = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
     this.#promise(from, { epoch, how, upTo: end.index });
     const before = this.#acks.get(`${from} ${epoch}`);
     if (before === undefined || before.end.index <= end.index) {
@@ -145,7 +145,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'commit-too-early',
       rule: 'What is called committed has as many copies as the mode demands (contract, AppendArgs and Mode)',
-      evidence: `${from}, primary of epoch ${epoch}, called everything up to index ${commit} committed at ${s(context.nowMs)}; ${this.#describeCopies(epoch, from)}`,
+      evidence: `${from}, primary of epoch ${epoch}, called everything up to index ${commit} committed at ${formatSeconds(context.nowMs)}; ${this.#describeCopies(epoch, from)}`,
       lookAt:
         'which replies say that an entry is on another disk, and how far does each of them go?',
     });
@@ -165,7 +165,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'too-few-copies',
       rule: `In mode ${mode} a put waits for ${mode === 'sync' ? 'all' : 'more than half of the'} replicas to have it (contract, Mode)`,
-      evidence: `${from} acknowledged ${key}=${value} (index ${entry.index}, epoch ${entry.epoch}) at ${s(context.nowMs)}; ${this.#describeCopies(entry.epoch, primary)}`,
+      evidence: `${from} acknowledged ${key}=${value} (index ${entry.index}, epoch ${entry.epoch}) at ${formatSeconds(context.nowMs)}; ${this.#describeCopies(entry.epoch, primary)}`,
       lookAt:
         'which replies say that an entry is on another disk, and how far does each of them go?',
     });
@@ -189,7 +189,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     const { epoch } = args;
     const { ok, last } = body;
     if (!ok) return;
-    const how = `promised itself to epoch ${epoch} at ${s(context.nowMs)}`;
+    const how = `promised itself to epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
     this.#promise(from, { epoch, how, upTo: last.index });
     const ack = this.#latest.get(from);
     if (!ack || (this.#highestEpochs.get(from) ?? 0) > ack.epoch || last.index >= ack.end.index)
@@ -198,7 +198,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
       kind: 'safety',
       ruleId: 'fence-too-low',
       rule: 'A replica answers a fence with the end of its log, committed or not (contract, FenceReply)',
-      evidence: `at ${s(ack.atMs)} ${from} said that it had everything up to index ${ack.end.index}; at ${s(context.nowMs)} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
+      evidence: `at ${formatSeconds(ack.atMs)} ${from} said that it had everything up to index ${ack.end.index}; at ${formatSeconds(context.nowMs)} it answered the fence of epoch ${epoch} that its log ended at index ${last.index}`,
       lookAt: 'an entry that is on this disk and not known to be committed: who may count on it?',
     });
   }
@@ -242,7 +242,7 @@ export function atMostOnce(): Invariant<ReplicatedKvContract> {
           kind: 'safety',
           ruleId: 'done-twice',
           rule: 'A put that was answered with not-primary is certainly not done (contract, PutReply)',
-          evidence: `${put} was put once, and is in the log twice: ${first.node} applied it at index ${first.entry.index} at ${s(first.atMs)}, ${node} at index ${entry.index} at ${s(context.nowMs)}`,
+          evidence: `${put} was put once, and is in the log twice: ${first.node} applied it at index ${first.entry.index} at ${formatSeconds(first.atMs)}, ${node} at index ${entry.index} at ${formatSeconds(context.nowMs)}`,
           lookAt: 'which answer made the client ask again, and what became of the first try?',
         });
       }

@@ -6,7 +6,7 @@
 
 import { type Cluster, type DescribedOperation, type NodeId, randomName } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Entry, ReadResult } from '../contract.ts';
 import { type Put, replicaWorkload } from './replica-workload.ts';
 import type { ReplicatedKvContract } from './types.ts';
@@ -106,7 +106,7 @@ export class SessionWorkload {
     operation: DescribedOperation,
   ): void {
     const { client } = operation;
-    const at = s(this.#cluster.nowMs);
+    const at = formatSeconds(this.#cluster.nowMs);
     if (observed !== undefined && !(version >= observed.version))
       this.#cluster.fail({
         kind: 'safety',
@@ -146,7 +146,7 @@ export class SessionWorkload {
       kind: 'liveness',
       ruleId: 'no-read',
       rule: 'A replica that is up to date answers reads (contract, ClientLike.read)',
-      evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${s(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(last)}`,
+      evidence: `${situation}: ${client} read ${put.key} from ${replica} for ${formatSeconds(this.#cluster.nowMs - startMs)}, expected ${put.value}, and got ${JSON.stringify(last)}`,
       lookAt: 'what does a follower wait for, and who tells it?',
     });
   }

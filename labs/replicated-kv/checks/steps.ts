@@ -1,7 +1,7 @@
 /** Steps that several scenarios share. */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Mode } from '../contract.ts';
 import type { Put } from './replica-workload.ts';
 import { FAILOVER_WITHIN_MS, replicaWorkload } from './replica-workload.ts';
@@ -67,7 +67,7 @@ export function nextView(cluster: Cluster<ReplicatedKvContract>, epoch: number):
     kind: 'liveness',
     ruleId: 'no-failover',
     rule: 'More than half of the replicas answer the fence of the view service (contract, FenceReply)',
-    evidence: `no view after epoch ${epoch} within ${s(FAILOVER_WITHIN_MS)}: ${workload.describe()}`,
+    evidence: `no view after epoch ${epoch} within ${formatSeconds(FAILOVER_WITHIN_MS)}: ${workload.describe()}`,
     lookAt: 'which replica can promise itself to the new epoch, and does it say so?',
   });
 }

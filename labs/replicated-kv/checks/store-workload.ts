@@ -4,7 +4,7 @@
  * maps to the keys of a run.
  */
 import { type Cluster, kv, type NodeId, type Operation, randomName } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 
 /** A put or get on a store that is up, with a disk that works, ends within this time. */
@@ -106,7 +106,7 @@ export class StoreWorkload {
         kind: 'safety',
         ruleId: 'not-corrupt',
         rule: 'A crash is not corruption: what it leaves unfinished is cut away (contract, StoreError)',
-        evidence: `${store} says at ${s(this.#cluster.nowMs)} that its disk is corrupt; it only crashed${this.#describeFsyncFailure(store)}`,
+        evidence: `${store} says at ${formatSeconds(this.#cluster.nowMs)} that its disk is corrupt; it only crashed${this.#describeFsyncFailure(store)}`,
         lookAt: hasFailed
           ? 'what is in a file where an fsync has failed, and what does a reader find behind that?'
           : 'what does a crash leave at the end of a file, and how does a reader recognise it?',
@@ -149,14 +149,16 @@ export class StoreWorkload {
       kind: 'safety',
       ruleId: 'durability',
       rule: 'Durability: what was acknowledged is found by every later get (contract, StoreLike.put)',
-      evidence: `${store} acknowledged ${key}=${latest.value} at ${s(latest.returnAt)}; a get at ${s(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
+      evidence: `${store} acknowledged ${key}=${latest.value} at ${formatSeconds(latest.returnAt)}; a get at ${formatSeconds(callAt)} found ${value === null ? 'nothing' : `${value}, an older value`}${this.#describeFsyncFailure(store)}`,
       ...(this.#lookAt ? { lookAt: this.#lookAt } : {}),
     });
   }
 
   #describeFsyncFailure(store: NodeId): string {
     const atMs = this.#failedAt.get(store);
-    return atMs === undefined ? '' : `; the first fsync after ${s(atMs)} was made to fail`;
+    return atMs === undefined
+      ? ''
+      : `; the first fsync after ${formatSeconds(atMs)} was made to fail`;
   }
 
   /** The next fsync of this store fails. */
@@ -262,7 +264,7 @@ export class StoreWorkload {
       kind: 'liveness',
       ruleId: 'no-answer',
       rule: 'Every put and get of a store that is up is answered (contract, StoreLike)',
-      evidence: `${store} answered no put from ${s(sinceMs)} to ${s(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${s(first?.callAt ?? 0)}`,
+      evidence: `${store} answered no put from ${formatSeconds(sinceMs)} to ${formatSeconds(this.#cluster.nowMs)}; ${first?.input.kind} ${first?.input.key} has been open since ${formatSeconds(first?.callAt ?? 0)}`,
       lookAt: 'who waits, and for what: an fsync, a batch, or a promise that nobody resolves?',
     });
   }

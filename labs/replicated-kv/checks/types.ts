@@ -1,4 +1,6 @@
-/** The lab's contract as the grader sees it. `wellFormed` validates messages and outputs against it. */
+/**
+ * The lab's contract as the grader sees it. `wellFormed` validates messages and outputs against it.
+ */
 import type { Invariant, MessageOf } from 'faultlab';
 import type {
   ClientLike,

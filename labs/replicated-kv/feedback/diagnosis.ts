@@ -3,7 +3,7 @@
  * messages of replicas around a failover.
  */
 import type { Diagnosis, FailedRun, NodeId } from 'faultlab';
-import { between, exchangesOf, type Trace, withoutRepeats } from '../../kit/exchanges.ts';
+import { between, exchangesOf, mergeRepeats, type Trace } from '../../kit/exchanges.ts';
 import type { AppendArgs, AppendReply, InstallArgs } from '../contract.ts';
 import { diagnoseDisagreement } from './disagreement.ts';
 import { diagnoseFiles } from './files.ts';
@@ -41,7 +41,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
       return diagnoseReplication(trace, undefined);
     case 'done-twice': {
       const puts = exchangesOf(trace, (method) => method === 'put');
-      return { title: 'The last puts', moments: withoutRepeats(puts.slice(-8).map(messageEntry)) };
+      return { title: 'The last puts', moments: mergeRepeats(puts.slice(-8).map(messageEntry)) };
     }
     case 'linearizability': {
       const get = finding.core?.find(({ isCulprit }) => isCulprit);
@@ -65,7 +65,7 @@ function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis 
   );
   return {
     title: 'The last fences, appends and installs',
-    moments: withoutRepeats([...fences, ...copies.slice(-4)].map(messageEntry)),
+    moments: mergeRepeats([...fences, ...copies.slice(-4)].map(messageEntry)),
   };
 }
 

@@ -3,7 +3,7 @@
  * and the step in which each applied its entry.
  */
 import type { Diagnosis, NodeId } from 'faultlab';
-import { type Exchange, exchangesOf, type Trace, toldEvent } from '../../kit/exchanges.ts';
+import { type Exchange, eventEntry, exchangesOf, type Trace } from '../../kit/exchanges.ts';
 import type { AppendArgs, Entry, FenceArgs, FenceReply, Place, View } from '../contract.ts';
 import { formatPosition, messageEntry } from './format.ts';
 
@@ -46,7 +46,7 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
     : undefined;
   return {
     title: `The last fence, and where each applied index ${entryOf(first)?.index}`,
-    moments: [...[...fences, ...appends].map(messageEntry), toldEvent(first), toldEvent(second)],
+    moments: [...[...fences, ...appends].map(messageEntry), eventEntry(first), eventEntry(second)],
     lookAt:
       whyWrongPrimary(fences, view?.primary) ??
       whyFollowerDiverged(second, appendAt(second)) ??

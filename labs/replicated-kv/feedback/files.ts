@@ -1,7 +1,7 @@
 /** Diagnoses a node whose files lack data: shows its disk operations and asks about them. */
 import type { Diagnosis, NodeId } from 'faultlab';
-import { timeOf } from '../../kit/calls.ts';
-import { type Trace, toldEvent } from '../../kit/exchanges.ts';
+import { formatTimestamp } from '../../kit/calls.ts';
+import { eventEntry, type Trace } from '../../kit/exchanges.ts';
 import { unsafeReplacement } from '../../kit/files.ts';
 
 type Event = Trace[number];
@@ -38,7 +38,7 @@ export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis
       .find((event) => event.node === node && event.facts.answered?.method === 'put');
   return {
     title: `What ${node} did to its files (only around errors, renames and crashes)`,
-    moments: trace.filter((event) => included.has(event) || event === answer).map(toldEvent),
+    moments: trace.filter((event) => included.has(event) || event === answer).map(eventEntry),
     lookAt: afterRot(own) ?? afterError(own, answer) ?? afterCrash(own),
   };
 }
@@ -92,7 +92,7 @@ function afterCrash(own: Trace): string | undefined {
   const torn = before.findLastIndex(({ facts }) => facts.lostOperations);
   const next = before.slice(torn + 1).find(isDiskRequest('append', 'write', 'truncate'));
   if (torn >= 0 && next && isDiskRequest('append')(next))
-    return `the next life appended after the crash at ${timeOf(before[torn]?.atMs ?? 0)}: what did its boot do with a torn end?`;
+    return `the next life appended after the crash at ${formatTimestamp(before[torn]?.atMs ?? 0)}: what did its boot do with a torn end?`;
   const read = own.slice(last).findLast(isDiskRequest('read'))?.facts.request?.file;
   const appended = before.findLast(isDiskRequest('append'))?.facts.request?.file;
   if (

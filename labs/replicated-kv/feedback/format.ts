@@ -1,6 +1,6 @@
 /** Formats messages briefly, with the fields that determine what their receiver does. */
 import type { SimulatedLab, TimelineEntry, WireMessage } from 'faultlab';
-import { type Exchange, outcomeWords, toldExchange } from '../../kit/exchanges.ts';
+import { describeOutcome, type Exchange, exchangeEntry } from '../../kit/exchanges.ts';
 import type {
   AppendArgs,
   AppendReply,
@@ -64,6 +64,6 @@ export function messageEntry(exchange: Exchange): TimelineEntry {
   const { method, args } = exchange;
   const format = (kind: WireMessage['kind'], body: unknown) =>
     messageFormatters[method]?.({ kind, body } as WireMessage) ?? '…';
-  const outcome = outcomeWords(exchange, (body) => format('reply', body));
-  return toldExchange(exchange, `${method} (${format('request', args)})`, outcome);
+  const outcome = describeOutcome(exchange, (body) => format('reply', body));
+  return exchangeEntry(exchange, `${method} (${format('request', args)})`, outcome);
 }

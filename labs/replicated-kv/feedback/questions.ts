@@ -7,8 +7,8 @@ import {
   callOf,
   citeEvent,
   type Explain,
-  type Figure,
   growsUpTo,
+  type Measurement,
   predict,
   question,
   type RunEvent,
@@ -46,7 +46,7 @@ const group = question('group', (run) => {
 });
 
 /** The fsyncs while twenty callers put, from their first answer to their last. */
-function fsyncs(run: RunRecord): Figure[] {
+function fsyncs(run: RunRecord): Measurement[] {
   const puts = run.all('return').filter((answer) => isPut(answer, run));
   const [first, last] = [puts[1], puts[PUTS]];
   if (first === undefined || last === undefined) return [];
@@ -144,7 +144,7 @@ const deposed = question('deposed', (run) => {
 });
 
 /** The latency of each successful put. */
-function puts(run: RunRecord): Figure[] {
+function puts(run: RunRecord): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
     const result = answer.facts.answered?.value as PutResult | undefined;

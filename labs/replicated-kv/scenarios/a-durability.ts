@@ -1,7 +1,7 @@
 /** Part A: durability on one disk, and its cost. */
 
 import type { Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { DIRECTED, DISK_RACES, STORE_SWEEP } from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -79,19 +79,21 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
         cluster.boundaryCount(s1, 'fsync') - before,
         cluster.nowMs - startMs,
       ];
-      cluster.reportMetric(`400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${s(tookMs)}`);
+      cluster.reportMetric(
+        `400 puts by 20 callers: ${fsyncs} fsyncs of 10 ms, ${formatSeconds(tookMs)}`,
+      );
       const rule = '400 puts by 20 callers cost at most 100 fsyncs (handout, The contract)';
       cluster.expect(fsyncs <= 100, {
         kind: 'contract',
         ruleId: 'no-group-commit',
         rule,
-        evidence: `${fsyncs} fsyncs, in ${s(tookMs)}`,
+        evidence: `${fsyncs} fsyncs, in ${formatSeconds(tookMs)}`,
       });
       cluster.expect(tookMs <= 1200, {
         kind: 'liveness',
         ruleId: 'slow-commit',
         rule: '400 puts by 20 callers, with an fsync of 10 ms, take at most 1.2 s (handout, The contract)',
-        evidence: `they took ${s(tookMs)}, with ${fsyncs} fsyncs`,
+        evidence: `they took ${formatSeconds(tookMs)}, with ${fsyncs} fsyncs`,
       });
       const alone = cluster.boundaryCount(s1, 'fsync');
       workload.work(s1, { callers: 1, puts: 50, keys: 10 });

@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { checkReplier } from '../checks/acknowledgements.ts';
 import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
 import { DIRECTED, RANDOM_B } from '../checks/seeds.ts';
@@ -39,7 +39,7 @@ function expectAcknowledgedPuts(cluster: Cluster<ReplicatedKvContract>, node: No
     cluster,
     lost === undefined,
     'in mode quorum what was acknowledged comes to be on every replica in reach',
-    `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
+    `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
     'who has confirmed that this put is in a log?',
   );
 }
@@ -96,7 +96,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
           cluster,
           lost.length === 0,
           'in mode sync every replica has all that was acknowledged',
-          `power was lost at ${s(cluster.nowMs)}; ${node} came back without ${formatPuts(lost)}, which were acknowledged`,
+          `power was lost at ${formatSeconds(cluster.nowMs)}; ${node} came back without ${formatPuts(lost)}, which were acknowledged`,
           'what does a follower do before it replies, and how many replies does the primary count?',
         );
       }
@@ -121,7 +121,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode sync a put waits for every replica (contract, Mode)',
-        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${s(put.atMs)}`,
+        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${formatSeconds(put.atMs)}`,
       });
       cluster.heal();
       workload.expectPut(c1, 'a3', `${n3} is back`, RECOVERY_WITHIN_MS);
@@ -149,7 +149,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode quorum a put waits for more than half of the replicas (contract, Mode)',
-        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${s(alone.atMs)}`,
+        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${formatSeconds(alone.atMs)}`,
       });
       rebootAllIsolated(cluster);
       for (const put of workload.puts.filter(({ result }) => result?.ok)) {
@@ -158,7 +158,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
           cluster,
           holders.length >= 2,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${put.key}=${put.value} was acknowledged at ${s(put.atMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
+          `${put.key}=${put.value} was acknowledged at ${formatSeconds(put.atMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
           'is the copy on the disk of the follower when it replies?',
         );
       }
@@ -416,7 +416,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
           cluster,
           lost.length === 0,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${s(lost[0]?.atMs ?? 0)}; ${node}, ${why}, came back from a power loss without it`,
+          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${formatSeconds(lost[0]?.atMs ?? 0)}; ${node}, ${why}, came back from a power loss without it`,
           'which fsync says that this entry is on the disk?',
         );
       };

@@ -1,7 +1,7 @@
 /** Part C: deposed primaries, and their leftover entries and messages. */
 
 import type { NodeId, Scenario } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { FAILOVER_WITHIN_MS } from '../checks/replica-workload.ts';
 import { DIRECTED } from '../checks/seeds.ts';
 import {
@@ -108,7 +108,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
-        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${s(put.atMs)}, and ${workload.primary}, the new primary, has not heard of it`,
+        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${formatSeconds(put.atMs)}, and ${workload.primary}, the new primary, has not heard of it`,
       });
       cluster.filter(undefined);
       cluster.heal();
@@ -185,7 +185,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'lost-in-failover',
         rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
+        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
       });
       for (const node of [second, third]) cluster.restart(node);
       workload.settle();

@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import {
   FAILOVER_WITHIN_MS,
   RECOVERY_WITHIN_MS,
@@ -34,7 +34,7 @@ function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
     kind: 'safety',
     ruleId: 'lost-in-failover',
     rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${s(lost?.atMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
+    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
     lookAt: 'which of the reported logs has everything?',
   });
 }
@@ -312,7 +312,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
-        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${s(put.atMs)}`,
+        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${formatSeconds(put.atMs)}`,
       });
       cluster.heal();
       workload.settle();
@@ -424,7 +424,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'lost-too-much',
         rule: 'In mode async a failover loses only the end that no replica had (contract, Mode)',
-        evidence: `${n3} was in touch until ${s(cutMs)}; ${early?.key}, acknowledged at ${s(early?.atMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
+        evidence: `${n3} was in touch until ${formatSeconds(cutMs)}; ${early?.key}, acknowledged at ${formatSeconds(early?.atMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
       });
       cluster.heal();
       cluster.restart(n1);

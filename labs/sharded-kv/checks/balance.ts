@@ -3,8 +3,8 @@
 import type { Cluster } from 'faultlab';
 import type { Change, Config, GroupId } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
-import { describeOperation } from '../workload.ts';
 import type { ShardedKvContract } from './types.ts';
+import { describeOperation } from './workload.ts';
 
 /** How many shards each group of a configuration has. */
 function loads({ shards, groups }: Config): Map<GroupId, number> {

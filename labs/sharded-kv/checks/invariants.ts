@@ -4,8 +4,8 @@
  */
 
 import type { Invariant, NodeId } from 'faultlab';
+import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
-import { s } from '../../kit/words.ts';
 import type { GroupId, Shard, Split } from '../contract.ts';
 import { formatShards } from '../feedback/format.ts';
 import type { ShardedKvContract } from './types.ts';
@@ -54,7 +54,7 @@ function sameStatePerIndex(): Invariant<ShardedKvContract> {
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log are in the same state (Raft §2)',
-        evidence: `after index ${index}, ${node} has another state at ${s(context.nowMs)} than ${earlier.node} had at ${s(earlier.atMs)}: ${difference(value, earlier.value)}${since}`,
+        evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${earlier.node} had at ${formatSeconds(earlier.atMs)}: ${difference(value, earlier.value)}${since}`,
         lookAt:
           restorer === undefined
             ? 'what does apply use that is not in the log, and what changes the state outside of apply?'
@@ -97,7 +97,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'config-skipped',
           rule: 'A group goes through all configurations, one after the other (handout, Part C)',
-          evidence: `group ${group} went from config ${num} to ${applied.num} at ${s(context.nowMs)} (index ${applied.index}, first on ${node})`,
+          evidence: `group ${group} went from config ${num} to ${applied.num} at ${formatSeconds(context.nowMs)} (index ${applied.index}, first on ${node})`,
           lookAt:
             applied.num < num
               ? 'what does apply do with a configuration that is in the log twice?'
@@ -111,7 +111,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'not-owner',
           rule: 'A group serves only what its configuration gives to it (handout, The contract)',
-          evidence: `at ${s(context.nowMs)} group ${group} is at config ${applied.num} and serves ${formatShards(unowned)}, which that config gives to ${unowned.map((shard) => owners[shard]).join(', ')}`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} is at config ${applied.num} and serves ${formatShards(unowned)}, which that config gives to ${unowned.map((shard) => owners[shard]).join(', ')}`,
           lookAt: 'at which entry does a group stop serving a shard?',
         });
       }
@@ -128,7 +128,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'half-a-shard',
           rule: 'A group that serves a shard when it is split serves both halves from the same entry on (handout, Part G)',
-          evidence: `at ${s(context.nowMs)} group ${group} comes to config ${applied.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(applied.serving)}`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} comes to config ${applied.num}, in which ${formatShards([shard])} is made of ${formatShards([of])}, and serves ${formatShards(applied.serving)}`,
           lookAt: 'who has to be asked for what was in the same log all along?',
         });
       }
@@ -142,7 +142,7 @@ function singleOwner(): Invariant<ShardedKvContract> {
           kind: 'safety',
           ruleId: 'two-owners',
           rule: 'At no time do two groups serve one shard (handout, The contract)',
-          evidence: `at ${s(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(both)}, and so does ${other} (config ${state.num}, since ${s(state.atMs)})`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(both)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
           lookAt: 'what must the old owner have done before the new one may serve?',
         });
       }

@@ -5,10 +5,10 @@
 
 import type { Cluster, NodeId } from 'faultlab';
 import type { GroupId } from '../contract.ts';
-import { sharded } from '../workload.ts';
 import { isClient } from './nemesis.ts';
 import type { ShardedKvContract } from './types.ts';
 import { CONTROLLERS, groupOf } from './view.ts';
+import { shardWorkload } from './workload.ts';
 
 const SERVICE_MS = 8;
 /** How long a measurement takes. */
@@ -62,7 +62,7 @@ export class LoadMeter {
    * are no writes, because their latency may depend on clocks instead of load.
    */
   measure({ hot, other }: { hot: readonly string[]; other: string }): Load {
-    const workload = sharded(this.#cluster);
+    const workload = shardWorkload(this.#cluster);
     const since = this.#cluster.nowMs;
     const before = { p: this.#count('p'), q: this.#count('q') };
     const [, neighbour = '', ...hotClients] = this.#cluster.clients;

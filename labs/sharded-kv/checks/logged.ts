@@ -4,7 +4,7 @@
  */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
 
@@ -29,7 +29,7 @@ export function expectLogged(
     kind: 'safety',
     ruleId: 'not-logged',
     rule: 'A write is answered once the owner of its shard has applied its entry (handout, The contract)',
-    evidence: `${client} was told at ${s(cluster.nowMs)} that its ${what} is done, and since it asked, at ${s(callAt)}, no group has applied anything`,
+    evidence: `${client} was told at ${formatSeconds(cluster.nowMs)} that its ${what} is done, and since it asked, at ${formatSeconds(callAt)}, no group has applied anything`,
     lookAt: 'who decided that it was done, and what had become of its entry by then?',
   });
 }

@@ -17,14 +17,14 @@ import {
 import {
   crashAll,
   cutBetween,
-  calm as healCluster,
+  healAll as healCluster,
   leaderFaults,
   restartAll,
 } from '../../kit/faults.ts';
 import type { GroupId, Shard } from '../contract.ts';
-import { keyIn, sharded } from '../workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { CONTROLLERS, groupOf, view } from './view.ts';
+import { keyIn, shardWorkload } from './workload.ts';
 
 export const isClient = (node: NodeId) => groupOf(node) === 'c';
 
@@ -62,26 +62,26 @@ interface TimedGroupArgs extends GroupArgs {
 
 /** The actions of random plans. Leader faults hit the current leader of a group. */
 export const actions = {
-  begin: (cluster) => void sharded(cluster).join('p', 'q'),
+  begin: (cluster) => void shardWorkload(cluster).join('p', 'q'),
   ask(cluster, { client, kind, shard }: OperationStep) {
-    const workload = sharded(cluster);
+    const workload = shardWorkload(cluster);
     // A client has one operation at a time: a step that comes meanwhile is skipped.
     if (workload.isBusy(client)) return;
     const key = keyIn(cluster, shard);
-    if (kind === 'get') workload.ask(client, { kind, key });
+    if (kind === 'get') workload.invoke(client, { kind, key });
     else workload.append(client, key);
   },
   /** Toggles a group's membership, so that the step stays valid in a shrunk plan. */
   joinOrLeave(cluster, { client, group }: GroupArgs & { readonly client: NodeId }) {
-    const workload = sharded(cluster);
+    const workload = shardWorkload(cluster);
     if (workload.isBusy(client)) return;
     const isIn = Object.hasOwn(view(cluster).latest.groups, group);
-    if (isIn) workload.ask(client, { kind: 'leave', groups: [group] });
-    else workload.ask(client, { kind: 'join', groups: workload.groupsOf(group) });
+    if (isIn) workload.invoke(client, { kind: 'leave', groups: [group] });
+    else workload.invoke(client, { kind: 'join', groups: workload.groupsOf(group) });
   },
   move(cluster, { client, shard, group }: Omit<OperationStep, 'kind'> & GroupArgs) {
-    const workload = sharded(cluster);
-    if (!workload.isBusy(client)) workload.ask(client, { kind: 'move', shard, group });
+    const workload = shardWorkload(cluster);
+    if (!workload.isBusy(client)) workload.invoke(client, { kind: 'move', shard, group });
   },
   ...leaderFaults((cluster, { group }: GroupArgs) => view(cluster).leaderOf(group)),
   /** Cuts all links between two groups. */

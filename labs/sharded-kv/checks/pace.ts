@@ -4,12 +4,12 @@
  */
 
 import type { Cluster, NodeId } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import type { Shard } from '../contract.ts';
 import { formatShards } from '../feedback/format.ts';
-import { ANSWER_WITHIN_MS, type KeyOperation, keyIn, sharded } from '../workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
+import { ANSWER_WITHIN_MS, type KeyOperation, keyIn, shardWorkload } from './workload.ts';
 
 /**
  * The handout's limit: this multiple of the baseline, plus some time to find the new leader or
@@ -30,7 +30,7 @@ interface Progress {
 
 /** Each client reads a key of each shard and appends to it, one after the other. */
 function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): Progress {
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const progress = { total: 2 * clients.length * shards.length, ended: 0 };
   for (const client of clients) {
     const todo = cluster.draw.shuffle(shards).flatMap((shard): KeyOperation[] => {
@@ -45,7 +45,7 @@ function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): 
       if (workload.isBusy(client)) return cluster.after(10, next);
       const operation = todo.shift();
       if (operation === undefined) return;
-      workload.ask(client, operation, () => {
+      workload.invoke(client, operation, () => {
         progress.ended++;
         cluster.after(1, next);
       });
@@ -62,7 +62,7 @@ export function measurePace(cluster: Cluster<ShardedKvContract>, work: Work): nu
   while (progress.ended < progress.total) {
     const { ended } = progress;
     if (!cluster.runUntil(() => progress.ended > ended, ANSWER_WITHIN_MS))
-      sharded(cluster).failUnanswered(ANSWER_WITHIN_MS);
+      shardWorkload(cluster).failUnanswered(ANSWER_WITHIN_MS);
   }
   cluster.run(1);
   return (cluster.nowMs - sinceMs) / work.shards.length;
@@ -91,7 +91,7 @@ export function expectPace(
     kind: 'liveness',
     ruleId,
     rule,
-    evidence: `${why}: of ${progress.total} operations on ${formatShards(work.shards)}, which need not wait for that, ${progress.ended} ended in ${s(limitMs)}; before, all took ${s(usualMs)}; ${view(cluster).describe()}`,
+    evidence: `${why}: of ${progress.total} operations on ${formatShards(work.shards)}, which need not wait for that, ${progress.ended} ended in ${formatSeconds(limitMs)}; before, all took ${formatSeconds(usualMs)}; ${view(cluster).describe()}`,
   });
   cluster.run(1);
 }

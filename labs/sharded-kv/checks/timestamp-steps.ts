@@ -2,10 +2,10 @@
 
 import type { Cluster, NodeId } from 'faultlab';
 import { type GroupId, MAX_OFFSET_MS } from '../contract.ts';
-import { fourKeys, sharded } from '../workload.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
+import { fourKeys, shardWorkload } from './workload.ts';
 
 /**
  * The clock offset, as a share of the bound, at which no request may be refused. The rest is a
@@ -52,8 +52,8 @@ export function finishTimes(
   const { c1 } = cluster.ids;
   const store = timestampWorkload(cluster);
   store.settle();
-  sharded(cluster).settle();
-  sharded(cluster).expectSettled();
+  shardWorkload(cluster).settle();
+  shardWorkload(cluster).expectSettled();
   const read = (count: number) => {
     store.readAgain(c1, count);
     store.snapshot(c1, keys);
@@ -61,6 +61,6 @@ export function finishTimes(
     store.expectConsistent();
   };
   read(8);
-  sharded(cluster).loseLeaders(c1);
+  shardWorkload(cluster).loseLeaders(c1);
   read(2);
 }

@@ -5,13 +5,13 @@
 
 import type { Cluster, NodeId } from 'faultlab';
 import { runClosedLoop } from '../../kit/clients.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
 import { aboutOperations } from '../feedback/suspects.ts';
-import { ANSWER_WITHIN_MS, firstValue } from '../workload.ts';
 import { expectLogged, newCall } from './logged.ts';
 import type { ShardedKvContract } from './types.ts';
+import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
 interface Write {
   readonly client: NodeId;
@@ -132,7 +132,7 @@ export class TimestampWorkload {
     this.#cluster.expect(this.mayRefuse, {
       kind: 'contract',
       ruleId: 'refused',
-      evidence: `${client}: ${what} was rejected at ${s(this.#cluster.nowMs)} with ${error}`,
+      evidence: `${client}: ${what} was rejected at ${formatSeconds(this.#cluster.nowMs)} with ${error}`,
       ...(method === 'putAt' ? WRITE_REFUSED : READ_REFUSED),
     });
   }
@@ -154,7 +154,7 @@ export class TimestampWorkload {
       kind: 'safety',
       ruleId: 'far-future',
       rule: 'No write gets a time that is more than 2 × MAX_OFFSET_MS in the future (contract, MAX_OFFSET_MS)',
-      evidence: `${client} was told at ${s(nowMs)} that it wrote ${key} at ${formatHlc(this.#cluster, at)}, which is ${s(aheadMs)} ahead`,
+      evidence: `${client} was told at ${formatSeconds(nowMs)} that it wrote ${key} at ${formatHlc(this.#cluster, at)}, which is ${formatSeconds(aheadMs)} ahead`,
       lookAt:
         'who has brought this time into the shard, and which clock could have told that it is wrong?',
     });
@@ -244,7 +244,7 @@ export class TimestampWorkload {
     const value = read.values[read.keys.indexOf(key)] as string;
     const keyWrites = this.writes.filter((write) => write.key === key);
     const returned = keyWrites.find((write) => write.value === value);
-    const where = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${s(read.callAt)}, told ${s(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
+    const where = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
     const fail = (ruleId: string, rule: string, evidence: string, lookAt: string, other?: Write) =>
       this.#cluster.fail({
         kind: 'safety',
@@ -276,7 +276,7 @@ export class TimestampWorkload {
       fail(
         'snapshot-inconsistent',
         'A snapshot at a time shows everything up to then, in all shards (handout, Part E)',
-        `but ${missed.client} had written "${missed.value}" at ${formatHlc(this.#cluster, missed.at)} (asked ${s(missed.callAt)}, told ${s(missed.returnAt)})`,
+        `but ${missed.client} had written "${missed.value}" at ${formatHlc(this.#cluster, missed.at)} (asked ${formatSeconds(missed.callAt)}, told ${formatSeconds(missed.returnAt)})`,
         returned !== undefined && missed.returnAt < returned.callAt
           ? 'the later write got the earlier time: what does a shard go by when it gives a time, and does that survive a move or a split?'
           : missed.returnAt < read.callAt
@@ -292,7 +292,7 @@ export class TimestampWorkload {
       fail(
         'snapshot-stale',
         'A snapshot shows every write that was acknowledged before it was asked for (contract, TimedKv)',
-        `"${unseen.value}" had been acknowledged to ${unseen.client} at ${s(unseen.returnAt)}, with the time ${formatHlc(this.#cluster, unseen.at)}`,
+        `"${unseen.value}" had been acknowledged to ${unseen.client} at ${formatSeconds(unseen.returnAt)}, with the time ${formatHlc(this.#cluster, unseen.at)}`,
         'how far may the clock of the writer be ahead of that of the reader?',
         unseen,
       );
@@ -312,7 +312,7 @@ export class TimestampWorkload {
           ruleId: 'not-repeatable',
           about: aboutOperations([key], before, read),
           rule: 'What was read at a time stays as it was: nothing is added to a time that somebody has read (handout, Part E)',
-          evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${before.client} was told at ${s(before.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${s(read.returnAt)}`,
+          evidence: `${key} at ${formatHlc(this.#cluster, read.at)} was ${formatReadValue(value as string)} when ${before.client} was told at ${formatSeconds(before.returnAt)}, and ${formatReadValue(read.values[i] as string)} when ${read.client} was told at ${formatSeconds(read.returnAt)}`,
           lookAt:
             'who knows that somebody has read at this time, once another node leads or another group owns the shard?',
         });
@@ -333,7 +333,7 @@ export class TimestampWorkload {
           ruleId: 'time-backwards',
           about: aboutOperations([event.key], event),
           rule: 'What a client writes has a time after all that it has seen (contract, TimedKv)',
-          evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${s(callAt)}); it had been told of ${formatHlc(this.#cluster, before.at)} at ${s(before.returnAt)}`,
+          evidence: `${client} wrote ${event.key} "${event.value}" at ${formatHlc(this.#cluster, at)} (asked ${formatSeconds(callAt)}); it had been told of ${formatHlc(this.#cluster, before.at)} at ${formatSeconds(before.returnAt)}`,
           lookAt: 'how does a server learn which times its client has seen?',
         });
       }
@@ -354,7 +354,7 @@ export class TimestampWorkload {
           ruleId: 'versions-backwards',
           about: aboutOperations([later.key], earlier, later),
           rule: 'The versions of a key have increasing times (handout, Part E)',
-          evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${s(earlier.returnAt)} with the time ${formatHlc(this.#cluster, earlier.at)}; "${later.value}", asked at ${s(later.callAt)}, got ${formatHlc(this.#cluster, later.at)}`,
+          evidence: `${earlier.key}: "${earlier.value}" was acknowledged at ${formatSeconds(earlier.returnAt)} with the time ${formatHlc(this.#cluster, earlier.at)}; "${later.value}", asked at ${formatSeconds(later.callAt)}, got ${formatHlc(this.#cluster, later.at)}`,
           lookAt: 'what must be known about a shard to give the next version a time?',
         });
       }

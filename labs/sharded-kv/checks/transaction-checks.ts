@@ -3,10 +3,10 @@
 import type { Cluster } from 'faultlab';
 import { formatHlc } from '../feedback/format.ts';
 import { aboutOperations } from '../feedback/suspects.ts';
-import { fourKeys, sharded } from '../workload.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
+import { fourKeys, shardWorkload } from './workload.ts';
 
 /** Checks that every snapshot shows all writes of a transaction or none. */
 function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
@@ -42,11 +42,11 @@ export function finishTransactions(
   const work = transactionWorkload(cluster);
   work.settle();
   timestampWorkload(cluster).settle();
-  sharded(cluster).settle();
-  sharded(cluster).expectSettled();
-  const { reader } = sharded(cluster);
+  shardWorkload(cluster).settle();
+  shardWorkload(cluster).expectSettled();
+  const { reader } = shardWorkload(cluster);
   work.finish(reader, keys);
   expectAtomicSnapshots(cluster);
-  sharded(cluster).loseLeaders(reader);
+  shardWorkload(cluster).loseLeaders(reader);
   work.finish(reader, keys);
 }

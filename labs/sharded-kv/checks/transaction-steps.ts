@@ -8,12 +8,12 @@ import { cutBetween } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { type GroupId, MAX_OFFSET_MS, type Step, shardOf } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
-import { ANSWER_WITHIN_MS, fourKeys, keyIn, sharded } from '../workload.ts';
 import { isMigration } from './nemesis.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
+import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts';
 
 /** The largest clock offset that still leaves a margin for late messages. */
 const AHEAD_MS = 0.8 * MAX_OFFSET_MS;
@@ -22,7 +22,7 @@ export const get = (key: string): Step => ({ kind: 'get', key });
 
 /** Gives shard 0 to `p` and shard 8 to `q`, and waits until all earlier work has finished. */
 export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const [P1, , Q1] = fourKeys(cluster);
   for (const [key, group] of [
     [P1, 'p'],
@@ -49,7 +49,7 @@ export function moveMidway(
 ): void {
   const { c1, c2, c3 } = cluster.ids;
   const work = transactionWorkload(cluster);
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const [P1, , Q1] = fourKeys(cluster);
   const [first, second] = cluster.draw.chance(0.5) ? [P1, Q1] : [Q1, P1];
   const [before, other] = first === P1 ? ['p', 'q'] : ['q', 'p'];
@@ -164,7 +164,7 @@ export function cutOffMidway(
 export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2, c3 } = cluster.ids;
   const work = transactionWorkload(cluster);
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   work.expectSerializable();
   for (const node of view(cluster).nodesOf('p')) cluster.jumpClock(node, AHEAD_MS);
   cluster.note(`the clocks of p are ${AHEAD_MS} ms ahead`);
@@ -190,7 +190,7 @@ export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): 
 export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;
   const work = transactionWorkload(cluster);
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const { shards } = workload.join('r');
   workload.expectSettled();
   cluster.run(2 * MAX_OFFSET_MS);

@@ -7,13 +7,13 @@
 
 import { type Cluster, judgeHistory, type NodeId, type TransactionHistory } from 'faultlab';
 import { runClosedLoop } from '../../kit/clients.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { aboutOperations, describeSuspects } from '../feedback/suspects.ts';
-import { ANSWER_WITHIN_MS, firstValue } from '../workload.ts';
 import { expectLogged, type LoggedCall, newCall } from './logged.ts';
 import type { ShardedKvContract } from './types.ts';
 import { view } from './view.ts';
+import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
 /** Other clients' writes are visible after this time, whatever the clock offsets. */
 const VISIBLE_WITHIN_MS = 2 * MAX_OFFSET_MS;
@@ -158,7 +158,7 @@ export class TransactionWorkload {
         ruleId: 'transaction-hangs',
         about: { keys: first.steps.map(({ key }) => key) },
         rule: 'Every transaction ends while majorities can be reached; no lock is held forever (handout, Part F)',
-        evidence: `${open().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${s(first.callAt)}; ${view(this.#cluster).describe()}`,
+        evidence: `${open().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${view(this.#cluster).describe()}`,
         lookAt:
           'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
       });
@@ -214,7 +214,7 @@ export class TransactionWorkload {
           ruleId: 'transaction-lost',
           about: aboutOperations([key], done),
           rule: 'What a transaction has written stays, and others see it within a second (contract, TransactionalKv)',
-          evidence: `${done.client} was told at ${s(done.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${s(callAt)}, and that append was not in it`,
+          evidence: `${done.client} was told at ${formatSeconds(done.returnAt)} that this has taken effect: ${formatSteps(steps)}; ${client} read ${key} at ${formatSeconds(callAt)}, and that append was not in it`,
           lookAt:
             'in which log is the decision, and who has told it to this shard, whoever owns it now?',
         });

@@ -9,7 +9,9 @@ import type {
   TransactionalKv,
 } from '../contract.ts';
 
-/** Messages stay untyped: scenarios classify them by sender and receiver, as students may add RPCs. */
+/**
+ * Messages stay untyped: scenarios classify them by sender and receiver, as students may add RPCs.
+ */
 export interface ShardedKvContract {
   methods: Kv & Operator & TimedKv & TransactionalKv & Pick<ShardServer, 'dump'>;
   outputs: ShardOutputs;

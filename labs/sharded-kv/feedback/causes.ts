@@ -2,7 +2,7 @@
  * Chooses the question to ask about a stuck migration or a broken transaction, by finding the step
  * that is missing.
  */
-import { timeOf } from '../../kit/calls.ts';
+import { formatTimestamp } from '../../kit/calls.ts';
 import { between, type Exchange, mentions } from '../../kit/exchanges.ts';
 import {
   type AppliedStep,
@@ -42,7 +42,7 @@ export function whyNotArrived({ requests, entries, nowMs }: Move): string {
     .filter(between(nowMs - RECENT_MS))
     .sort((a, b) => numIn(a.args) - numIn(b.args));
   if (open === undefined)
-    return `${groupOf(last.from)} has not asked since ${timeOf(last.atMs)}: what makes its leader ask again, also a new one?`;
+    return `${groupOf(last.from)} has not asked since ${formatTimestamp(last.atMs)}: what makes its leader ask again, also a new one?`;
   const [owner, oldOwner] = [groupOf(open.from), groupOf(open.to)];
   const step = entries.findLast((entry) => groupOf(entry.node) === oldOwner && hasEffect(entry));
   const num = step && numIn(step.command);

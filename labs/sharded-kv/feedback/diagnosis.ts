@@ -4,7 +4,7 @@
  */
 
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { between, mentions, withoutRepeats } from '../../kit/exchanges.ts';
+import { between, mentions, mergeRepeats } from '../../kit/exchanges.ts';
 import {
   diagnoseAnomaly,
   diagnoseStore,
@@ -127,7 +127,9 @@ function outline(run: FailedRun, state: unknown): unknown {
 const configIn = (command: unknown): Config | undefined =>
   Object.values(command ?? {}).find((member) => Array.isArray(member?.shards));
 
-/** Entries that bring one of the keys into a group, or that change which of their shards it serves. */
+/**
+ * Entries that bring one of the keys into a group, or that change which of their shards it serves.
+ */
 function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
   const own = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && !requestIn(command),
@@ -230,7 +232,7 @@ function diagnoseOperations(
   );
   return {
     title: `What these operations did to ${keys.join(', ')}`,
-    moments: withoutRepeats(store.timeline([...own, ...others], entries)),
+    moments: mergeRepeats(store.timeline([...own, ...others], entries)),
     lookAt: causes.find(Boolean),
   };
 }
@@ -273,7 +275,7 @@ function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnos
       requests.length === 0
         ? `No group has asked another${topic}. Their last steps`
         : `The last steps of the groups${topic}`,
-    moments: withoutRepeats(diagnosis).slice(-12),
+    moments: mergeRepeats(diagnosis).slice(-12),
     lookAt: finding.ruleId === 'not-deleted' ? whyNotDeleted(move, store) : stuck,
   };
 }

@@ -8,14 +8,14 @@ import {
   callOf,
   citeEvent,
   type Explain,
-  type Figure,
   growsUpTo,
+  type Measurement,
   type NodeId,
   predict,
   question,
   type RunEvent,
   type RunRecord,
-  whatBegan,
+  whatCaused,
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
@@ -268,7 +268,7 @@ const formatSteps = (steps: readonly Step[]) =>
     .join(', ');
 
 /** The latency of each transaction that writes and uses several keys. */
-function commits(run: RunRecord): Figure[] {
+function commits(run: RunRecord): Measurement[] {
   return transactionsOf(run).flatMap(({ call, answer, steps }) => {
     const shards = new Set(steps.map(({ key }) => key));
     const isWriter = steps.some(({ kind }) => kind === 'append');
@@ -292,7 +292,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'C6',
     questions: [
-      whatBegan({ pick: isSlowAppend }),
+      whatCaused({ pick: isSlowAppend }),
       whatIfLost({
         pick: isSlowAppend,
         messages: ({ facts: { wire } }) => wire !== undefined && isMigration(wire),

@@ -3,7 +3,7 @@
  * causes long cycles, so it is reported directly.
  */
 import type { Failure } from 'faultlab';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { MAX_OFFSET_MS, type Step } from '../contract.ts';
 
 interface CompletedCall {
@@ -59,7 +59,7 @@ export function describeSuspects(
         .filter((other) => transaction.steps.length === 1 || other.returnAt > transaction.callAt)
         .sort((a, b) => gapMs(a) - gapMs(b));
       return {
-        evidence: `${transaction.client} was told at ${s(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${s(reader.callAt)}, that is ${times === 0 ? 'lost' : `there ${times} times`}`,
+        evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${formatSeconds(reader.callAt)}, that is ${times === 0 ? 'lost' : `there ${times} times`}`,
         picture: undefined,
         about: aboutOperations([key], transaction, ...rivals.slice(0, times === 0 ? 1 : 0)),
         lookAt:

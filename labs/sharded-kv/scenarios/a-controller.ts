@@ -2,16 +2,16 @@
 
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
-import { s } from '../../kit/words.ts';
 import { expectBalanced } from '../checks/balance.ts';
 import { actions, delayNext, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { CONTROLLERS, splitsOf, view } from '../checks/view.ts';
+import { describeOperation, shardWorkload } from '../checks/workload.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
-import { describeOperation, sharded } from '../workload.ts';
 
 /** How long the operators keep making changes in A7. */
 const CHURN_MS = 4000;
@@ -36,14 +36,14 @@ const withGroups = (config: Config) =>
  * and that no later request returned an older one.
  */
 function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
-  const { controlResults, view: clusterView } = sharded(cluster);
+  const { controlResults, view: clusterView } = shardWorkload(cluster);
   for (const { client, input, config, returnAt } of controlResults) {
     const logged = clusterView.configs[config.num];
     cluster.expect(logged !== undefined && isSame(logged, config), {
       kind: 'safety',
       ruleId: 'config-differs',
       rule: 'A configuration that exists never changes (contract, Config)',
-      evidence: `${client}: ${describeOperation(input)} gave ${withGroups(config)} at ${s(returnAt)}; the log made ${logged ? withGroups(logged) : 'none with that number'}`,
+      evidence: `${client}: ${describeOperation(input)} gave ${withGroups(config)} at ${formatSeconds(returnAt)}; the log made ${logged ? withGroups(logged) : 'none with that number'}`,
       lookAt: 'from which state is the answer taken, and is it committed?',
     });
   }
@@ -55,7 +55,7 @@ function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
         kind: 'safety',
         ruleId: 'config-stale',
         rule: 'A client that asks for the latest configuration gets it (contract, Query)',
-        evidence: `${later.client}: ${describeOperation(later.input)} began at ${s(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${s(earlier.returnAt)}`,
+        evidence: `${later.client}: ${describeOperation(later.input)} began at ${formatSeconds(later.callAt)} and gave config ${later.config.num}; ${earlier.client} had been told of config ${earlier.config.num} at ${formatSeconds(earlier.returnAt)}`,
         lookAt:
           'how does a controller know that it still leads, and that it has applied everything?',
       });
@@ -66,9 +66,9 @@ function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
 function finish(cluster: Cluster<ShardedKvContract>): void {
   expectOneHistory(cluster);
   const { num: latest } = view(cluster).latest;
-  sharded(cluster).loseLeaders(cluster.ids.c1);
+  shardWorkload(cluster).loseLeaders(cluster.ids.c1);
   for (const num of [1, latest, -1])
-    sharded(cluster).controlAndWait(sharded(cluster).reader, { kind: 'query', num });
+    shardWorkload(cluster).controlAndWait(shardWorkload(cluster).reader, { kind: 'query', num });
   expectOneHistory(cluster);
 }
 
@@ -76,7 +76,7 @@ function finish(cluster: Cluster<ShardedKvContract>): void {
  * Checks that each change created exactly one configuration. All changes must have been possible.
  */
 function expectEachOnce(cluster: Cluster<ShardedKvContract>): void {
-  const { controlResults, view: clusterView } = sharded(cluster);
+  const { controlResults, view: clusterView } = shardWorkload(cluster);
   const changes = controlResults.filter(({ input }) => input.kind !== 'query');
   const { num } = clusterView.latest;
   const nums = new Set(changes.map(({ config }) => config.num));
@@ -95,7 +95,7 @@ function toggleMembership(
   clients: readonly NodeId[],
   untilMs: number,
 ): void {
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   for (const [i, client] of clients.entries()) {
     const own = 'defghij'[i] as string;
     let isIn = false;
@@ -103,10 +103,10 @@ function toggleMembership(
       if (cluster.nowMs >= untilMs || workload.isBusy(client)) return;
       const again = () => cluster.after(cluster.draw.int(5, 150), next);
       if (cluster.draw.chance(0.3)) {
-        workload.ask(client, { kind: 'query', num: -1 }, again);
+        workload.invoke(client, { kind: 'query', num: -1 }, again);
         return;
       }
-      workload.ask(client, isIn ? leave(own) : join(own), again);
+      workload.invoke(client, isIn ? leave(own) : join(own), again);
       isIn = !isIn;
     };
     cluster.after(cluster.draw.int(0, 50), next);
@@ -132,7 +132,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which changes make a configuration, and what is in it?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const made: Config[] = [NO_CONFIG];
       const makes = (change: Change) => made.push(workload.changeAndWait(c1, change));
       const isImpossible = (change: Change) => workload.changeAndWait(c1, change, { makes: 0 });
@@ -176,7 +176,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which shards may stay where they are?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const { draw } = cluster;
       const all = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
       let config = NO_CONFIG;
@@ -214,7 +214,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what decides which shard goes where, when two choices are equally good?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.changeAndWait(c1, join('p', 'q', 'r'));
       for (const ids of ['ab', 'de', 'fg', 'hi']) {
         const [first = '', second = ''] = cluster.draw.shuffle([...ids]);
@@ -244,7 +244,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a controller know that it has made this change before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.awaitLeaders();
       workload.changeAndWait(c1, join('p', 'q'));
       // A retried move that is executed again would create an extra configuration.
@@ -252,7 +252,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         const shard = view(cluster).latest.shards.indexOf(group === 'p' ? 'q' : 'p');
         const { num } = view(cluster).latest;
         dropFirst(cluster, 2, (message) => message.to === c1 && isSuccessReply(message));
-        workload.ask(c1, { kind: 'move', shard, group });
+        workload.invoke(c1, { kind: 'move', shard, group });
         cluster.runUntil(() => view(cluster).latest.num > num, 1000);
         // Meanwhile another operator undoes it, so that moving again is possible.
         workload.controlAndWait(c2, { kind: 'move', shard, group: group === 'p' ? 'q' : 'p' });
@@ -276,16 +276,16 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a controller know that it still leads, and that it has applied everything?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const oldLeader = workload.leader(CONTROLLERS);
       workload.changeAndWait(c1, join('p'));
       const others = without(cluster.nodes, oldLeader);
       cluster.partition([oldLeader, c1], [...others, c2]);
-      workload.ask(c1, { kind: 'query', num: -1 });
+      workload.invoke(c1, { kind: 'query', num: -1 });
       cluster.runUntil(() => !workload.isBusy(c1), 30);
       cluster.runUntil(() => view(cluster).leaderOf(CONTROLLERS, others) !== undefined, 3000);
       for (const id of ['q', 'r', 's']) workload.controlAndWait(c2, join(id));
-      if (!workload.isBusy(c1)) workload.ask(c1, { kind: 'query', num: -1 });
+      if (!workload.isBusy(c1)) workload.invoke(c1, { kind: 'query', num: -1 });
       cluster.run(600);
       cluster.heal();
       workload.settle();
@@ -303,13 +303,13 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'does the snapshot hold all that a controller needs to decide as the others do?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.awaitLeaders();
       workload.changeAndWait(c1, join('p', 'q'));
       cluster.filter((message) =>
         message.to === c2 && isSuccessReply(message) ? 'drop' : undefined,
       );
-      workload.ask(c2, join('d'));
+      workload.invoke(c2, join('d'));
       for (let i = 0; i < 60; i++)
         workload.controlAndWait(c1, i % 2 === 0 ? join('r') : leave('r'));
       crashAll(cluster);
@@ -334,7 +334,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         ...actions,
         turns: (cluster, { untilMs }: { untilMs: number }) => {
           // One group stays, so that each of the others may always leave.
-          sharded(cluster).changeAndWait(cluster.ids.c1, join('p'));
+          shardWorkload(cluster).changeAndWait(cluster.ids.c1, join('p'));
           toggleMembership(cluster, cluster.clients, untilMs);
         },
       },
@@ -355,7 +355,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       healAllFaults(cluster);
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       cluster.run(Math.max(0, CHURN_MS - cluster.nowMs));
       workload.settle();
       workload.controlAndWait(c1, { kind: 'query', num: -1 });

@@ -3,7 +3,7 @@
 import { type Cluster, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import {
   actions,
   delayNext,
@@ -17,8 +17,14 @@ import { expectPace, measurePace } from '../checks/pace.ts';
 import { DIRECTED, RANDOM } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { CONTROLLERS, groupOf, view } from '../checks/view.ts';
+import {
+  ALL_SHARDS,
+  describeOperation,
+  type KeyOperation,
+  keyIn,
+  shardWorkload,
+} from '../checks/workload.ts';
 import { MAX_OFFSET_MS, type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
-import { ALL_SHARDS, describeOperation, type KeyOperation, keyIn, sharded } from '../workload.ts';
 
 /** How long a leader without a majority is given to answer, which it must not do. */
 const ISOLATION_MS = 500;
@@ -36,7 +42,7 @@ function expectResult(
   input: KeyOperation,
   expected: Result,
 ): void {
-  const actual = sharded(cluster).callAndWait(cluster.ids.c1, input);
+  const actual = shardWorkload(cluster).callAndWait(cluster.ids.c1, input);
   const lookAt =
     'does an operation go to the group that owns the shard of its key, and to its key only?';
   expectSequentialResult(cluster, describeOperation(input), { actual, expected }, lookAt);
@@ -48,7 +54,7 @@ const LATE_MS = MAX_OFFSET_MS - 10;
 /** Delays duplicates until their client has moved on and they would have a different result. */
 function sendLateCopies(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   delayNext(cluster, c1, LATE_MS);
   workload.appendAndWait(c1, key);
   workload.appendAndWait(c1, key);
@@ -71,7 +77,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     lookAt:
       'how does a client find the group that owns a key, and how does a group know what it owns?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       const expect = (input: KeyOperation, result: Result) => expectResult(cluster, input, result);
       const value = () => workload.newValue();
@@ -99,10 +105,10 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     lookAt: "what does a client do when a shard is nobody's, or its group has not heard of it yet?",
     run(cluster) {
       const { c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.awaitLeaders();
       workload.append(c2, keyIn(cluster, 0));
-      workload.ask(c3, { kind: 'get', key: keyIn(cluster, 7) });
+      workload.invoke(c3, { kind: 'get', key: keyIn(cluster, 7) });
       let asked = 0;
       cluster.filter((message) => {
         if (message.kind === 'request' && isClient(message.from)) asked++;
@@ -138,7 +144,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     seeds: RANDOM,
     lookAt: 'who executes a request: every replica, when its entry is applied?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.runRandomClients(1800, { shards: [0, 1, 8, 9] });
       workload.finish();
@@ -153,7 +159,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a shard know that it has done this request before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill([0, 1, 2, 3]);
       for (const shard of [0, 3, 1, 2, 0]) {
@@ -173,7 +179,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'what does a client remember from one operation to the next, and of which group?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(ALL_SHARDS, client);
       const since = cluster.nowMs;
@@ -197,13 +203,13 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         kind: 'contract',
         ruleId: 'leader-forgotten',
         rule,
-        evidence: `${workload.answered - before} operations since ${s(since)} took ${each.toFixed(2)} requests each`,
+        evidence: `${workload.answered - before} operations since ${formatSeconds(since)} took ${each.toFixed(2)} requests each`,
       });
       cluster.expect(asked.size === 0, {
         kind: 'contract',
         ruleId: 'config-forgotten',
         rule,
-        evidence: `since ${s(since)} nothing has moved, and ${[...asked].join(', ')} asked the controllers`,
+        evidence: `since ${formatSeconds(since)} nothing has moved, and ${[...asked].join(', ')} asked the controllers`,
         lookAt: 'when is what a client knows about the shards out of date, and how does it notice?',
       });
       workload.finish();
@@ -218,7 +224,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     lookAt: "what do the groups, and a client's requests to them, have to do with each other?",
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
       const owned = (group: string) =>
@@ -230,7 +236,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         .nodesOf('p')
         .filter((node) => node !== leader);
       crashAll(cluster, crashed);
-      workload.ask(c3, {
+      workload.invoke(c3, {
         kind: 'append',
         key: keyIn(cluster, owned('p')[0] as number),
         value: 'p.',
@@ -262,7 +268,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a snapshot of a replica hold besides keys?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
       cluster.filter((message) =>
@@ -300,7 +306,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      sharded(cluster).finish();
+      shardWorkload(cluster).finish();
     },
   },
 ];

@@ -13,12 +13,12 @@ import {
 import { DIRECTED, RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { groupOf, nodesOf, ownedBy, view } from '../checks/view.ts';
+import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
-import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, sharded } from '../workload.ts';
 
 /** Joins `p` and `q`, and writes a key in every shard. */
 function joinAndFill(cluster: Cluster<ShardedKvContract>): void {
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   workload.join('p', 'q');
   workload.fill();
 }
@@ -38,7 +38,7 @@ function runUntilConfig(
  */
 function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const { c2 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
   workload.expectSettled();
   if (serves()) workload.move(shard, 'p');
@@ -67,7 +67,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does the new owner of a shard need, and whom must it ask for it?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p');
       for (let round = 0; round < 3; round++) workload.fill();
       workload.join('q');
@@ -87,7 +87,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'what does a group that is no longer in any configuration still have to do?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
       workload.fill();
       for (const leaving of ['q', 'p']) {
@@ -111,7 +111,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which is the last write that the old owner may execute?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       const { draw } = cluster;
       const others = without(cluster.clients, c1);
@@ -121,7 +121,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         if (cluster.nowMs >= endMs || workload.isBusy(c1)) return;
         to = !to;
         const shard = draw.int(0, 1);
-        workload.ask(c1, { kind: 'move', shard, group: to ? 'p' : 'q' }, () =>
+        workload.invoke(c1, { kind: 'move', shard, group: to ? 'p' : 'q' }, () =>
           cluster.after(draw.int(1, 250), move),
         );
       };
@@ -139,7 +139,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'does a shard travel with all that its next owner needs to decide as this one would?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       for (let round = 0; round < 4; round++) {
         const shard = cluster.draw.int(0, 9);
@@ -175,7 +175,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what happened to the shard in the configurations in between?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q', 'r');
       workload.fill();
       const downGroup = cluster.draw.pick(['p', 'q']);
@@ -200,7 +200,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a new leader know what the one before had begun?',
     run(cluster) {
       const { c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       for (let round = 0; round < 4; round++) {
         const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
@@ -228,7 +228,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'when may the old owner throw away what it has given, and who tells it so?',
     run(cluster) {
       const { c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       const value = 'v'.repeat(300);
@@ -271,7 +271,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which shards are in the snapshot of a replica: only those that it serves?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       workload.expectSettled();
@@ -302,7 +302,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a group know which move a message belongs to, and that the move is over?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       const { draw } = cluster;
       const shard = draw.pick(ownedBy(cluster, 'p'));
@@ -333,13 +333,13 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'may a group serve a shard that it owns, but does not have yet?',
     run(cluster) {
       const { c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'q');
-      workload.ask(c2, { kind: 'get', key: keyIn(cluster, shard) });
+      workload.invoke(c2, { kind: 'get', key: keyIn(cluster, shard) });
       cluster.run(800);
       cluster.expect(workload.isBusy(c2), {
         kind: 'safety',
@@ -360,7 +360,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a leader that has missed two configurations still believe?',
     run(cluster) {
       const { c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       joinAndFill(cluster);
       for (let round = 0; round < 3; round++) {
         const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
@@ -376,7 +376,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         cluster.partition([...oldLeaders, c2], rest);
         let read = () => {
           if (!workload.isBusy(c2))
-            workload.ask(c2, { kind: 'get', key }, () => cluster.after(10, () => read()));
+            workload.invoke(c2, { kind: 'get', key }, () => cluster.after(10, () => read()));
         };
         read();
         workload.append(c3, key);
@@ -414,7 +414,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      sharded(cluster).finish();
+      shardWorkload(cluster).finish();
     },
   },
 ];

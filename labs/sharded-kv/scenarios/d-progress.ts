@@ -9,8 +9,14 @@ import { expectPace, measurePace, type Work } from '../checks/pace.ts';
 import { DIRECTED, LONG_RUN, MEASUREMENT, RACE_MEDIUM } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { groupOf, ownedBy, view } from '../checks/view.ts';
+import {
+  ALL_SHARDS,
+  ANSWER_WITHIN_MS,
+  keyIn,
+  SETTLE_WITHIN_MS,
+  shardWorkload,
+} from '../checks/workload.ts';
 import { type Shard, SNAPSHOT_EVERY } from '../contract.ts';
-import { ALL_SHARDS, ANSWER_WITHIN_MS, keyIn, SETTLE_WITHIN_MS, sharded } from '../workload.ts';
 
 /** Enough for 50 entries, a snapshot of ten small keys and Raft's own state, with a margin. */
 const DISK_BYTES_MAX = 60_000;
@@ -43,7 +49,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'what does a group wait for before it serves the shards that stay with it?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
       const stays = ownedBy(cluster, 'q');
@@ -64,7 +70,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
       const before = view(cluster).latest;
@@ -88,7 +94,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'can a group give a shard away while it waits for one itself?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
       const [first = 0] = ownedBy(cluster, 'p');
@@ -112,7 +118,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     seeds: DIRECTED,
     lookAt: 'what does an operation on a key need a controller for?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
       const paceMs = measurePace(cluster, workOn(cluster, ALL_SHARDS));
@@ -120,7 +126,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       const leader = workload.leader('p');
       const why = 'the controllers are down';
       expectServed(cluster, ALL_SHARDS, paceMs, why);
-      // For a while p has no majority: long enough that every client has asked each of its replicas.
+      // For a while p has no majority: long enough that every client has asked each of its
+      // replicas.
       const other = without(view(cluster).nodesOf('p'), leader)[0] as NodeId;
       cluster.crash(leader);
       cluster.pause(other);
@@ -144,7 +151,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'who tells the old owner that it may delete, and who does when that node has crashed?',
     run(cluster) {
       const { c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p');
       workload.fill();
       workload.join('q');
@@ -187,7 +194,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a snapshot of a replica hold that nobody will ask for again?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const shard of [0, 1, 2, 3])
         workload.callAndWait(c1, {
@@ -228,7 +235,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which messages are sent although nothing has changed, and which are sent twice?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       const [shard = 0] = ownedBy(cluster, 'p');
       const valueBytes = 60_000;

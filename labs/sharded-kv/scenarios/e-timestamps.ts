@@ -14,6 +14,7 @@ import {
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { ownedBy, view } from '../checks/view.ts';
+import { fourKeys, keyIn, shardWorkload } from '../checks/workload.ts';
 import {
   HISTORY_MS,
   MAX_OFFSET_MS,
@@ -22,7 +23,6 @@ import {
   shardOf,
   type Timestamp,
 } from '../contract.ts';
-import { fourKeys, keyIn, sharded } from '../workload.ts';
 
 const DURATION_MS = 3500;
 
@@ -45,7 +45,7 @@ function fillLog(
   isEnough: (toSnapshot: number) => boolean,
 ): void {
   const { c1 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const key = ownedBy(cluster, 'p')
     .map((shard) => keyIn(cluster, shard))
     .find((candidate) => !excluded.includes(candidate)) as string;
@@ -109,7 +109,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       const writeTimes: Timestamp[] = [];
       for (let round = 0; round < 3; round++)
         for (const key of keys) writeTimes.push(store.writeAndWait(c1, key));
@@ -134,7 +134,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       // What p writes is in the future of q, whose clock is behind, but within the bound.
       offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
       const { ofP, ofQ } = keysOf(cluster);
@@ -160,7 +160,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       skew(cluster);
       for (let round = 0; round < 12; round++) {
         const [writer = '', reader = ''] = cluster.draw.shuffle(cluster.clients);
@@ -182,7 +182,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       const { ofP } = keysOf(cluster);
       // c2 reads in the future of all other nodes, and later writes must get later timestamps.
@@ -227,7 +227,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setPAhead(cluster);
       const { ofP, ofQ } = keysOf(cluster);
@@ -257,7 +257,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const keys = fourKeys(cluster);
       workload.join('p', 'q');
       for (const key of keys) store.writeAndWait(c1, key);
@@ -298,7 +298,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       {
         ...actions,
         begin(cluster) {
-          sharded(cluster).join('p', 'q');
+          shardWorkload(cluster).join('p', 'q');
           skew(cluster);
         },
         mingle: (cluster, { clients }: { clients: readonly NodeId[] }) =>

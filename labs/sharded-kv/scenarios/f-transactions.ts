@@ -32,8 +32,8 @@ import {
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { groupOf, view } from '../checks/view.ts';
+import { fourKeys, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Step, shardOf } from '../contract.ts';
-import { fourKeys, sharded } from '../workload.ts';
 
 const DURATION_MS = 2200;
 
@@ -47,7 +47,7 @@ const isTransactionMessage = (message: WireMessage) =>
 
 /** The leader of one of the two participants. The grader cannot know which one has the record. */
 const randomLeader = (cluster: Cluster<ShardedKvContract>): NodeId =>
-  sharded(cluster).leader(cluster.draw.pick(['p', 'q']));
+  shardWorkload(cluster).leader(cluster.draw.pick(['p', 'q']));
 
 export const transactions: readonly Scenario<ShardedKvContract>[] = [
   {
@@ -61,7 +61,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1 } = cluster.ids;
       const work = transactionWorkload(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       const expect = (steps: readonly Step[], expected: readonly (string | null)[]) => {
         const { client, values } = work.transactAndWait(c1, steps);
         cluster.expect(`${values}` === `${expected}`, {
@@ -91,7 +91,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3, c4 } = cluster.ids;
       const work = transactionWorkload(cluster);
       const [P1, P2, Q1, Q2] = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
       for (const client of cluster.clients) work.transactAndWait(client, [get(P1), get(Q1)]);
       for (let round = 0; round < 5; round++) {
@@ -119,7 +119,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2, c3, c4 } = cluster.ids;
       const work = transactionWorkload(cluster);
       const keys = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       work.runRandomClients(1000, keys, [c1, c2, c3, c4]);
       finishTransactions(cluster);
     },
@@ -137,7 +137,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
       const [P1, P2, Q1, Q2] = keys;
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
       cluster.filter((message) =>
@@ -181,7 +181,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
       for (let round = 0; round < 5; round++) {
         const order = cluster.draw.chance(0.5) ? [P1, Q1] : [Q1, P1];
@@ -216,7 +216,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
       const { c1, c2 } = cluster.ids;
       const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
       for (let round = 0; round < 6; round++) {
         let skip = cluster.draw.int(0, 6);
@@ -246,7 +246,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;
       const work = transactionWorkload(cluster);
-      const store = sharded(cluster);
+      const store = shardWorkload(cluster);
       const keys = fourKeys(cluster);
       store.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
@@ -278,7 +278,7 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const work = transactionWorkload(cluster);
       const [P1, , Q1] = fourKeys(cluster);
-      sharded(cluster).join('p', 'q');
+      shardWorkload(cluster).join('p', 'q');
       settleOwners(cluster);
       for (let round = 0; round < 4; round++) {
         readUndecidedShard(cluster, [P1, Q1]);

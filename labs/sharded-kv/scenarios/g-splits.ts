@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, planned, type Scenario, type StepOf } from 'faultlab';
 import { crashAll, cutBetween, dropFirst, restartAll } from '../../kit/faults.ts';
-import { s } from '../../kit/words.ts';
+import { formatSeconds } from '../../kit/format.ts';
 import { expectBalanced } from '../checks/balance.ts';
 import { expectDeleted } from '../checks/garbage.ts';
 import { describeLoad, formatComparison, LoadMeter } from '../checks/load.ts';
@@ -20,6 +20,7 @@ import { finishTransactions } from '../checks/transaction-checks.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
 import { nodesOf, ownedBy, splitsOf, view } from '../checks/view.ts';
+import { keyIn, shardWorkload } from '../checks/workload.ts';
 import {
   type Config,
   type GroupId,
@@ -30,7 +31,6 @@ import {
   shardOf,
 } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
-import { keyIn, sharded } from '../workload.ts';
 
 const DURATION_MS = 2600;
 
@@ -47,7 +47,7 @@ const shardNow = (cluster: Cluster<ShardedKvContract>, key: string): Shard =>
 /** Every key gets a value: one after the other. */
 function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   for (const key of keys) workload.appendAndWait(c1, key);
 }
 
@@ -55,7 +55,7 @@ function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): voi
 function split(cluster: Cluster<ShardedKvContract>, at: string): Config {
   const before = view(cluster).latest;
   const of = shardIn(before, at);
-  const after = sharded(cluster).split(of, at);
+  const after = shardWorkload(cluster).split(of, at);
   const made: Split = { of, at, shard: before.shards.length };
   const splitActions = splitsOf({ ...before, splits: [...(before.splits ?? []), made] });
   const owners = [...before.shards, before.shards[of] ?? null];
@@ -77,7 +77,7 @@ function rebalance(
   group: GroupId,
 ): void {
   const { c1 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const before = view(cluster).latest;
   const change =
     kind === 'join'
@@ -104,19 +104,19 @@ const splitActions = {
     const { c2, c3, c4, c5 } = cluster.ids;
     const keys = [...['1', '4', '7'].map((tail) => hotKey(cluster, tail)), keyIn(cluster, 1, '7')];
     transactionWorkload(cluster).startRandomClients(ms, transactedKeys(cluster), [c2, c3]);
-    sharded(cluster).startRandomClients(ms, { clients: [c4, c5], keys });
+    shardWorkload(cluster).startRandomClients(ms, { clients: [c4, c5], keys });
   },
   splitAt(cluster, { key }: { key: string }) {
     const { c1 } = cluster.ids;
-    if (sharded(cluster).isBusy(c1)) return;
+    if (shardWorkload(cluster).isBusy(c1)) return;
     const at = keyAt(cluster, key);
-    sharded(cluster).ask(c1, { kind: 'split', shard: shardNow(cluster, at), at });
+    shardWorkload(cluster).invoke(c1, { kind: 'split', shard: shardNow(cluster, at), at });
   },
   moveKey(cluster, { key, group }: { key: string; group: GroupId }) {
     const { c1 } = cluster.ids;
-    if (sharded(cluster).isBusy(c1)) return;
+    if (shardWorkload(cluster).isBusy(c1)) return;
     const shard = shardNow(cluster, keyAt(cluster, key));
-    sharded(cluster).ask(c1, { kind: 'move', shard, group });
+    shardWorkload(cluster).invoke(c1, { kind: 'move', shard, group });
   },
 } satisfies Actions;
 
@@ -130,7 +130,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which shard is a key in, for the client, for the group, and at which entry?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const hot = hotKeys(cluster);
       workload.join('p', 'q');
       const keys = [...hot, keyIn(cluster, 1), keyIn(cluster, 9)];
@@ -173,7 +173,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a shard know that belongs to no single key, and which half needs it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const hot = hotKeys(cluster);
       const [first, lower, upper, last] = hot;
       workload.join('p', 'q');
@@ -211,7 +211,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       dropFirst(cluster, 1, (message) => message.to === c1 && isSuccessReply(message));
       const { num } = view(cluster).latest;
       const shard = shardNow(cluster, hotKey(cluster, '4'));
-      workload.ask(c1, { kind: 'split', shard, at: hotKey(cluster, '4') });
+      workload.invoke(c1, { kind: 'split', shard, at: hotKey(cluster, '4') });
       cluster.runUntil(() => view(cluster).latest.num > num, 1000);
       workload.controlAndWait(c3, { kind: 'split', shard: 1, at: keyIn(cluster, 1, '5') });
       workload.settle();
@@ -234,7 +234,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'at which entry is the shard split, on each replica, and what of it is in a snapshot?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const hot = hotKeys(cluster);
       const [first, lower, upper, last] = hot;
       const { draw } = cluster;
@@ -292,7 +292,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c4 } = cluster.ids;
       const { draw } = cluster;
-      sharded(cluster).join('p', 'q', 'r');
+      shardWorkload(cluster).join('p', 'q', 'r');
       const keys: string[] = [];
       const rounds = draw.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
       for (const [round, when] of rounds.entries()) {
@@ -320,7 +320,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       setPAhead(cluster);
       const used: string[] = [];
@@ -353,7 +353,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     seeds: MEASUREMENT,
     lookAt: 'whom does a client ask first about a key of the half that has moved?',
     run(cluster) {
-      const workload = sharded(cluster);
+      const workload = shardWorkload(cluster);
       const hot = hotKeys(cluster);
       const [first, , , last] = hot;
       workload.join('p', 'q');
@@ -379,7 +379,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         kind: 'liveness',
         ruleId: 'not-relieved',
         rule: 'Once half of a hot shard has moved to another group, it is no longer a burden to the first (handout, Part G)',
-        evidence: `before the split ${describeLoad(before)}; after half of it went to q, at ${s(cluster.nowMs)}, ${describeLoad(after)}`,
+        evidence: `before the split ${describeLoad(before)}; after half of it went to q, at ${formatSeconds(cluster.nowMs)}, ${describeLoad(after)}`,
       });
       workload.finish();
     },
@@ -408,7 +408,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
       finishTransactions(cluster, transactedKeys(cluster));
-      sharded(cluster).finish();
+      shardWorkload(cluster).finish();
     },
   },
 ];
@@ -449,7 +449,7 @@ function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: 
   const work = transactionWorkload(cluster);
   ensureOwner(cluster, lower, 'p');
   ensureOwner(cluster, far, 'q');
-  sharded(cluster).expectSettled();
+  shardWorkload(cluster).expectSettled();
   cluster.run(800); // lets all earlier work finish
   if (when === 'unheard') splitUnheard(cluster, splitCase);
   else splitWhilePartitioned(cluster, splitCase);
@@ -475,7 +475,7 @@ function splitWhilePartitioned(
 ): void {
   const { c1, c2 } = cluster.ids;
   const work = transactionWorkload(cluster);
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${when}`);
@@ -498,7 +498,7 @@ function splitUnheard(
   { lower, upper, at, far }: SplitCase,
 ): void {
   const { c1, c2 } = cluster.ids;
-  const workload = sharded(cluster);
+  const workload = shardWorkload(cluster);
   cutBetween(cluster, nodesOf(cluster, 'k'), nodesOf(cluster, 'p'));
   cluster.note('p cannot hear the controllers');
   workload.controlAndWait(c2, { kind: 'split', shard: shardNow(cluster, at), at });
@@ -514,5 +514,5 @@ function splitUnheard(
 /** Gives the shard of a key to a group, unless it has it already. */
 function ensureOwner(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId): void {
   const shard = shardNow(cluster, key);
-  if (view(cluster).latest.shards[shard] !== group) sharded(cluster).move(shard, group);
+  if (view(cluster).latest.shards[shard] !== group) shardWorkload(cluster).move(shard, group);
 }

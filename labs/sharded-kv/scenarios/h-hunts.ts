@@ -6,7 +6,7 @@
 import { type Hunt, planned } from 'faultlab';
 import { actions, healAllFaults, randomPlan, type ShardFault } from '../checks/nemesis.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { sharded } from '../workload.ts';
+import { shardWorkload } from '../checks/workload.ts';
 
 const FAULTS: readonly ShardFault[] = [
   'crashLeader',
@@ -35,7 +35,7 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
     ),
     run(cluster) {
       healAllFaults(cluster);
-      sharded(cluster).finish();
+      shardWorkload(cluster).finish();
     },
   },
 ];

@@ -5,11 +5,11 @@
  */
 import {
   type Cluster,
-  nearlyHowMany,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
+  shareAnswer,
 } from 'faultlab';
 import { MARKS } from '../checks/region.ts';
 
@@ -130,14 +130,14 @@ function whatIf(
     const keyEvents = keyEventsOf(run);
     if (keyEvents === undefined) return undefined;
     const atMs = windowStartMs(keyEvents);
-    const other = await run.again({ before: (cluster) => intervene(cluster, atMs) });
+    const other = await run.rerun({ before: (cluster) => intervene(cluster, atMs) });
     const servers = run.nodes.filter((node) => node.startsWith('s')).length;
     const inService = inServiceAtEnd(other);
     return {
       text: `${describeChange(atMs)} roughly how many of the ${servers} servers would have been in service at the end?`,
       fact: `Run again that way: ${inService}. ${explanation}`,
       about: [keyEvents.back],
-      answer: nearlyHowMany(inService / servers),
+      answer: shareAnswer(inService / servers),
     };
   });
 }

@@ -4,7 +4,7 @@
  */
 import type { Cluster } from 'faultlab';
 import { lastCalls, lastCallsOf } from '../../../labs/kit/calls.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { DEFAULT_SETTINGS, Region } from '../checks/region.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -34,7 +34,7 @@ export function recoversFromCut({ settings = {}, forMs = 5000 }: CutOptions = {}
     const recoveredAfterMs = survivesCut(cluster, region, forMs);
     const perServer = (region.requests - requests) / region.servers.length;
     cluster.reportMetric(
-      `well ${at(recoveredAfterMs)} after the cut; ${perServer.toFixed(1)} questions per server since it began`,
+      `well ${formatRoundedSeconds(recoveredAfterMs)} after the cut; ${perServer.toFixed(1)} questions per server since it began`,
     );
   };
 }
@@ -72,15 +72,15 @@ function expectHealthy(
   cluster.fail({
     kind: 'liveness',
     ruleId: 'recovery',
-    rule: `From ${at(BACK_WITHIN_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The limits)`,
-    evidence: `${at(atMs)} after the network is back ${share} are in service; per second: ${perS(region.requests, requests)} questions, ${perS(region.replies, replies)} answers, ${perS(region.confirmed, confirmed)} of them in time`,
+    rule: `From ${formatRoundedSeconds(BACK_WITHIN_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The limits)`,
+    evidence: `${formatRoundedSeconds(atMs)} after the network is back ${share} are in service; per second: ${perS(region.requests, requests)} questions, ${perS(region.replies, replies)} answers, ${perS(region.confirmed, confirmed)} of them in time`,
     lookAt: isWasted
       ? 'which of the answers being worked on is somebody still waiting for?'
       : isRefused
         ? 'there are more questions than answers: do the servers ask in one burst, or does the service refuse too many?'
         : 'the answers come in time: when does a server that is out of service ask next, and why did it leave?',
     picture: lastCalls(cluster, {
-      title: `of ${server}, which left the service at ${at(sinceMs)}`,
+      title: `of ${server}, which left the service at ${formatRoundedSeconds(sinceMs)}`,
       pick: ({ from }) => from === server,
     }),
   });
@@ -100,7 +100,7 @@ function runChecked(cluster: Cluster<RetryStormContract>, region: Region, ms: nu
       kind: 'safety',
       ruleId: 'stale-membership',
       rule: `A server whose membership is older than two periods is not in service: its partitions may be another's (handout, The limits)`,
-      evidence: `${stale.server} is in service at ${at(cluster.nowMs)}; its membership is ${at(stale.ageMs)} old, at most ${at(ageMaxMs)} is allowed`,
+      evidence: `${stale.server} is in service at ${formatRoundedSeconds(cluster.nowMs)}; its membership is ${formatRoundedSeconds(stale.ageMs)} old, at most ${formatRoundedSeconds(ageMaxMs)} is allowed`,
       lookAt: 'who calls `leave` in time, even while this server sleeps or waits for an answer?',
       picture: lastCallsOf(cluster, stale.server),
     });
@@ -166,7 +166,7 @@ export function oneServerCutOff(cluster: Cluster<RetryStormContract>): void {
       kind: 'liveness',
       ruleId: 'gives-up',
       rule: 'A server that was cut off comes back (handout, The limits)',
-      evidence: `${isolated} is out of service ${at(BACK_WITHIN_MS)} after its network is back`,
+      evidence: `${isolated} is out of service ${formatRoundedSeconds(BACK_WITHIN_MS)} after its network is back`,
       lookAt: 'what makes a server that has given up ask again?',
       picture: lastCallsOf(cluster, isolated),
     });

@@ -3,8 +3,8 @@
  * region stays down with nothing broken, busy with replies that nobody waits for.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { expectGoodputCollapse, scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Region } from '../checks/region.ts';
 import type { RetryStormContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -25,14 +25,16 @@ const CAPACITY_FACTOR = 4;
 /** Runs until a minute after the trigger is over, and checks that the region is down. */
 function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; askedPerS: number } {
   const region = new Region(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => region.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    region.disturb(event),
+  );
   const [first] = events;
   cluster.run(first.atMs - 1);
   const usualRequestsPerS = region.requests / (cluster.nowMs / 1000);
   cluster.sometimes('the region is well before the trigger', region.inService >= 0.99);
   // Servers that have just been confirmed must fail too, which takes a period plus the wait for a
   // reply.
-  cluster.run(overAtMs(events) + 60_000 - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
   expectDown(cluster, region, 'collapse', 'The trigger takes the region down');
   return { region, askedPerS: usualRequestsPerS };
 }
@@ -47,7 +49,7 @@ function expectDown(
   cluster.expect(region.inService <= DOWN_SHARE, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, Part R)`,
-    evidence: `at ${at(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
     lookAt: LOOK_AT[ruleId],
   });
 }
@@ -75,7 +77,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
   const inTime = (now.confirmed - before.confirmed) / Math.max(1, answers);
   const amplification = (now.requests - before.requests) / seconds / askedPerS;
   cluster.reportMetric(
-    `from ${at(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
+    `from ${formatRoundedSeconds(before.atMs)} on: CPUs ${percent(utilisation)} busy, ${percent(inTime)} of the answers in time, ${amplification.toFixed(0)} × the questions`,
   );
   cluster.expect(region.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -83,7 +85,7 @@ export function staysDown(cluster: Cluster<RetryStormContract>): void {
     evidence: `the region stays down, but ${region.otherCause}`,
     lookAt: 'who asks for its membership after a failure of the network, and when?',
   });
-  expectWorkForNobody(
+  expectGoodputCollapse(
     cluster,
     'metadata service',
     { utilisation, answers, inTime },

@@ -3,25 +3,25 @@
  * of a change.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
-import { valueWords } from '../../../labs/kit/calls.ts';
+import { formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
+  describeOutcome,
   type Exchange,
+  exchangeEntry,
   exchangesOf,
-  outcomeWords,
-  toldExchange,
-  withoutRepeats,
+  mergeRepeats,
 } from '../../../labs/kit/exchanges.ts';
 import type { Change } from '../contract.ts';
 
 const formatReply = (body: unknown) =>
-  Array.isArray(body) && body.length > 3 ? `[${body[0]} … ${body.at(-1)}]` : valueWords(body);
+  Array.isArray(body) && body.length > 3 ? `[${body[0]} … ${body.at(-1)}]` : formatValue(body);
 
 const diagnosisOf = (title: string, calls: readonly Exchange[]): Diagnosis => ({
   title,
-  moments: withoutRepeats(
+  moments: mergeRepeats(
     [...new Set(calls)].map((call) =>
-      toldExchange(call, undefined, outcomeWords(call, formatReply)),
+      exchangeEntry(call, undefined, describeOutcome(call, formatReply)),
     ),
   ),
 });

@@ -112,7 +112,7 @@ const withoutRemoval = question('without-removal', async (run) => {
   const keyEvents = keyEventsOf(run);
   const send = keyEvents && run.all('send', keyEvents.remover).findLast(isRemoval(keyEvents));
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = await run.again({ drop: [send.facts.message ?? 0] });
+  const other = await run.rerun({ drop: [send.facts.message ?? 0] });
   const [actual, rerun] = [emptyAtEnd(run), emptyAtEnd(other)];
   return {
     text: `#${send.number} asks for the removal of plan ${keyEvents.plan}. Had the network lost it, how many endpoints would be without addresses at the end of the run, instead of ${actual}?`,
@@ -139,7 +139,7 @@ const withoutPlans = question('without-plans', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined || keyEvents.write.atMs < atMs) return undefined;
   const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause('p1'));
-  const rerun = emptyAtEnd(await run.again({ before }));
+  const rerun = emptyAtEnd(await run.rerun({ before }));
   const others = [0, 2, 3, 6, 12].filter((n) => n !== rerun);
   return {
     text: `If the planner had stopped for good at ${atMs / 1000} s, how many of the 12 endpoints would be without addresses at the end?`,

@@ -3,7 +3,7 @@
  * happened. The seed chooses the point, so that no race window is small enough to pass.
  */
 import type { Cluster, WireMessage } from 'faultlab';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { ControlPlane } from '../checks/control-plane.ts';
 import type { DnsRaceContract } from '../checks/types.ts';
 
@@ -151,7 +151,9 @@ export function survivesLateChanges(cluster: Cluster<DnsRaceContract>): void {
     // needs complete rounds in between.
     notBeforeMs = cluster.nowMs + 2 * NEXT_PLAN_MS;
     cluster.after(0, () =>
-      cluster.markChart(`a change of ${message.from} will arrive ${at(OUTDATED_AFTER_MS)} late`),
+      cluster.markChart(
+        `a change of ${message.from} will arrive ${formatRoundedSeconds(OUTDATED_AFTER_MS)} late`,
+      ),
     );
     return OUTDATED_AFTER_MS;
   });
@@ -199,8 +201,8 @@ function expectRepaired(
   const [empty] = control.empty;
   cluster.expect(empty === undefined, {
     ruleId: 'not-mended',
-    rule: `An endpoint without addresses has some again within ${at(STALE_MAX_MS)} (handout, The limits)`,
-    evidence: `${at(cluster.nowMs - deletedAtMs)} after plan ${empty?.plan} was deleted, ${control.empty.length} endpoints still have it, ${empty?.endpoint} among them; ${control.inconsistent} changes were refused`,
+    rule: `An endpoint without addresses has some again within ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The limits)`,
+    evidence: `${formatRoundedSeconds(cluster.nowMs - deletedAtMs)} after plan ${empty?.plan} was deleted, ${control.empty.length} endpoints still have it, ${empty?.endpoint} among them; ${control.inconsistent} changes were refused`,
     lookAt: 'what does an enactor do when its change is refused as inconsistent?',
   });
 }
@@ -236,8 +238,8 @@ function runChecked(cluster: Cluster<DnsRaceContract>, control: ControlPlane, ms
     cluster.expect(forMs <= STALE_MAX_MS, {
       ruleId: 'stale-record',
       about: { keys: [endpoint] },
-      rule: `An endpoint is never outdated for longer than ${at(STALE_MAX_MS)} (handout, The limits)`,
-      evidence: `at ${at(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${at(atMs)} in place of ${before}; the next one was published ${at(forMs)} earlier, the newest is ${control.newest}`,
+      rule: `An endpoint is never outdated for longer than ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The limits)`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${formatRoundedSeconds(atMs)} in place of ${before}; the next one was published ${formatRoundedSeconds(forMs)} earlier, the newest is ${control.newest}`,
       lookAt:
         plan < before
           ? ROLLBACK_QUESTION
@@ -246,7 +248,7 @@ function runChecked(cluster: Cluster<DnsRaceContract>, control: ControlPlane, ms
     cluster.expect(control.plans <= PLANS_MAX, {
       ruleId: 'plans-kept',
       rule: `At most ${PLANS_MAX} plans are kept (handout, The limits)`,
-      evidence: `at ${at(cluster.nowMs)} there are ${control.plans} plans`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${control.plans} plans`,
       lookAt: 'who removes the plans that nobody needs?',
     });
   }
@@ -261,7 +263,7 @@ function expectAddresses(cluster: Cluster<DnsRaceContract>, control: ControlPlan
     ruleId: 'empty-record',
     about: { keys: [endpoint] },
     rule: 'An endpoint always has addresses (handout, The limits)',
-    evidence: `${endpoint} was given plan ${plan} by ${by} at ${at(atMs)}, when ${newest} was the newest; at ${at(cluster.nowMs)} that plan is gone, removed by ${control.removedBy(plan)}`,
+    evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${control.removedBy(plan)}`,
     lookAt:
       plan < before ? ROLLBACK_QUESTION : 'how does clean-up know that no endpoint has a plan?',
   });

@@ -3,8 +3,8 @@
  * runs, each step works as designed, and no process can repair their combined effect.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { pullTrigger } from '../../../labs/kit/outages.ts';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { ControlPlane, GENERATIONS_KEPT } from '../checks/control-plane.ts';
 import type { DnsRaceContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -27,7 +27,7 @@ const OVER_AT_MS = 220_000;
 /** Runs until the trigger is over, and checks that endpoints have lost their addresses. */
 function runTrigger(cluster: Cluster<DnsRaceContract>): ControlPlane {
   const control = new ControlPlane(cluster);
-  pullTrigger(cluster, BUDGET, (event: Trigger[number]) => control.disturb(event));
+  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => control.disturb(event));
   cluster.run(60_000 - 1);
   cluster.sometimes('all is well before the trigger', control.stalest.forMs < 15_000);
   cluster.run(OVER_AT_MS - cluster.nowMs);
@@ -35,7 +35,7 @@ function runTrigger(cluster: Cluster<DnsRaceContract>): ControlPlane {
   cluster.expect(control.empty.length > 0, {
     ruleId: 'no-empty-record',
     rule: 'Endpoints are left without addresses (handout, Part R)',
-    evidence: `at ${at(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newest}, outdated for ${at(forMs)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newest}, outdated for ${formatRoundedSeconds(forMs)}`,
     lookAt: 'how old must a plan that is still being written be before somebody removes it?',
   });
   return control;
@@ -50,7 +50,7 @@ export function staysEmpty(cluster: Cluster<DnsRaceContract>): void {
     cluster.expect(control.empty.length > 0, {
       ruleId: 'heals',
       rule: 'With every process running, endpoints stay without addresses for three minutes (handout, Part R)',
-      evidence: `at ${at(cluster.nowMs)} all have addresses again; ${before.length} were without`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${before.length} were without`,
       lookAt: 'what does the next round of an enactor do to an endpoint whose plan is gone?',
     });
   }
@@ -70,7 +70,7 @@ export function staysEmpty(cluster: Cluster<DnsRaceContract>): void {
   cluster.expect(newest - plan > GENERATIONS_KEPT, {
     ruleId: 'no-old-plan',
     rule: 'The plan that was written last is more than ten generations old (handout, Part R)',
-    evidence: `${endpoint} was given plan ${plan} by ${by} at ${at(atMs)}, when ${newest} was the newest`,
+    evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest`,
     lookAt: 'how many plans come while an enactor stalls?',
   });
   cluster.expect(remover !== by && remover.startsWith('e'), {
@@ -96,7 +96,7 @@ export function repairedByHand(cluster: Cluster<DnsRaceContract>): void {
     cluster.expect(control.empty.length === 0 && forMs < 30_000, {
       ruleId: 'breaks-again',
       rule: 'Once the records are repaired by hand, everything works again (handout, Part R)',
-      evidence: `${second + 1} s later ${control.empty.length} endpoints have no addresses, and ${endpoint} has been outdated for ${at(forMs)}`,
+      evidence: `${second + 1} s later ${control.empty.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(forMs)}`,
       lookAt: 'is your trigger over by then?',
     });
   }

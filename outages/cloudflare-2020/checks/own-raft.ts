@@ -78,7 +78,10 @@ export class OwnRaft {
     });
   }
 
-  /** Proposes a command five times a second to the leader of the highest term; without one, it counts as not applied. */
+  /**
+   * Proposes a command five times a second to the leader of the highest term; without one, it
+   * counts as not applied.
+   */
   #propose(): void {
     this.#cluster.after(PROPOSE_EVERY_MS, () => {
       const number = this.#proposedAtMs.push(this.#cluster.nowMs) - 1;

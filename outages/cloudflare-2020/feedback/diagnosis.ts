@@ -3,14 +3,14 @@
  * no leader was elected.
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
-import { timeOf, valueWords } from '../../../labs/kit/calls.ts';
+import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
 import {
   between,
+  describeOutcome,
+  eventEntry,
   exchangesOf,
-  outcomeWords,
+  mergeRepeats,
   type Trace,
-  toldEvent,
-  withoutRepeats,
 } from '../../../labs/kit/exchanges.ts';
 
 /** Makes one timeline entry of all requests that a member sends at the same time. */
@@ -18,26 +18,29 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
   const rounds = new Map<string, TimelineEntry & { node: NodeId }>();
   for (const exchange of exchangesOf(trace, (method) => method === 'ask')) {
     const { atMs, from: node, to, args } = exchange;
-    const answer = outcomeWords(exchange, (body) =>
-      valueWords((body as { answer: unknown }).answer),
+    const answer = describeOutcome(exchange, (body) =>
+      formatValue((body as { answer: unknown }).answer),
     );
     const earlier = rounds.get(`${node} ${atMs}`);
     const start = earlier
       ? `${earlier.text},`
-      : `${node} asks ${valueWords((args as { question: unknown }).question)} ⇒`;
+      : `${node} asks ${formatValue((args as { question: unknown }).question)} ⇒`;
     rounds.set(`${node} ${atMs}`, { atMs, node, text: `${start} ${to} ${answer}` });
   }
   return [...rounds.values()];
 }
 
-/** `n1 at 6.930, n4 at 5.100`: the last AppendEntries that each member got, or the last reply of each to a leader. */
+/**
+ * `n1 at 6.930, n4 at 5.100`: the last AppendEntries that each member got, or the last reply of
+ * each to a leader.
+ */
 function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
   const heardMs = new Map<NodeId, number>();
   for (const { atMs, facts } of trace)
     if (facts.kind === 'deliver' && facts.method === 'appendEntries' && facts.wire.kind === kind)
       heardMs.set(kind === 'request' ? facts.wire.to : facts.wire.from, atMs);
   return [...heardMs]
-    .map(([node, atMs]) => `${node} at ${timeOf(atMs)}`)
+    .map(([node, atMs]) => `${node} at ${formatTimestamp(atMs)}`)
     .sort()
     .join(', ');
 }
@@ -59,15 +62,15 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
       .filter((member) => !trace.some(({ node, kind }) => node === member && kind === 'crash'))
       .flatMap((member) => {
         const own = rounds.filter(({ node }) => node === member);
-        const last = own.slice(-4).map(({ atMs }) => timeOf(atMs));
+        const last = own.slice(-4).map(({ atMs }) => formatTimestamp(atMs));
         const text = `${member} has ${own.length === 0 ? 'never asked' : `not asked since then; before, at ${last.join(', ')}`}`;
         return own.some(isSince) ? [] : { atMs: finding.atMs, text };
       });
     return {
-      title: `Questions and campaigns since ${timeOf(about.sinceMs)} s`,
+      title: `Questions and campaigns since ${formatTimestamp(about.sinceMs)} s`,
       moments: [
-        ...withoutRepeats(rounds.filter(isSince)).slice(0, 6),
-        ...roleChanges.filter(isSince).slice(0, 5).map(toldEvent),
+        ...mergeRepeats(rounds.filter(isSince)).slice(0, 6),
+        ...roleChanges.filter(isSince).slice(0, 5).map(eventEntry),
         ...silent,
       ],
     };
@@ -87,7 +90,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
       ...roleChanges
         .filter((change) => change.node === node && change.atMs <= atMs)
         .slice(-3)
-        .map(toldEvent),
+        .map(eventEntry),
       { atMs, text: `a leader was last heard by ${describeLastHeard(before, 'request')}` },
     ],
   };

@@ -1,4 +1,4 @@
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Store } from '../checks/store.ts';
 
 /** Asks about the rule that failed: either the leader resigned, or another member campaigned. */
@@ -6,8 +6,8 @@ export function askWhyDeposed(store: Store, fromMs: number): string {
   const first = store.firstDisruption(fromMs);
   if (first === undefined) return 'who should have been leading by then?';
   return first.output === 'campaigns'
-    ? `${first.name} campaigned at ${at(first.atMs)}: whose consent did it count, and who of these heard the leader?`
-    : `${first.name} stepped down at ${at(first.atMs)}, before anybody campaigned: whom does a leader count, and for how long?`;
+    ? `${first.name} campaigned at ${formatRoundedSeconds(first.atMs)}: whose consent did it count, and who of these heard the leader?`
+    : `${first.name} stepped down at ${formatRoundedSeconds(first.atMs)}, before anybody campaigned: whom does a leader count, and for how long?`;
 }
 
 export function describeElections(store: Store, fromMs: number): string {

@@ -129,7 +129,7 @@ const campaignLost = question('campaign-lost', async (run) => {
     .filter(({ facts }) => facts.method === 'requestVote' && facts.wire?.kind === 'request')
     .filter((send) => termOf(send) === first.term);
   if (sends.length === 0) return undefined;
-  const again = await run.again({ drop: sends.map(({ facts }) => facts.message ?? 0) });
+  const again = await run.rerun({ drop: sends.map(({ facts }) => facts.message ?? 0) });
   const other = keyEventsOf(again);
   const laterMs = Math.round((other?.deposed.event.atMs ?? 0) - deposed.event.atMs);
   if (other === undefined || laterMs <= 0) return undefined;
@@ -147,7 +147,7 @@ const slowerClocks = question('slower-clocks', async (run) => {
   const before = (cluster: Cluster) => {
     for (const name of MEMBERS) cluster.clockRate(name, 1 / 3);
   };
-  const other = await run.again({ before });
+  const other = await run.rerun({ before });
   const writtenPercent = (record: RunRecord) => {
     const [ok, failed] = [outputs(record, 'reported').length, outputs(record, 'failed').length];
     return Math.round((100 * ok) / Math.max(1, ok + failed));
@@ -189,7 +189,7 @@ const linkIntact = question('link-whole', async (run) => {
   };
   const laterLeaders = (record: RunRecord) =>
     termEvents(record, 'leads').filter(({ term }) => term > leader.term).length;
-  const [actual, rerun] = [laterLeaders(run), laterLeaders(await run.again({ before }))];
+  const [actual, rerun] = [laterLeaders(run), laterLeaders(await run.rerun({ before }))];
   if (rerun === actual) return undefined;
   const wrong = [...new Set([actual, Math.ceil(actual / 2), 0, 1, 2])].filter((n) => n !== rerun);
   return {

@@ -4,8 +4,8 @@
  * majority.
  */
 import { type Cluster, nodesOfKind } from 'faultlab';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { without } from '../../../labs/kit/nodes.ts';
-import { at } from '../../../labs/kit/words.ts';
 import { OwnRaft } from '../checks/own-raft.ts';
 import { type Link, Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
@@ -24,7 +24,7 @@ const FAILOVER_MS = 5000;
 const HEALTHY_PERCENT = 95;
 /** After the links are back, one election does no harm. */
 const AFTER_PERCENT = 60;
-const ANOTHER_LEADS = `${at(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
+const ANOTHER_LEADS = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
 const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 /** The members by number: the leader first, the others in an order drawn by the seed. */
@@ -57,7 +57,7 @@ function startStore(
   cluster.expect(isLed, {
     kind: 'liveness',
     ruleId: 'no-leader',
-    rule: `${at(FIRST_LEADER_MS)} after the start somebody leads (handout, The limits)`,
+    rule: `${formatRoundedSeconds(FIRST_LEADER_MS)} after the start somebody leads (handout, The limits)`,
     evidence: `nobody does, and the highest term is ${store.term}`,
     lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
   });
@@ -86,8 +86,8 @@ function expectLeaderSurvives(
     kind: 'liveness',
     ruleId: 'bad-return',
     about: { sinceMs: cluster.nowMs - AFTER_MS },
-    rule: `In the ${at(AFTER_MS)} after the switch has recovered, ${formatPercent(AFTER_PERCENT)} of the reports or more are written (handout, The limits)`,
-    evidence: `from ${at(cluster.nowMs - AFTER_MS)} to ${at(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
+    rule: `In the ${formatRoundedSeconds(AFTER_MS)} after the switch has recovered, ${formatPercent(AFTER_PERCENT)} of the reports or more are written (handout, The limits)`,
+    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
     lookAt:
       'what did the members that were cut off do meanwhile, and what do the others make of it now?',
   });
@@ -101,12 +101,15 @@ export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void
     kind: 'safety',
     ruleId: 'promoted',
     rule: 'No database gets another primary while its own is well (handout, The limits)',
-    evidence: `the replica of ${store.promoted[0]?.name} was promoted at ${at(store.promoted[0]?.atMs ?? 0)}`,
+    evidence: `the replica of ${store.promoted[0]?.name} was promoted at ${formatRoundedSeconds(store.promoted[0]?.atMs ?? 0)}`,
     lookAt: 'how much of what it reported was written?',
   });
 }
 
-/** F2: three members hear each other; each of the two others hears one of them, and one of these leads. */
+/**
+ * F2: three members hear each other; each of the two others hears one of them, and one of these
+ * leads.
+ */
 export function twoBarelyConnected(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   const [leader, a, b, c, d] = rolesOf(cluster, store);
@@ -158,7 +161,7 @@ function expectNewLeader(
     ruleId: 'idle-leader',
     about: { sinceMs: fromMs - NEW_LEADER_MS },
     rule: ANOTHER_LEADS,
-    evidence: `${situation}; ${before} led before. From ${at(fromMs)} to ${at(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
+    evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
     lookAt: store.hasStayed(before, fromMs - NEW_LEADER_MS)
       ? `${before} still regards itself as the leader: when does it resign?`
       : 'who could win an election now, does it ask, and who refuses it?',
@@ -179,8 +182,8 @@ export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
       kind: 'liveness',
       ruleId: 'slow-failover',
       about: { sinceMs: fromMs },
-      rule: `${at(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The limits)`,
-      evidence: `after ${at(fromMs)} no report was written for ${at(gapMs)}; ${5 - death} of 5 members are left; ${describeElections(store, fromMs)}`,
+      rule: `${formatRoundedSeconds(FAILOVER_MS)} after a leader has died, another one leads, as long as a majority is left (handout, The limits)`,
+      evidence: `after ${formatRoundedSeconds(fromMs)} no report was written for ${formatRoundedSeconds(gapMs)}; ${5 - death} of 5 members are left; ${describeElections(store, fromMs)}`,
       lookAt: 'who may campaign, after how long, and whose consent does it wait for?',
     });
   }
@@ -223,7 +226,10 @@ export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
   raft.expectCommits(RAFT_MS / 2, 'when only one of its members hears all');
 }
 
-/** F9: two members agree that there is no leader. Nothing is written, so their logs are as good as any. */
+/**
+ * F9: two members agree that there is no leader. Nothing is written, so their logs are as good as
+ * any.
+ */
 export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
   const [leader, neighbour, far, ...cutOffPair] = rolesOf(cluster, store);
@@ -242,7 +248,10 @@ export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
   expectNoElection(cluster, store, fromMs);
 }
 
-/** F10: a member has resigned, and has then asked in vain for a long time. Now it is the only one that can lead. */
+/**
+ * F10: a member has resigned, and has then asked in vain for a long time. Now it is the only one
+ * that can lead.
+ */
 export function neededAgain(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   const [first] = rolesOf(cluster, store);
@@ -280,7 +289,10 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
   );
 }
 
-/** F12: a candidate is cut off before it gets a vote. Later it reaches one follower, but not the new leader. */
+/**
+ * F12: a candidate is cut off before it gets a vote. Later it reaches one follower, but not the new
+ * leader.
+ */
 export function failedCandidate(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
   const old = store.leader;
@@ -296,7 +308,7 @@ export function failedCandidate(cluster: Cluster<PartialPartitionContract>): voi
     ruleId: 'idle-leader',
     rule: ANOTHER_LEADS,
     about: { sinceMs: diedMs },
-    evidence: `${old} died at ${at(diedMs)}; three members hear each other, and nobody was elected`,
+    evidence: `${old} died at ${formatRoundedSeconds(diedMs)}; three members hear each other, and nobody was elected`,
     lookAt: 'who could win an election now, does it ask, and who refuses it?',
   });
   const [follower = ''] = without(store.members, old, candidate, store.leader);
@@ -321,7 +333,7 @@ function expectWritten(
     ruleId,
     about: { sinceMs: fromMs },
     rule: `${situation}, ${formatPercent(HEALTHY_PERCENT)} of the reports are written (handout, The limits)`,
-    evidence: `from ${at(fromMs)} to ${at(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(written)}; ${describeElections(store, fromMs)}`,
     lookAt: askWhyDeposed(store, fromMs),
   });
 }
@@ -337,7 +349,7 @@ function expectNoElection(
     ruleId: 'needless-election',
     about: { sinceMs: fromMs },
     rule: 'While a majority hears the leader, it leads (handout, The limits)',
-    evidence: `from ${at(fromMs)} to ${at(cluster.nowMs)} ${describeElections(store, fromMs)}; the first of them was ${first?.name} at ${at(first?.atMs ?? 0)}, in term ${first?.term}`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${describeElections(store, fromMs)}; the first of them was ${first?.name} at ${formatRoundedSeconds(first?.atMs ?? 0)}, in term ${first?.term}`,
     lookAt: askWhyDeposed(store, fromMs),
   });
 }

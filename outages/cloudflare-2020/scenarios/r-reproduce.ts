@@ -3,8 +3,8 @@
  * majority can always agree, but it elects a new leader again and again.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Store } from '../checks/store.ts';
 import type { PartialPartitionContract } from '../checks/types.ts';
 import type { Disturbance, Trigger } from '../contract.ts';
@@ -41,7 +41,7 @@ interface Churn {
 /** Runs until the first event of the trigger ends, and checks that many reports failed. */
 function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   const store = new Store(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => store.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => store.disturb(event));
   expectWholeNumbers(cluster, events);
   const fromMs = Math.max(...events.map(({ atMs }) => atMs));
   const untilMs = Math.min(...events.map(({ atMs, forMs }) => atMs + forMs));
@@ -53,10 +53,10 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   const isLong = untilMs - fromMs >= LONG_MS;
   cluster.expect(isLong && refused >= REFUSED_PERCENT, {
     ruleId: 'not-read-only',
-    rule: `For ${at(LONG_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, Part R)`,
+    rule: `For ${formatRoundedSeconds(LONG_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, Part R)`,
     evidence: isLong
-      ? `from ${at(fromMs)} to ${at(untilMs)} it was ${formatPercent(refused)}; ${describeElections(store, fromMs)}`
-      : `all of it holds for ${at(Math.max(0, untilMs - fromMs))} only`,
+      ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(refused)}; ${describeElections(store, fromMs)}`
+      : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
     lookAt: 'who does not hear the leader, and is the next one any better off?',
   });
   return { store, events, fromMs, untilMs, leaders };
@@ -66,7 +66,7 @@ function describeElections(store: Store, fromMs: number): string {
   const elected = store.electedSince(fromMs);
   if (elected.length === 0) return `${store.leader} led all the time`;
   const { length } = elected;
-  return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${at(elected.at(-1)?.atMs ?? 0)}`;
+  return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${formatRoundedSeconds(elected.at(-1)?.atMs ?? 0)}`;
 }
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
@@ -95,7 +95,7 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
   const refused = 100 - store.writtenPercent(fromMs);
   const lastLeaders = store.electedSince(untilMs - LONG_MS).length;
   cluster.reportMetric(
-    `${formatPercent(refused)} of the reports not written; ${leaders} leaders in ${at(untilMs - fromMs)}; term ${store.term}`,
+    `${formatPercent(refused)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
   );
   cluster.expect(store.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -107,13 +107,13 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
   cluster.expect(hub === undefined, {
     ruleId: 'somebody-reaches-all',
     rule: 'Each member fails to reach at least one other (handout, Part R)',
-    evidence: `n${hub} reaches all of them: chance has not elected it for ${at(untilMs - fromMs)}, and once it does, it leads for good`,
+    evidence: `n${hub} reaches all of them: chance has not elected it for ${formatRoundedSeconds(untilMs - fromMs)}, and once it does, it leads for good`,
     lookAt: 'whom would everybody hear?',
   });
   cluster.expect(lastLeaders >= LEADERS, {
     ruleId: 'leaders-stay',
-    rule: `In ${at(LONG_MS)} ${LEADERS} leaders or more are elected (handout, Part R)`,
-    evidence: `in the last ${at(LONG_MS)} before ${at(untilMs)} there were ${lastLeaders}`,
+    rule: `In ${formatRoundedSeconds(LONG_MS)} ${LEADERS} leaders or more are elected (handout, Part R)`,
+    evidence: `in the last ${formatRoundedSeconds(LONG_MS)} before ${formatRoundedSeconds(untilMs)} there were ${lastLeaders}`,
     lookAt: 'whom does the leader not reach, and what does that member do?',
   });
   cluster.expect(store.promoted.length === 2, {
@@ -122,12 +122,12 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
     evidence: `${store.promoted.length === 0 ? 'none did' : `only ${store.promoted[0]?.name} did`}`,
     lookAt: 'how long must the store be of little use for that?',
   });
-  cluster.run(overAtMs(events) + RECOVERED_MS - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + RECOVERED_MS - cluster.nowMs);
   const written = store.writtenPercent(cluster.nowMs - RECOVERED_MS / 2);
   cluster.expect(written >= HEALTHY_PERCENT, {
     ruleId: 'not-over',
-    rule: `${at(RECOVERED_MS)} after the switch has recovered, all reports are written again (handout, Part R)`,
-    evidence: `at ${at(cluster.nowMs)} it is ${formatPercent(written)}`,
+    rule: `${formatRoundedSeconds(RECOVERED_MS)} after the switch has recovered, all reports are written again (handout, Part R)`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(written)}`,
     lookAt: 'what is still dead?',
   });
 }
@@ -143,7 +143,7 @@ const PAUSE_MS = 5000;
 /** R2: with any one of the links intact, a member that all others hear becomes the leader. */
 export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events } = runTrigger(cluster);
-  cluster.run(overAtMs(events) + PAUSE_MS - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + PAUSE_MS - cluster.nowMs);
   for (const spared of events) {
     const fromMs = cluster.nowMs;
     const others = events.filter((event) => event !== spared);
@@ -151,8 +151,8 @@ export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): voi
     const settles = settlesWithin(cluster, store, SETTLED_MS);
     cluster.expect(settles, {
       ruleId: 'superfluous',
-      rule: `With any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${at(STAYS_MS)} (handout, Part R)`,
-      evidence: `without ${describeDisturbance(spared)}, ${describeElections(store, fromMs)}, and none has led for ${at(STAYS_MS)} by ${at(cluster.nowMs)}`,
+      rule: `With any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STAYS_MS)} (handout, Part R)`,
+      evidence: `without ${describeDisturbance(spared)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STAYS_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });
     for (const event of others) store.end(event);

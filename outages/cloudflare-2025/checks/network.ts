@@ -89,7 +89,10 @@ export class Network {
     return this.#crashes;
   }
 
-  /** The version of the newest file, and how many edges were last sent one that is three or more older. */
+  /**
+   * The version of the newest file, and how many edges were last sent one that is three or more
+   * older.
+   */
   get spread(): { readonly newest: number; readonly behind: number } {
     const newest = this.#lastFile.version;
     return {

@@ -113,7 +113,7 @@ const ifLost = question('if-lost', async (run) => {
     .findLast(({ facts, number }) => facts.method === 'features' && number < bad.event.number);
   if (send === undefined) return undefined;
   const atMs = bad.event.atMs + FILE_EVERY_MS / 2;
-  const other = await run.again({ drop: [send.facts.message ?? 0] });
+  const other = await run.rerun({ drop: [send.facts.message ?? 0] });
   const [actual, rerun] = [chartValue(run, 0, atMs), chartValue(other, 0, atMs)].map(describeShare);
   return {
     text: `#${send.number} asks the database for the features of file ${bad.version}. Ten seconds later, ${actual} of the visitors are answered. How many would be, had the network lost #${send.number}?`,
@@ -137,7 +137,7 @@ const frozen = question('frozen', async (run) => {
   if (good === undefined) return undefined;
   const atMs = Math.round(good.event.atMs / 1000) * 1000 + 5000;
   const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause(GENERATOR));
-  const other = await run.again({ before });
+  const other = await run.rerun({ before });
   const [answered, rightly] = [chartValue(other, 0), chartValue(other, 1)];
   return {
     text: `If the generator had been stopped for good at ${atMs / 1000} s, all visitors would be answered at the end of this run. What percentage of them would be judged rightly?`,

@@ -5,7 +5,7 @@
  */
 import type { Cluster } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { FILE_EVERY_MS, minus, Network, shareOf } from '../checks/network.ts';
 import type { FeatureFileContract } from '../checks/types.ts';
 import { FEATURES_MAX, type Feature } from '../contract.ts';
@@ -150,8 +150,8 @@ function runChecked(cluster: Cluster<FeatureFileContract>, network: Network, ms:
           ? `In each ${seconds} s, ${percent(CORRECT_SHARE_MIN)} of the visitors are answered (handout, The limits)`
           : `In each ${seconds} s, ${percent(CORRECT_SHARE_MIN)} of the visitors are judged rightly (handout, The limits)`,
         evidence: isDown
-          ? `in the ${seconds} s before ${at(cluster.nowMs)}, ${percent(answered)} were answered; edges went down ${network.crashes - crashes} ×`
-          : `in the ${seconds} s before ${at(cluster.nowMs)}, ${percent(rightly)} were; ${served.botsPassed} bots passed, and ${served.peopleBlocked} people were blocked; the newest file is ${newest}, and ${behind} edges have one that is three or more older`,
+          ? `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered; edges went down ${network.crashes - crashes} ×`
+          : `in the ${seconds} s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(rightly)} were; ${served.botsPassed} bots passed, and ${served.peopleBlocked} people were blocked; the newest file is ${newest}, and ${behind} edges have one that is three or more older`,
         lookAt: isDown
           ? 'what may be wrong with a file, and what does an edge do then?'
           : askWhyMisjudged(network, served, CORRECT_SHARE_MIN),

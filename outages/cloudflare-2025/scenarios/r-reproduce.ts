@@ -3,8 +3,8 @@
  * because the next file may fit, and the one after it not.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { pullTrigger } from '../../../labs/kit/outages.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { FILE_EVERY_MS, minus, Network, shareOf } from '../checks/network.ts';
 import type { FeatureFileContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -29,7 +29,9 @@ const SETTLE_MS = 5000;
 const OVER_AT_MS = 1_240_000;
 const DOWN_MS = 300_000;
 
-/** Runs until the next file is made; returns the share of visitors that were answered from then on. */
+/**
+ * Runs until the next file is made; returns the share of visitors that were answered from then on.
+ */
 function runOneFile(cluster: Cluster<FeatureFileContract>, network: Network): number {
   cluster.run(SETTLE_MS);
   const before = network.served;
@@ -43,7 +45,7 @@ function runTrigger(cluster: Cluster<FeatureFileContract>): {
   recoveries: number;
 } {
   const network = new Network(cluster);
-  pullTrigger(cluster, BUDGET, (event: Trigger[number]) => network.disturb(event));
+  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => network.disturb(event));
   let recoveries = 0;
   let isDown = false;
   while (cluster.nowMs < OVER_AT_MS) {
@@ -65,7 +67,7 @@ export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void 
     cluster.expect(answered <= DOWN_SHARE, {
       ruleId: 'not-down',
       rule: `In the end, for five minutes, at most ${percent(DOWN_SHARE)} of the visitors are answered (handout, Part R)`,
-      evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(answered)} were answered; ${network.changedShards} of 10 shards have new permissions`,
+      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered; ${network.changedShards} of 10 shards have new permissions`,
       lookAt: 'which shards may the generator ask, and how many features does it find there?',
     });
   }
@@ -81,7 +83,7 @@ export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void 
   cluster.expect(recoveries >= 2, {
     ruleId: 'no-alternation',
     rule: 'Before that, the network goes down and comes back by itself, twice or more (handout, Part R)',
-    evidence: `it came back ${recoveries} × before ${at(OVER_AT_MS)}`,
+    evidence: `it came back ${recoveries} × before ${formatRoundedSeconds(OVER_AT_MS)}`,
     lookAt:
       'how many of ten shards must have changed for the next file to be good or bad by chance?',
   });
@@ -93,7 +95,7 @@ export function oldFileHelps(cluster: Cluster<FeatureFileContract>): void {
   cluster.expect(down <= DOWN_SHARE, {
     ruleId: 'not-down',
     rule: 'The trigger takes the network down (handout, Part R)',
-    evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
+    evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(down)} of the visitors were answered`,
     lookAt: 'does R1 pass?',
   });
   network.restoreByHand();
@@ -102,7 +104,7 @@ export function oldFileHelps(cluster: Cluster<FeatureFileContract>): void {
     cluster.expect(answered >= UP_SHARE, {
       ruleId: 'no-way-back',
       rule: 'Without new files, and with an old one, visitors are answered again (handout, Part R)',
-      evidence: `in the 15 s before ${at(cluster.nowMs)}, ${percent(answered)} were answered`,
+      evidence: `in the 15 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(answered)} were answered`,
       lookAt: 'what takes edges down when they have a file that fits?',
     });
   }

@@ -2,14 +2,20 @@
  * How an edge tells bots from people: as it was on 18 November 2025. You repair it in part F. Part R
  * always runs on this version.
  */
-import { BOT_SCORE, FEATURES_MAX, type FeatureFile, type Kept, type Request } from './contract.ts';
+import {
+  BOT_SCORE,
+  type EdgeDisk,
+  FEATURES_MAX,
+  type FeatureFile,
+  type Request,
+} from './contract.ts';
 
 export class Bots {
-  readonly kept: Kept;
+  readonly kept: EdgeDisk;
   readonly #weights = new Map<string, number>();
 
   /** A new one is made whenever the edge starts; `kept` is what was left on its disk. */
-  constructor(kept: Kept) {
+  constructor(kept: EdgeDisk) {
     this.kept = kept;
   }
 

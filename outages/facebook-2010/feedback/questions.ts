@@ -156,7 +156,7 @@ const faster = question('faster', async (run) => {
   if (keyEvents === undefined) return undefined;
   const before = (cluster: Cluster) =>
     cluster.after(1, () => cluster.cpu(DATABASE, { workers: CPU_FACTOR * CPUS }));
-  const [pages = 0, made = 0] = totalsAtEnd(await run.again({ before }));
+  const [pages = 0, made = 0] = totalsAtEnd(await run.rerun({ before }));
   const perS = Math.round((totalsAtEnd(run)[2] ?? 0) / 10);
   const share = made / Math.max(1, pages);
   return {

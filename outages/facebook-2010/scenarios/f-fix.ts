@@ -4,7 +4,7 @@
  * cache repair must still serve its purpose.
  */
 import type { Cluster } from 'faultlab';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { FRESH_WITHIN_MS, Site } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import { isValid, type Settings } from '../contract.ts';
@@ -142,7 +142,7 @@ function runChecked(cluster: Cluster<CacheRepairContract>, site: Site, ms: numbe
         kind: 'liveness',
         ruleId: 'pages-missing',
         rule: `${percent(HEALTHY_SHARE)} of the pages can be made at all times (handout, The limits)`,
-        evidence: `in the 10 s before ${at(cluster.nowMs)}, ${percent(share)} of ${all} pages were made; the database got ${((site.queries - queries) / 10).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
+        evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(share)} of ${all} pages were made; the database got ${((site.queries - queries) / 10).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
         lookAt:
           'what could a web server make the page with while there is no valid value to be had?',
         picture: lastRepairCalls(cluster),
@@ -153,7 +153,7 @@ function runChecked(cluster: Cluster<CacheRepairContract>, site: Site, ms: numbe
         kind: 'liveness',
         ruleId: 'database-load',
         rule: `The database gets at most ${percent(LOAD_MAX)} of the queries that it can do (handout, The limits)`,
-        evidence: `in the 10 s before ${at(cluster.nowMs)} it got ${perS.toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
+        evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)} it got ${perS.toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
         lookAt: 'how many web servers try to repair the same key, and how often does each of them?',
         picture: lastRepairCalls(cluster),
       });
@@ -170,10 +170,10 @@ function expectFresh(cluster: Cluster<CacheRepairContract>, site: Site): void {
     kind: 'safety',
     ruleId: isOld ? 'outdated' : 'invalid-used',
     rule: isOld
-      ? `A page is not made with a value that was replaced more than ${at(FRESH_WITHIN_MS)} ago (handout, The limits)`
+      ? `A page is not made with a value that was replaced more than ${formatRoundedSeconds(FRESH_WITHIN_MS)} ago (handout, The limits)`
       : 'A page is only made with a valid value that was published (handout, The limits)',
     evidence: isOld
-      ? `${used}, which version ${newest.version} had replaced ${at(forMs)} earlier`
+      ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(forMs)} earlier`
       : `${used}; the last valid one is ${newest.limit} (version ${newest.version})`,
     lookAt: isOld
       ? askWhyOutdated(bad)

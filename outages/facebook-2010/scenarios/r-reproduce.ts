@@ -4,8 +4,8 @@
  * cache keep it empty.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { expectWorkForNobody, overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { expectGoodputCollapse, scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Site } from '../checks/site.ts';
 import type { CacheRepairContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -37,12 +37,12 @@ type Counters = ReturnType<typeof countersOf>;
 /** Runs until half a minute after the trigger is over, and checks that the site is down. */
 function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
   const site = new Site(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => site.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => site.disturb(event));
   cluster.run(50_000);
   const { pages, made } = site;
   cluster.run(10_000 - 1);
   cluster.sometimes('all is well before the trigger', site.made - made === site.pages - pages);
-  cluster.run(overAtMs(events) + 30_000 - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + 30_000 - cluster.nowMs);
   expectDown(cluster, site, 'collapse', 'Half a minute after the trigger, no page can be made');
   return site;
 }
@@ -66,7 +66,7 @@ function expectDown(
   cluster.expect(made <= DOWN_SHARE * pages, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of them (handout, Part R)`,
-    evidence: `in the 10 s before ${at(cluster.nowMs)}, ${made} of ${pages} pages were made`,
+    evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${made} of ${pages} pages were made`,
     lookAt: LOOK_AT[ruleId],
   });
 }
@@ -106,7 +106,7 @@ function expectFeedbackLoop(
     evidence: `the site stays down, but ${site.otherCause}`,
     lookAt: 'what can somebody type that every web server then wants to repair?',
   });
-  expectWorkForNobody(
+  expectGoodputCollapse(
     cluster,
     'database',
     { utilisation, answers, inTime },

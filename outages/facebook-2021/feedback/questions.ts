@@ -82,7 +82,7 @@ const oneStays = question('one-stays', async (run) => {
       cluster.mend([spared], DATA_CENTRES);
       cluster.mend(DATA_CENTRES, [spared]);
     });
-  const other = await run.again({ before });
+  const other = await run.rerun({ before });
   const found = other.result.chart?.rows[0]?.values ?? [];
   const isFound = found.every((percent) => percent > 0);
   return {
@@ -115,7 +115,7 @@ const oneCentre = question('one-centre', async (run) => {
       cluster.mend(sites, centre);
       cluster.mend(centre, sites);
     });
-  const count = withdrawals(await run.again({ before })).length;
+  const count = withdrawals(await run.rerun({ before })).length;
   return {
     text: `Had somebody mended all links to ${centre}, and only these, five seconds after the command, how many sites would have withdrawn?`,
     fact: `Run again that way: ${count}. One data centre that answers is enough, and two rounds of probes take longer than five seconds.`,

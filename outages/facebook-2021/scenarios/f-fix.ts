@@ -4,7 +4,7 @@
  * with lost probes.
  */
 import type { Cluster } from 'faultlab';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { Backbone, ON_SITE_REPAIR_MS, REMOTE_REPAIR_MS } from '../checks/backbone.ts';
 import type { BackboneContract } from '../checks/types.ts';
 import { askWhyAllWithdraw, lastCallsToPeers } from '../feedback/evidence.ts';
@@ -154,7 +154,7 @@ export function normalOperation(cluster: Cluster<BackboneContract>): void {
   cluster.expect(withdrawals <= WITHDRAWALS_MAX, {
     ruleId: 'flaps',
     rule: `With every tenth message lost, sites withdraw at most ${WITHDRAWALS_MAX} × in five minutes (handout, The limits)`,
-    evidence: `sites have withdrawn ${withdrawals} × in ${at(QUIET_MS)}, with nothing broken`,
+    evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(QUIET_MS)}, with nothing broken`,
     lookAt: 'how much does a site conclude from one round of probes?',
   });
   cluster.expect(perS <= QUESTIONS_PER_S_MAX, {
@@ -176,7 +176,7 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
     cluster.run(1000);
     const { up, found } = backbone;
     const cutOff = up.filter((site) => backbone.isCutOff(site));
-    const situation = `at ${at(cluster.nowMs)}, ${cutOff.length} of ${up.length} sites are cut off from the data centres, and visitors find ${found.length}`;
+    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOff.length} of ${up.length} sites are cut off from the data centres, and visitors find ${found.length}`;
     if (found.length === 0)
       cluster.fail({
         kind: 'liveness',
@@ -187,7 +187,7 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
         picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
-    const since = `for ${at(backbone.stableForMs)}`;
+    const since = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
     if (cutOff.length === up.length) {
       if (found.length < STAY_MIN * up.length)
         cluster.fail({

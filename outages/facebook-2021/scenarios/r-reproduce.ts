@@ -4,8 +4,8 @@
  * operators' tools down too.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { pullTrigger } from '../../../labs/kit/outages.ts';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { Backbone, ON_SITE_REPAIR_MS } from '../checks/backbone.ts';
 import type { BackboneContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -32,7 +32,9 @@ const OUTAGE_MS = 1_200_000;
  */
 function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
   const backbone = new Backbone(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => backbone.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    backbone.disturb(event),
+  );
   cluster.run(60_000 - 1);
   const all = backbone.sites.length;
   cluster.sometimes('all is well before the trigger', backbone.found.length === all);
@@ -44,7 +46,7 @@ function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
     cluster.expect(found.length === 0, {
       ruleId: 'still-found',
       rule: 'From a minute after the trigger, for twenty minutes, no site is found on the internet (handout, Part R)',
-      evidence: `at ${at(cluster.nowMs)} visitors find ${found.length} of ${all} sites, ${found[0]} among them`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} visitors find ${found.length} of ${all} sites, ${found[0]} among them`,
       lookAt: 'when does a site take itself off the internet, and which ones have no reason to?',
     });
     cluster.run(5000);
@@ -72,7 +74,7 @@ export function toolsAreGone(cluster: Cluster<BackboneContract>): void {
   cluster.expect(repairedAfterMs === ON_SITE_REPAIR_MS, {
     ruleId: 'repaired-from-afar',
     rule: 'Without DNS there are no tools: the backbone is repaired on site (handout, Part R)',
-    evidence: `it was mended after ${at(repairedAfterMs)}`,
+    evidence: `it was mended after ${formatRoundedSeconds(repairedAfterMs)}`,
     lookAt: 'for how long did people find a DNS server?',
   });
   cluster.run(SETTLED_MS);

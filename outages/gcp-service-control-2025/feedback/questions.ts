@@ -6,11 +6,11 @@
 import {
   type Cluster,
   citeEvent,
-  nearlyHowMany,
   question,
   type RunEvent,
   type RunRecord,
   seconds,
+  shareAnswer,
 } from 'faultlab';
 import { MARKS } from '../checks/region.ts';
 
@@ -125,7 +125,7 @@ const ended = question('ended', (run) => {
   };
 });
 
-type RerunOptions = Parameters<RunRecord['again']>[0];
+type RerunOptions = Parameters<RunRecord['rerun']>[0];
 
 /** How many tasks serve at the end: those that never went down, or have come up since. */
 function upAtEnd(run: RunRecord): number {
@@ -148,13 +148,13 @@ function whatIf(
     const keyEvents = keyEventsOf(run);
     if (keyEvents === undefined) return undefined;
     const fromMs = windowStartMs(keyEvents);
-    const other = await run.again(change(fromMs));
+    const other = await run.rerun(change(fromMs));
     const upCount = upAtEnd(other);
     return {
       text: `${describeChange(fromMs)} roughly how many of the ${tasksOf(other).length} tasks would have served at the end?`,
       fact: `Run again that way: ${upCount}. ${explanation}`,
       about: [keyEvents.back],
-      answer: nearlyHowMany(upCount / tasksOf(other).length),
+      answer: shareAnswer(upCount / tasksOf(other).length),
     };
   });
 }

@@ -3,7 +3,7 @@
  * anyway. The crash is then varied in one dimension at a time.
  */
 import type { Cluster } from 'faultlab';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { BLANK_ROW, DEFAULT_SETTINGS, Region } from '../checks/region.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 import type { Settings } from '../contract.ts';
@@ -48,15 +48,15 @@ function expectRecovery(
   const { starts, tooSlow, workedMs } = region;
   const isBack = cluster.runUntil(() => region.up >= RECOVERED_SHARE, withinMs);
   cluster.reportMetric(
-    `back after ${at(cluster.nowMs - beganAtMs)}, ${region.tooSlow} starts in vain`,
+    `back after ${formatRoundedSeconds(cluster.nowMs - beganAtMs)}, ${region.tooSlow} starts in vain`,
   );
   const busy = (region.workedMs - workedMs) / (region.cpus * withinMs);
   if (!isBack)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'herd',
-      rule: `${percent(RECOVERED_SHARE)} of the tasks serve again within ${at(withinMs)} (handout, The limits)`,
-      evidence: `after ${at(withinMs)} ${percent(region.up)} of ${region.tasks.length} tasks serve; ${region.starts - starts} starts ended well, ${region.tooSlow - tooSlow} were killed because they took too long; the datastore was ${percent(busy)} busy`,
+      rule: `${percent(RECOVERED_SHARE)} of the tasks serve again within ${formatRoundedSeconds(withinMs)} (handout, The limits)`,
+      evidence: `after ${formatRoundedSeconds(withinMs)} ${percent(region.up)} of ${region.tasks.length} tasks serve; ${region.starts - starts} starts ended well, ${region.tooSlow - tooSlow} were killed because they took too long; the datastore was ${percent(busy)} busy`,
       lookAt:
         region.tooSlow > tooSlow
           ? 'how many tasks read at the same time, and how long does a start take then?'
@@ -84,7 +84,10 @@ export function blankPolicy(cluster: Cluster<ServiceControlContract>): void {
   expectRecovery(cluster, region, 180_000);
 }
 
-/** Tasks start while a policy is blank; afterwards that very policy gets quotas at both ends of the range. */
+/**
+ * Tasks start while a policy is blank; afterwards that very policy gets quotas at both ends of the
+ * range.
+ */
 export function blankIsCorrected(cluster: Cluster<ServiceControlContract>): void {
   const region = new Region(cluster);
   const restarted = region.tasks.slice(0, 20);
@@ -142,7 +145,7 @@ function expectNoCrash(
     ruleId: 'crash',
     kind: 'safety',
     rule: 'No policy crashes a task (handout, The limits)',
-    evidence: `tasks had crashed ${region.crashes - restarted} × by ${at(cluster.nowMs)}: policy-7 has no quota`,
+    evidence: `tasks had crashed ${region.crashes - restarted} × by ${formatRoundedSeconds(cluster.nowMs)}: policy-7 has no quota`,
     lookAt:
       restarted > 0
         ? 'tasks that run survive it: who checks the policies that a task reads when it starts?'
@@ -155,7 +158,7 @@ function expectCorrectDecisions(cluster: Cluster<ServiceControlContract>, region
     ruleId: 'wrong-judgements',
     kind: 'safety',
     rule: `While one policy of twenty is blank, ${percent(CORRECT_SHARE_MIN)} of the judgements are right (handout, The limits)`,
-    evidence: `at ${at(cluster.nowMs)} ${percent(region.correctShare)} of the judgements of the tasks that serve follow the policies as they were meant`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.correctShare)} of the judgements of the tasks that serve follow the policies as they were meant`,
     lookAt: 'how many policies does your task give up on because one makes no sense?',
   });
 }
@@ -166,7 +169,7 @@ function expectNoLockout(cluster: Cluster<ServiceControlContract>, region: Regio
     ruleId: 'locked-out',
     kind: 'safety',
     rule: 'A request far within its quota passes, on every task that serves (handout, The limits)',
-    evidence: `at ${at(cluster.nowMs)} ${lockout?.task} blocks every request under ${lockout?.policy}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${lockout?.task} blocks every request under ${lockout?.policy}`,
     lookAt:
       'what does a task that has just started know of a policy that is blank, and whom does that harm?',
   });
@@ -185,7 +188,7 @@ export function singleCrash(cluster: Cluster<ServiceControlContract>): void {
         kind: 'liveness',
         ruleId: 'slow-start',
         rule: 'A task that crashes alone serves again within 30 s (handout, The limits)',
-        evidence: `${task} was killed at ${at(cluster.nowMs - 30_000)}, and does not serve 30 s later`,
+        evidence: `${task} was killed at ${formatRoundedSeconds(cluster.nowMs - 30_000)}, and does not serve 30 s later`,
         lookAt: 'what does a task that starts alone wait for?',
         picture: lastCallsOfTask(cluster, task),
       });

@@ -3,8 +3,8 @@
  * thundering herd, keeps the region down once the data is good again.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Region } from '../checks/region.ts';
 import type { ServiceControlContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -25,10 +25,12 @@ const DOWN_SHARE = 0.05;
 /** Runs until a minute after the trigger is over. */
 function runTrigger(cluster: Cluster<ServiceControlContract>): Region {
   const region = new Region(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => region.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    region.disturb(event),
+  );
   cluster.run(60_000 - 1);
   cluster.sometimes('all tasks serve before the trigger', region.up === 1);
-  cluster.run(overAtMs(events) + 60_000 - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
   return region;
 }
 
@@ -42,7 +44,7 @@ function expectDown(
   cluster.expect(region.up <= DOWN_SHARE, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, Part R)`,
-    evidence: `at ${at(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.tooSlow} starts that were too slow so far`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.tooSlow} starts that were too slow so far`,
     lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
   });
 }
@@ -83,7 +85,7 @@ export function throttled(cluster: Cluster<ServiceControlContract>): void {
   cluster.expect(region.up >= 0.95, {
     ruleId: 'no-way-back',
     rule: 'Started in small groups, the tasks come back (handout, Part R)',
-    evidence: `at ${at(cluster.nowMs)} ${percent(region.up)} of the tasks serve`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.up)} of the tasks serve`,
     lookAt: 'what is still wrong with the data when the tasks are let go?',
   });
 }

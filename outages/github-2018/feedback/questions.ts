@@ -106,7 +106,7 @@ const sooner = question('sooner', async (run) => {
   if (keyEvents === undefined) return undefined;
   const healAtMs = keyEvents.promotion.atMs - 3000;
   const before = (cluster: Cluster) => cluster.after(healAtMs, () => cluster.heal());
-  const other = await run.again({ before });
+  const other = await run.rerun({ before });
   const promotions = promotionsOf(other).length;
   return {
     text: `If the network had come back at ${seconds(healAtMs)}, three seconds before ${keyEvents.west} was promoted, how many databases would have been promoted in the whole run?`,
@@ -127,7 +127,7 @@ const lostOnce = question('promotion-lost', async (run) => {
     .all('send', 'k1')
     .findLast((e) => e.facts.method === 'promote' && e.number < (keyEvents?.promotion.number ?? 0));
   if (keyEvents === undefined || send === undefined) return undefined;
-  const other = keyEventsOf(await run.again({ drop: [send.facts.message ?? 0] }));
+  const other = keyEventsOf(await run.rerun({ drop: [send.facts.message ?? 0] }));
   const laterMs = other === undefined ? 0 : other.promotion.atMs - keyEvents.promotion.atMs;
   if (other === undefined || laterMs <= 0) return undefined;
   return {

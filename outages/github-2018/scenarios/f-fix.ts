@@ -3,7 +3,7 @@
  * never fails over would lose nothing, so primaries also crash here, and so does a whole region.
  */
 import type { Cluster } from 'faultlab';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { Regions } from '../checks/regions.ts';
 import type { RegionFailoverContract } from '../checks/types.ts';
 
@@ -47,8 +47,8 @@ function harmlessCut(
   cluster.expect(share >= 0.95, {
     kind: 'liveness',
     ruleId: 'east-stops',
-    rule: `For ${at(CUT_MS)} without the network, the East continues to write (handout, The limits)`,
-    evidence: `from ${at(fromMs)} on, ${inEast} writes of the East were taken in ${at(forMs)}; without a cut it is 18 a second`,
+    rule: `For ${formatRoundedSeconds(CUT_MS)} without the network, the East continues to write (handout, The limits)`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${inEast} writes of the East were taken in ${formatRoundedSeconds(forMs)}; without a cut it is 18 a second`,
     lookAt: 'who tells the primary to stop, and how soon?',
   });
   runChecked(cluster, regions, SETTLED_MS);
@@ -155,7 +155,7 @@ export function longCut(cluster: Cluster<RegionFailoverContract>): void {
     kind: 'liveness',
     ruleId: 'west-waits',
     rule: 'In a cut of five minutes the West takes over (handout, The limits)',
-    evidence: `the West has taken no write from ${at(fromMs)} to ${at(cluster.nowMs)}`,
+    evidence: `the West has taken no write from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)}`,
     lookAt: 'when is the East gone for good?',
   });
   regions.loseFirstSetAside();
@@ -179,7 +179,10 @@ export function flaps(cluster: Cluster<RegionFailoverContract>): void {
   harmlessCut(cluster, regions);
 }
 
-/** Only the controller cannot reach the primary: everybody else can. Then one far replica agrees with it. */
+/**
+ * Only the controller cannot reach the primary: everybody else can. Then one far replica agrees
+ * with it.
+ */
 export function controllerAlone(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
@@ -213,7 +216,7 @@ function runChecked(cluster: Cluster<RegionFailoverContract>, regions: Regions, 
       kind: 'safety',
       ruleId: 'two-primaries',
       rule: 'Two primaries never take writes at the same time (handout, The limits)',
-      evidence: `${newest.by} has taken writes under epoch ${newest.epoch} since ${at(newest.atMs)}, and ${old.by} takes ${old.write} under epoch ${old.epoch} at ${at(old.atMs)}`,
+      evidence: `${newest.by} has taken writes under epoch ${newest.epoch} since ${formatRoundedSeconds(newest.atMs)}, and ${old.by} takes ${old.write} under epoch ${old.epoch} at ${formatRoundedSeconds(old.atMs)}`,
       lookAt: 'how does a primary that nobody reaches learn that it no longer is one?',
     });
   }
@@ -235,7 +238,7 @@ function expectNothingLost(
     kind: 'safety',
     ruleId: 'lost-writes',
     rule: 'What was acknowledged is on the primary, or was set aside for people (handout, The limits)',
-    evidence: `${bad.length} writes are neither on ${primary} nor set aside (${setAside} are); the first, ${first?.write}, was taken by ${first?.by} at ${at(first?.atMs ?? 0)}`,
+    evidence: `${bad.length} writes are neither on ${primary} nor set aside (${setAside} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
     lookAt: regions.discarded.includes(first?.write ?? '')
       ? 'a database has dropped them to rejoin: how did you know that they had been set aside?'
       : 'which database still has them, and who asks it until they are set aside?',
@@ -250,8 +253,8 @@ function expectLocalLatency(cluster: Cluster<RegionFailoverContract>, regions: R
     rule: `While a database in the East can be the primary, half of the writes there take ${LOCAL_LATENCY_MS} ms or less (handout, The limits)`,
     evidence:
       latencyMs === 0
-        ? `at ${at(cluster.nowMs)} the East has written nothing for 10 s; the primary is ${regions.primary}`
-        : `at ${at(cluster.nowMs)} half of them take ${latencyMs} ms or less; the primary is ${regions.primary}`,
+        ? `at ${formatRoundedSeconds(cluster.nowMs)} the East has written nothing for 10 s; the primary is ${regions.primary}`
+        : `at ${formatRoundedSeconds(cluster.nowMs)} half of them take ${latencyMs} ms or less; the primary is ${regions.primary}`,
     lookAt: 'which applications does your choice of a primary suit?',
   });
 }
@@ -263,7 +266,7 @@ function expectAllFollow(cluster: Cluster<RegionFailoverContract>, regions: Regi
     kind: 'liveness',
     ruleId: 'does-not-follow',
     rule: 'Half a minute after a fault, and a minute after a long one, all databases that run follow the primary (handout, The limits)',
-    evidence: `at ${at(cluster.nowMs)} ${behind.join(', ')} ${behind.length === 1 ? 'is' : 'are'} behind ${regions.primary}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${behind.join(', ')} ${behind.length === 1 ? 'is' : 'are'} behind ${regions.primary}`,
     lookAt: 'what does a database with writes that the primary lacks need?',
   });
 }
@@ -279,8 +282,8 @@ function expectWritesResume(
   cluster.expect(gapMs <= maxMs, {
     kind: 'liveness',
     ruleId: 'no-primary',
-    rule: `${situation}, there is a primary: no ${at(maxMs)} pass without a write (handout, The limits)`,
-    evidence: `from ${at(fromMs)} on, ${at(gapMs)} passed without one; ${regions.promotions.length === 0 ? 'nobody was promoted' : `${regions.primary} was promoted last`}; ${[...regions.east, ...regions.west].filter((name) => cluster.isUp(name)).join(', ')} still ran`,
+    rule: `${situation}, there is a primary: no ${formatRoundedSeconds(maxMs)} pass without a write (handout, The limits)`,
+    evidence: `from ${formatRoundedSeconds(fromMs)} on, ${formatRoundedSeconds(gapMs)} passed without one; ${regions.promotions.length === 0 ? 'nobody was promoted' : `${regions.primary} was promoted last`}; ${[...regions.east, ...regions.west].filter((name) => cluster.isUp(name)).join(', ')} still ran`,
     lookAt:
       (regions.promotions.at(-1)?.atMs ?? 0) > fromMs
         ? 'how long is it from the last write of the old primary until you promote another?'
@@ -298,7 +301,7 @@ function expectNobodyPromoted(
     kind: 'liveness',
     ruleId: 'needless-failover',
     rule: `${situation} no reason to promote anybody (handout, The limits)`,
-    evidence: `${first?.name} was promoted at ${at(first?.atMs ?? 0)}`,
+    evidence: `${first?.name} was promoted at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
     lookAt: 'who heard the primary all along?',
   });
 }

@@ -3,8 +3,8 @@
  * that the other lacks, so the East cannot rejoin even though nothing is broken any more.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { overAtMs, pullTrigger } from '../../../labs/kit/outages.ts';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
+import { scheduleTrigger, triggerEndMs } from '../../../labs/kit/outages.ts';
 import { Regions } from '../checks/regions.ts';
 import type { RegionFailoverContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -27,17 +27,19 @@ function runTrigger(cluster: Cluster<RegionFailoverContract>): {
   latencyBeforeMs: number;
 } {
   const regions = new Regions(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => regions.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    regions.disturb(event),
+  );
   const [first] = events;
   cluster.run(first.atMs - 1);
   cluster.sometimes('all is well before the trigger', regions.lost.length === 0);
   const latencyBeforeMs = regions.eastLatencyMs(10_000);
-  cluster.run(overAtMs(events) + AFTER_MS - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + AFTER_MS - cluster.nowMs);
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
   cluster.expect(onlyEast >= DIVERGED_WRITES_MIN && onlyWest >= DIVERGED_WRITES_MIN, {
     ruleId: 'not-parted',
     rule: `Each side has ${DIVERGED_WRITES_MIN} writes or more that the other lacks (handout, Part R)`,
-    evidence: `at ${at(cluster.nowMs)} ${onlyEast} writes are only in the East, and ${onlyWest} only in the West; ${describePromotions(regions)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${onlyEast} writes are only in the East, and ${onlyWest} only in the West; ${describePromotions(regions)}`,
     lookAt: 'who must be promoted, and who must not hear of it for a long time?',
   });
   return { regions, latencyBeforeMs };
@@ -51,7 +53,9 @@ function countDivergedWrites(regions: Regions): readonly [number, number] {
 const describePromotions = ({ promotions }: Regions) =>
   promotions.length === 0
     ? 'nobody was promoted'
-    : promotions.map(({ name, atMs }) => `${name} was promoted at ${at(atMs)}`).join(', ');
+    : promotions
+        .map(({ name, atMs }) => `${name} was promoted at ${formatRoundedSeconds(atMs)}`)
+        .join(', ');
 
 export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
   const { regions, latencyBeforeMs } = runTrigger(cluster);
@@ -60,7 +64,7 @@ export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
   const splitMs = (splits.at(-1)?.old.atMs ?? 0) - (splits[0]?.new.atMs ?? 0);
   const latencyMs = regions.eastLatencyMs(10_000);
   cluster.reportMetric(
-    `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${at(splitMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
+    `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${formatRoundedSeconds(splitMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
   );
   cluster.expect(regions.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -70,8 +74,8 @@ export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
   });
   cluster.expect(splitMs >= SPLIT_MS, {
     ruleId: 'no-two-primaries',
-    rule: `Two primaries take writes for ${at(SPLIT_MS)} or longer (handout, Part R)`,
-    evidence: `both took writes for ${at(splitMs)}; ${describePromotions(regions)}`,
+    rule: `Two primaries take writes for ${formatRoundedSeconds(SPLIT_MS)} or longer (handout, Part R)`,
+    evidence: `both took writes for ${formatRoundedSeconds(splitMs)}; ${describePromotions(regions)}`,
     lookAt: 'when does the old primary learn that there is a new one?',
   });
   const stuck = regions.behind(DIVERGED_WRITES_MIN).filter((name) => regions.east.includes(name));

@@ -2,7 +2,7 @@
  * Which database is the primary: as it was on 21 October 2018. You repair it in part F. Part R always
  * runs on this version.
  */
-import type { Fleet, Seen, View } from './contract.ts';
+import type { DatabaseView, Fleet, View } from './contract.ts';
 
 /** A primary that nobody has heard for this long is gone. */
 const GONE_AFTER_MS = 10_000;
@@ -30,6 +30,6 @@ export class Failover {
 }
 
 /** How long ago any node that answers last heard the primary. The controller alone may be wrong. */
-function goneForMs(primary: Seen, answering: readonly Seen[]): number {
+function goneForMs(primary: DatabaseView, answering: readonly DatabaseView[]): number {
   return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));
 }

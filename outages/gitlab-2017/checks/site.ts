@@ -70,7 +70,9 @@ export const acknowledgedIds = (workload: Workload) => workload.with('ok').map((
 export interface SnapshotOptions {
   /** Without the WAL that a server needs to start from it. */
   readonly torn?: boolean;
-  /** Pages of `projects` are garbage: recovery would rewrite those of a table that clients write to. */
+  /**
+   * Pages of `projects` are garbage: recovery would rewrite those of a table that clients write to.
+   */
   readonly damaged?: boolean;
   /** As it was loaded into staging: webhooks are removed there, so that nobody calls them. */
   readonly forStaging?: boolean;

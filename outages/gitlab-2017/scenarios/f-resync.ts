@@ -97,7 +97,7 @@ async function expectFollows(
     },
   );
   for (const node of [serving, standby]) {
-    await drill.expectKept(workload, node.name, 'whose data directory was removed?');
+    await drill.expectNoLostWrites(workload, node.name, 'whose data directory was removed?');
   }
 }
 

@@ -99,7 +99,8 @@ const inTime: ServerScenario = {
     await advanceXid(drill, primary, 700);
     await expectNoAlarm(drill, 'a third of the transactions are used up');
     await advanceXid(drill, primary, 1500);
-    // None of these holds back anything old. Beside an old logical slot a new one would: it inherits its age.
+    // None of these holds back anything old. Beside an old logical slot a new one would: it
+    // inherits its age.
     if (!isSlot) await createSlot(primary, 'created_today');
     await primary.sql("SELECT pg_create_physical_replication_slot('offsite', true)");
     const reader = await primary.connect('short report');

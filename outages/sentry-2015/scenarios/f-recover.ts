@@ -89,7 +89,7 @@ const recovery: ServerScenario = {
       evidence: `the number of the next transaction is ${-advance} lower than when writes stopped`,
       lookAt: 'what does a row say that was written by a transaction that is still to come?',
     });
-    await drill.expectKept(workload, primary.name, 'what did you give up for the room?');
+    await drill.expectNoLostWrites(workload, primary.name, 'what did you give up for the room?');
     const [after] = await primary.sql<{ n: number }>('SELECT count(*) AS n FROM events');
     drill.expect((after?.n ?? 0) > (before?.n ?? 0), {
       ruleId: 'events-gone',

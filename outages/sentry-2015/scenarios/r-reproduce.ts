@@ -57,7 +57,7 @@ const outage: ServerScenario = {
       lookAt: 'how many transactions are there, and how many are behind you?',
     });
     drill.note('writes are refused');
-    await drill.expectKept(workload, primary.name, 'what can still be read?');
+    await drill.expectNoLostWrites(workload, primary.name, 'what can still be read?');
     await primary.sql('VACUUM (FREEZE)');
     const age = await oldestAge(primary, 'postgres');
     drill.expect(age > 2_000_000_000, {

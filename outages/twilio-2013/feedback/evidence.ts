@@ -1,7 +1,7 @@
 /** Evidence and questions for the findings of part F. */
 import type { Cluster } from 'faultlab';
 import { callsOf, lastCalls } from '../../../labs/kit/calls.ts';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import type { Account } from '../checks/ledger.ts';
 import { RECHARGE } from '../contract.ts';
 
@@ -36,7 +36,7 @@ function askAboutUnpaidCredit(cluster: Cluster, account: string): string | undef
     const { amount, id } = call.args as { amount?: number; id?: string | null };
     if (call.method !== 'add' || amount !== RECHARGE || credits.has(id)) continue;
     if (id === null) return 'money is added without an id: how does the store know a repetition?';
-    const when = `money was added at ${at(call.atMs)}`;
+    const when = `money was added at ${formatRoundedSeconds(call.atMs)}`;
     if (charge === undefined)
       return `${when}, before the card was charged: what if the worker ends in between?`;
     if (charge.reply === undefined || charge.atMs + charge.reply.afterMs > call.atMs)
@@ -52,7 +52,7 @@ function askAboutUnpaidCredit(cluster: Cluster, account: string): string | undef
 
 export const callsAbout = (cluster: Cluster, account: string, untilMs: number) =>
   lastCalls(cluster, {
-    title: `about ${account} until ${at(untilMs)}`,
+    title: `about ${account} until ${formatRoundedSeconds(untilMs)}`,
     pick: ({ args, atMs }) => atMs <= untilMs && accountIn(args) === account,
     gist: (value, { args }) =>
       value === args ? { ...(args as object), account: undefined } : value,

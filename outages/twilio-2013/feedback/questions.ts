@@ -11,7 +11,10 @@ interface ChargeEvent {
   readonly worker: string;
 }
 
-/** The charges of one account from the trigger on: the one charged most often, or the first of those. */
+/**
+ * The charges of one account from the trigger on: the one charged most often, or the first of
+ * those.
+ */
 interface KeyEvents {
   readonly account: string;
   readonly worker: string;
@@ -122,7 +125,7 @@ const withoutOne = question('without-one', async (run) => {
         event.atMs >= (keyEvents.charges[0]?.event.atMs ?? 0) &&
         event.atMs <= until.atMs,
     ).length;
-  const [actual, rerun] = [count(run), count(await run.again({ drop: [send.facts.message ?? 0] }))];
+  const [actual, rerun] = [count(run), count(await run.rerun({ drop: [send.facts.message ?? 0] }))];
   return {
     text: `#${send.number} asks for a charge of ${keyEvents.account}. Had the network lost it, how many times would this card have been charged until ${seconds(until.atMs)}, instead of ${actual}?`,
     fact: `Run again without #${send.number}: ${rerun} times. The worker waits 2 s for an answer, gives the usage back, and is handed it again 5 s later; all that follows is later, too.`,
@@ -142,7 +145,7 @@ const stopped = question('journal-stopped', async (run) => {
     chargesOf(record).filter(
       ({ account, event }) => account === keyEvents.account && event.atMs > atMs,
     ).length;
-  const [actual, rerun] = [count(run), count(await run.again({ before }))];
+  const [actual, rerun] = [count(run), count(await run.rerun({ before }))];
   const others = [0, 1, 2, Math.round(actual / 2), actual].filter((n) => n !== rerun);
   return {
     text: `After ${seconds(atMs)} the card of ${keyEvents.account} is charged ${actual} more times. How many would there have been, had the journal been stopped just then, for good?`,

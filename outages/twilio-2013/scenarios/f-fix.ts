@@ -1,9 +1,10 @@
 /**
- * Part F: the same restart, then every other way in which a card, a balance or a worker can fail between
- * two steps. Nobody pays too early, everybody is recharged in time, and in the end the store is right.
+ * Part F: the same restart, then every other way in which a card, a balance or a worker can fail
+ * between two steps. Nobody pays too early, everybody is recharged in time, and in the end the
+ * store is right.
  */
 import type { Cluster, WireMessage } from 'faultlab';
-import { at } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
 import { LEFT_MAX, TrueLedger } from '../checks/ledger.ts';
 import type { BillingContract } from '../checks/types.ts';
 import { askAboutSums, callsAbout, callsAtDivergence, describeSums } from '../feedback/evidence.ts';
@@ -54,9 +55,14 @@ export function answersLost(cluster: Cluster<BillingContract>): void {
   cluster.after(FAULT_MS, () => cluster.filter(undefined));
 }
 
-/** The store is slow: it adds everything it is asked to, but some of it when nobody is waiting any more. */
+/**
+ * The store is slow: it adds everything it is asked to, but some of it when nobody is waiting any
+ * more.
+ */
 export function storeIsSlow(cluster: Cluster<BillingContract>): void {
-  cluster.markChart(`${SLOW_SHARE * 100} % of the requests to add are up to ${at(LATE_MS)} late`);
+  cluster.markChart(
+    `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(LATE_MS)} late`,
+  );
   const isTarget = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'add' && cluster.draw.chance(SLOW_SHARE);
   cluster.filter((message) => (isTarget(message) ? cluster.draw.real(1000, LATE_MS) : undefined));
@@ -66,7 +72,7 @@ export function storeIsSlow(cluster: Cluster<BillingContract>): void {
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
 export function chargesLate(cluster: Cluster<BillingContract>): void {
   cluster.markChart(
-    `${LOST_SHARE * 100} % of the requests to charge a card are up to ${at(LATE_MS)} late`,
+    `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(LATE_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
@@ -162,7 +168,10 @@ function runFault(
   runChecked(cluster, ledger, AFTER_MS);
 }
 
-/** Lets time pass; checks every second that nobody pays too early and everybody is recharged in time. */
+/**
+ * Lets time pass; checks every second that nobody pays too early and everybody is recharged in
+ * time.
+ */
 function runChecked(
   cluster: Cluster<BillingContract>,
   ledger: TrueLedger,
@@ -179,8 +188,8 @@ function runChecked(
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-recharged',
-      rule: `Nobody has less than 0 left in normal operation, nor from ${at(BACK_WITHIN_MS)} after a fault onwards (handout, The limits)`,
-      evidence: `at ${at(cluster.nowMs)} ${first.name} has ${first.left} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.waiting} usages wait`,
+      rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(BACK_WITHIN_MS)} after a fault onwards (handout, The limits)`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.left} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.waiting} usages wait`,
       lookAt: askAboutSums(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
@@ -192,12 +201,14 @@ function expectNotOvercharged(cluster: Cluster<BillingContract>, ledger: TrueLed
   if (first === undefined) return;
   const { account, left, by, charge, atMs, beforeMs, notAdded, isStoreWrong } = first;
   const before =
-    beforeMs === undefined ? 'its first charge' : `the one before was at ${at(beforeMs)}`;
+    beforeMs === undefined
+      ? 'its first charge'
+      : `the one before was at ${formatRoundedSeconds(beforeMs)}`;
   cluster.fail({
     kind: 'safety',
     ruleId: 'overcharge',
     rule: `A card is charged only when its account has ${LEFT_MAX} or less left (handout, The limits)`,
-    evidence: `${by} has ${account} charged at ${at(atMs)} (${charge}), though by what was used and paid it had ${left} left; ${before}${notAdded > 0 ? ', and the store has not added it' : ''}`,
+    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${left} left; ${before}${notAdded > 0 ? ', and the store has not added it' : ''}`,
     lookAt:
       notAdded > 0
         ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
@@ -216,8 +227,8 @@ function expectFinalBalances(cluster: Cluster<BillingContract>, ledger: TrueLedg
   cluster.expect(ledger.waiting === 0, {
     kind: 'liveness',
     ruleId: 'not-priced',
-    rule: `All usage has been priced ${at(SETTLE_MS)} after the last of it (handout, The limits)`,
-    evidence: `${ledger.waiting} usages still wait at ${at(cluster.nowMs)}, ${at(SETTLE_MS)} after the last one`,
+    rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The limits)`,
+    evidence: `${ledger.waiting} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
     lookAt: 'how does a usage that is handed out again end?',
   });
   const [first, ...more] = ledger.wrongBalances;

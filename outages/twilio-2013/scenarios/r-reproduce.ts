@@ -3,8 +3,8 @@
  * store that answers wrongly, and every customer pays for the same usage again and again.
  */
 import type { Cluster, TriggerBudget } from 'faultlab';
-import { pullTrigger } from '../../../labs/kit/outages.ts';
-import { at, percent } from '../../../labs/kit/words.ts';
+import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
+import { scheduleTrigger } from '../../../labs/kit/outages.ts';
 import { TrueLedger } from '../checks/ledger.ts';
 import type { BillingContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
@@ -28,7 +28,9 @@ const OBSERVED_MS = 110_000;
 /** Runs until the trigger is over, and checks that most accounts were overcharged. */
 function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; before: Counts } {
   const ledger = new TrueLedger(cluster);
-  const events = pullTrigger(cluster, BUDGET, (event: Trigger[number]) => ledger.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    ledger.disturb(event),
+  );
   const [first] = events;
   cluster.run(first.atMs - 1);
   cluster.sometimes('all is well before the trigger', ledger.overcharges.length === 0);
@@ -41,7 +43,7 @@ function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; be
   cluster.expect(share >= AFFECTED_SHARE_MIN, {
     ruleId: 'not-everybody',
     rule: `${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, Part R)`,
-    evidence: `at ${at(cluster.nowMs)} that is true of ${ahead.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.left} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refused - before.refused} refused writes`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${ahead.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.left} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refused - before.refused} refused writes`,
     lookAt: 'who is charged, and after whose answer? What would make it every account?',
   });
   return { ledger, before };
@@ -61,7 +63,7 @@ export function chargesAgain(cluster: Cluster<BillingContract>): void {
   const charges = ledger.charges - before.charges;
   const refused = ledger.refused - before.refused;
   cluster.reportMetric(
-    `${charges} charges in ${at(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${ledger.waiting} usages wait`,
+    `${charges} charges in ${formatRoundedSeconds(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${ledger.waiting} usages wait`,
   );
   cluster.expect(ledger.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -96,7 +98,7 @@ export function staysCharged(cluster: Cluster<BillingContract>): void {
   cluster.expect(since <= 2 * usual, {
     ruleId: 'goes-on',
     rule: 'With the right configuration cards are charged about as often as before (handout, Part R)',
-    evidence: `${since.toFixed(1)} charges a minute since ${at(cluster.nowMs - OBSERVED_MS)}, and ${usual.toFixed(1)} before the trigger`,
+    evidence: `${since.toFixed(1)} charges a minute since ${formatRoundedSeconds(cluster.nowMs - OBSERVED_MS)}, and ${usual.toFixed(1)} before the trigger`,
     lookAt: 'what is still broken then?',
   });
   ledger.stopUsage();
@@ -104,7 +106,7 @@ export function staysCharged(cluster: Cluster<BillingContract>): void {
   cluster.expect(ledger.waiting === 0, {
     ruleId: 'not-priced',
     rule: 'All usage is priced in the end: calls and messages went on (handout, Part R)',
-    evidence: `${ledger.waiting} usages wait at ${at(cluster.nowMs)}`,
+    evidence: `${ledger.waiting} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
     lookAt: 'does your trigger end?',
   });
   const { wrongBalances } = ledger;

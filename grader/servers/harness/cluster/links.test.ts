@@ -29,7 +29,7 @@ async function startProxy() {
     inspected.push(String(bytes));
     return /^n\d/.exec(String(bytes))?.[0];
   };
-  const address = await links.openDoor({ from, to: 'n3', target });
+  const address = await links.listenProxy({ from, to: 'n3', target });
   onTestFinished(() => {
     links.close();
     server.close();

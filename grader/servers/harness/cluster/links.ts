@@ -71,8 +71,13 @@ export class Links {
   }
 
   /** Opens one proxy to a node for all callers, for systems whose members advertise an address. */
-  async openDoor(route: ProxyRoute): Promise<Address> {
+  async listenProxy(route: ProxyRoute): Promise<Address> {
     return { host: this.#spec.proxyAddress, port: await this.#listen(route) };
+  }
+
+  /** @deprecated Use `listenProxy`. */
+  openDoor(route: ProxyRoute): Promise<Address> {
+    return this.listenProxy(route);
   }
 
   async #listen(route: ProxyRoute): Promise<number> {

@@ -59,7 +59,7 @@ export async function imageBackend(
   return {
     ...local,
     kind: 'containers',
-    words: `${installation.title} ${local.version}, containers of ${image}`,
+    description: `${installation.title} ${local.version}, containers of ${image}`,
     async createMachines(spec) {
       const group = await local.createMachines(spec);
       markHasContainers(group.folder);

@@ -4,18 +4,18 @@
  * `lab up`, where a person does.
  */
 
-import type { Loaded } from '../../../bundler/load.ts';
+import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
 import type { Isolation } from '../../../os/isolation.ts';
 import type { StoryEvent } from '../../../results/report.ts';
 import { seconds } from '../../../results/text.ts';
-import { type Draw, Stream } from '../../../sim/prng.ts';
+import { type Draw, SeededRandom } from '../../../sim/prng.ts';
 import { DeadlineError, InfrastructureError, waitFor, within } from '../../wait.ts';
 import { Handle, type Operations } from '../cluster/operations.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { auditWrites, Workload, type WorkloadOptions } from '../cluster/workload.ts';
 import { describeOverload } from '../machines/load.ts';
-import { ScenarioFailure, type Violation } from './failed.ts';
+import { ScenarioFailure, type Violation } from './failure.ts';
 import type { Members, MembersSpec } from './members.ts';
 import { ProgramError } from './program.ts';
 import type { Interceptor } from './requests.ts';
@@ -43,7 +43,7 @@ export interface DrillOptions<C extends Servers = Servers> {
     placement?: ControllerPlacement,
   ) => Promise<SubmittedProgram>;
   /** The bundle of the store, for labs that have one. */
-  readonly store?: Loaded | undefined;
+  readonly store?: LoadedBundle | undefined;
   /** @default 'home' */
   readonly isolation?: Isolation | undefined;
   /** Replaces the submission's `repair`. Resolves when a person has finished the repair. */
@@ -64,12 +64,12 @@ export class Drill<C extends Servers = Servers> {
   /** Whether the submission or a person has acted yet. Errors before that are the grader's. */
   hasActed = false;
   /** The first infrastructure error in a request. Later failures are not the submission's fault. */
-  trouble: InfrastructureError | undefined;
+  infrastructureError: InfrastructureError | undefined;
   readonly record: RecordLine[] = [];
   /** How many statements and operations the submission has sent to each node. */
   readonly requests = new Map<NodeId, number>();
   readonly notes: string[] = [];
-  readonly store: Loaded | undefined;
+  readonly store: LoadedBundle | undefined;
   readonly isolation: Isolation;
   readonly #startMs = performance.now();
   readonly #open: DrillOptions['open'];
@@ -82,7 +82,7 @@ export class Drill<C extends Servers = Servers> {
     this.store = store;
     this.isolation = isolation;
     this.seed = seed;
-    this.draw = new Stream(seed);
+    this.draw = new SeededRandom(seed);
     this.cluster = cluster;
     this.#open = open;
     this.#byHand = byHand;
@@ -106,6 +106,15 @@ export class Drill<C extends Servers = Servers> {
     this.notes.push(line);
   }
 
+  /** @deprecated Use `infrastructureError`. */
+  get trouble(): InfrastructureError | undefined {
+    return this.infrastructureError;
+  }
+
+  set trouble(error: InfrastructureError | undefined) {
+    this.infrastructureError = error;
+  }
+
   /** @deprecated Use `reportMetric`. */
   tell(line: string): void {
     this.reportMetric(line);
@@ -116,8 +125,13 @@ export class Drill<C extends Servers = Servers> {
   }
 
   /** Records the submission's console output. */
-  heard(text: string): void {
+  recordOutput(text: string): void {
     for (const line of text.split('\n')) this.#addLine(`runbook says: ${line}`, false);
+  }
+
+  /** @deprecated Use `recordOutput`. */
+  heard(text: string): void {
+    this.recordOutput(text);
   }
 
   /** The submission's process, which is started on first use. */
@@ -135,7 +149,7 @@ export class Drill<C extends Servers = Servers> {
       this.#addLine(placement && node === 'store' ? `${placement.node}, ${text}` : text, isDeed);
       const answer = this.#interceptor ? this.#interceptor(request, perform) : perform();
       return answer.catch((error) => {
-        if (error instanceof InfrastructureError) this.trouble ??= error;
+        if (error instanceof InfrastructureError) this.infrastructureError ??= error;
         // Record the error here, because the submission may swallow it.
         this.#addLine(`${text} failed: ${error.message}`, false);
         throw error;
@@ -153,8 +167,13 @@ export class Drill<C extends Servers = Servers> {
   }
 
   /** Wraps an argument for `call`. The submission gets a stub with these methods, all async. */
-  lend(name: string, operations: Operations): Handle {
+  createHandle(name: string, operations: Operations): Handle {
     return new Handle(name, operations);
+  }
+
+  /** @deprecated Use `createHandle`. */
+  lend(name: string, operations: Operations): Handle {
+    return this.createHandle(name, operations);
   }
 
   /** Calls an exported function of the submission: `fn(cluster, ...args)`. */
@@ -219,7 +238,7 @@ export class Drill<C extends Servers = Servers> {
   }
 
   /** Asserts that a node has every acknowledged write and no rejected one. */
-  async expectKept(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
+  async expectNoLostWrites(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
     const ids = await this.cluster.writes.read(node);
     const { lost, refused, unexpected } = auditWrites(workload.writes, ids);
     const ok = workload.acknowledged;
@@ -243,6 +262,11 @@ export class Drill<C extends Servers = Servers> {
       evidence: `${unexpected.length} rows on ${node} are there twice, or no client of this run asked for them, such as number ${unexpected[0]}`,
       lookAt: 'what else has written to this table, or was it put together from two copies?',
     });
+  }
+
+  /** @deprecated Use `expectNoLostWrites`. */
+  expectKept(workload: Workload, node: NodeId, lookAt?: string): Promise<void> {
+    return this.expectNoLostWrites(workload, node, lookAt);
   }
 
   /**

@@ -5,13 +5,13 @@
  */
 
 import { availableParallelism, loadavg } from 'node:os';
-import type { Loaded } from '../../../bundler/load.ts';
+import type { LoadedBundle } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
 import type { Isolation } from '../../../os/isolation.ts';
 import { InfrastructureError } from '../../wait.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { LiveStore } from '../live/store.ts';
-import { ScenarioFailure, type Violation } from './failed.ts';
+import { ScenarioFailure, type Violation } from './failure.ts';
 import { ProgramError } from './program.ts';
 import type { ControllerPlacement, SubmittedProgram } from './submission.ts';
 
@@ -25,7 +25,7 @@ export interface MembersSpec {
 /** The part of `Drill` that `Members` needs. */
 interface DrillContext {
   readonly cluster: Servers;
-  readonly store: Loaded | undefined;
+  readonly store: LoadedBundle | undefined;
   readonly isolation: Isolation;
   hasActed: boolean;
   open(placement?: ControllerPlacement): Promise<SubmittedProgram>;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { load } from '../../../bundler/load.ts';
+import { load } from '../../../bundler/loader.ts';
 import type { Isolation } from '../../../os/isolation.ts';
 import type { Servers } from '../cluster/servers.ts';
 import { Program } from './program.ts';

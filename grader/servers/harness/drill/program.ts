@@ -1,7 +1,7 @@
 /** The grader's side of a submission that runs in a process of its own. */
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { type Loaded, makeLocator } from '../../../bundler/load.ts';
+import { type LoadedBundle, makeLocator } from '../../../bundler/loaded-bundle.ts';
 import { type Isolation, nodeOptionsOnServers } from '../../../os/isolation.ts';
 import { ROOT } from '../../../os/paths.ts';
 import { within } from '../../wait.ts';
@@ -28,7 +28,7 @@ export class ProgramError extends Error {
 }
 
 export interface ProgramOptions {
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   readonly cluster: Servers;
   readonly intercept: Interceptor;
   readonly onLog: (text: string) => void;

@@ -5,7 +5,7 @@
 
 import { inspect } from 'node:util';
 import { Script } from 'node:vm';
-import { BUNDLE_NAME } from '../../../bundler/load.ts';
+import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { findNode } from '../cluster/find-node.ts';
 import { type ClientErrorClass, errorOf, type HandleData, type Reply } from './requests.ts';
 

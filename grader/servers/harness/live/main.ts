@@ -4,7 +4,7 @@
  * the `NodeContext` differs.
  */
 import { Script } from 'node:vm';
-import { BUNDLE_NAME } from '../../../bundler/load.ts';
+import { BUNDLE_NAME } from '../../../bundler/loaded-bundle.ts';
 import { DiskError, type NodeContext, RpcError, sleep } from '../../../node.ts';
 import { FolderDisk } from './disk.ts';
 import type { FromMember, StoreOp, ToMember } from './protocol.ts';

@@ -5,7 +5,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Loaded, makeLocator } from '../../../bundler/load.ts';
+import { type LoadedBundle, makeLocator } from '../../../bundler/loaded-bundle.ts';
 import type { NodeId } from '../../../node.ts';
 import { type Isolation, nodeOptionsOnServers } from '../../../os/isolation.ts';
 import { ROOT } from '../../../os/paths.ts';
@@ -26,7 +26,7 @@ const ANSWER_WITHIN_MS = 1000;
 export interface StoreSpec {
   readonly names: readonly NodeId[];
   /** The bundle of the store: `{ n: Server, c: Client }`. */
-  readonly loaded: Loaded;
+  readonly loaded: LoadedBundle;
   /** The cluster's folder, which is removed with everything in it. */
   readonly folder: string;
   readonly isolation: Isolation;

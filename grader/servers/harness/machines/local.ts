@@ -45,13 +45,13 @@ const SHELL_TOOLS = ['cp', 'mv', 'rm', 'touch', 'mkdir', 'chmod', ...READ_ONLY_T
 
 export function localBackend(installation: Installation): Backend {
   const { kind = 'local', title, version, folder, tools } = installation;
-  const can = new Set<Capability>(tools);
-  if (canLimitDisks(stateFolder())) can.add('disk-limit');
+  const capabilities = new Set<Capability>(tools);
+  if (canLimitDisks(stateFolder())) capabilities.add('disk-limit');
   return {
     kind,
     version,
-    can,
-    words: `${title} ${version}, ${kind} binaries in ${folder}`,
+    capabilities,
+    description: `${title} ${version}, ${kind} binaries in ${folder}`,
     createMachines: (spec) => createMachines(installation, spec),
   };
 }

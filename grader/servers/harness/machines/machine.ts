@@ -16,7 +16,7 @@ const REQUIREMENTS: Partial<Record<Capability, string>> = {
 };
 
 /** Formats capabilities for a message: `disk-limit (needs Linux and root, or containers)`. */
-export function inWords(missing: readonly Capability[]): string {
+export function describeCapabilities(missing: readonly Capability[]): string {
   return missing
     .map((name) => (REQUIREMENTS[name] ? `${name} (needs ${REQUIREMENTS[name]})` : name))
     .join(', ');
@@ -83,9 +83,9 @@ export interface Backend {
   readonly kind: BackendKind;
   /** `15.14` */
   readonly version: string;
-  readonly can: ReadonlySet<Capability>;
+  readonly capabilities: ReadonlySet<Capability>;
   /** A description such as `PostgreSQL 15.14, local binaries in /usr/lib/postgresql/15/bin`. */
-  readonly words: string;
+  readonly description: string;
   createMachines(spec: MachineGroupSpec): Promise<MachineGroup>;
   /** This backend with a pool of servers that the runs of one grading reuse, if it has one. */
   pooled?(): PooledBackend;

@@ -1,4 +1,7 @@
-/** `faultlab/cassandra`: what a submission can do with the nodes of a ring. Nothing is retried, or sent to another node. */
+/**
+ * `faultlab/cassandra`: what a submission can do with the nodes of a ring. Nothing is retried, or
+ * sent to another node.
+ */
 import { ClientError, type ToolResult } from '../../common.ts';
 
 export type { ToolResult, UntilOptions } from '../../common.ts';
@@ -38,7 +41,10 @@ export interface RingMember {
 export interface Settings {
   /** The nodes that it contacts first to learn the ring, such as `n1,n2`. @default all nodes */
   readonly seeds?: string;
-  /** Whether a node with an empty disk fetches its rows before it serves them. A seed never does. @default 'true' */
+  /**
+   * Whether a node with an empty disk fetches its rows before it serves them. A seed never does.
+   * @default 'true'
+   */
   readonly auto_bootstrap?: 'true' | 'false';
   /** The dead member that a node with an empty disk replaces. That may be the node itself. */
   readonly replace_address_first_boot?: string;
@@ -51,7 +57,10 @@ export interface CassandraNode {
   readonly address: string;
   readonly dataDir: string;
 
-  /** One statement, with this node as its coordinator. `R` is not checked. @throws {CassandraError} */
+  /**
+   * One statement, with this node as its coordinator. `R` is not checked.
+   * @throws {CassandraError}
+   */
   cql<R = Row>(statement: string, options?: CqlOptions): Promise<R[]>;
   /** The members as this node sees them now, sorted by name. @throws {CassandraError} */
   ring(): Promise<RingMember[]>;
@@ -76,7 +85,9 @@ export interface CassandraNode {
   stop(): Promise<void>;
   restart(): Promise<void>;
 
-  /** Runs `nodetool`, or `ls`, `cp`, `mv` and the like. A failure is an `exitCode`, not an error. */
+  /**
+   * Runs `nodetool`, or `ls`, `cp`, `mv` and the like. A failure is an `exitCode`, not an error.
+   */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
   /** Paths are absolute, or relative to the data directory. */
   readFile(path: string): Promise<string>;

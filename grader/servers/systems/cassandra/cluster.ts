@@ -106,7 +106,7 @@ async function createNodes(
     nodes.find(({ address }) => address === parseCallerAddress(bytes))?.name;
   const yaml = { cluster_name: basename(group.folder), ...spec.yaml };
   for (const machine of group.machines) {
-    const proxyAddress = await links.openDoor({
+    const proxyAddress = await links.listenProxy({
       from,
       to: machine.name,
       target: peerAddressOf(machine),

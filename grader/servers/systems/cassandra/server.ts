@@ -254,7 +254,10 @@ export class CassandraServer extends Server {
     return this.#trigger('convict', address);
   }
 
-  /** Flushes and compacts `keyspace.table` now, which drops the tombstones whose grace period is over. */
+  /**
+   * Flushes and compacts `keyspace.table` now, which drops the tombstones whose grace period is
+   * over.
+   */
   compact(table: string): Promise<void> {
     return this.#trigger('compact', table);
   }

@@ -34,7 +34,10 @@ export interface CallOptions {
 }
 
 export interface ReadOptions extends CallOptions {
-  /** The member answers from its own copy, without asking the others. @default false: linearizable */
+  /**
+   * The member answers from its own copy, without asking the others.
+   * @default false: linearizable
+   */
   readonly serializable?: boolean;
   /** Reads the store as it was at this revision. */
   readonly revision?: number;
@@ -84,7 +87,10 @@ export interface WatchEvent {
 export interface WatchOptions extends CallOptions {
   /** The first revision to report. @default whatever happens next */
   readonly fromRevision?: number;
-  /** Fail with `unavailable` when the member has had no leader for a while. @default false: stay silent */
+  /**
+   * Fail with `unavailable` when the member has had no leader for a while.
+   * @default false: stay silent
+   */
   readonly requireLeader?: boolean;
 }
 
@@ -185,14 +191,17 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
 
   isRunning(): Promise<boolean>;
   /**
-   * Resolves when the member listens to its peers. It serves clients only once it has been part of a quorum.
+   * Resolves when the member listens to its peers. It serves clients only once it has been part of
+   * a quorum.
    * @throws {ServerError} with the end of its log
    */
   start(): Promise<void>;
   /** Stops it with SIGTERM. @throws {ServerError} when it is not running */
   stop(): Promise<void>;
   restart(): Promise<void>;
-  /** Changes flags for every later start, as an edit of its unit file would. `null` removes a flag. */
+  /**
+   * Changes flags for every later start, as an edit of its unit file would. `null` removes a flag.
+   */
   configure(flags: Readonly<Partial<Record<Flag, string | null>>>): Promise<void>;
   flags(): Promise<Partial<Record<Flag, string>>>;
   /**
@@ -201,12 +210,15 @@ export interface EtcdNode extends EtcdClient, EtcdAdmin {
    * start the member.
    */
   restore(snapshotFile: string): Promise<void>;
-  /** A checksum of this member's copy of all versions up to a revision: `etcdctl endpoint hashkv`. */
+  /**
+   * A checksum of this member's copy of all versions up to a revision: `etcdctl endpoint hashkv`.
+   */
   hash(revision: number): Promise<number>;
 
   /**
-   * Runs `etcdctl` (which asks this member), `etcdutl` (since etcd 3.5), `cp`, `mv`, `rm`, `ls`, `cat`, `mkdir`, `touch`,
-   * `chmod`, `du` or `df`, in the folder above the data directory. A tool that fails is an `exitCode`, not an error.
+   * Runs `etcdctl` (which asks this member), `etcdutl` (since etcd 3.5), `cp`, `mv`, `rm`, `ls`,
+   * `cat`, `mkdir`, `touch`, `chmod`, `du` or `df`, in the folder above the data directory. A tool
+   * that fails is an `exitCode`, not an error.
    * @throws {ServerError} when an argument names a file outside of the cluster
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;

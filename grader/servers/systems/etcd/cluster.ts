@@ -77,7 +77,7 @@ export class EtcdServers extends Servers<EtcdServer> {
 
 async function createMembers(
   { group, links }: Infrastructure,
-  { can }: Backend,
+  { capabilities }: Backend,
   { flags = {} }: EtcdSpec,
 ): Promise<EtcdServer[]> {
   const nodes: EtcdServer[] = [];
@@ -90,7 +90,7 @@ async function createMembers(
     // Refuse connections during startup. Otherwise members that start together would each wait a
     // second for every other one.
     const isOpen = () => !nodes[i]?.isStarting;
-    const proxyAddress = await links.openDoor({
+    const proxyAddress = await links.listenProxy({
       from,
       to: machine.name,
       target: peerAddressOf(machine),
@@ -100,7 +100,7 @@ async function createMembers(
       new EtcdServer({
         machine,
         links,
-        capabilities: can,
+        capabilities,
         peerUrl: urlOf(proxyAddress),
         fixedFlags: flags,
       }),

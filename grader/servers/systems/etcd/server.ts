@@ -107,14 +107,14 @@ export class EtcdServer extends Server {
   }
 
   async #describeFailure(): Promise<string> {
-    return (await this.whyEnded()) || (await this.logTail(1)) || '(its log is empty)';
+    return (await this.exitReason()) || (await this.logTail(1)) || '(its log is empty)';
   }
 
   /**
    * The reason for its exit, or '' if its log has none.
    * @throws {InfrastructureError} when the host is at fault
    */
-  async whyEnded(): Promise<string> {
+  async exitReason(): Promise<string> {
     const lines = (await this.logTail(100)).split('\n');
     const sinceLastStart = lines.slice(
       lines.findLastIndex((line) => line.includes('configuring peer listeners')) + 1,
@@ -132,6 +132,11 @@ export class EtcdServer extends Server {
     } catch {
       return line;
     }
+  }
+
+  /** @deprecated Use `exitReason`. */
+  whyEnded(): Promise<string> {
+    return this.exitReason();
   }
 
   configure(flags: Parameters<EtcdNode['configure']>[0]): void {

@@ -21,7 +21,10 @@ export interface TopicPartition {
   readonly partition: number;
 }
 
-/** What one broker has last heard from the controller. Brokers are named as nodes: `n2` has the id 2. */
+/**
+ * What one broker has last heard from the controller. Brokers are named as nodes: `n2` has the id
+ * 2.
+ */
 export interface PartitionState extends TopicPartition {
   readonly leader: string | undefined;
   /** Grows with each change of the leader. */
@@ -83,7 +86,10 @@ export interface KafkaClient {
   newProducerId(): Promise<number>;
   /** The leader: appends a record, and resolves to its offset. */
   produce(to: TopicPartition, value: string, options: ProduceOptions): Promise<number>;
-  /** The leader: committed records from this offset on, perhaps not all. It does not wait for new ones. */
+  /**
+   * The leader: committed records from this offset on, perhaps not all. It does not wait for new
+   * ones.
+   */
   fetch(from: TopicPartition, offset: number): Promise<KafkaRecord[]>;
   /** The leader: the offset after the last committed record. */
   highWatermark(of: TopicPartition): Promise<number>;
@@ -127,7 +133,10 @@ export interface KafkaAdmin {
   settings(topic: string): Promise<Record<string, string>>;
   /** Changes the settings of a topic. `null` restores the default. */
   configure(topic: string, settings: Readonly<Record<string, string | null>>): Promise<void>;
-  /** The offset after the last record of this broker's own copy, committed or not. It needs no leader. */
+  /**
+   * The offset after the last record of this broker's own copy, committed or not. It needs no
+   * leader.
+   */
   logEnd(of: TopicPartition): Promise<number>;
   /** Gives a partition other replicas, or the same in another order. */
   reassign(of: TopicPartition, replicas: readonly string[]): Promise<void>;
@@ -143,16 +152,28 @@ export interface KafkaNode extends KafkaClient, KafkaAdmin {
   readonly name: string;
 
   isRunning(): Promise<boolean>;
-  /** Takes seconds. The broker catches up afterwards. @throws {ServerError} with the reason from its log */
+  /**
+   * Takes seconds. The broker catches up afterwards.
+   * @throws {ServerError} with the reason from its log
+   */
   start(): Promise<void>;
   /** A controlled shutdown: the broker first hands over the partitions that it leads. */
   stop(): Promise<void>;
   restart(): Promise<void>;
-  /** `kafka-storage format`: a broker does not start on a new disk without it. Refuses a disk that is in use. */
+  /**
+   * `kafka-storage format`: a broker does not start on a new disk without it. Refuses a disk that
+   * is in use.
+   */
   format(): Promise<void>;
-  /** Runs `kafka-topics`, `kafka-configs` … against this broker, or `ls`, `cp` …. A failure is an `exitCode`. */
+  /**
+   * Runs `kafka-topics`, `kafka-configs` … against this broker, or `ls`, `cp` …. A failure is an
+   * `exitCode`.
+   */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
-  /** The files of the data directory, or of a folder in it. @throws {ServerError} when it is not there */
+  /**
+   * The files of the data directory, or of a folder in it.
+   * @throws {ServerError} when it is not there
+   */
   list(path?: string): Promise<string[]>;
   /** Deletes the data directory, or something in it. */
   remove(path?: string): Promise<void>;

@@ -103,7 +103,7 @@ function createNodeConfigs(
   return Promise.all(
     group.machines.map(async (machine): Promise<NodeConfig> => {
       const listen = (role: Role) =>
-        links.openDoor({
+        links.listenProxy({
           from: senderOf,
           to: machine.name,
           target: machine.otherAddresses[role] as Address,

@@ -29,7 +29,7 @@ export function templatedBackend(kafka: Kafka): Backend {
   const installation = installationOf(kafka, { classArchive: join(folder, CLASS_ARCHIVE) });
   return {
     ...localBackend({ ...installation, template }),
-    words: `Kafka ${version} in ${home}, on Java ${java.major}`,
+    description: `Kafka ${version} in ${home}, on Java ${java.major}`,
   };
 }
 

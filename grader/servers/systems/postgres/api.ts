@@ -28,7 +28,9 @@ export interface SqlResult<Row = SqlRow> {
   readonly notices: readonly SqlNotice[];
 }
 
-/** Columns by name. `int8` and `numeric` come as numbers, `pg_lsn` as text, `timestamptz` as Date. */
+/**
+ * Columns by name. `int8` and `numeric` come as numbers, `pg_lsn` as text, `timestamptz` as Date.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: what a column holds is up to the statement
 export type SqlRow = Record<string, any>;
 
@@ -70,17 +72,18 @@ export interface PgNode {
   stop(mode?: 'smart' | 'fast' | 'immediate'): Promise<void>;
   restart(): Promise<void>;
   /**
-   * Changes settings as `ALTER SYSTEM` does: on a running server, with a reload; on one that is down,
-   * in its `postgresql.auto.conf`. `null` resets a setting to its default.
+   * Changes settings as `ALTER SYSTEM` does: on a running server, with a reload; on one that is
+   * down, in its `postgresql.auto.conf`. `null` resets a setting to its default.
    */
   configure(settings: Readonly<Record<string, string | null>>): Promise<void>;
   /** How this node reaches another: the value for `primary_conninfo`, or `--source-server`. */
   conninfo(peer: string): string;
 
   /**
-   * Runs a tool of PostgreSQL (`pg_rewind`, `pg_controldata` …), or `cp`, `mv`, `rm`, `ls`, `cat`, `mkdir`,
-   * `touch`, `chmod`, `du` or `df`, on this node, as the server's user, in the folder above the data
-   * directory. No shell: each argument arrives as it is. A tool that fails is an `exitCode`, not an error.
+   * Runs a tool of PostgreSQL (`pg_rewind`, `pg_controldata` …), or `cp`, `mv`, `rm`, `ls`, `cat`,
+   * `mkdir`, `touch`, `chmod`, `du` or `df`, on this node, as the server's user, in the folder
+   * above the data directory. No shell: each argument arrives as it is. A tool that fails is an
+   * `exitCode`, not an error.
    * @throws {ServerError} when an argument names a file outside of the cluster; nothing is run then
    */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
@@ -125,7 +128,10 @@ export interface Store {
   get(key: string, options?: StoreOptions): Promise<string>;
   /** @throws {StoreError} the outcome is unknown */
   put(key: string, value: string, options?: StoreOptions): Promise<void>;
-  /** Writes `to` if the key holds `from`, and says whether it did. @throws {StoreError} the outcome is unknown */
+  /**
+   * Writes `to` if the key holds `from`, and says whether it did.
+   * @throws {StoreError} the outcome is unknown
+   */
   cas(key: string, from: string, to: string, options?: StoreOptions): Promise<boolean>;
 }
 
@@ -136,7 +142,9 @@ export interface StoreOptions {
 
 /** Everything that the controller of one machine can reach. */
 export interface PgMachine {
-  /** Its own server. Other servers are reached by `node.conninfo(peer)` and `node.baseBackup(peer)`. */
+  /**
+   * Its own server. Other servers are reached by `node.conninfo(peer)` and `node.baseBackup(peer)`.
+   */
   readonly node: PgNode;
   /** The names of the other machines. */
   readonly peers: readonly string[];

@@ -58,7 +58,7 @@ export class PgServers extends Servers<PgServer> {
   readonly #stopPoking: () => void;
 
   private constructor(
-    { version, can }: Backend,
+    { version, capabilities }: Backend,
     infrastructure: Infrastructure,
     spec: PostgresSpec,
     database = 'postgres',
@@ -66,7 +66,7 @@ export class PgServers extends Servers<PgServer> {
     const { group, links } = infrastructure;
     const find = (name: string): PgServer => findNode(nodes, name);
     const nodes = group.machines.map(
-      (machine) => new PgServer({ machine, links, capabilities: can, database, find }),
+      (machine) => new PgServer({ machine, links, capabilities, database, find }),
     );
     super(infrastructure, nodes);
     this.spec = spec;

@@ -14,7 +14,8 @@ const INSERT = `INSERT INTO ${TABLE} VALUES ($1, $2, $3, current_setting('cluste
 
 /** Whether the statement may have been committed despite the error. */
 function mayHaveHappened({ wasSent, code }: SqlError): boolean {
-  // The connection broke, an administrator or a crash ended it, or the wait for a standby was cancelled.
+  // The connection broke, an administrator or a crash ended it, or the wait for a standby was
+  // cancelled.
   return wasSent && (code.startsWith('08') || code.startsWith('57'));
 }
 

@@ -21,7 +21,7 @@ export interface Member {
   readonly port: number;
   /** `myself`, `master`, `slave`, `fail` … */
   readonly flags: readonly string[];
-  /** Of two nodes that claim a slot, the one with the higher epoch gets it. */
+  /** When two nodes claim a slot, the one with the higher epoch gets it. */
   readonly epoch: number;
   readonly slots: readonly number[];
   /** Slots that are moving to or from the node with the id `peer`. A node reports only its own. */

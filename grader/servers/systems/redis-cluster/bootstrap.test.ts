@@ -40,7 +40,7 @@ test.skipIf(!backend)(
     const cluster = await RedisClusterServers.create(backend as Backend, { nodes: 3 });
     onTestFinished(() => cluster.destroy());
     const node = cluster.node('n1');
-    await cluster.matured();
+    await cluster.waitForWritableDelay();
     await node.command('CLUSTER', 'DELSLOTS', 0);
     expect(await node.isServing()).toBe(false);
     await node.command('CLUSTER', 'ADDSLOTS', 0);

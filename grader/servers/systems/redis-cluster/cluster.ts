@@ -45,8 +45,13 @@ export class RedisClusterServers extends RedisServers<ShardServer> {
    * even briefly, it answers `CLUSTERDOWN` until then. Call this before a submission that may
    * change owners.
    */
-  matured(): Promise<void> {
+  waitForWritableDelay(): Promise<void> {
     return sleep(Math.max(0, this.#bootstrappedAtMs + WRITABLE_DELAY_MS - performance.now()));
+  }
+
+  /** @deprecated Use `waitForWritableDelay`. */
+  matured(): Promise<void> {
+    return this.waitForWritableDelay();
   }
 
   /** Sends a command to `first` and follows redirects, as a client would. @throws {RedisError} */
@@ -70,7 +75,7 @@ function addBusProxies(
   return Promise.all(
     configs.map(async (config, i) => ({
       ...config,
-      busProxyAddress: await config.links.openDoor({
+      busProxyAddress: await config.links.listenProxy({
         from,
         to: config.machine.name,
         target: busOf(config),

@@ -1,4 +1,7 @@
-/** `faultlab/redis`: what a submission can do with Redis servers and their Sentinels. Nothing is retried or redirected. */
+/**
+ * `faultlab/redis`: what a submission can do with Redis servers and their Sentinels. Nothing is
+ * retried or redirected.
+ */
 import { ClientError, type ToolResult } from '../../common.ts';
 
 export type { ToolResult, UntilOptions } from '../../common.ts';
@@ -44,7 +47,10 @@ export interface RedisNode {
   /** @throws {ServerError} when it is not running */
   stop(): Promise<void>;
   restart(): Promise<void>;
-  /** Runs `redis-cli`, which asks this node and knows the password. A failure is an `exitCode`, not an error. */
+  /**
+   * Runs `redis-cli`, which asks this node and knows the password. A failure is an `exitCode`, not
+   * an error.
+   */
   run(program: string, ...args: readonly string[]): Promise<ToolResult>;
   /** The last lines of its log. @default 20 */
   logTail(lines?: number): Promise<string>;

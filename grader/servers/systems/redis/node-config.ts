@@ -34,7 +34,7 @@ export function createNodeConfigs({
   const names = machines.map(({ name }) => name);
   return Promise.all(
     machines.map(async (machine) => {
-      const proxyAddress = await links.openDoor({
+      const proxyAddress = await links.listenProxy({
         to: machine.name,
         target: machine.address,
         from: parseAuthUser,

@@ -3,7 +3,7 @@
  * messages as arrows. Only the visible rows are in the DOM, so 100,000 events scroll as smoothly as
  * 100. Rows are evenly spaced, and each is labelled with its time.
  */
-import { inSeconds } from '../../../results/text.ts';
+import { formatBareSeconds } from '../../../results/text.ts';
 import { type Attributes, appendSvg, createElement } from '../../shared/browser/dom.ts';
 import type { PageEvent } from '../data.ts';
 import type { Arrow, Band, Operation, Rows } from './model.ts';
@@ -254,8 +254,8 @@ export class Diagram {
   #drawTime(group: SVGElement, row: number, atMs: number, y: number): void {
     const { rows } = this.#state as DiagramState;
     const before = this.#run.events[rows.events[row - 1] ?? -1]?.atMs;
-    if (before !== undefined && inSeconds(before) === inSeconds(atMs)) return;
-    appendSvg(group, 'text', { class: 'time', x: TIME_PX - 8, y: y + 4 }, inSeconds(atMs));
+    if (before !== undefined && formatBareSeconds(before) === formatBareSeconds(atMs)) return;
+    appendSvg(group, 'text', { class: 'time', x: TIME_PX - 8, y: y + 4 }, formatBareSeconds(atMs));
     if (before === undefined || atMs - before < GAP_MS) return;
     const top = y - ROW_PX / 2;
     appendSvg(group, 'line', { class: 'gap', x1: 14, x2: TIME_PX - 8, y1: top, y2: top });

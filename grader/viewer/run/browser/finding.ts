@@ -2,7 +2,7 @@
  * Shows the finding at the top of the panel: rule, evidence, story, question and replay command.
  */
 
-import { inSeconds } from '../../../results/text.ts';
+import { formatBareSeconds } from '../../../results/text.ts';
 import { appendSvg, createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { PageFinding, PageOperation, RunPageData } from '../data.ts';
 import { chartOf } from './chart.ts';
@@ -43,7 +43,7 @@ function storyList(story: PageFinding['story'], goTo: (event: number) => void): 
   const list = createElement('ol', 'story');
   for (const { atMs, text, event } of story) {
     const label = event === undefined ? text : linkButton(text, () => goTo(event));
-    list.append(createElement('li', '', createElement('time', '', inSeconds(atMs)), label));
+    list.append(createElement('li', '', createElement('time', '', formatBareSeconds(atMs)), label));
   }
   return list;
 }
@@ -98,8 +98,11 @@ function coreChart(core: readonly PageOperation[], goTo: (event: number) => void
     const item = createElement('li', isCulprit ? 'culprit' : '');
     const label = `${client} ${text}`;
     item.append(call === undefined ? label : linkButton(label, () => goTo(call)));
-    const end = toMs === undefined ? 'never answered' : inSeconds(toMs);
-    item.append(createElement('time', '', ` ${inSeconds(fromMs)} – ${end}`), isCulprit ? ' ✗' : '');
+    const end = toMs === undefined ? 'never answered' : formatBareSeconds(toMs);
+    item.append(
+      createElement('time', '', ` ${formatBareSeconds(fromMs)} – ${end}`),
+      isCulprit ? ' ✗' : '',
+    );
     list.append(item);
   }
   figure.append(list);

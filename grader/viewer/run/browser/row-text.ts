@@ -1,5 +1,5 @@
 /** The text in the row of an event. */
-import { fateWords, nameOf, wayOf } from '../../../trace/words.ts';
+import { formatArrival, formatMethod, formatRoute } from '../../../trace/format.ts';
 import type { PageEvent } from '../data.ts';
 import { prettifyJson, type RunModel } from './run.ts';
 
@@ -16,10 +16,10 @@ export function rowTextOf(run: RunModel, i: number): RowText {
   const text = run.texts[i] as string;
   const wire = run.wireOf(i);
   if (wire !== undefined) {
-    const [who, name] = [`${wayOf(wire)}  `, nameOf(wire)];
+    const [who, name] = [`${formatRoute(wire)}  `, formatMethod(wire)];
     // The send of a message shows what is in it; its other events need not repeat that.
     if (kind === 'send') return { who, name, rest: ` ${short ?? prettifyJson(event.text)}` };
-    return { who, name: name + (fateWords(event) || ' arrives'), rest: '' };
+    return { who, name: name + (formatArrival(event) || ' arrives'), rest: '' };
   }
   const who = lane === undefined ? '' : `${run.data.nodes[lane]}  `;
   // The source of the rule and its full text are beside the diagram.

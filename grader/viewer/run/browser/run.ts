@@ -1,5 +1,5 @@
 /** The viewer's model of a run: its events, with indexes and states derived from them. */
-import { type Envelope, messageText } from '../../../trace/words.ts';
+import { type Envelope, formatMessage } from '../../../trace/format.ts';
 import type { PageEvent, RunPageData } from '../data.ts';
 
 /** What a node's `inspect` returned: field → value. */
@@ -48,7 +48,7 @@ export class RunModel {
   #describe(event: PageEvent): string {
     const send = this.events[this.#messages.get(event.messageId ?? -1)?.[0] ?? -1];
     const { wire, text } = send ?? event;
-    return prettifyJson(wire === undefined ? text : messageText({ ...event, wire }, text));
+    return prettifyJson(wire === undefined ? text : formatMessage({ ...event, wire }, text));
   }
 
   /** The other ends of a message or an operation. */

@@ -1,7 +1,9 @@
 /** The symbols that mark events on a lane. They differ in shape, so they work without colour. */
 import { appendSvg } from '../../shared/browser/dom.ts';
 
-/** Square: a crash or a pause; ring: a start; diamond: an output or a new role; triangle: a client. */
+/**
+ * Square: a crash or a pause; ring: a start; diamond: an output or a new role; triangle: a client.
+ */
 export function drawSymbol(parent: Element, kind: string, x: number, y: number): void {
   switch (kind) {
     case 'crash':

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../../testing/chromium.ts';
 import { samplePage } from '../../../testing/page.ts';
 import { TraceRecord } from '../../../trace/trace.ts';
-import { type PageOptions, pageOf } from '../page.ts';
+import { buildRunPage, type RunPageOptions } from '../page.ts';
 
 const skipped = CHROMIUM === undefined ? ` (skipped: ${NO_CHROMIUM})` : '';
 
@@ -22,7 +22,7 @@ describe.skipIf(CHROMIUM === undefined)(
 
     beforeAll(async () => {
       browser = await launch();
-      sample = await pageOf(samplePage());
+      sample = await buildRunPage(samplePage());
       folder = mkdtempSync(join(tmpdir(), 'faultlab-page-'));
     });
     afterEach(() => Promise.all(browser.contexts().map((context) => context.close())));
@@ -146,7 +146,7 @@ describe.skipIf(CHROMIUM === undefined)(
     });
 
     test('a hundred thousand events open at the violation, and step and scroll at once', async () => {
-      const page = await open(await pageOf(longRun(100_000)));
+      const page = await open(await buildRunPage(longRun(100_000)));
       expect(await selectedText(page)).toContain('✗ Rule');
       expect(await count(page, '.diagram .row')).toBeLessThan(200);
       await press(page, 'ArrowUp', 'ArrowUp');
@@ -177,7 +177,7 @@ function contrast(page: Page, selector: string): Promise<number> {
 }
 
 /** A run of `count` events: heartbeats from n1 to n2. */
-function longRun(count: number): PageOptions {
+function longRun(count: number): RunPageOptions {
   const { replay, ...rest } = samplePage();
   const wire = { kind: 'request', from: 'n1', to: 'n2', method: 'beat' } as const;
   const trace = Array.from({ length: count }, (_, i) => {

@@ -4,8 +4,8 @@
  */
 
 import { changesBetween } from '../../../tla/changes.ts';
-import { formatWhole } from '../../../tla/values/format.ts';
-import { revived } from '../../../tla/values/portable.ts';
+import { formatUntruncated } from '../../../tla/values/format.ts';
+import { deserializeValue } from '../../../tla/values/serialize.ts';
 import { createElement, linkButton } from '../../shared/browser/dom.ts';
 import type { Evaluation, PageModel, PageStep, SourceLine } from '../data.ts';
 import type { ReplyTo } from './checker.ts';
@@ -25,7 +25,7 @@ export interface ViewState {
 
 const SOURCE_LINES_MAX = 30;
 
-const valuesOf = (step: PageStep) => step.values.map((value) => revived(value));
+const valuesOf = (step: PageStep) => step.values.map((value) => deserializeValue(value));
 const soft = (text: string) => createElement('p', 'soft', text);
 const problem = (text: string) => createElement('pre', 'problem', text);
 const pair = (className: string, what: string, text: string) =>
@@ -122,9 +122,9 @@ export function successorsView(
 export function stateView({ model, walk }: ViewState): Node[] {
   const [before, step] = [walk.steps[walk.selected - 1], walk.steps[walk.selected]];
   if (step === undefined) return [];
-  const old = valuesOf(before ?? step).map(formatWhole);
+  const old = valuesOf(before ?? step).map(formatUntruncated);
   const rows = valuesOf(step)
-    .map(formatWhole)
+    .map(formatUntruncated)
     .map((text, i) =>
       createElement(
         'tr',

@@ -2,10 +2,10 @@
  * The model checker inside the page. It runs in a web worker, because an expression can take
  * forever.
  */
-import { asProblem, explainError, fail } from '../../../tla/errors.ts';
+import { asTlaError, explainError, fail } from '../../../tla/errors.ts';
 import { Explorer } from '../../../tla/explorer.ts';
-import { formatWhole } from '../../../tla/values/format.ts';
-import { type Portable, revived } from '../../../tla/values/portable.ts';
+import { formatUntruncated } from '../../../tla/values/format.ts';
+import { deserializeValue, type SerializedValue } from '../../../tla/values/serialize.ts';
 import {
   type CheckerProblem,
   type CheckerRequest,
@@ -37,12 +37,13 @@ function load({ specification, config, modules, variables, seed }: PageModel): E
   return explorer;
 }
 
-const stateOf = (values: readonly Portable[]) => values.map((value) => revived(value));
+const stateOf = (values: readonly SerializedValue[]) =>
+  values.map((value) => deserializeValue(value));
 
 function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
   if (request.kind === 'successors') {
     const { from, level, condition } = request;
-    const found = explorer.waysFrom(
+    const found = explorer.successorsOf(
       from && { values: stateOf(from), level },
       condition || undefined,
     );
@@ -51,8 +52,8 @@ function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
       kind: 'successors',
       successors: found.ways.map((successor) => ({
         ...pageStep(successor),
-        broken: successor.broken?.name,
-        bound: successor.bound,
+        broken: successor.violation?.name,
+        bound: successor.failedConstraint,
       })),
       errors: found.errors.map((error) => explainError(error).join('\n')),
     };
@@ -62,7 +63,10 @@ function replyTo(request: CheckerRequest, explorer: Explorer): CheckerResponse {
   const values = states.map((state, i) =>
     catchProblem((): Evaluation => {
       const next = states[i + 1] ?? states[request.loopsTo ?? -1];
-      return { kind: 'value', text: formatWhole(evaluate({ values: state, level: i + 1 }, next)) };
+      return {
+        kind: 'value',
+        text: formatUntruncated(evaluate({ values: state, level: i + 1 }, next)),
+      };
     }),
   );
   return { kind: 'values', values };
@@ -72,6 +76,6 @@ function catchProblem<Result>(attempt: () => Result): Result | CheckerProblem {
   try {
     return attempt();
   } catch (error) {
-    return { kind: 'problem', text: explainError(asProblem(error)).join('\n') };
+    return { kind: 'problem', text: explainError(asTlaError(error)).join('\n') };
   }
 }

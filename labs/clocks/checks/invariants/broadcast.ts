@@ -1,7 +1,7 @@
 /** Part B: a message is delivered after its causes, at most once, and only if it was broadcast. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import { messagesCarrying } from '../../feedback/link-messages.ts';
 import type { ClocksContract } from '../types.ts';
 
@@ -30,7 +30,7 @@ export function broadcastRules(): Invariant<ClocksContract> {
         kind: 'safety',
         ruleId: 'delivered-unsent',
         rule: 'What is delivered was broadcast, by the node that is named (contract, CausalBroadcastLike)',
-        evidence: `${node} delivers ${JSON.stringify(text)} from ${from} at ${s(context.nowMs)}; ${message === undefined ? 'nobody broadcast it' : `it was ${message.from} that broadcast it`}`,
+        evidence: `${node} delivers ${JSON.stringify(text)} from ${from} at ${formatSeconds(context.nowMs)}; ${message === undefined ? 'nobody broadcast it' : `it was ${message.from} that broadcast it`}`,
       });
     }
     if (deliveredBy(node).has(message)) {
@@ -38,7 +38,7 @@ export function broadcastRules(): Invariant<ClocksContract> {
         kind: 'safety',
         ruleId: 'delivered-twice',
         rule: 'A message is delivered once at each node (contract, CausalBroadcastLike)',
-        evidence: `${node} delivers "${text}" from ${from} again at ${s(context.nowMs)}`,
+        evidence: `${node} delivers "${text}" from ${from} again at ${formatSeconds(context.nowMs)}`,
         lookAt: 'how does a node know that a message is done with?',
       });
     }
@@ -48,7 +48,7 @@ export function broadcastRules(): Invariant<ClocksContract> {
         kind: 'safety',
         ruleId: 'causal-delivery',
         rule: 'Causal delivery (Birman, Schiper and Stephenson 1991): first what it depends on',
-        evidence: `${from} had delivered "${missing.text}" of ${missing.from} when it broadcast "${text}" at ${s(message.atMs)};  ${node} delivers "${text}" at ${s(context.nowMs)}, but not yet "${missing.text}"${arrivedMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
+        evidence: `${from} had delivered "${missing.text}" of ${missing.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missing.text}"${arrivedMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
         lookAt:
           'does the message say all that its sender had delivered, and if so, what let it through here?',
         picture: messagesCarrying(context, node, text),

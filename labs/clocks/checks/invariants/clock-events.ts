@@ -1,7 +1,7 @@
 /** The stamped events of a run, and the checks that all kinds of clocks share. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import type { StampedEvent } from '../../contract.ts';
 import type { CausalEvent, Causality } from '../causality.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
@@ -20,7 +20,7 @@ const KIND_NAMES = { local: 'an event', send: 'a sending', receive: 'an arrival'
 
 /** `l2.3 (an arrival at 0.012 s)`. */
 export function nameOf({ id, kind, moment }: Pick<ClockEvent<unknown>, 'id' | 'kind' | 'moment'>) {
-  return `${id} (${KIND_NAMES[kind]} at ${s(moment.atMs)})`;
+  return `${id} (${KIND_NAMES[kind]} at ${formatSeconds(moment.atMs)})`;
 }
 
 export class EventLog<Stamp> {
@@ -98,7 +98,7 @@ export function clockInvariant<Stamp>(
         kind: 'contract',
         ruleId: 'no-stamp',
         rule: `tick and receive return a stamp (contract, ${name})`,
-        evidence: `${reported.id} (${KIND_NAMES[reported.kind]} at ${s(context.nowMs)}) has ${JSON.stringify(reported.stamp)}: ${problem}`,
+        evidence: `${reported.id} (${KIND_NAMES[reported.kind]} at ${formatSeconds(context.nowMs)}) has ${JSON.stringify(reported.stamp)}: ${problem}`,
       });
     }
     const last = events.last(node);
@@ -129,7 +129,7 @@ function expectUnchanged<Stamp>(
     kind: 'safety',
     ruleId: 'stamp-changed',
     rule: 'A stamp does not change once it has been given out (contract, VectorClockLike)',
-    evidence: `${nameOf(original)} was given ${before}; at ${s(context.nowMs)} that stamp is ${now}`,
+    evidence: `${nameOf(original)} was given ${before}; at ${formatSeconds(context.nowMs)} that stamp is ${now}`,
     lookAt: 'who else holds the object that this clock works on?',
   });
 }

@@ -1,7 +1,7 @@
 /** Part D: timestamps are in the order of real time, and a snapshot holds all that it should. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import type { Version } from '../../contract.ts';
 import { timeOfDay } from '../../feedback/format.ts';
 import type { ClocksContract } from '../types.ts';
@@ -160,7 +160,7 @@ function expectLater(commit: Commit, at: number, context: InvariantContext): voi
     kind: 'safety',
     ruleId: 'external-consistency',
     rule: 'External consistency (Spanner §4.1.2): what begins after a commit was seen gets a later timestamp',
-    evidence: `${formatWrite(after)} has ${formatTimestamp(after.at)}, and ${after.how} at ${s(after.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${s(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
+    evidence: `${formatWrite(after)} has ${formatTimestamp(after.at)}, and ${after.how} at ${formatSeconds(after.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
     lookAt:
       commit.latestMs > after.at
         ? 'the second timestamp may be before the time at which its commit began: how is it chosen?'
@@ -180,7 +180,7 @@ function expectNotMissed(
     kind: 'safety',
     ruleId: 'snapshot-incomplete',
     rule: 'A snapshot at t holds every commit up to t, for good (Spanner §4.1.3)',
-    evidence: `the read of ${read.key} at ${formatTimestamp(read.at)} on ${read.node}, asked at ${s(read.beganMs)}, returned ${version === null ? 'nothing' : `${formatWrite({ key: read.key, value: version.value })} of ${formatTimestamp(version.at)}`};  ${formatWrite(commit)} began at ${s(commit.beganMs)} and has ${formatTimestamp(commit.at)}`,
+    evidence: `the read of ${read.key} at ${formatTimestamp(read.at)} on ${read.node}, asked at ${formatSeconds(read.beganMs)}, returned ${version === null ? 'nothing' : `${formatWrite({ key: read.key, value: version.value })} of ${formatTimestamp(version.at)}`};  ${formatWrite(commit)} began at ${formatSeconds(commit.beganMs)} and has ${formatTimestamp(commit.at)}`,
     lookAt:
       commit.beganMs > read.beganMs
         ? 'which commits may still get a timestamp up to the one that is asked for?'
@@ -214,7 +214,7 @@ function expectFresh(read: ReadCall, version: Version | null, context: Invariant
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read returns the newest version that may be seen (contract, StoreLike.read)',
-    evidence: `${formatWrite(after)} ${after.how} at ${s(after.atMs)};  a read of ${read.key} that began at ${s(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
+    evidence: `${formatWrite(after)} ${after.how} at ${formatSeconds(after.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
     lookAt: 'when may a version first be seen, and when must it be?',
   });
 }

@@ -1,7 +1,7 @@
 /** Part C: the theorems of "Logical Physical Clocks" (Kulkarni et al. 2014), at every event. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import { type HlcTimestamp, LOGICAL_MAX } from '../../contract.ts';
 import { timeOfDay as at } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
@@ -55,7 +55,7 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
       if (name !== 'burst') return;
       const { count, stamp, wallMs } = value;
       const last = events.last(node);
-      const id = `${node}.burst at ${s(context.nowMs)}`;
+      const id = `${node}.burst at ${formatSeconds(context.nowMs)}`;
       bursts.set(id, count - 1);
       const event = events.record(node, { id, kind: 'local', stamp, wallMs }, context.nowMs, count);
       check(event, last, context);

@@ -1,7 +1,7 @@
 /** Part A: the clock condition, and one total order that keeps it. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import type { LamportStamp } from '../../contract.ts';
 import type { Causality } from '../causality.ts';
 import type { ClocksContract } from '../types.ts';
@@ -58,7 +58,7 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
     kind: 'safety',
     ruleId: 'clock-condition-message',
     rule: RULE,
-    evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${s(event.moment.atMs)}, has time ${event.stamp.time}`,
+    evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.moment.atMs)}, has time ${event.stamp.time}`,
     lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
   });
 }
@@ -76,7 +76,7 @@ function expectOrder(
       kind: 'safety',
       ruleId: 'order-against-causality',
       rule: 'The total order keeps happened-before (Lamport 1978, the relation ⇒)',
-      evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${s(later.moment.atMs)} and ${s(earlier.moment.atMs)}`,
+      evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${formatSeconds(later.moment.atMs)} and ${formatSeconds(earlier.moment.atMs)}`,
       lookAt:
         'what does compareLamport return for these two stamps, and which part of them decides?',
     });

@@ -1,7 +1,7 @@
 /** Part A: one holder at a time, and requests are granted in the order in which they were made. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import type { CausalEvent, Causality } from '../causality.ts';
 import type { ClocksContract } from '../types.ts';
 
@@ -15,7 +15,7 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         kind: 'safety',
         ruleId: 'mutual-exclusion',
         rule: 'Mutual exclusion (Lamport 1978, condition I): the holder must release it first',
-        evidence: `${holder.node} has held it since ${s(holder.sinceMs)};  ${node} enters at ${s(context.nowMs)}`,
+        evidence: `${holder.node} has held it since ${formatSeconds(holder.sinceMs)};  ${node} enters at ${formatSeconds(context.nowMs)}`,
         lookAt: 'which requests may exist that this node has not heard of yet?',
       });
     }
@@ -26,7 +26,7 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         kind: 'safety',
         ruleId: 'request-order',
         rule: 'Requests are granted in the order in which they were made (Lamport 1978, condition II)',
-        evidence: `${other} asked at ${s(request.atMs)}, and ${node} had heard from it when it asked at ${s(own.atMs)}; at ${s(context.nowMs)} ${node} enters while ${other} still waits`,
+        evidence: `${other} asked at ${formatSeconds(request.atMs)}, and ${node} had heard from it when it asked at ${formatSeconds(own.atMs)}; at ${formatSeconds(context.nowMs)} ${node} enters while ${other} still waits`,
         lookAt: 'how does a node that gets two requests know which was made first?',
       });
     }

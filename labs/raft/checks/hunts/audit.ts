@@ -5,7 +5,7 @@
  */
 
 import type { NodeId, WireMessage } from 'faultlab';
-import { s } from '../../../kit/words.ts';
+import { formatSeconds } from '../../../kit/format.ts';
 import type {
   AppendEntriesArgs,
   InstallSnapshotArgs,
@@ -127,7 +127,7 @@ class Audit {
     const applied = appliedByRequest.get(key);
     if (m.kind === 'request' || !m.body.voteGranted || !applied) return;
     if ((lastLogTerm - applied.term || lastLogIndex - applied.index) >= 0) return;
-    const evidence = `${voter} had applied index ${applied.index} (term ${applied.term}); at ${s(this.#cluster.nowMs)} it would vote for ${candidate}, whose log ends at index ${lastLogIndex} (term ${lastLogTerm})`;
+    const evidence = `${voter} had applied index ${applied.index} (term ${applied.term}); at ${formatSeconds(this.#cluster.nowMs)} it would vote for ${candidate}, whose log ends at index ${lastLogIndex} (term ${lastLogTerm})`;
     this.#cluster.after(0, () =>
       this.#cluster.fail({
         kind: 'safety',
@@ -157,13 +157,13 @@ class Audit {
     const state = this.#stateOf(node);
     if (state === undefined) return;
     const [led, vote] = [this.#led.get(node), this.#votes.get(node)];
-    const now = `at ${s(this.#cluster.nowMs)}, after a crash, it is in term ${state.term}`;
+    const now = `at ${formatSeconds(this.#cluster.nowMs)}, after a crash, it is in term ${state.term}`;
     if (led !== undefined && state.term < led.term)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'term-monotonic',
         rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
-        evidence: `${node} led term ${led.term} at ${s(led.atMs)}; ${now}`,
+        evidence: `${node} led term ${led.term} at ${formatSeconds(led.atMs)}; ${now}`,
         lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
       });
     if (vote?.term === state.term && state.votedFor === null)
@@ -171,7 +171,7 @@ class Audit {
         kind: 'safety',
         ruleId: 'vote-forgotten',
         rule: 'A vote is remembered for the whole of its term (Raft Figure 2, persistent state)',
-        evidence: `${node} voted for ${vote.to} in term ${vote.term} at ${s(vote.atMs)}; ${now} and has voted for nobody`,
+        evidence: `${node} voted for ${vote.to} in term ${vote.term} at ${formatSeconds(vote.atMs)}; ${now} and has voted for nobody`,
         lookAt: 'where is votedFor after a crash, and what does a node write when it boots?',
       });
   }
@@ -185,7 +185,7 @@ class Audit {
       kind: 'safety',
       ruleId: 'replaced-entries-kept',
       rule: 'An entry that conflicts is deleted with all that follow it (Raft Figure 2, AppendEntries, 3; Figure 13, 7)',
-      evidence: `${node} has confirmed an entry of term ${term}, whose leader has sent none beyond index ${progress.end}; at ${s(this.#cluster.nowMs)} its log ends at ${state.lastLogIndex}`,
+      evidence: `${node} has confirmed an entry of term ${term}, whose leader has sent none beyond index ${progress.end}; at ${formatSeconds(this.#cluster.nowMs)} its log ends at ${state.lastLogIndex}`,
       lookAt:
         'where are the entries at the end of this log from: before a snapshot, or from its files?',
     });
@@ -206,7 +206,7 @@ class Audit {
       ruleId: 'old-term-committed',
       about: { nodes: [node], atMs },
       rule: 'A leader commits by counting only entries of its own term (Raft §5.4.2, Figure 8)',
-      evidence: `at ${s(atMs)} ${node}, the leader of term ${state.term}, committed up to index ${index}, which is of term ${term}; ${raft(this.#cluster).describe()}`,
+      evidence: `at ${formatSeconds(atMs)} ${node}, the leader of term ${state.term}, committed up to index ${index}, which is of term ${term}; ${raft(this.#cluster).describe()}`,
       lookAt: 'may a leader call an entry of an older term committed because a majority has it?',
     });
   }
@@ -226,7 +226,7 @@ class Audit {
       ruleId: 'committed-without-majority',
       about: { atMs },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
-      evidence: `${node} applied index ${index} at ${s(atMs)}; at ${s(nowMs)} the logs of ${lacking.join(',')} end before it: ${raft(this.#cluster).describe()}`,
+      evidence: `${node} applied index ${index} at ${formatSeconds(atMs)}; at ${formatSeconds(nowMs)} the logs of ${lacking.join(',')} end before it: ${raft(this.#cluster).describe()}`,
       lookAt: 'which nodes did the leader count, and did each have this entry on its disk by then?',
     });
   }

@@ -1,8 +1,8 @@
 /** Part E in hunts: an isolated leader must step down, and must answer its pending reads. */
 
 import type { Actions, NodeId } from 'faultlab';
+import { formatSeconds } from '../../../kit/format.ts';
 import { without } from '../../../kit/nodes.ts';
-import { s } from '../../../kit/words.ts';
 import { read } from '../reads.ts';
 import type { RaftCluster } from '../types.ts';
 import { raft } from '../workload.ts';
@@ -48,7 +48,7 @@ export function expectOthersResigned(cluster: RaftCluster, majority: readonly No
   cluster.expect(hasResigned, {
     ruleId: 'deaf-leader',
     rule: 'A leader without answers from a majority steps down (check-quorum, thesis §6.2)',
-    evidence: `${workload.leader(rest)} heard nobody for ${s(RESIGNS_WITHIN_MS)}: ${workload.describe()}`,
+    evidence: `${workload.leader(rest)} heard nobody for ${formatSeconds(RESIGNS_WITHIN_MS)}: ${workload.describe()}`,
     lookAt: 'how does a leader notice that nobody answers it?',
   });
   for (const [node, issued] of issuedReadsOf(cluster)) {
@@ -59,7 +59,7 @@ export function expectOthersResigned(cluster: RaftCluster, majority: readonly No
       kind: 'liveness',
       ruleId: 'read-not-answered',
       rule: 'A leader that is deposed answers its reads with null (contract, readIndex)',
-      evidence: `${node} was asked for a read at ${s(unanswered()?.atMs ?? 0)}, and has not answered by ${s(cluster.nowMs)}: ${workload.describe()}`,
+      evidence: `${node} was asked for a read at ${formatSeconds(unanswered()?.atMs ?? 0)}, and has not answered by ${formatSeconds(cluster.nowMs)}: ${workload.describe()}`,
       lookAt: 'what becomes of the reads that wait when a leader steps down?',
     });
   }

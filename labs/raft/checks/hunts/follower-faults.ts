@@ -4,9 +4,9 @@
  */
 
 import type { Actions, Draw, NodeId, StepOf } from 'faultlab';
-import { calm } from '../../../kit/faults.ts';
-import { s } from '../../../kit/words.ts';
-import { firstFollowerOf } from '../../scenarios/steer.ts';
+import { healAll } from '../../../kit/faults.ts';
+import { formatSeconds } from '../../../kit/format.ts';
+import { firstFollowerOf } from '../steps.ts';
 import type { RaftCluster, RaftMessage } from '../types.ts';
 import { ELECTION_WITHIN_MS, raft } from '../workload.ts';
 import { actions as scenarioActions } from './actions.ts';
@@ -126,13 +126,13 @@ export function expectUndisturbed(cluster: RaftCluster): void {
   const workload = raft(cluster);
   for (const node of cluster.nodes) cluster.disarm(node);
   followerActions.lossyLink(cluster, { dropChance: 0 });
-  calm(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
+  healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
   const { leader } = workload.commit({ withinMs: 6000 });
   if (roles === undefined || roles.sinceMs < ELECTION_WITHIN_MS || !usesPreVote(cluster)) return;
   cluster.expect(workload.state(leader)?.term === roles.term, {
     ruleId: 'disturbed',
     rule: 'A leader that a majority hears stays leader (thesis §4.2.3, §6.2, §9.6)',
-    evidence: `${roles.leader} led term ${roles.term} at ${s(roles.sinceMs)}, and only ${roles.follower} has been in trouble since; now: ${workload.describe()}`,
+    evidence: `${roles.leader} led term ${roles.term} at ${formatSeconds(roles.sinceMs)}, and only ${roles.follower} has been in trouble since; now: ${workload.describe()}`,
     lookAt: 'who began the next term, and why did the leader resign, or another node help?',
   });
 }

@@ -7,7 +7,7 @@
 import type { Actions, Draw, NodeId, NodeIds, StepOf } from 'faultlab';
 import { restartAll } from '../../../kit/faults.ts';
 import { without } from '../../../kit/nodes.ts';
-import { lastIndexIn, lastIndexOf } from '../../scenarios/steer.ts';
+import { lastIndexIn, lastIndexOf } from '../steps.ts';
 import type { RaftCluster } from '../types.ts';
 import { bounce, actions as scenarioActions } from './actions.ts';
 import { auditOf } from './audit.ts';

@@ -3,7 +3,14 @@
  * apart. An error there takes it down, and it starts again with the last file to arrive.
  */
 import { Bots } from '../bots.ts';
-import type { EdgeContext, EdgeOutputs, FeatureFile, Health, Kept, Request } from '../contract.ts';
+import type {
+  EdgeContext,
+  EdgeDisk,
+  EdgeOutputs,
+  FeatureFile,
+  Health,
+  Request,
+} from '../contract.ts';
 
 const START_MS = 3000;
 const VISITORS_EVERY_MS = 2000;
@@ -12,7 +19,7 @@ const VISITORS = 4;
 const SHOWN_BY_BOTS = 10;
 const SHOWN_BY_PEOPLE = 4;
 
-export class Edge implements Kept {
+export class Edge implements EdgeDisk {
   readonly #node: EdgeContext;
   /** Undefined while the edge is down. */
   #bots: Bots | undefined;

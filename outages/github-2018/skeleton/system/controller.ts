@@ -4,7 +4,14 @@
  * in the East, and so is this one. `Failover` decides what to do about what it sees.
  */
 import { RpcError, sleep } from 'faultlab/node';
-import type { ControllerContext, DatabaseRpcs, Epoch, Fleet, Seen, Status } from '../contract.ts';
+import type {
+  ControllerContext,
+  DatabaseRpcs,
+  DatabaseView,
+  Epoch,
+  Fleet,
+  Status,
+} from '../contract.ts';
 import { Failover } from '../failover.ts';
 
 const EVERY_MS = 1000;
@@ -74,7 +81,7 @@ export class Controller implements Fleet {
     if (isOutdated) await this.#ask(name, 'follow', { source: this.#primary, epoch: this.#epoch });
   }
 
-  #viewOf(name: string): Seen {
+  #viewOf(name: string): DatabaseView {
     const { atMs, ...status } = this.#statuses.get(name) ?? { ...UNKNOWN, atMs: 0 };
     const region = name.startsWith('e') ? 'east' : 'west';
     return { ...status, name, region, silentMs: performance.now() - atMs };

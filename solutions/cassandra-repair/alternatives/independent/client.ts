@@ -1,6 +1,6 @@
 /** The shop's client: two replicas for everything, and three tries. */
 import { type CassandraCluster, CassandraError, sleep } from 'faultlab/cassandra';
-import type { Loaded, Order, Saved } from './contract.ts';
+import type { LoadResult, Order, SaveOutcome } from './contract.ts';
 
 const TRIES = 3;
 const PAUSE_MS = 300;
@@ -20,7 +20,11 @@ async function retry(send: () => Promise<Order[]>): Promise<{ rows?: Order[]; co
   return { codes };
 }
 
-export async function save(cluster: CassandraCluster, via: string, order: Order): Promise<Saved> {
+export async function save(
+  cluster: CassandraCluster,
+  via: string,
+  order: Order,
+): Promise<SaveOutcome> {
   const statement = 'UPDATE shop.orders USING TIMESTAMP ? SET item = ? WHERE id = ?';
   // Every try is the same write.
   const values = [Date.now() * 1000, order.item, order.id];
@@ -31,7 +35,11 @@ export async function save(cluster: CassandraCluster, via: string, order: Order)
   return codes.some((code) => code === 'timeout' || code === 'no-answer') ? 'unknown' : 'refused';
 }
 
-export async function load(cluster: CassandraCluster, via: string, id: number): Promise<Loaded> {
+export async function load(
+  cluster: CassandraCluster,
+  via: string,
+  id: number,
+): Promise<LoadResult> {
   const { rows } = await retry(() =>
     cluster
       .node(via)

@@ -1,5 +1,5 @@
 /** As patient as the limits allow, with as short a lease as they allow. */
-import type { Fleet, Seen, View } from './contract.ts';
+import type { DatabaseView, Fleet, View } from './contract.ts';
 
 const WITHIN_REGION_MS = 24_000;
 const ACROSS_REGIONS_MS = 185_000;
@@ -30,11 +30,14 @@ export class Failover {
     if (next !== undefined) await this.#fleet.promote(next.name);
   }
 
-  async #rejoin({ name }: Seen): Promise<void> {
+  async #rejoin({ name }: DatabaseView): Promise<void> {
     if ((await this.#fleet.setAside(name)) !== undefined) await this.#fleet.rejoin(name);
   }
 
-  #failBackTarget(primary: Seen, eligible: readonly Seen[]): Seen | undefined {
+  #failBackTarget(
+    primary: DatabaseView,
+    eligible: readonly DatabaseView[],
+  ): DatabaseView | undefined {
     const inEast = eligible.find(
       (replica) => replica.region === 'east' && replica.position > primary.position - 20,
     );
@@ -44,9 +47,12 @@ export class Failover {
   }
 }
 
-const isReachable = ({ silentMs }: Seen) => silentMs < 1000;
+const isReachable = ({ silentMs }: DatabaseView) => silentMs < 1000;
 
-function successorOf(primary: Seen, eligible: readonly Seen[]): Seen | undefined {
+function successorOf(
+  primary: DatabaseView,
+  eligible: readonly DatabaseView[],
+): DatabaseView | undefined {
   const neighbour = eligible.find(({ region }) => region === primary.region);
   const waitMs = neighbour === undefined ? ACROSS_REGIONS_MS : WITHIN_REGION_MS;
   const isGone =

@@ -13,8 +13,8 @@ export async function containersBackend(): Promise<Backend> {
   const backend: Backend = {
     kind: 'containers',
     version: image.version,
-    can: new Set([...image.tools, 'disk-limit']),
-    words: `PostgreSQL ${image.version}, containers of ${image.name}`,
+    capabilities: new Set([...image.tools, 'disk-limit']),
+    description: `PostgreSQL ${image.version}, containers of ${image.name}`,
     createMachines: (spec) => createRestartableMachines(image, spec),
     pooled() {
       const sqlOnlyPool = new SnapshotPool(image);

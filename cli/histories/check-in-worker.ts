@@ -1,0 +1,32 @@
+/** Checks a history in a worker thread. If it exceeds a limit, the verdict is "undecided". */
+import { join } from 'node:path';
+import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
+import { ROOT } from '../../grader/os/root.ts';
+import { runInThread } from '../../grader/os/worker-thread.ts';
+import { type CheckHistoryOptions, type HistoryOutput, undecided } from './request.ts';
+import type { HistoryJob } from './thread.ts';
+
+/** The memory that a thread needs before it has read anything. */
+const THREAD_OVERHEAD_MB = 64;
+
+export async function checkInWorker(
+  file: string,
+  options: CheckHistoryOptions,
+): Promise<HistoryOutput> {
+  const { timeout: timeoutSeconds, memory: memoryMb = defaultMemoryLimitMb() } = options;
+  const outcome = await runInThread<HistoryJob, HistoryOutput>(
+    {
+      file: join(ROOT, 'dist', 'cli', 'histories', 'thread.js'),
+      heapMb: memoryMb,
+      rssGrowthMb: memoryMb + THREAD_OVERHEAD_MB,
+      timeoutMs: timeoutSeconds && timeoutSeconds * 1000,
+    },
+    { file, options },
+  );
+  if (outcome.type === 'result') return outcome.result;
+  const [limit, option] =
+    outcome.limit === 'memory'
+      ? [`${memoryMb} MB`, '--memory']
+      : [`${timeoutSeconds} s`, '--timeout'];
+  return undecided(`${limit} were not enough; ${option} raises that limit`, options);
+}

@@ -1,0 +1,119 @@
+/**
+ * A lenient parser for the JSON files that users store, copy and edit. It keeps the valid parts,
+ * drops the damaged ones, and reports each by its path and value.
+ */
+import { getLocation, type ParseError, parse, printParseErrorCode } from 'jsonc-parser';
+import type { z } from 'zod';
+import { sanitizeLine } from '../../grader/results/sanitize.ts';
+
+type JsonObject = Record<PropertyKey, unknown>;
+type JsonPath = readonly PropertyKey[];
+
+export interface StoredFormat<T> {
+  /** The schema of the current version. Each of its error messages says what is allowed. */
+  readonly schema: z.ZodType<T>;
+  /**
+   * Entry i migrates version i + 1 to version i + 2, so the current version is `length + 1`. A
+   * migration must tolerate damaged input.
+   */
+  readonly migrations: readonly ((stored: JsonObject) => JsonObject)[];
+}
+
+export type ParsedStored<T> =
+  /** `value` is missing if nothing could be salvaged. */
+  | { readonly value?: T; readonly damage: readonly string[] }
+  /** A later version wrote the file, so this one must not touch it. */
+  | { readonly tooNew: string };
+
+export function parseStored<T>(
+  text: string,
+  { schema, migrations }: StoredFormat<T>,
+): ParsedStored<T> {
+  const { value, damage } = parseLenient(text);
+  if (!isJsonObject(value))
+    return { damage: damage.length > 0 ? damage : [`it is ${formatValue(value)}`] };
+  const current = migrations.length + 1;
+  const { version } = value;
+  const isVersion = Number.isSafeInteger(version) && (version as number) >= 1;
+  if (!isVersion) damage.push(describeDamage(['version'], version, String(current)));
+  const stored = isVersion ? (version as number) : current;
+  if (stored > current)
+    return { tooNew: `has version ${stored}; this lab reads version ${current}` };
+  const migrated = migrations.slice(stored - 1).reduce((old, migrate) => migrate(old), value);
+  const salvaged = salvage(schema, { ...migrated, version: current }, damage);
+  return { ...(salvaged === undefined ? {} : { value: salvaged }), damage };
+}
+
+/** Parses as much of the text as possible, and describes each syntax error. */
+export function parseLenient(text: string): { value: unknown; damage: string[] } {
+  try {
+    return { value: JSON.parse(text), damage: [] };
+  } catch {
+    return text.trim() === '' ? { value: undefined, damage: ['it is empty'] } : parseDamaged(text);
+  }
+}
+
+function parseDamaged(text: string): { value: unknown; damage: string[] } {
+  const errors: ParseError[] = [];
+  // A number at the very end may have lost digits.
+  const value: unknown = parse(text.replace(/[\w.+-]+\s*$/, ''), errors, {
+    allowTrailingComma: true,
+    disallowComments: true,
+  });
+  for (const { error, offset } of errors) {
+    const isCutOff = printParseErrorCode(error) === 'UnexpectedEndOfString';
+    if (isCutOff && isJsonObject(value)) remove(value, getLocation(text, offset).path);
+  }
+  // One mistake can be reported twice.
+  const first = errors.filter(
+    ({ offset }, i) => errors.findIndex((e) => e.offset === offset) === i,
+  );
+  const damage = first.map(({ error, offset }) => {
+    const before = text.slice(0, offset).split('\n');
+    const message = printParseErrorCode(error)
+      .replaceAll(/\B[A-Z]/g, ' $&')
+      .toLowerCase();
+    return `line ${before.length}, column ${(before.at(-1) ?? '').length + 1}: ${message}`;
+  });
+  return { value, damage };
+}
+
+/** Removes the values that the schema rejects, until it accepts the rest. */
+function salvage<T>(schema: z.ZodType<T>, value: JsonObject, damage: string[]): T | undefined {
+  const removed = new Set<string>();
+  for (;;) {
+    const parsed = schema.safeParse(value);
+    if (parsed.success) return parsed.data;
+    for (const { path, message } of parsed.error.issues) {
+      const found = valueAt(value, path);
+      if (!removed.has(formatPath(path))) damage.push(describeDamage(path, found, message));
+      // An object that lacks a required field is removed entirely.
+      const jsonPath = found === undefined ? path.slice(0, -1) : path;
+      if (jsonPath.length === 0) return undefined;
+      remove(value, jsonPath);
+      removed.add(formatPath(jsonPath));
+    }
+  }
+}
+
+const isJsonObject = (value: unknown): value is JsonObject =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Undefined if the path does not exist. */
+function valueAt(value: unknown, jsonPath: JsonPath): unknown {
+  return jsonPath.reduce<unknown>((at, name) => (at as JsonObject | undefined)?.[name], value);
+}
+
+function remove(value: JsonObject, jsonPath: JsonPath): void {
+  const parent = valueAt(value, jsonPath.slice(0, -1)) as JsonObject | undefined;
+  if (parent !== undefined) delete parent[jsonPath.at(-1) as PropertyKey];
+}
+
+const formatPath = (jsonPath: JsonPath) => jsonPath.map(String).join('.');
+
+function describeDamage(jsonPath: JsonPath, value: unknown, allowed: string): string {
+  const what = value === undefined ? 'is missing' : `is ${formatValue(value)}`;
+  return `${sanitizeLine(formatPath(jsonPath))} ${what}; allowed: ${allowed}`;
+}
+
+const formatValue = (value: unknown) => sanitizeLine(JSON.stringify(value) ?? 'nothing', 60);

@@ -1,0 +1,113 @@
+/**
+ * A bundled submission as plain data, the options that produce it, and the mapping from stack
+ * traces back to the student's source files. `loader.ts` does the bundling.
+ */
+import { SourceMap, type SourceMapPayload } from 'node:module';
+
+/** The name of the bundle in stack traces. */
+export const BUNDLE_NAME = 'submission.js';
+
+/** A submission, ready to be evaluated in any number of realms. Plain data. */
+export interface LoadedBundle {
+  /** A JavaScript expression of the form `(require, module, exports) => …`. */
+  readonly code: string;
+  /** The bundle rewritten to use shared code, if that is possible; see `bundler/kept-code.ts`. */
+  readonly sharedCode?: string | undefined;
+  readonly map: string;
+  /** SHA-256 of the code, 16 hex digits. */
+  readonly hash: string;
+  /** The bundle with the skeleton's versions of `Lab.shipped`, for labs that have such files. */
+  readonly shipped?: LoadedBundle;
+  /** The store that a lab on real servers runs beside the servers; see `ServerLab.store`. */
+  readonly store?: LoadedBundle;
+  /** The files of a TLA+ specification, by name. Such a submission has no code. */
+  readonly texts?: Readonly<Record<string, string>>;
+}
+
+export interface LoadOptions {
+  readonly folder: string;
+  readonly entry: string;
+  /** The module that a submission may import besides its own files. @default 'faultlab/node' */
+  readonly api?: string;
+  /** Files that replace those of the submission: name → full path. */
+  readonly given: Readonly<Record<string, string>>;
+  /** Files whose classes are frozen, so that no other file can change them. */
+  readonly sealed?: readonly string[];
+  /** Sibling folders that it may import from, by name: `../raft/raft.ts`. */
+  readonly uses?: Readonly<Record<string, UsedFolder>>;
+  /** Edits to apply to the source files as they are read; see {@link applyEdit}. */
+  readonly edits?: readonly {
+    readonly file: string;
+    readonly find: string;
+    readonly replace: string;
+  }[];
+  /** Bundles in a child process, for untrusted code. Starting that process is a one-time cost. */
+  readonly isUntrusted?: boolean;
+}
+
+/** Another lab's submission, or the reference solution in its place. */
+export interface UsedFolder {
+  readonly folder: string;
+  readonly given: Readonly<Record<string, string>>;
+}
+
+/**
+ * Replaces the only occurrence of `find`. An empty `find` matches the whole text.
+ * @throws {Error} when it occurs less or more than once
+ */
+export function applyEdit(
+  text: string,
+  edit: { readonly file: string; readonly find: string; readonly replace: string },
+): string {
+  if (edit.find === '') return edit.replace;
+  const count = text.split(edit.find).length - 1;
+  if (count !== 1) {
+    throw new Error(
+      `edit of ${edit.file}: the text to find occurs ${count} times, not once:\n${edit.find}`,
+    );
+  }
+  return text.replace(edit.find, () => edit.replace);
+}
+
+/**
+ * Returns a function that maps a stack trace from a realm to its innermost source location:
+ * `raft.ts:41:7`.
+ */
+export function makeLocator(loaded: LoadedBundle): (stack: string) => string | undefined {
+  const frames = framesOf(loaded);
+  return (stack) => frames(stack)[0];
+}
+
+/** Returns a function that maps a stack trace to all its source locations, innermost first. */
+export function framesOf(loaded: LoadedBundle): (stack: string) => string[] {
+  let map: SourceMap | undefined;
+  return (stack) => {
+    const locations: string[] = [];
+    const pattern = new RegExp(`${BUNDLE_NAME.replace('.', '\\.')}:(\\d+):(\\d+)`, 'g');
+    for (const [, line, column] of stack.matchAll(pattern)) {
+      map ??= new SourceMap(JSON.parse(loaded.map) as SourceMapPayload);
+      const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
+      if ('originalSource' in entry && entry.originalSource) {
+        locations.push(
+          `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`,
+        );
+      }
+    }
+    return locations;
+  };
+}
+
+/** Returns a function that gives the source line at a location, or '' if there is none. */
+export function sourceLines(loaded: LoadedBundle): (location: string) => string {
+  let sources: Map<string, string[]> | undefined;
+  return (location) => {
+    if (sources === undefined) {
+      const map = JSON.parse(loaded.map) as { sources: string[]; sourcesContent: string[] };
+      sources = new Map(
+        map.sources.map((name, i) => [name, map.sourcesContent[i]?.split('\n') ?? []]),
+      );
+    }
+    const [, file = '', line = '0'] = /^(.*?):(\d+)/.exec(location) ?? [];
+    return sources.get(file)?.[Number(line) - 1] ?? '';
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * Bundles submissions one at a time, and supervises the esbuild process, which a source file can
+ * crash, hang or run out of memory. In that case esbuild is restarted, and the problem names the
+ * file that it failed on.
+ */
+import { readFileSync } from 'node:fs';
+import { stop } from 'esbuild';
+import {
+  type BundleResult,
+  bundle,
+  bundleBoot,
+  CompilerLimitError,
+  compileFileAlone,
+} from './bundle.ts';
+import type { LoadOptions } from './loaded-bundle.ts';
+
+/** An ordinary submission needs 10 ms and 30 MB. */
+const RSS_BYTES_MAX = 400 * 1024 * 1024;
+/** The time limit is counted in polls, so that a busy or suspended machine does not exceed it. */
+const POLL_INTERVAL_MS = 25;
+const POLLS_MAX = 200;
+
+/** Returns a queue that runs jobs serially, so that a failure of esbuild has exactly one cause. */
+function createSerialQueue(): <T>(work: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const result = last.then(work);
+    last = result.catch(() => {});
+    return result;
+  };
+}
+
+const enqueue = createSerialQueue();
+
+/** Bundles a submission. Its errors are returned as problems, never thrown. */
+export const bundleSupervised = (options: LoadOptions): Promise<BundleResult> =>
+  enqueue(() => bundleOrFindCulprit(options));
+
+export const bundleBootQueued = (file: string): Promise<string> => enqueue(() => bundleBoot(file));
+
+async function bundleOrFindCulprit(options: LoadOptions): Promise<BundleResult> {
+  const files = new Map<string, string>();
+  const attempt = () => withLimits(() => bundle(options, (name, text) => files.set(name, text)));
+  try {
+    return await attempt();
+  } catch {}
+  for (const [name, text] of files) {
+    try {
+      await withLimits(() => compileFileAlone(text));
+    } catch (error) {
+      return compilerLimitProblem(name, error);
+    }
+  }
+  // No file fails by itself, so the cause is either the machine or the files in combination.
+  return attempt().catch((error) => compilerLimitProblem(options.entry, error));
+}
+
+function compilerLimitProblem(where: string, error: unknown): BundleResult {
+  const text = `the compiler gives up: this file ${(error as Error).message}`;
+  const advice =
+    'Look for brackets, operators or constants that pile up by the thousand. Ordinary code compiles in milliseconds.';
+  return { problems: [{ where, text, advice }] };
+}
+
+/**
+ * Runs `work` under the limits. @throws {CompilerLimitError} when esbuild died or had to be stopped
+ */
+async function withLimits<T>(work: () => Promise<T>): Promise<T> {
+  let timer: NodeJS.Timeout | undefined;
+  const limit = new Promise<never>((_, reject) => {
+    let polls = 0;
+    timer = setInterval(() => {
+      if (++polls > POLLS_MAX) reject(new CompilerLimitError('takes seconds to compile'));
+      else if (esbuildBytes() > RSS_BYTES_MAX)
+        reject(new CompilerLimitError('takes hundreds of megabytes to compile'));
+    }, POLL_INTERVAL_MS);
+  });
+  try {
+    return await Promise.race([work(), limit]);
+  } catch (error) {
+    // The next job starts a new esbuild process.
+    await stop();
+    throw error instanceof CompilerLimitError
+      ? error
+      : new CompilerLimitError('makes it crash, as deep nesting does');
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** Resident memory of the esbuild that this process has started, on Linux; 0 elsewhere. */
+function esbuildBytes(): number {
+  const { pid } = process;
+  try {
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
+    const esbuildPids = children.filter(
+      (child) => readFileSync(`/proc/${child}/comm`, 'utf8').trim() === 'esbuild',
+    );
+    const pages = esbuildPids.map(
+      (child) => readFileSync(`/proc/${child}/statm`, 'utf8').split(' ')[1],
+    );
+    return pages.reduce((sum, count) => sum + Number(count) * 4096, 0);
+  } catch {
+    return 0;
+  }
+}

@@ -1,6 +1,0 @@
-/**
- * A lab of a workspace cannot be loaded. Each line of the message starts with a source location.
- */
-export class LabProblem extends Error {
-  override readonly name = 'LabProblem';
-}

@@ -1,0 +1,48 @@
+/** Formats events for questions: `#214, n1 sends n3 appendEntries (1.204 s)`. */
+
+import type { RunEvent } from '../lab/question.ts';
+import { seconds } from '../results/text.ts';
+
+const BODY_CHARS_MAX = 110;
+
+/** Formats a time in milliseconds as seconds: `1.204 s`. */
+export const at = seconds;
+
+/** Describes an event with its number and time: `#214, n1 sends n3 appendEntries (1.204 s)`. */
+export function citeEvent(event: RunEvent): string {
+  return `#${event.number}, ${describeEvent(event)} (${at(event.atMs)})`;
+}
+
+/** Describes an event without its number and time: `n1 sends n3 appendEntries`. */
+export function describeEvent({ kind, node = '', text, facts }: RunEvent): string {
+  const { wire } = facts;
+  if (wire !== undefined) {
+    const { from, to, method } = wire;
+    const reply = wire.kind === 'reply';
+    const what = reply ? `reply to ${method}` : method;
+    if (kind === 'send') return `${from} sends ${to} ${reply ? `its ${what}` : what}`;
+    if (kind === 'drop') return `the ${what} from ${from} to ${to} is lost`;
+    return `the ${what} from ${from} arrives at ${to}`;
+  }
+  if (kind === 'timer') return `a timer of ${node} fires`;
+  if (kind === 'emit') return `${node} ${facts.emitted?.inWords ? '' : 'emits '}${truncate(text)}`;
+  if (kind === 'call') return `the workload calls ${truncate(text)} on ${node}`;
+  if (kind === 'return') return `${truncate(text)} on ${node}`;
+  if (kind === 'timeout') return `${text} on ${node}`;
+  if (kind === 'disk') return `${node} is done with ${text} on its disk`;
+  return truncate(`${node} ${text}`.trim());
+}
+
+/** The body of an event's message as JSON, truncated to fit into a question. */
+export function formatBody({ facts: { wire } }: RunEvent): string {
+  return truncate(JSON.stringify(wire?.body) ?? '');
+}
+
+export const truncate = (text: string, length = BODY_CHARS_MAX) =>
+  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+
+/** Joins items as in a sentence: `n1`, `n1 and n3`, `n1, n2 and n3`. An empty list is `nobody`. */
+export function formatList(items: readonly string[], conjunction = 'and'): string {
+  const last = items.at(-1) ?? 'nobody';
+  return items.length < 2 ? last : `${items.slice(0, -1).join(', ')} ${conjunction} ${last}`;
+}

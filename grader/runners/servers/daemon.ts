@@ -1,0 +1,199 @@
+/**
+ * The daemon behind `lab up`. It runs a scenario as a grading does, but pauses where the submission
+ * would repair the cluster, so that a person can. Requests arrive on a socket in the cluster's
+ * folder, and `check` resumes the scenario to get its verdict. With `--healthy` there is no
+ * scenario, only clients that write, and the person injects the faults.
+ */
+import { chmodSync } from 'node:fs';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { isOnServers, scenariosOf } from '../../lab/lab.ts';
+import { loadLab } from '../../lab/load.ts';
+import type { SeedResult } from '../../results/report.ts';
+import { findBackend } from '../../servers/backend.ts';
+import { ServerError } from '../../servers/common.ts';
+import { FAULTS } from '../../servers/harness/cluster/faults.ts';
+import { healthOf } from '../../servers/harness/cluster/health.ts';
+import type { Servers } from '../../servers/harness/cluster/servers.ts';
+import { Traffic } from '../../servers/harness/cluster/traffic.ts';
+import { type Interceptor, RequestHandler, replyOf } from '../../servers/harness/drill/requests.ts';
+import type { System } from '../../servers/system.ts';
+import { loadSystem, type SystemName } from '../../servers/systems.ts';
+import type {
+  ClusterInfo,
+  DaemonOptions,
+  DaemonRequest,
+  DaemonResponse,
+  FromDaemon,
+  ToDaemon,
+} from './daemon-protocol.ts';
+import { runScenario, type ScenarioRun } from './run.ts';
+
+const notifyParent = (message: FromDaemon) =>
+  process.connected && process.send?.(message, () => {});
+const options = JSON.parse(process.argv[2] ?? '{}') as DaemonOptions;
+const shutdown = new AbortController();
+let resumeScenario = () => {};
+let verdict: Promise<SeedResult> | undefined;
+let traffic: Traffic | undefined;
+let isChecked = false;
+/** True once `lab up` has written the state file by which `lab down` finds this daemon. */
+let isRegistered = false;
+
+async function serve(cluster: Servers): Promise<string> {
+  const handler = new RequestHandler(cluster, { intercept: rejectIfFrozen(cluster) });
+  const socket = join(cluster.folder, 'daemon.sock');
+  const server = createServer((client) => {
+    client.on('error', () => {});
+    createInterface({ input: client })
+      .on('error', () => {})
+      .on('line', (line) => {
+        void handle(cluster, handler, JSON.parse(line) as DaemonRequest).then((response) =>
+          respond(client, response),
+        );
+      });
+  });
+  await new Promise<void>((resolve) => server.listen(socket, resolve));
+  chmodSync(socket, 0o600);
+  return socket;
+}
+
+function respond(client: Socket, response: DaemonResponse): void {
+  client.write(`${JSON.stringify(response)}\n`, () => {
+    if (response.type === 'gone') shutdown.abort();
+  });
+}
+
+async function handle(
+  cluster: Servers,
+  handler: RequestHandler,
+  request: DaemonRequest,
+): Promise<DaemonResponse> {
+  if (request.type === 'op') return { type: 'reply', reply: await handler.perform(request) };
+  if (request.type === 'fault') {
+    const inject = () =>
+      FAULTS[request.fault].inject(cluster.node(request.node), cluster, request.others);
+    return { type: 'reply', reply: await replyOf(inject) };
+  }
+  if (request.type === 'look') {
+    const nodes = await healthOf(cluster);
+    return { type: 'overview', overview: { nodes, tally: await traffic?.tally(nodes) } };
+  }
+  if (request.type === 'down') return { type: 'gone' };
+  const again = isChecked;
+  isChecked = true;
+  resumeScenario();
+  return verdict ? { type: 'verdict', result: await verdict, again } : { type: 'gone' };
+}
+
+/** A request to a frozen node would hang for ever. */
+function rejectIfFrozen(cluster: Servers): Interceptor {
+  return async ({ node, op }, perform) => {
+    if (op === 'logTail' || !cluster.node(node).isPaused) return perform();
+    throw new ServerError(`${node} is frozen: heal it first`);
+  };
+}
+
+/** A scenario that only starts clients. It breaks nothing and has no verdict. */
+function healthyScenario({ healthy: { nodes, ...cluster } }: System): ScenarioRun['scenario'] {
+  return {
+    nodes,
+    cluster,
+    async run(drill) {
+      traffic = await Traffic.start(drill.cluster);
+      drill.atEnd(async () => traffic?.stop());
+      await drill.open();
+    },
+  };
+}
+
+async function resolveTarget(): Promise<
+  { on: SystemName } & Pick<ScenarioRun, 'scenario' | 'seed' | 'recordDir'>
+> {
+  if ('healthy' in options) {
+    const on = options.healthy;
+    return { on, scenario: healthyScenario(await loadSystem(on)), seed: 1 };
+  }
+  const lab = await loadLab(options.lab);
+  if (!isOnServers(lab)) throw new Error(`${options.lab} does not run on real servers`);
+  const scenario = scenariosOf(lab).find(({ id }) => id === options.scenario);
+  if (scenario === undefined) throw new Error(`${options.lab} has no ${options.scenario}`);
+  return { on: lab.on, scenario, seed: options.seed, recordDir: options.recordDir };
+}
+
+async function main(): Promise<void> {
+  const { on, scenario, seed, recordDir } = await resolveTarget();
+  const backend = await findBackend(on);
+  notifyParent({
+    type: 'progress',
+    text: `${scenario.nodes} server${scenario.nodes === 1 ? '' : 's'}, ${backend.description}`,
+  });
+  let resolveVerdict: (result: SeedResult) => void = () => {};
+  verdict = new Promise((resolve) => {
+    resolveVerdict = resolve;
+  });
+  const result = await runScenario({
+    system: await loadSystem(on),
+    backend,
+    scenario,
+    seed,
+    recordDir,
+    signal: shutdown.signal,
+    attach(cluster) {
+      const waitForOperator = async (byHand: boolean) => {
+        const socket = await serve(cluster);
+        const { nodes: about, hasArchive, passFile } = await cluster.introduce();
+        const nodes = cluster.nodes.map(({ name, port, dataDir }, i) => ({
+          name,
+          port,
+          dataDir,
+          about: about[i],
+        }));
+        const archiveDir = hasArchive ? cluster.archiveDir : '';
+        const info: ClusterInfo = {
+          system: on,
+          pid: process.pid,
+          socket,
+          backend: backend.description,
+          nodes,
+          archiveDir,
+          passFile,
+          byHand,
+        };
+        notifyParent({ type: 'ready', info });
+        await new Promise<void>((resolve) => {
+          resumeScenario = byHand ? resolve : () => {};
+        });
+      };
+      // A scenario may open several programs.
+      let opened: Promise<void> | undefined;
+      const open = () => {
+        opened ??= waitForOperator(false);
+        return opened as Promise<never>;
+      };
+      return { open, byHand: () => waitForOperator(true) };
+    },
+    async onVerdict(seedResult) {
+      resolveVerdict(seedResult);
+      if (seedResult.undecided) notifyParent({ type: 'error', text: seedResult.undecided });
+      // The servers stay up for inspection until `lab down`.
+      await new Promise((resolve) => shutdown.signal.addEventListener('abort', resolve));
+    },
+  });
+  if (result.undecided) notifyParent({ type: 'error', text: result.undecided });
+}
+
+for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
+  process.on(name, () => shutdown.abort());
+process.on('message', (message: ToDaemon) => {
+  isRegistered = message.type === 'registered';
+  process.disconnect?.();
+});
+// If `lab up` exits before it has registered the cluster, no command could find it.
+process.on('disconnect', () => {
+  if (!isRegistered) shutdown.abort();
+});
+main()
+  .catch((error: Error) => notifyParent({ type: 'error', text: error.message }))
+  .finally(() => process.exit());

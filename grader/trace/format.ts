@@ -1,0 +1,160 @@
+/**
+ * Formats events as text. The viewer also uses this in the browser, so it must not import from
+ * Node.
+ */
+import type { NodeId } from '../node.ts';
+import type { DiskRequest } from '../sim/disk-request.ts';
+import type { WireMessage } from '../sim/network.ts';
+import type { TraceEvent } from './event.ts';
+
+/** A lab's formatters for outputs, by name. */
+export type OutputFormatters = Readonly<Record<string, (value: unknown) => string>>;
+
+/** Describes an event, without its node: `crashes`, `put("x", "1")`, `n1 → n2 append {…}`. */
+export function formatEvent(
+  event: TraceEvent,
+  outputFormatters: OutputFormatters = {},
+  formatValue = formatBrief,
+): string {
+  switch (event.kind) {
+    case 'boot':
+      return 'boots';
+    case 'restart':
+      return 'restarts';
+    case 'crash':
+      return `crashes${formatLosses(event)}`;
+    case 'pause':
+      return 'is paused';
+    case 'resume':
+      return `resumes; ${event.waited || 'no'} ${event.waited === 1 ? 'event' : 'events'} waited`;
+    case 'fault':
+    case 'calm':
+    case 'note':
+    case 'log':
+      return event.words;
+    case 'send':
+    case 'deliver':
+      return formatMessage(event, formatValue(event.wire.body));
+    case 'drop': {
+      if (event.unserved === undefined) return formatMessage(event, formatValue(event.wire.body));
+      const { method, from } = event.unserved;
+      return `${method} from ${from}: no handler is registered`;
+    }
+    case 'timer':
+      return 'a timer fires';
+    case 'disk':
+      return formatDiskOperation(event.request, event.error);
+    case 'work':
+      return `has worked for ${event.costMs} ms`;
+    case 'emit': {
+      const { name, value, inWords } = event.emitted;
+      return (
+        (inWords ? outputFormatters[name]?.(value) : undefined) ?? `${name} ${formatValue(value)}`
+      );
+    }
+    case 'state': {
+      const { role, term, epoch } = event;
+      if (term !== undefined) return `is ${role} in term ${term}`;
+      return epoch ? `is ${role} in epoch ${epoch}` : `is ${role}`;
+    }
+    case 'change':
+      return Object.entries(event.changes)
+        .map(
+          ([field, value]) =>
+            `${field} ${formatValue(event.before[field])} → ${formatValue(value)}`,
+        )
+        .join(', ');
+    case 'call': {
+      const { method, args } = event.called;
+      return `${method}(${args.map((value) => JSON.stringify(value)).join(', ')})`;
+    }
+    case 'return':
+      return `${event.answered.method} ${formatAnswer(event.answered)}`;
+    case 'timeout':
+      return `${event.unanswered.method} to ${event.unanswered.to} times out`;
+  }
+}
+
+/** Describes an event without truncating its message, output or state change. */
+export function formatEventInFull({ facts, text }: { facts: TraceEvent; text: string }): string {
+  const isCut = facts.wire || facts.changes || facts.emitted?.inWords === false;
+  return isCut ? formatEvent(facts, {}, toJson) : text;
+}
+
+/** Describes an event that happened to several nodes at once: `crash`, `are paused`. */
+export function formatGroupEvent(event: TraceEvent): string {
+  if (event.kind === 'crash') return `crash${formatLosses(event)}`;
+  return event.kind === 'pause' ? 'are paused' : event.kind;
+}
+
+function formatLosses({
+  lostOperations: lost,
+  undoneNames,
+}: TraceEvent & { kind: 'crash' }): string {
+  const operations = `; ${lost} unsynced disk operation${lost === 1 ? '' : 's'} lost or torn`;
+  const names = `; the directory was not synced: ${undoneNames.join(', ')} as before`;
+  return `${lost > 0 ? operations : ''}${undoneNames.length > 0 ? names : ''}`;
+}
+
+/** The fields that identify a message to a reader. */
+export type Envelope = Pick<WireMessage, 'from' | 'to' | 'method' | 'kind'>;
+
+/** Formats the sender and the receiver: `n1 → n2`. */
+export const formatRoute = ({ from, to }: Envelope) => `${from} → ${to}`;
+
+/** Formats the method and the direction: `append`, `append reply`. */
+export const formatMethod = ({ method, kind }: Envelope) =>
+  kind === 'reply' ? `${method} reply` : method;
+
+/** The outcome of a message. */
+export interface Arrival {
+  readonly isCopy?: boolean | undefined;
+  /** The reason why it was lost. */
+  readonly why?: string | undefined;
+}
+
+/** Formats the outcome as a suffix for the message; '' if it simply arrived. */
+export function formatArrival({ isCopy, why }: Arrival): string {
+  if (why !== undefined) return ` is lost (${why})`;
+  return isCopy ? ' (second copy)' : '';
+}
+
+/**
+ * Formats a message: `n1 → n2 append {…} is lost (cut)`. `contents` may be a summary of the body.
+ */
+export function formatMessage(
+  message: Arrival & { readonly wire: Envelope },
+  contents: string,
+): string {
+  const { wire } = message;
+  return `${formatRoute(wire)} ${formatMethod(wire)} ${contents}${formatArrival(message)}`;
+}
+
+/** Formats the outcome of a call: `resolves to 7`, `rejects with "timeout"`. */
+export function formatAnswer({ ok, value }: { readonly ok: boolean; readonly value: unknown }) {
+  const text = JSON.stringify(value);
+  if (!ok) return `rejects with ${text}`;
+  return text === undefined ? 'resolves' : `resolves to ${text}`;
+}
+
+function formatDiskOperation({ kind, file, data, size }: DiskRequest, error: string): string {
+  const detail = kind === 'rename' ? ` to ${data}` : kind === 'truncate' ? ` to ${size} B` : '';
+  const bytes = kind === 'write' || kind === 'append' ? ` ${data.length} B` : '';
+  return `${kind} ${file}${detail}${bytes}${error === '' ? '' : ` fails: ${error}`}`;
+}
+
+const toJson = (value: unknown) => JSON.stringify(value) ?? 'undefined';
+
+/** Formats a value as JSON, truncated to 200 characters. */
+export function formatBrief(value: unknown): string {
+  const text = toJson(value);
+  return text.length > 200 ? `${text.slice(0, 200)}…` : text;
+}
+
+export type NodeGroup = NodeId | readonly NodeId[];
+
+/** Formats a node or a group: `n1`, `{n1,n2}`, `150 nodes (s1 …)`. */
+export function describeGroup(group: NodeGroup): string {
+  if (typeof group === 'string') return group;
+  return group.length > 5 ? `${group.length} nodes (${group[0]} …)` : `{${group.join(',')}}`;
+}

@@ -1,0 +1,142 @@
+/** Validates an experiment and its budget. A message says what is wrong, and what is allowed. */
+import type { Experiment, Fault } from '../contract.ts';
+
+export const NODES = ['n1', 'n2', 'n3'] as const;
+export const CLIENTS = ['c1', 'c2', 'c3', 'c4'] as const;
+const ACTIONS_MAX = 8;
+const TIME_MAX_MS = 30_000;
+
+export interface Budget {
+  readonly operationsMax: number;
+  readonly faultsMax: number;
+  readonly hasTransactions: boolean;
+}
+
+/** Says what is wrong with the value at a path such as `operations[2].node`. */
+type Check = (value: unknown, path: string) => string | undefined;
+type Fields = Readonly<Record<string, Check>>;
+
+export function formatValue(value: unknown): string {
+  const text = typeof value === 'number' ? `${value}` : (JSON.stringify(value) ?? 'missing');
+  return text.length > 60 ? `${text.slice(0, 59)}…` : text;
+}
+
+const checkThat =
+  (allowed: string, holds: (value: unknown) => boolean): Check =>
+  (value, path) =>
+    holds(value) ? undefined : `${path} is ${formatValue(value)}; allowed: ${allowed}`;
+
+const oneOf = (names: readonly unknown[]) =>
+  checkThat(names.join(', '), (value) => names.includes(value));
+
+const isWithin = (value: unknown, min: number, max: number) =>
+  typeof value === 'number' && value >= min && value <= max;
+const range = (min: number, max: number) =>
+  checkThat(`${min} to ${max}`, (value) => isWithin(value, min, max));
+
+const anObject = checkThat(
+  'an object',
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+);
+
+const objectOf =
+  (fields: Fields): Check =>
+  (value, path) => {
+    const input = value as Record<string, unknown>;
+    const names = Object.keys(fields);
+    return (
+      anObject(value, path) ??
+      [
+        ...Object.keys(input).map((name) => oneOf(names)(name, `a member of ${path}`)),
+        ...names.map((name) => fields[name]!(input[name], `${path}.${name}`)),
+      ].find(Boolean)
+    );
+  };
+
+const taggedBy =
+  (tag: string, kinds: Readonly<Record<string, Fields>>): Check =>
+  (value, path) => {
+    const kind = (value as Record<string, string> | undefined)?.[tag];
+    const known = oneOf(Object.keys(kinds));
+    return (
+      anObject(value, path) ??
+      known(kind, `${path}.${tag}`) ??
+      objectOf({ [tag]: known, ...kinds[kind!] })(value, path)
+    );
+  };
+
+const listOf =
+  (each: Check, min: number, max: number): Check =>
+  (value, path) => {
+    if (!Array.isArray(value)) return `${path} is ${formatValue(value)}; allowed: a list`;
+    const length = max === 0 ? oneOf([0]) : range(min, max);
+    return (
+      length(value.length, `${path}.length`) ??
+      Array.from(value, (item, i) => each(item, `${path}[${i}]`)).find(Boolean)
+    );
+  };
+
+const key = checkThat(
+  'a letter, and up to 7 more letters or digits',
+  (value) => typeof value === 'string' && /^[a-z][a-z\d]{0,7}$/i.test(value),
+);
+const value = checkThat(
+  'a whole number from 0 to 9999',
+  (input) => Number.isInteger(input) && isWithin(input, 0, 9999),
+);
+const action = taggedBy('kind', { read: { key }, write: { key, value } });
+const scheduled = { atMs: range(0, TIME_MAX_MS), node: oneOf(NODES) };
+const operation = objectOf({
+  ...scheduled,
+  client: oneOf(CLIENTS),
+  do: listOf(action, 1, ACTIONS_MAX),
+});
+const timedFault = { ...scheduled, forMs: range(1, TIME_MAX_MS) };
+const fault = taggedBy('do', {
+  isolate: timedFault,
+  cut: { ...timedFault, to: oneOf(NODES) },
+  slow: { ...timedFault, byMs: range(1, 500) },
+  crash: timedFault,
+  clock: { ...timedFault, byMs: range(-60_000, 60_000) },
+} satisfies Record<Fault['do'], Fields>);
+
+/** Undefined for a well-formed experiment. `name` is what the submission calls it. */
+export function validateExperiment(
+  input: unknown,
+  name: string,
+  budget: Budget,
+): string | undefined {
+  const shape = objectOf({
+    operations: listOf(operation, 1, budget.operationsMax),
+    faults: (faults, path) =>
+      faults === undefined ? undefined : listOf(fault, 0, budget.faultsMax)(faults, path),
+  });
+  return shape(input, name) ?? validateCrossFields(input as Experiment, name, budget);
+}
+
+/** Checks the rules that involve several fields. */
+function validateCrossFields(
+  { operations, faults = [] }: Experiment,
+  name: string,
+  { hasTransactions }: Budget,
+) {
+  const written = new Set<string>();
+  for (const [i, { do: actions }] of operations.entries()) {
+    const path = `${name}.operations[${i}]`;
+    for (const item of actions) {
+      if (item.kind === 'read') continue;
+      const what = `${item.key} = ${item.value}`;
+      if (written.has(what))
+        return `${path} writes ${what} again; use a new value, so that a read shows which write it saw`;
+      written.add(what);
+      if (!hasTransactions && actions.length > 1)
+        return `${path} has a write among ${actions.length} actions; this store has no transactions, so give the write an operation of its own`;
+      if (hasTransactions && actions.find((first) => first.key === item.key) === item)
+        return `${path} writes ${item.key} without having read it; read it first, so that the history shows which version was replaced`;
+    }
+  }
+  const loop = faults.findIndex((item) => item.do === 'cut' && item.to === item.node);
+  return loop < 0
+    ? undefined
+    : `${name}.faults[${loop}] cuts ${faults[loop]!.node} from itself; "to" must be another node`;
+}

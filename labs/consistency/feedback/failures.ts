@@ -1,0 +1,109 @@
+/**
+ * The failures of experiments that earn no points. The causes here only explain why no violation
+ * was found, and are never applied to an experiment that found one.
+ */
+import type { Failure } from 'faultlab';
+import {
+  type CompletedOperation,
+  type ExperimentHistory,
+  formatHistory,
+  isOk,
+  reads,
+  writes,
+} from '../checks/history.ts';
+import { SESSION_GUARANTEES } from '../checks/stores.ts';
+import { type Claim, checkClaim, quietFromMs } from '../checks/verdict.ts';
+
+export const malformedExperiment = (evidence: string): Failure => ({
+  kind: 'contract',
+  ruleId: 'experiment-form',
+  rule: 'An experiment is well formed, and within its budget (handout, The contract)',
+  evidence,
+  lookAt: 'what do contract.ts and the budget of this part allow?',
+});
+
+interface Cause {
+  readonly ruleId: string;
+  readonly description: string;
+  readonly lookAt?: string;
+}
+
+const keysOf = (operation: CompletedOperation, kind: 'read' | 'write') =>
+  operation.do.flatMap((action) => (action.kind === kind ? action.key : []));
+
+function causeOf(recorded: ExperimentHistory, claim: Claim, needsFault: boolean): Cause {
+  const { operations, faults } = recorded;
+  const readers = operations.filter((other) => reads(other) && isOk(other));
+  const observes = (reader: CompletedOperation, writer: CompletedOperation) =>
+    reader !== writer &&
+    writer.answer.outcome !== 'fail' &&
+    keysOf(writer, 'write').some((key) => keysOf(reader, 'read').includes(key));
+  if (!readers.some((reader) => operations.some((writer) => observes(reader, writer))))
+    return {
+      ruleId: 'nothing-observed',
+      description: 'no answered read is of a key that another operation may have written',
+      lookAt: 'which read is to show the anomaly, and of which write?',
+    };
+  if (
+    SESSION_GUARANTEES.some((other) => other === claim) &&
+    checkClaim(recorded, 'causal').type === 'broken'
+  )
+    return {
+      ruleId: 'blame-unclear',
+      description: 'the history is not causal, but does not show that this guarantee is to blame',
+      lookAt: 'could a store that lacks another of the four have given the same answers?',
+    };
+  const lastMs = Math.max(...operations.map(({ endedMs }) => endedMs));
+  const firstMs = Math.min(...operations.map(({ calledMs }) => calledMs));
+  if (needsFault && !faults.some(({ atMs, forMs }) => atMs < lastMs && atMs + forMs > firstMs))
+    return {
+      ruleId: 'no-fault-struck',
+      description: 'no fault was in force between its first operation and its last',
+      lookAt: 'what has to go wrong before this store differs from a sound one, and when?',
+    };
+  const quietMs = Math.ceil(quietFromMs(recorded));
+  if (claim === 'no-lost-writes' && !readers.some(({ calledMs }) => calledMs >= quietMs))
+    return {
+      ruleId: 'no-last-read',
+      description: `only reads from ${quietMs} ms on count, and there is none`,
+      lookAt: 'how do you tell a write that is lost from one that is late?',
+    };
+  return {
+    ruleId: 'acquitted',
+    description: 'the checkers find nothing in this history that it forbids',
+  };
+}
+
+export function noViolationFailure(
+  recorded: ExperimentHistory,
+  details: { experiment: string; store: string; claim: Claim; needsFault: boolean },
+): Failure {
+  const { description, ...cause } = causeOf(recorded, details.claim, details.needsFault);
+  return {
+    ...cause,
+    kind: 'liveness',
+    rule: `The history must break "${details.claim}" (handout, The guarantees)`,
+    evidence: `${details.experiment} does not convict ${details.store}: ${description}`,
+    picture: formatHistory(recorded),
+  };
+}
+
+/**
+ * The control store must answer a read and a write, or its passing proves nothing. Undefined if it
+ * did.
+ */
+export function emptyControlFailure(
+  recorded: ExperimentHistory,
+  store: string,
+): Failure | undefined {
+  const answered = recorded.operations.filter(isOk);
+  if (answered.some(reads) && answered.some(writes)) return undefined;
+  return {
+    kind: 'liveness',
+    ruleId: 'empty-control',
+    rule: 'The control answers a write and a read (handout, The contract)',
+    evidence: `the suspect is convicted, but ${store} is acquitted without one ${answered.some(writes) ? 'read' : 'write'} that succeeded`,
+    picture: formatHistory(recorded),
+    lookAt: 'would this experiment tell a sound store from one that is switched off?',
+  };
+}

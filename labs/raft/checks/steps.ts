@@ -1,0 +1,115 @@
+/**
+ * Steps that scenarios share. They steer a cluster through its network and clocks alone, so they
+ * work for any implementation.
+ */
+
+import type { NodeId } from 'faultlab';
+import { without } from '../../kit/nodes.ts';
+import type { AppendEntriesArgs } from '../contract.ts';
+import type { RaftCluster, RaftMessage } from './types.ts';
+import { raft } from './workload.ts';
+
+/** Whether a message asks for a vote or a pre-vote. */
+export const isCampaign = (m: RaftMessage) =>
+  m.kind === 'request' && (m.method === 'requestVote' || m.method === 'preVote');
+
+/** The clock rate of the other nodes. It is not 0, because their leader lease must still expire. */
+const SLOW_CLOCK_RATE = 0.25;
+const STEER_WITHIN_MS = 8000;
+
+/**
+ * Makes `node` leader of `among`, the only nodes connected afterwards. The clocks of the others run
+ * slowly meanwhile, so that they rarely time out, and their campaigns are not heard; whether they
+ * vote for `node` is still for their own rules to decide. Messages for which `drop` holds are lost
+ * from now on.
+ */
+export function makeLeader(
+  cluster: RaftCluster,
+  node: NodeId,
+  among: readonly NodeId[] = cluster.nodes,
+  drop?: (message: RaftMessage) => boolean,
+): void {
+  const workload = raft(cluster);
+  const others = among.filter((id) => id !== node);
+  for (const other of others) cluster.clockRate(other, SLOW_CLOCK_RATE);
+  cluster.filter((m) => ((isCampaign(m) && m.from !== node) || drop?.(m) ? 'drop' : undefined));
+  // A stale leader, whose term the others have left behind, does not count.
+  const leads = () =>
+    workload.leader(among) === node &&
+    among.every((id) => workload.termOf(id) <= workload.termOf(node));
+  const rival = workload.leader(others);
+  cluster.partition(among.filter((id) => id !== rival));
+  const { nowMs } = cluster;
+  if (!cluster.runUntil(leads, STEER_WITHIN_MS)) {
+    const what = `${node}, the only candidate that ${others.join(',')} can hear, is not elected`;
+    workload.failWithoutLeader(among, nowMs, what);
+  }
+  for (const other of others) cluster.clockRate(other, 1);
+  cluster.partition(among);
+  cluster.filter(drop && ((m) => (drop(m) ? 'drop' : undefined)));
+}
+
+/** The highest index that a message carries; 0 for a heartbeat. */
+export function lastIndexIn(m: RaftMessage): number {
+  return m.kind === 'request' && m.method === 'appendEntries' ? lastIndexOf(m.body) : 0;
+}
+
+export const lastIndexOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
+  entries.length === 0 ? 0 : prevLogIndex + entries.length;
+
+/**
+ * Crashes and restarts one node after another while commands are proposed. `armCrash` sets the
+ * crash point. In the end the cluster must commit.
+ */
+export function crashWhileProposing(
+  cluster: RaftCluster,
+  schedule: {
+    readonly rounds: number;
+    readonly commands: number;
+    readonly everyMs: number;
+    readonly restMs: number;
+  },
+  armCrash: (node: NodeId) => void,
+): void {
+  const workload = raft(cluster);
+  for (let round = 0; round < schedule.rounds; round++) {
+    const node = cluster.draw.pick(cluster.nodes);
+    armCrash(node);
+    for (let i = 0; i < schedule.commands; i++) {
+      const leader = workload.leader();
+      if (leader !== undefined) workload.propose(leader);
+      cluster.run(schedule.everyMs);
+    }
+    cluster.disarm(node);
+    cluster.restart(node);
+    cluster.run(schedule.restMs);
+  }
+  workload.commit({ withinMs: 6000 });
+}
+
+/** Makes `node` the leader, and commits one command on all nodes. */
+export function electAndCommit(cluster: RaftCluster, node: NodeId): void {
+  makeLeader(cluster, node);
+  raft(cluster).commit();
+}
+
+export const firstFollowerOf = (cluster: RaftCluster, leader: NodeId) =>
+  without(cluster.nodes, leader)[0] as NodeId;
+
+/** Until the next filter, `node` cannot ask for votes or pre-votes. */
+export function dropCampaignsOf(cluster: RaftCluster, node: NodeId): void {
+  cluster.filter((m) => (isCampaign(m) && m.from === node ? 'drop' : undefined));
+}
+
+/** Until the next filter, `node` gets heartbeats but no entries. */
+export function dropEntriesTo(cluster: RaftCluster, node: NodeId): void {
+  cluster.filter((m) => (m.to === node && lastIndexIn(m) > 0 ? 'drop' : undefined));
+}
+
+/** Cancels the crash points that were not reached, and restarts the nodes that reached theirs. */
+export function disarmAndRestartAll(cluster: RaftCluster): void {
+  for (const node of cluster.nodes) {
+    cluster.disarm(node);
+    cluster.restart(node);
+  }
+}

@@ -1,0 +1,309 @@
+/**
+ * The hunts of `lab hunt raft`: random plans over all faults that the contract allows. Each plan
+ * uses only a few kinds of faults (swarm testing), because one frequent fault can mask the bugs
+ * that another would reveal.
+ */
+
+import { type Draw, type Hunt, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
+import { drawStep, type StepGenerators } from '../../kit/plans.ts';
+import { actions } from '../checks/hunts/actions.ts';
+import { expectOthersResigned } from '../checks/hunts/check-quorum.ts';
+import {
+  drawFollowerFaults,
+  expectUndisturbed,
+  followerActions,
+} from '../checks/hunts/follower-faults.ts';
+import {
+  drawLeaderChanges,
+  leadershipActions,
+  skewClocks,
+} from '../checks/hunts/leader-changes.ts';
+import { drawNode, FAULTS as SCENARIO_FAULTS } from '../checks/plans.ts';
+import { expectReadServed } from '../checks/reads.ts';
+import type { RaftCluster, RaftContract } from '../checks/types.ts';
+import { raft } from '../checks/workload.ts';
+
+type HuntStep = StepOf<typeof actions>;
+
+const METHODS = ['requestVote', 'appendEntries', 'installSnapshot', 'preVote'];
+
+const FAULTS = {
+  ...SCENARIO_FAULTS,
+  replaceLeader: drawNode,
+  bounce: drawNode,
+  crashAt: (draw, ids) => ({
+    ...drawNode(draw, ids),
+    ...draw.pick([
+      { boundary: 'send', after: draw.int(1, 2), method: draw.pick(METHODS) },
+      { boundary: draw.pick(['write', 'fsync'] as const), after: draw.int(1, 4) },
+    ] as const),
+  }),
+  oneWay(draw, ids) {
+    const [from, to] = draw.shuffle(Object.values<NodeId>(ids)) as [NodeId, NodeId];
+    return { from, to };
+  },
+  slowDisk: (draw, ids) => ({ ...drawNode(draw, ids), fsyncMs: draw.pick([1, 30, 200]) }),
+} satisfies StepGenerators;
+
+type Fault = keyof typeof FAULTS;
+
+/** The order determines which plan a seed draws, so it must not change. */
+const ALL_FAULTS: readonly Fault[] = [
+  'isolateLeader',
+  'leaderWithOne',
+  'deafLeader',
+  'pauseLeader',
+  'crashLeader',
+  'crashLeaderAtFsync',
+  'replaceLeader',
+  'isolate',
+  'pause',
+  'crash',
+  'bounce',
+  'powerCycle',
+  'crashAt',
+  'oneWay',
+  'slowDisk',
+  'jumpClock',
+];
+
+/** The faults for elections with slow messages. */
+const ELECTION_FAULTS: readonly Fault[] = [
+  'bounce',
+  'crashAt',
+  'crashLeader',
+  'isolateLeader',
+  'powerCycle',
+];
+
+/** The mean time between faults: from less than one election to several. */
+const FAULT_INTERVALS_MS = [60, 200, 600];
+
+/** The faults that apply to a node without peers. */
+const SINGLE_NODE_FAULTS: readonly Fault[] = [
+  'pause',
+  'bounce',
+  'crashAt',
+  'slowDisk',
+  'jumpClock',
+];
+
+function drawPlan(
+  draw: Draw,
+  ids: NodeIds,
+  faults = draw.int(2, 12),
+  among = ALL_FAULTS,
+): HuntStep[] {
+  const kinds = draw.shuffle(among).slice(0, draw.int(1, 4));
+  const steps: HuntStep[] = [];
+  const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
+  if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
+  if (draw.chance(0.6)) steps.push({ atMs: 1, do: 'network', profile: drawNetwork(draw) });
+  const intervalMs = draw.pick(FAULT_INTERVALS_MS);
+  const commands = draw.pick([1, 3, 8]);
+  const repairChance = draw.pick([0.3, 0.8, 1]);
+  let atMs = draw.int(150, 500);
+  for (let i = 0; i < faults; i++) {
+    // Some commands are in flight when the fault happens, and others arrive just after it.
+    for (let j = draw.int(0, commands); j > 0; j--)
+      steps.push({ atMs: atMs + draw.int(-10, 30), do: 'propose' });
+    const kind = draw.pick(kinds);
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
+    if (kind === 'crashAt') steps.push({ atMs: atMs + draw.int(5, 60), do: 'revive' });
+    if (draw.chance(repairChance))
+      steps.push({ atMs: atMs + draw.int(5, 2 * intervalMs), do: 'repair' });
+    atMs += draw.int(20, 2 * intervalMs);
+  }
+  return steps;
+}
+
+function drawNetwork(draw: Draw) {
+  return {
+    typicalMs: draw.pick([3, 3, 30, 100]),
+    dropChance: draw.pick([0, 0, 0.05, 0.2]),
+    duplicateChance: draw.pick([0, 0.1]),
+    tailChance: draw.pick([0.01, 0.1, 0.3]),
+    tailMs: draw.pick([50, 300, 900]),
+  };
+}
+
+/**
+ * Messages take as long as an election: several candidates in most terms, and voters that lose
+ * power.
+ */
+function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
+  const typicalMs = draw.pick([20, 60, 120, 200]);
+  const profile = { typicalMs, tailChance: 0.2, tailMs: 400, duplicateChance: draw.pick([0, 0.2]) };
+  const steps: HuntStep[] = [{ atMs: 0, do: 'network', profile }];
+  const kinds = draw.shuffle(ELECTION_FAULTS).slice(0, draw.int(1, 3));
+  for (let atMs = 150; atMs < 2500; atMs += draw.int(10, 160)) {
+    const kind = draw.pick(kinds);
+    steps.push(drawStep(FAULTS, { atMs, do: kind }, [draw, ids]));
+    steps.push({ atMs: atMs + draw.int(1, 40), do: draw.chance(0.7) ? 'revive' : 'repair' });
+    steps.push({ atMs, do: 'propose' });
+  }
+  return steps;
+}
+
+/** Each node crashes just after a reply, and is back while others still send it requests. */
+function drawCrashesAfterReplies(draw: Draw, ids: NodeIds): HuntStep[] {
+  const profile = { typicalMs: draw.pick([3, 40, 120]), tailChance: 0.2, tailMs: 300 };
+  const method = `${draw.pick(['requestVote', 'requestVote', 'appendEntries', 'installSnapshot'])}.reply`;
+  const steps: HuntStep[] = [
+    { atMs: 0, do: 'network', profile },
+    { atMs: 0, do: 'snapshots', every: draw.pick([1, 3, 100]) },
+  ];
+  for (let atMs = 100; atMs < 3000; atMs += draw.int(10, 60)) {
+    steps.push({ atMs, do: draw.chance(0.1) ? 'repair' : 'revive' });
+    steps.push({ atMs, do: 'crashAt', ...drawNode(draw, ids), boundary: 'send', after: 1, method });
+    steps.push({ atMs, do: draw.chance(0.2) ? 'isolateLeader' : 'propose' });
+  }
+  return steps;
+}
+
+/** Adds reads and further commands at random times. */
+function withReads(draw: Draw, plan: HuntStep[]): HuntStep[] {
+  const endMs = Math.max(...plan.map(({ atMs }) => atMs)) + 500;
+  return [
+    ...plan.map(
+      (step): HuntStep => (step.do === 'repair' ? { ...step, do: 'repairAndRead' } : step),
+    ),
+    ...Array.from({ length: 90 }, (_, i) => ({
+      atMs: draw.int(300, endMs),
+      do: i % 3 === 0 ? ('propose' as const) : ('read' as const),
+    })),
+  ];
+}
+
+function recover(cluster: RaftCluster): readonly NodeId[] {
+  // No election need succeed while an fsync takes as long as the election timeout.
+  for (const node of cluster.nodes) cluster.disk(node, { fsyncMs: 1 });
+  return raft(cluster).recover();
+}
+
+const baseHunt = {
+  needs: ['A', 'B', 'C', 'D'],
+  lookAt: 'which rule of Figure 2 would have prevented this?',
+  run: (cluster) => void recover(cluster),
+} satisfies Partial<Hunt>;
+
+const withPartE = {
+  ...baseHunt,
+  needs: [...baseHunt.needs, 'E'],
+  run(cluster) {
+    const majority = recover(cluster);
+    expectReadServed(cluster, majority);
+    expectOthersResigned(cluster, majority);
+  },
+} satisfies Partial<Hunt>;
+
+function recoverSkewed(cluster: RaftCluster): void {
+  skewClocks(cluster);
+  recover(cluster);
+}
+
+export const hunts: readonly Hunt<RaftContract>[] = [
+  {
+    ...baseHunt,
+    id: 'H1',
+    title: 'three nodes through a few kinds of faults',
+    nodes: 3,
+    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
+  },
+  {
+    ...baseHunt,
+    id: 'H2',
+    title: 'five nodes through a few kinds of faults',
+    nodes: 5,
+    ...planned(actions, (draw, ids) => drawPlan(draw, ids)),
+  },
+  {
+    ...baseHunt,
+    id: 'H3',
+    title: 'elections of four nodes whose messages take as long as an election',
+    nodes: 4,
+    ...planned(actions, drawElections),
+  },
+  {
+    ...baseHunt,
+    id: 'H4',
+    title: 'elections of five nodes whose messages take as long as an election',
+    nodes: 5,
+    ...planned(actions, drawElections),
+  },
+  {
+    ...baseHunt,
+    id: 'H5',
+    title: 'messages in any order, just after a fault',
+    nodes: 3,
+    orders: 60,
+    ...planned(actions, (draw, ids) => [
+      ...drawPlan(draw, ids, draw.int(1, 3)),
+      { atMs: draw.int(300, 1000), do: 'reorder', messages: 12 },
+    ]),
+  },
+  {
+    ...baseHunt,
+    id: 'H6',
+    title: 'power fails at each write, fsync and message of a short run',
+    nodes: 3,
+    sweep: ['write', 'fsync', 'send'],
+    ...planned(actions, (draw, ids) => [
+      ...drawPlan(draw, ids, 2),
+      ...Array.from({ length: 20 }, (_, i) => ({ atMs: 250 + 25 * i, do: 'revive' as const })),
+    ]),
+  },
+  {
+    ...baseHunt,
+    id: 'H7',
+    title: 'power fails just after a reply, and is back at once',
+    nodes: 3,
+    ...planned(actions, drawCrashesAfterReplies),
+  },
+  {
+    ...withPartE,
+    id: 'H8',
+    title: 'reads through a few kinds of faults',
+    nodes: 3,
+    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids))),
+  },
+  {
+    ...baseHunt,
+    id: 'H9',
+    title: 'short reigns among three nodes, whose entries reach few',
+    nodes: 3,
+    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
+    run: recoverSkewed,
+  },
+  {
+    ...baseHunt,
+    id: 'H10',
+    title: 'short reigns among five nodes, whose entries reach few',
+    nodes: 5,
+    ...planned(leadershipActions({ withPreVotes: false }), drawLeaderChanges),
+    run: recoverSkewed,
+  },
+  {
+    ...withPartE,
+    id: 'H11',
+    title: 'pre-votes between short reigns',
+    nodes: 3,
+    ...planned(leadershipActions({ withPreVotes: true }), drawLeaderChanges),
+    run: recoverSkewed,
+  },
+  {
+    ...withPartE,
+    id: 'H12',
+    title: 'one follower is in trouble, and the leader stays',
+    nodes: 3,
+    ...planned(followerActions, drawFollowerFaults),
+    run: expectUndisturbed,
+  },
+  {
+    ...withPartE,
+    id: 'H13',
+    title: 'a node that is alone in its cluster',
+    nodes: 1,
+    ...planned(actions, (draw, ids) => withReads(draw, drawPlan(draw, ids, 6, SINGLE_NODE_FAULTS))),
+  },
+];

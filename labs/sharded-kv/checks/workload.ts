@@ -1,0 +1,477 @@
+/**
+ * The workload of key operations and configuration changes: it calls the student's client and
+ * records the history. It runs in callbacks of virtual time, so nothing happens until a scenario
+ * advances the clock.
+ */
+
+import {
+  type Cluster,
+  type Operation as Done,
+  kv as model,
+  type NodeId,
+  randomName,
+} from 'faultlab';
+import { awaitResult, expectResolved, runClosedLoop } from '../../kit/clients.ts';
+import { powerFailure } from '../../kit/faults.ts';
+import { formatSeconds } from '../../kit/format.ts';
+import { HistoryRecorder } from '../../kit/history.ts';
+import { without } from '../../kit/nodes.ts';
+import { failWithoutLeader } from '../../kit/state-machines.ts';
+import { hasWritten, resultOf } from '../../kit/store-results.ts';
+import {
+  type Change,
+  type Config,
+  type GroupId,
+  type Operation,
+  type Query,
+  type Result,
+  SHARDS,
+  type Shard,
+  shardIn,
+} from '../contract.ts';
+import { formatConfig } from '../feedback/format.ts';
+import { expectLogged, type LoggedCall, newCall } from './logged.ts';
+import type { ShardedKvContract } from './types.ts';
+import { CONTROLLERS, groupOf, type View, view } from './view.ts';
+
+/** Allows connected majorities elections with split votes, a move, and a few attempts. */
+export const ANSWER_WITHIN_MS = 6000;
+const ELECTION_WITHIN_MS = 4000;
+/** How long isolated leaders are given to answer, which they must not do. */
+const ISOLATION_MS = 100;
+/** The limit from a configuration change until all shards are served, once faults are over. */
+export const SETTLE_WITHIN_MS = 6000;
+
+/** The operations of parts A to D. Snapshot reads are in `timestamp-workload.ts`. */
+export type KeyOperation = Extract<Operation, { readonly key: string }>;
+
+export type ClientOperation = KeyOperation | Change | Query;
+
+interface PendingCall extends LoggedCall {
+  readonly input: ClientOperation;
+}
+
+/** A change or a query that has ended. */
+export interface ControlResult {
+  readonly client: NodeId;
+  readonly input: Change | Query;
+  readonly config: Config;
+  readonly callAt: number;
+  readonly returnAt: number;
+}
+
+/**
+ * A key of this shard, such as `domi`. The first letter selects the shard and the rest depends on
+ * the seed. Keys with a `tail` sort after it, by their tails: `domi3`, `domi6`.
+ */
+export const keyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard, tail = ''): string =>
+  `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${tail}`;
+
+/** Keys in four shards. With the usual assignments, `p` owns two of them and `q` two. */
+export const fourKeys = (cluster: Cluster<ShardedKvContract>) =>
+  [keyIn(cluster, 0), keyIn(cluster, 1), keyIn(cluster, 8), keyIn(cluster, 9)] as const;
+
+/** The number of a run's first value. With three digits, no value is a substring of another. */
+export const firstValue = (cluster: Cluster<ShardedKvContract>): number =>
+  cluster.draw.int(100, 400);
+
+export const ALL_SHARDS: readonly Shard[] = Array.from({ length: SHARDS }, (_, i) => i);
+
+export function describeOperation(input: ClientOperation): string {
+  switch (input.kind) {
+    case 'get':
+      return `get ${input.key}`;
+    case 'put':
+    case 'append':
+      return `${input.kind} ${input.key} "${input.value}"`;
+    case 'cas':
+      return `cas ${input.key} from "${input.from}" to "${input.to}"`;
+    case 'join':
+      return `join ${Object.keys(input.groups).join(', ')}`;
+    case 'leave':
+      return `leave ${input.groups.join(', ')}`;
+    case 'move':
+      return `move shard ${input.shard} to ${input.group}`;
+    case 'split':
+      return `split shard ${input.shard} at ${input.at}`;
+    case 'query':
+      return `query ${input.num}`;
+  }
+}
+
+export interface RandomClientOptions {
+  readonly clients?: readonly NodeId[];
+  readonly shards?: readonly Shard[];
+  /** @default one of each of `shards` */
+  readonly keys?: readonly string[];
+  /** The share of gets. */
+  readonly reads?: number;
+  /** How long a client waits at most before its next operation. */
+  readonly pauseMs?: number;
+}
+
+const argsOf = (input: ClientOperation): unknown[] => Object.values(input).slice(1);
+
+const isControl = (input: ClientOperation): input is Change | Query =>
+  input.kind === 'join' ||
+  input.kind === 'leave' ||
+  input.kind === 'move' ||
+  input.kind === 'split' ||
+  input.kind === 'query';
+
+const isKeyCall = (call: PendingCall): call is PendingCall & { readonly input: KeyOperation } =>
+  !isControl(call.input);
+
+export class ShardWorkload {
+  /** Untyped, because methods are called by name and their results are validated at run time. */
+  readonly #cluster: Cluster;
+  readonly view: View;
+  readonly #history: HistoryRecorder<PendingCall & { readonly input: KeyOperation }, Result>;
+  /** Every change and query that has ended. */
+  readonly controlResults: ControlResult[] = [];
+  readonly #pending = new Map<NodeId, PendingCall>();
+  #values: number;
+
+  constructor(cluster: Cluster<ShardedKvContract>) {
+    this.#cluster = cluster;
+    this.#history = new HistoryRecorder(cluster);
+    this.#values = firstValue(cluster);
+    this.view = view(cluster);
+  }
+
+  /** How many operations on keys have ended. */
+  get answered(): number {
+    return this.#history.completed.length;
+  }
+
+  /** The completed key operations that began at or after `ms`, in order of completion. */
+  doneSince(ms: number): readonly Done<KeyOperation, Result>[] {
+    return this.#history.completed.filter(({ callAt }) => callAt >= ms);
+  }
+
+  /**
+   * The client for the final reads: the last one that is running, since a shrunk run omits some.
+   */
+  get reader(): NodeId {
+    return this.#cluster.clients.findLast((client) => this.#cluster.isUp(client)) as NodeId;
+  }
+
+  isBusy(client: NodeId): boolean {
+    return this.#pending.has(client);
+  }
+
+  /** A unique token. No token is a substring of another. */
+  newValue(): string {
+    return `${++this.#values}.`;
+  }
+
+  /** The replicas of some groups, as `join` takes them. */
+  groupsOf(...ids: readonly GroupId[]): Config['groups'] {
+    return Object.fromEntries(ids.map((id) => [id, this.view.nodesOf(id)]));
+  }
+
+  invoke(client: NodeId, input: ClientOperation, then?: (result: Result) => void): void {
+    const call: PendingCall = { ...newCall(this.#cluster, client), input };
+    const known = this.view.latest.num;
+    this.#pending.set(client, call);
+    if (isKeyCall(call)) this.#history.invoke(call);
+    this.#cluster.request(client, input.kind, argsOf(input), (outcome) => {
+      const what = `${client}: ${describeOperation(input)}`;
+      const value = expectResolved(this.#cluster, outcome, what);
+      this.#pending.delete(client);
+      const returnAt = this.#cluster.nowMs;
+      if (isControl(input)) {
+        const config = this.#configOf(call, value);
+        this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
+        // Annotate configuration changes, so that the story of a key shows the moves of its shard.
+        const isNew = input.kind !== 'query' && config.num > known;
+        if (isNew && this.view.groupIds.length > 0)
+          this.#cluster.note(`config ${config.num} is made: ${describeOperation(input)}`);
+        if (then) this.#cluster.after(0, () => then({}));
+        return;
+      }
+      const output = resultOf(this.#cluster, input.kind, value, what);
+      if (hasWritten(input.kind, output))
+        expectLogged(this.#cluster, call, describeOperation(input));
+      if (isKeyCall(call)) this.#history.complete(call, output);
+      if (then) this.#cluster.after(0, () => then(output));
+    });
+  }
+
+  #configOf({ client, input }: PendingCall, value: unknown): Config {
+    const { num, shards, groups } = (value ?? {}) as Partial<Config>;
+    const isConfig = Number.isInteger(num) && Array.isArray(shards) && typeof groups === 'object';
+    this.#cluster.expect(isConfig && shards.length >= SHARDS, {
+      kind: 'contract',
+      ruleId: 'no-config',
+      rule: 'A change or a query resolves to a configuration (contract, Operator)',
+      evidence: `${client}: ${describeOperation(input)} resolved to ${JSON.stringify(value)}`,
+    });
+    return value as Config;
+  }
+
+  /** Invokes an append of a new value. */
+  append(client: NodeId, key: string): void {
+    this.invoke(client, { kind: 'append', key, value: this.newValue() });
+  }
+
+  appendAndWait(client: NodeId, key: string): void {
+    this.callAndWait(client, { kind: 'append', key, value: this.newValue() });
+  }
+
+  /** Invokes one operation and waits for its result, while other clients keep running. */
+  callAndWait(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
+    const ask = (then: (result: Result) => void) => this.invoke(client, input, then);
+    return awaitResult(this.#cluster, withinMs, ask) ?? this.failUnanswered(withinMs);
+  }
+
+  /** Invokes one change or query, and waits for its configuration. */
+  controlAndWait(client: NodeId, input: Change | Query, withinMs = ANSWER_WITHIN_MS): Config {
+    this.#cluster.run(1);
+    this.invoke(client, input);
+    if (this.#cluster.runUntil(() => !this.isBusy(client), withinMs)) {
+      return this.controlResults.at(-1)?.config as Config;
+    }
+    return this.failUnanswered(withinMs);
+  }
+
+  /**
+   * Makes a change with no concurrent ones, and checks that it creates `makes` configurations: one,
+   * or none if it is impossible.
+   */
+  changeAndWait(client: NodeId, change: Change, { makes = 1 } = {}): Config {
+    const num = this.view.latest.num + makes;
+    const config = this.controlAndWait(client, change);
+    this.#cluster.expect(config.num === num, {
+      kind: 'safety',
+      ruleId: 'wrong-config',
+      rule: 'A change makes the next configuration, and an impossible one makes none (contract, Change)',
+      evidence: `${describeOperation(change)} gave ${formatConfig(config)}, not config ${num}`,
+      lookAt: 'which changes make a configuration, and what is in it?',
+    });
+    return config;
+  }
+
+  join(...ids: readonly GroupId[]): Config {
+    return this.changeAndWait(this.#cluster.ids.c1, {
+      kind: 'join',
+      groups: this.groupsOf(...ids),
+    });
+  }
+
+  leave(...groups: readonly GroupId[]): Config {
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'leave', groups });
+  }
+
+  move(shard: Shard, group: GroupId): Config {
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'move', shard, group });
+  }
+
+  split(shard: Shard, at: string): Config {
+    return this.changeAndWait(this.#cluster.ids.c1, { kind: 'split', shard, at });
+  }
+
+  /** A key of each shard gets a value, one after the other. */
+  fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.ids.c1): void {
+    for (const shard of shards) this.appendAndWait(client, keyIn(this.#cluster, shard));
+  }
+
+  /** Waits until all operations have ended. */
+  settle(withinMs = ANSWER_WITHIN_MS): void {
+    if (this.#cluster.runUntil(() => this.#pending.size === 0, withinMs)) {
+      this.#cluster.run(1); // lets the completion callbacks run
+      return;
+    }
+    this.failUnanswered(withinMs);
+  }
+
+  /** Fails the run, naming the oldest pending operation and what it is waiting for. */
+  failUnanswered(withinMs: number): never {
+    const [first] = this.#pending.values();
+    const since = first
+      ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
+      : '';
+    const [stage, lookAt, unserved] = first ? this.#whyPending(first.input) : [];
+    return this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'no-answer',
+      about: { keys: unserved === undefined ? [] : [unserved] },
+      rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
+      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.view.describe()}`,
+      lookAt: lookAt ?? 'who waits for whom: the client for a reply, or the group for a shard?',
+    });
+  }
+
+  /** What an operation is waiting for, and the question to ask about that. */
+  #whyPending(
+    input: ClientOperation,
+  ): readonly [stage: string, lookAt?: string, unservedKey?: string] {
+    if (this.view.leaderOf(CONTROLLERS) === undefined) return ['no controller leads'];
+    if (isControl(input))
+      return [
+        'a controller leads, but the client has no answer',
+        'does the client get to the leader, and what does that make of this request?',
+      ];
+    const shard = shardIn(this.view.latest, input.key);
+    const owner = this.view.latest.shards[shard] ?? null;
+    if (owner === null)
+      return [`shard ${shard} is nobody's`, 'which change should have given it to a group?'];
+    const serves = this.view.groups.get(owner)?.serving.includes(shard) ?? false;
+    if (this.view.leaderOf(owner) === undefined) return [`its owner ${owner} has no leader`];
+    return serves
+      ? [
+          `its owner ${owner} serves shard ${shard}, but the client has no answer`,
+          'whom does the client ask, and when does it look for another leader, or a newer configuration?',
+        ]
+      : [
+          `its owner ${owner} does not serve shard ${shard} yet`,
+          'which group is stuck in which configuration: does its leader ask for what it lacks, and does the old owner still have it?',
+          input.key,
+        ];
+  }
+
+  /** Runs each of `clients` in a closed loop on `keys` for `ms`. */
+  runRandomClients(ms: number, options: RandomClientOptions = {}): void {
+    this.startRandomClients(ms, options);
+    this.#cluster.run(ms);
+  }
+
+  /** Starts the same clients without advancing virtual time. */
+  startRandomClients(
+    ms: number,
+    {
+      clients = this.#cluster.clients,
+      shards = ALL_SHARDS,
+      keys = shards.map((shard) => keyIn(this.#cluster, shard)),
+      reads = 0.4,
+      pauseMs = 40,
+    }: RandomClientOptions,
+  ): void {
+    const { draw } = this.#cluster;
+    runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
+      // The client may still have an earlier operation pending.
+      if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
+      const key = draw.pick(keys);
+      const again = () => this.#cluster.after(draw.int(1, pauseMs), next);
+      if (draw.chance(reads)) this.invoke(client, { kind: 'get', key }, again);
+      else this.invoke(client, { kind: 'append', key, value: this.newValue() }, again);
+    });
+  }
+
+  awaitLeaders(...groups: readonly GroupId[]): void {
+    const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.view.groupIds];
+    const missing = () => wanted.filter((group) => this.view.leaderOf(group) === undefined);
+    this.#cluster.runUntil(() => missing().length === 0, ELECTION_WITHIN_MS);
+    if (missing().length === 0) return;
+    const evidence = `no leader in ${missing().join(', ')} for ${ELECTION_WITHIN_MS} ms`;
+    failWithoutLeader(this.#cluster, evidence);
+  }
+
+  /** The leader of a group. Waits for an election if there is none. */
+  leader(group: GroupId): NodeId {
+    if (this.view.leaderOf(group) === undefined) this.awaitLeaders(group);
+    return this.view.leaderOf(group) as NodeId;
+  }
+
+  /** Waits until every group serves exactly what the latest configuration gives to it. */
+  expectSettled(
+    groups: readonly GroupId[] = this.view.groupIds,
+    withinMs = SETTLE_WITHIN_MS,
+  ): void {
+    const late = () => groups.filter((group) => !this.view.hasSettled(group));
+    this.#cluster.runUntil(() => late().length === 0, withinMs);
+    const [group] = late();
+    if (group === undefined) return;
+    const { num, shards: owners } = this.view.latest;
+    const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
+    this.#cluster.fail({
+      kind: 'liveness',
+      ruleId: 'not-settled',
+      rule: 'Once faults are over, every shard is served by its owner in the latest configuration within 6 s (handout, The contract)',
+      evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${owned.join(', ') || '(none)'}; ${this.view.describe()}`,
+      lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
+    });
+  }
+
+  /**
+   * Ends every scenario with keys: checks that all operations complete, all shards reach their
+   * owners, and the history is linearizable, including a final get of each key. The reader has done
+   * little else, so it cannot answer from a cache, and it must read the same after a power failure.
+   */
+  finish(): void {
+    this.settle();
+    this.expectSettled();
+    const { reader } = this;
+    const keys = [...new Set(this.#history.completed.map(({ input }) => input.key))];
+    const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
+    const before = read();
+    this.expectLinearizable();
+    this.loseLeaders(reader);
+    for (const [i, value] of read().entries())
+      this.#cluster.expect(value === before[i], {
+        kind: 'safety',
+        ruleId: 'not-kept',
+        rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
+        evidence: `${keys[i]} was "${before[i]}" before the power of all nodes failed, and is "${value}" after it`,
+        lookAt: 'on how many disks was the entry when its client was answered?',
+      });
+  }
+
+  /**
+   * Checks that acknowledged writes are on a majority: isolated leaders must answer nobody. Then
+   * the power fails and those leaders stay down, so that later reads cannot rely on their disks.
+   */
+  loseLeaders(writer: NodeId): void {
+    const { nodes, clients } = this.#cluster;
+    const { groupIds } = this.view;
+    // A group of one or two nodes cannot lose any.
+    const groups = [CONTROLLERS, ...groupIds].filter((id) => this.view.nodesOf(id).length > 2);
+    const key = keyIn(this.#cluster, 0, `end${++this.#values}`);
+    const responder = groupIds.length > 0 ? this.#findLeader(writer, key) : '';
+    const leaders = groups.map((id) => (groupOf(responder) === id ? responder : this.leader(id)));
+    if (leaders.length > 0) {
+      this.#cluster.partition(
+        [...leaders, writer],
+        without([...nodes, ...clients], ...leaders, writer),
+      );
+      if (groupIds.length > 0) this.append(writer, key);
+      else this.invoke(writer, { kind: 'join', groups: { o: ['o1', 'o2', 'o3'] } });
+      this.#cluster.run(ISOLATION_MS);
+      this.#cluster.expect(this.isBusy(writer), {
+        kind: 'safety',
+        ruleId: 'minority-answered',
+        rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
+        evidence: `${leaders.join(', ')} reach nobody else in their groups, and ${writer}, which reaches only them, was answered`,
+        lookAt: 'on how many disks was the entry when its client was answered?',
+      });
+    }
+    powerFailure(this.#cluster, ...leaders);
+    this.#cluster.heal();
+    this.#cluster.note(
+      `the power fails, and comes back for all but ${leaders.join(', ') || 'nobody'}`,
+    );
+    this.settle();
+  }
+
+  /** The node that answers this client for a key, whatever `inspect()` reports. */
+  #findLeader(client: NodeId, key: string): NodeId {
+    let answered: NodeId = '';
+    this.#cluster.filter((message) => {
+      if (message.kind === 'reply' && message.to === client) answered = message.from;
+      return undefined;
+    });
+    this.callAndWait(client, { kind: 'get', key });
+    this.#cluster.filter(undefined);
+    return answered;
+  }
+
+  /** Checks the history of key operations, with pending ones as indeterminate. */
+  expectLinearizable(): void {
+    this.#cluster.expectLinearizable(model, this.#history.operations);
+  }
+}
+
+/** The workload of a run, created on first use. */
+export function shardWorkload(cluster: Cluster<ShardedKvContract>): ShardWorkload {
+  return cluster.state('workload', () => new ShardWorkload(cluster));
+}

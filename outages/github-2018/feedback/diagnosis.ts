@@ -1,0 +1,46 @@
+/**
+ * The controller's commands, and the statuses that it had seen when it promoted a database, or
+ * should have.
+ */
+import type { Diagnosis, FailedRun } from 'faultlab';
+import {
+  between,
+  describeOutcome,
+  exchangeEntry,
+  exchangesOf,
+  mergeRepeats,
+} from '../../../labs/kit/exchanges.ts';
+
+const COMMANDS = ['promote', 'setAside', 'rejoin'];
+const RULES_ABOUT_PROMOTION = [
+  'needless-failover',
+  'needless-set-aside',
+  'far-primary',
+  'two-primaries',
+];
+const RULES_ABOUT_AVAILABILITY = ['no-primary', 'east-stops'];
+
+export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagnosis | undefined {
+  const commands = exchangesOf(trace, (method) => COMMANDS.includes(method));
+  const entriesOf = (exchanges: typeof commands) =>
+    mergeRepeats(exchanges.map((command) => exchangeEntry(command)));
+  if (ruleId === 'lost-writes' || ruleId === 'does-not-follow')
+    return { title: 'Orders of the controller', moments: entriesOf(commands) };
+  if (![...RULES_ABOUT_PROMOTION, ...RULES_ABOUT_AVAILABILITY].includes(ruleId)) return undefined;
+  const promotions = commands.filter(({ method }) => method === 'promote');
+  const choice = RULES_ABOUT_PROMOTION.includes(ruleId) ? promotions[0] : undefined;
+  const isBefore = between(0, choice?.atMs ?? atMs);
+  const answers = exchangesOf(trace, (method) => method === 'status').filter(
+    ({ reply, isLost }) => reply && !isLost && isBefore(reply),
+  );
+  const lastOfEach = new Map(answers.map((status) => [status.to, status]));
+  return {
+    title: `The last answer of each database${choice ? ' before the first promotion' : ''}, and promotions`,
+    moments: [
+      ...[...lastOfEach.values()].map((status) =>
+        exchangeEntry(status, undefined, describeOutcome(status).replace(/\.\d+,/g, ',')),
+      ),
+      ...entriesOf(promotions),
+    ],
+  };
+}
