@@ -18,6 +18,7 @@ import { citeEvent, describeEvent, formatBody, formatList } from './questions/fo
 import { shareAnswer } from './questions/question.ts';
 import type { Measurement } from './questions/what-if.ts';
 import type { DescribedOperation } from './results/report.ts';
+import { seconds } from './results/text.ts';
 import type { Violation } from './servers/harness/drill/failure.ts';
 import type { NodeIds } from './sim/names.ts';
 import type { Diagnosis, TimelineEntry } from './trace/diagnosis.ts';
@@ -70,3 +71,5 @@ export const chainOf = causalChainOf;
 export const nearlyHowMany = shareAnswer;
 /** @deprecated Use {@link Measurement}. */
 export type Figure = Measurement;
+/** @deprecated Use {@link seconds}. */
+export const at = seconds;

@@ -97,7 +97,7 @@ export type {
 export type { NodeId } from './node.ts';
 export { causalChainOf, whatCaused, whichLine } from './questions/about-code.ts';
 export { whatChanged, whatHappenedBefore } from './questions/about-order.ts';
-export { at, citeEvent, describeEvent, formatBody, formatList } from './questions/format.ts';
+export { citeEvent, describeEvent, formatBody, formatList } from './questions/format.ts';
 export { type Output, outputs } from './questions/outputs.ts';
 export { question, shareAnswer } from './questions/question.ts';
 export {

@@ -11,7 +11,7 @@ export const BUNDLE_NAME = 'submission.js';
 export interface LoadedBundle {
   /** A JavaScript expression of the form `(require, module, exports) => …`. */
   readonly code: string;
-  /** The bundle rewritten to use shared code, if that is possible; see `bundler/kept-code.ts`. */
+  /** The bundle rewritten to use shared code, if that is possible; see `bundler/shared-code.ts`. */
   readonly sharedCode?: string | undefined;
   readonly map: string;
   /** SHA-256 of the code, 16 hex digits. */

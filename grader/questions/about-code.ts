@@ -1,6 +1,7 @@
 /** Questions about which code of the submission did something, and what caused it. */
 import type { QuestionDraft, QuestionMaker, RunEvent, RunRecord } from '../lab/question.ts';
-import { at, citeEvent, formatBody } from './format.ts';
+import { seconds } from '../results/text.ts';
+import { citeEvent, formatBody } from './format.ts';
 import { question } from './question.ts';
 
 const lineOf = (location: string) => location.split(':').slice(0, 2).join(':');
@@ -129,7 +130,7 @@ export function whatCaused({
       text: `${citeEvent(end)}. What set this off? Go back step by step, over ${steps} events: to what the node was busy with when it did this, to the sending of that, and so on.`,
       fact: `${citeEvent(root)} set off: ${chain
         .slice(1)
-        .map(({ number, atMs }) => `#${number} (${at(atMs)})`)
+        .map(({ number, atMs }) => `#${number} (${seconds(atMs)})`)
         .join(' → ')}.`,
       about: [root, end],
       answer: { choice: citeEvent(root), wrong: lastPerNodeAndKind(others).map(citeEvent) },

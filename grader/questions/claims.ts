@@ -6,8 +6,8 @@
  */
 import type { RunEvent, RunRecord } from '../lab/question.ts';
 import { sanitize } from '../results/sanitize.ts';
+import { seconds } from '../results/text.ts';
 import { causalChainOf } from './about-code.ts';
-import { at } from './format.ts';
 import { milestone } from './what-if.ts';
 
 export type ClaimKind = 'event' | 'before' | 'concurrent' | 'cause' | 'time' | 'count' | 'without';
@@ -67,7 +67,9 @@ const CLAIM_FORMS: readonly ClaimForm[] = [
     pattern: /#(\d+) (?:\(|at )(\d+(?:\.\d+)?) s\)?/gi,
     check(run, [a, time]) {
       const { atMs } = eventOf(run, a) as RunEvent;
-      return Math.abs(atMs - 1000 * Number(time)) <= ROUNDING_MS ? '' : `#${a} was at ${at(atMs)}`;
+      return Math.abs(atMs - 1000 * Number(time)) <= ROUNDING_MS
+        ? ''
+        : `#${a} was at ${seconds(atMs)}`;
     },
   },
   {
@@ -149,5 +151,5 @@ async function checkWithout(
         Math.abs(outcome.atMs - (same === undefined ? 1000 * Number(time) : end.atMs)) <=
           ROUNDING_MS;
   if (holds) return '';
-  return `without #${a}, #${b} ${outcome === undefined ? 'never comes' : `comes at ${at(outcome.atMs)}`}`;
+  return `without #${a}, #${b} ${outcome === undefined ? 'never comes' : `comes at ${seconds(outcome.atMs)}`}`;
 }

@@ -5,12 +5,9 @@ import { seconds } from '../results/text.ts';
 
 const BODY_CHARS_MAX = 110;
 
-/** Formats a time in milliseconds as seconds: `1.204 s`. */
-export const at = seconds;
-
 /** Describes an event with its number and time: `#214, n1 sends n3 appendEntries (1.204 s)`. */
 export function citeEvent(event: RunEvent): string {
-  return `#${event.number}, ${describeEvent(event)} (${at(event.atMs)})`;
+  return `#${event.number}, ${describeEvent(event)} (${seconds(event.atMs)})`;
 }
 
 /** Describes an event without its number and time: `n1 sends n3 appendEntries`. */

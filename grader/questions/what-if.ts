@@ -1,7 +1,8 @@
 /** What-if questions, which the grader answers by rerunning the same seed with one change. */
 import type { QuestionMaker, RunEvent, RunRecord, WhatIfChange } from '../lab/question.ts';
+import { seconds } from '../results/text.ts';
 import { causalChainOf } from './about-code.ts';
-import { at, citeEvent, describeEvent, formatBody, formatList } from './format.ts';
+import { citeEvent, describeEvent, formatBody, formatList } from './format.ts';
 import { question } from './question.ts';
 
 /** An event that can be recognized in another run: the n-th with the same kind, node and text. */
@@ -86,9 +87,9 @@ function sendsBefore(run: RunRecord, end: RunEvent): RunEvent[] {
 
 const NEVER = 'not at all in this run';
 const describeUnchanged = (end: RunEvent) =>
-  `as it did, at ${at(end.atMs)}: the other messages were enough`;
+  `as it did, at ${seconds(end.atMs)}: the other messages were enough`;
 const describeTimeout = ({ atMs }: RunEvent, { facts: { wire } }: RunEvent) =>
-  `at ${at(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
+  `at ${seconds(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
 
 function describeOutcome(
   end: RunEvent,
@@ -98,7 +99,7 @@ function describeOutcome(
   if (counterpart === undefined) return NEVER;
   if (Math.abs(counterpart.atMs - end.atMs) < UNCHANGED_WITHIN_MS) return describeUnchanged(end);
   const root = causalChainOf(other, counterpart)[0] as RunEvent;
-  return `at ${at(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${at(root.atMs)}`;
+  return `at ${seconds(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${seconds(root.atMs)}`;
 }
 
 export interface AnswerOptions {
@@ -138,8 +139,8 @@ export function whatAnswerIfLost(options: AnswerOptions): QuestionMaker {
           ? 'nothing, for as long as this run lasts'
           : answerWords(event.facts.answered?.value);
       return {
-        text: `${citeEvent(call)}; it resolves to ${describe(answer)} at ${at(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
-        fact: `Run again without #${lost.number}: it resolves to ${describe(counterpart)}${counterpart === undefined ? '' : ` at ${at(counterpart.atMs)}`}.`,
+        text: `${citeEvent(call)}; it resolves to ${describe(answer)} at ${seconds(answer.atMs)}. What would it resolve to if this message were lost: ${citeEvent(lost)}?`,
+        fact: `Run again without #${lost.number}: it resolves to ${describe(counterpart)}${counterpart === undefined ? '' : ` at ${seconds(counterpart.atMs)}`}.`,
         about: [call, answer],
         answer: {
           choice: describe(counterpart),
@@ -202,7 +203,7 @@ export function whatIfCrashed(
         .map(describeNodes)
         .filter((text) => text !== describeNodes(needed));
       return {
-        text: `Suppose that one more node had crashed at ${at(atMs)} and stayed down. With which one down would "${describeEvent(end)}" (${at(end.atMs)}) never have come?`,
+        text: `Suppose that one more node had crashed at ${seconds(atMs)} and stayed down. With which one down would "${describeEvent(end)}" (${seconds(end.atMs)}) never have come?`,
         fact: `Run again with each of them down: only without ${describeNodes(needed)} does it never come.`,
         about: [begin, end],
         answer: { choice: describeNodes(needed), wrong },

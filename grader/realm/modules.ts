@@ -1,6 +1,6 @@
 /**
  * Evaluates the submission's modules for an incarnation, either from scratch or with shared code
- * (`bundler/kept-code.ts`). This file runs inside the realm.
+ * (`bundler/shared-code.ts`). This file runs inside the realm.
  */
 import { DiskError, RpcError, sleep } from '../node.ts';
 import { freezeAll } from './globals.ts';
@@ -47,7 +47,7 @@ export function defaultExportOf({ evaluate }: ModuleLoader): unknown {
 
 /**
  * A `module` whose exports can be set only once. A bundle sets them before any of its files runs,
- * so no file can replace a given program. It is a class for the reason given in `cluster/watch.ts`.
+ * so no file can replace a given program. It is a class for the reason given in `cluster/invariant-context.ts`.
  */
 class Module {
   #exports: Exports = {};

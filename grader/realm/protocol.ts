@@ -31,7 +31,7 @@ export interface HostFunctions {
 export interface RealmApi {
   readonly meter: { readonly sizeBytes: number; readonly hash: number };
   copy(value: unknown): unknown;
-  /** Sets, before a run, whether incarnations use shared code; see `bundler/kept-code.ts`. */
+  /** Sets, before a run, whether incarnations use shared code; see `bundler/shared-code.ts`. */
   useSharedCode(isEnabled: boolean): void;
   /** Selects the node to which all later calls apply, in a realm of several nodes. */
   select(slot: number): void;

@@ -17,7 +17,7 @@ export interface RealmCode {
   readonly bootCode: string;
   /** The bundle of the submission. */
   readonly code: string;
-  /** The bundle rewritten to use shared code; see `bundler/kept-code.ts`. */
+  /** The bundle rewritten to use shared code; see `bundler/shared-code.ts`. */
   readonly sharedCode?: string | undefined;
   /** The source map as a URL, for a debugger. */
   readonly mapUrl?: string | undefined;

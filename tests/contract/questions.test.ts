@@ -15,10 +15,10 @@ import {
   earnedBy,
   judgeAnswers,
 } from '../../grader/questions/answers.ts';
-import { at } from '../../grader/questions/format.ts';
 import { answerProblemOf, isRight, type Question } from '../../grader/questions/question.ts';
 import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { hasQuestions } from '../../grader/questions/sheet.ts';
+import { seconds } from '../../grader/results/text.ts';
 import type { WireMessage } from '../../grader/sim/network.ts';
 
 const solutionOf = (slug: string) => join(ROOT, 'solutions', slug);
@@ -100,7 +100,7 @@ test('a what-if answer is the same when the change is made in another way', {
     });
     const end = /"(n\d) emits (apply .*)" have come/.exec(find('B4.lost')?.text ?? '');
     const event = filtered.all('emit', end?.[1]).find(({ text }) => text === end?.[2]);
-    expect(answerOf('B4.lost')).toContain(`at ${at(event?.atMs ?? 0)}`);
+    expect(answerOf('B4.lost')).toContain(`at ${seconds(event?.atMs ?? 0)}`);
     // Slow the network with a profile, instead of with a factor.
     const slow = await (await RecordedRun.of(session, scenarioOf('C2'), 1)).rerun({
       before: (cluster) => cluster.network({ minMs: 4, typicalMs: 12, tailMs: 80 }),

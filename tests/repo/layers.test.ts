@@ -32,8 +32,10 @@ describe.each([
   const layerOf = (path: string) => new RegExp(`^${folder}/([^/]+)/`).exec(path)?.[1];
 
   test('every folder is a layer', () => {
-    const folders = new Set(imports.flatMap(({ from }) => layerOf(from) ?? []));
-    expect([...folders].sort()).toEqual(layers.toSorted());
+    const folders = readdirSync(join(ROOT, folder), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && entry.name !== 'testdata')
+      .map(({ name }) => name);
+    expect(folders.sort()).toEqual(layers.toSorted());
   });
 
   test('no file imports from a higher layer', () => {

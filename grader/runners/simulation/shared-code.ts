@@ -1,6 +1,6 @@
 /**
  * Decides when a run may use shared code: classes and functions that are compiled once for all
- * incarnations (see `bundler/kept-code.ts`). It saves about a fifth of the time, and it must never
+ * incarnations (see `bundler/shared-code.ts`). It saves about a fifth of the time, and it must never
  * change a verdict.
  */
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';

@@ -4,13 +4,13 @@
  * turned out to be needed.
  */
 import {
-  at,
   citeEvent,
   type Explain,
   type QuestionMaker,
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
@@ -64,7 +64,7 @@ const holdBackQuestion: QuestionMaker = question('waited', (run) => {
   const cause = run.causeOf(delivers);
   return {
     text: `${citeEvent(delivers)}. For how many milliseconds had this message been on ${delivers.node} by then?`,
-    fact: `It came with #${arrives.number} (${at(arrives.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${citeEvent(cause)}`}.`,
+    fact: `It came with #${arrives.number} (${seconds(arrives.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${citeEvent(cause)}`}.`,
     about: [arrives, delivers],
     answer: { number: Math.round(waitedMs), tolerance: 3, unit: 'ms' },
   };

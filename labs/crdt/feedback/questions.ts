@@ -4,7 +4,6 @@
  * reported, and about the order of messages.
  */
 import {
-  at,
   citeEvent,
   type Explain,
   formatList,
@@ -13,6 +12,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatChanged,
   whatHappenedBefore,
   whatIfLost,
@@ -59,7 +59,7 @@ const unseen = question('unseen', (run) => {
   if (last === undefined) return undefined;
   const { event, known, hidden } = last;
   const format = (other: RunEvent) =>
-    `"${letterOf(other)}", which ${other.node} typed at ${at(other.atMs)}`;
+    `"${letterOf(other)}", which ${other.node} typed at ${seconds(other.atMs)}`;
   return {
     text: `${citeEvent(event)}. Which of these characters had not reached ${event.node} by then?`,
     fact: `${hidden.node} typed "${letterOf(hidden)}" earlier, but no message with it had arrived at ${event.node}. ${formatList(known.map((other) => `"${letterOf(other)}"`))} had arrived.`,

@@ -3,7 +3,6 @@
  * deposed leader with an uncommitted append, and reads.
  */
 import {
-  at,
   callOf,
   citeEvent,
   type Explain,
@@ -14,6 +13,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatCaused,
   whatHappenedBefore,
   whatIfCrashed,
@@ -57,7 +57,7 @@ const exactlyOnce = question('once', async (run) => {
       return wire?.kind === 'request' && operation?.key === key && operation.value === value;
     });
     return {
-      text: `${citeEvent(call)}; it is answered at ${at(append.atMs)}. Suppose that the reply that said so, #${reply.number}, had been lost. What would the last get of "${key}" in this run have given?`,
+      text: `${citeEvent(call)}; it is answered at ${seconds(append.atMs)}. Suppose that the reply that said so, #${reply.number}, had been lost. What would the last get of "${key}" in this run have given?`,
       fact: `Run again without #${reply.number}: ${JSON.stringify(then)}. The request for this append then reached servers ${arrivals.length} times.`,
       about: [call, append],
       answer: {

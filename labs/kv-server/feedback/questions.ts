@@ -3,7 +3,6 @@
  * holder is paused beyond its lease.
  */
 import {
-  at,
   callOf,
   citeEvent,
   type Explain,
@@ -14,6 +13,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatAnswerIfLost,
   whatHappenedBefore,
   whatIfLost,
@@ -53,11 +53,11 @@ const maybe = question('maybe', (run) => {
   const found = maybes.find(({ done }) => done === undefined) ?? maybes[0];
   if (found === undefined) return undefined;
   const { answer, call, replies, done } = found;
-  const happened = (event: RunEvent) => `it happened once, at ${at(event.atMs)}`;
+  const happened = (event: RunEvent) => `it happened once, at ${seconds(event.atMs)}`;
   const refused = `it did not happen: the server refused every request that reached it`;
   const others = replies.map(happened);
   return {
-    text: `${citeEvent(call)}; it resolves to maybe at ${at(answer.atMs)}. What became of this put on the server?`,
+    text: `${citeEvent(call)}; it resolves to maybe at ${seconds(answer.atMs)}. What became of this put on the server?`,
     fact: `The server answered ${replies.length === 1 ? 'one request' : `${replies.length} requests`} of this put: ${formatList(
       replies.map(({ number, facts }) => `#${number} ${JSON.stringify(facts.wire?.body)}`),
     )}. The client could not tell which of these stories was true, and said so.`,

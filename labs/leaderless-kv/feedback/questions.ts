@@ -3,12 +3,12 @@
  * Students choose their messages, so the questions use only calls, results and the order of events.
  */
 import {
-  at,
   type Explain,
   type Measurement,
   predict,
   question,
   type RunRecord,
+  seconds,
   whichLine,
 } from 'faultlab';
 import type { Level } from '../contract.ts';
@@ -67,7 +67,7 @@ const afterTheCut = question('after-the-cut', (run) => {
   const { node } = failed.begin;
   return {
     text: `With R=2 W=2, the gets on ${node} fail for the 12 rounds of the partition. Its client goes on to put a value in each round, with the last context that it got. What is the largest number of siblings that a get of this key returns afterwards?`,
-    fact: `${most.values.length}, at ${at(most.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
+    fact: `${most.values.length}, at ${seconds(most.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
     about: [most.begin, most.end],
     answer: { number: most.values.length, tolerance: 2, unit: 'siblings' },
   };
@@ -83,7 +83,7 @@ const staleWithoutFault = question('stale-without-fault', (run) => {
   if (arrival === undefined) return undefined;
   const windowMs = Math.round(arrival.atMs - put.end.atMs);
   return {
-    text: `With R=1 W=1, gets are stale though nothing has failed. The put of ${put.value} on ${put.end.node} succeeded at ${at(put.end.atMs)}. For how many more ms could ${arrival.node} not know of it?`,
+    text: `With R=1 W=1, gets are stale though nothing has failed. The put of ${put.value} on ${put.end.node} succeeded at ${seconds(put.end.atMs)}. For how many more ms could ${arrival.node} not know of it?`,
     fact: `The value arrived there ${windowMs} ms later. The time that the writer did not wait is the time in which readers can miss its put.`,
     about: [put.end, arrival],
     answer: { number: windowMs, tolerance: 3, unit: 'ms' },

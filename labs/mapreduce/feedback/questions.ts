@@ -3,7 +3,6 @@
  * about one in which a worker is paused while others do its task.
  */
 import {
-  at,
   type Explain,
   formatList,
   growsUpTo,
@@ -12,6 +11,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatChanged,
   whatHappenedBefore,
   whatIfLost,
@@ -57,8 +57,8 @@ const rerunQuestion = question('again', (run) => {
   const onLostDisk = before.filter(({ event }) => event.node === crash.node);
   const onOtherDisks = before.filter(({ event }) => event.node !== crash.node);
   return {
-    text: `${crash.node} crashes at ${at(crash.atMs)}, and its disk is lost. By then ${before.length} map tasks had been run to the end. Which of them were run again?`,
-    fact: `${twice.map(({ event, task }) => `map ${task} began again on ${event.node} at ${at(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
+    text: `${crash.node} crashes at ${seconds(crash.atMs)}, and its disk is lost. By then ${before.length} map tasks had been run to the end. Which of them were run again?`,
+    fact: `${twice.map(({ event, task }) => `map ${task} began again on ${event.node} at ${seconds(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
     about: [crash, ...twice.map(({ event }) => event)],
     answer: {
       choice: formatMapTasks(numbers(twice)),
@@ -86,11 +86,11 @@ const pausedWorkerQuestion = question('asleep', (run) => {
   const done = own && others.find((other) => isSame(other, own));
   if (own === undefined || done === undefined) return undefined;
   const format = ({ event }: typeof done) =>
-    `${event.node} had run it to the end at ${at(event.atMs)}`;
+    `${event.node} had run it to the end at ${seconds(event.atMs)}`;
   const wrong = others.filter((other) => !isSame(other, own) && other.phase === 'reduce');
   return {
-    text: `${resume.node} falls asleep at ${at(pause.atMs)}, when it is at ${formatTask(own)}, and wakes up at ${at(resume.atMs)}. What had become of that task meanwhile?`,
-    fact: `${done.event.node} had run ${formatTask(own)} to the end at ${at(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
+    text: `${resume.node} falls asleep at ${seconds(pause.atMs)}, when it is at ${formatTask(own)}, and wakes up at ${seconds(resume.atMs)}. What had become of that task meanwhile?`,
+    fact: `${done.event.node} had run ${formatTask(own)} to the end at ${seconds(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
     about: [pause, resume],
     answer: {
       choice: format(done),

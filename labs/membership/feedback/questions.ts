@@ -4,7 +4,6 @@
  * questions rely on the reported views and the order of messages, never on their contents.
  */
 import {
-  at,
   citeEvent,
   type Explain,
   formatList,
@@ -13,6 +12,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatCaused,
   whatHappenedBefore,
   whichLine,
@@ -76,7 +76,7 @@ const whoSuspected = question('who-doubted', (run) => {
   const others = run.nodes.filter((node) => node !== pause.node);
   const count = (n: number) => `${n} of ${others.length}`;
   return {
-    text: `${pause.node} was stopped from ${at(pause.atMs)} to ${at(resume.atMs)}. How many of the others had reported a doubt about it by then?`,
+    text: `${pause.node} was stopped from ${seconds(pause.atMs)} to ${seconds(resume.atMs)}. How many of the others had reported a doubt about it by then?`,
     fact: `${formatList(suspecters)}. The rest had not called it meanwhile, and had not been told yet.`,
     about: [pause, resume],
     answer: {

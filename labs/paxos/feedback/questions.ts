@@ -3,12 +3,12 @@
  * leader's work.
  */
 import {
-  at,
   type Explain,
   outputs,
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatHappenedBefore,
   whatIfLost,
 } from 'faultlab';
@@ -50,7 +50,7 @@ const whenChosen = question('when-chosen', (run) => {
   const format = ({ number }: { number: number }) => `#${number}`;
   return {
     text: 'Which of these events is the first that proves to you, who see the whole run, that a value is chosen?',
-    fact: `With the ok of ${chosen.acceptor} at ${at(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${at(heard.event.atMs)}.`,
+    fact: `With the ok of ${chosen.acceptor} at ${seconds(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${seconds(heard.event.atMs)}.`,
     about: [chosen.event, heard.event],
     answer: {
       choice: format(chosen.event),

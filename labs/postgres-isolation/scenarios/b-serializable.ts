@@ -108,7 +108,7 @@ function checkHistory(drill: Drill, history: readonly RecordedTransaction[]) {
     return drill.fail({
       kind: 'contract',
       ruleId: 'malformed',
-      rule: 'A committed transaction is returned as it was requested, with what its reads saw (contract, Ended)',
+      rule: 'A committed transaction is returned as it was requested, with what its reads saw (contract, TransactionEnd)',
       evidence: (error as Error).message,
       lookAt: 'which operations does transact return, and in which order?',
     });
@@ -134,13 +134,13 @@ function expectTrueAnswers(drill: Drill, history: readonly RecordedTransaction[]
       });
       drill.expect(outcome !== 'fail' || times === 0, {
         ruleId: 'aborted-there',
-        rule: 'What is called aborted has not happened (contract, Ended)',
+        rule: 'What is called aborted has not happened (contract, TransactionEnd)',
         evidence: `${append} was called aborted, and is in the list`,
         lookAt: 'had COMMIT been sent when the error came?',
       });
       drill.expect(outcome !== 'ok' || times === 1, {
         ruleId: 'committed-lost',
-        rule: 'What is called committed has happened (contract, Ended)',
+        rule: 'What is called committed has happened (contract, TransactionEnd)',
         evidence: `${append} was called committed, and is not in the list`,
         lookAt:
           'what does COMMIT do after a statement has failed, or who has overwritten the list?',
@@ -177,7 +177,7 @@ const performBySubmission =
     drill.expect(isValid, {
       kind: 'contract',
       ruleId: 'malformed',
-      rule: 'transact returns operations, aborted or unknown (contract, Ended)',
+      rule: 'transact returns operations, aborted or unknown (contract, TransactionEnd)',
       evidence: `transact returned ${JSON.stringify(ended)}`,
       lookAt: 'what has become of the transaction?',
     });

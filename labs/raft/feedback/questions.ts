@@ -3,7 +3,6 @@
  * replaced, and about one in which all nodes lose power again and again.
  */
 import {
-  at,
   citeEvent,
   type Explain,
   formatList,
@@ -14,6 +13,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatCaused,
   whatHappenedBefore,
   whatIfLost,
@@ -132,8 +132,8 @@ const whoLed = question('who-led', (run) => {
     elections.slice(-2),
   ];
   return {
-    text: `At ${at(ms)}, which nodes say of themselves (inspect) that they lead?`,
-    fact: `At ${at(ms)}: ${run.nodes
+    text: `At ${seconds(ms)}, which nodes say of themselves (inspect) that they lead?`,
+    fact: `At ${seconds(ms)}: ${run.nodes
       .map((node) => {
         const { role = 'down', term = '-' } = (run.stateAt(node, ms) ?? {}) as Partial<RaftState>;
         return `${node} ${role} in term ${term}`;

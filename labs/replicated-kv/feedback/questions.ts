@@ -3,7 +3,6 @@
  * with entries that no other replica has.
  */
 import {
-  at,
   callOf,
   citeEvent,
   type Explain,
@@ -13,6 +12,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatAnswerIfLost,
   whatHappenedBefore,
   whatIfCrashed,
@@ -38,7 +38,7 @@ const group = question('group', (run) => {
   const put = run.draw('put').pick(puts);
   const call = callOf(run, put);
   return {
-    text: `${call ? citeEvent(call) : 'A put'} is answered at ${at(put.atMs)}. Which event made it safe: after which one could no crash lose it any more?`,
+    text: `${call ? citeEvent(call) : 'A put'} is answered at ${seconds(put.atMs)}. Which event made it safe: after which one could no crash lose it any more?`,
     fact: `${citeEvent(fsync)}; ${puts.length} puts were answered because of it.`,
     about: [call ?? put, put],
     answer: { event: fsync },
@@ -106,8 +106,8 @@ const replaced = question('replaced', (run) => {
   return {
     text: `${citeEvent(event)}: ${event.node} confirms ${describeEntry(after)} at index ${before.index}, where as primary it had ${describeEntry(before)}. What did the client of that put know by then?`,
     fact: isOpen
-      ? `${citeEvent(put)} was ${answer === undefined ? 'not answered in this run' : `answered at ${at(answer.atMs)} with ${formatResult(answer)}`}: nothing that was promised is lost.`
-      : `${citeEvent(put)} was answered at ${at(answer.atMs)} with ${formatResult(answer)}.`,
+      ? `${citeEvent(put)} was ${answer === undefined ? 'not answered in this run' : `answered at ${seconds(answer.atMs)} with ${formatResult(answer)}`}: nothing that was promised is lost.`
+      : `${citeEvent(put)} was answered at ${seconds(answer.atMs)} with ${formatResult(answer)}.`,
     about: [put, event],
     answer: {
       choice: isOpen ? open : answered(formatResult(answer)),
@@ -136,7 +136,7 @@ const deposed = question('deposed', (run) => {
   if (event === undefined) return undefined;
   const now = views[1] as RunEvent;
   return {
-    text: `At ${at(now.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
+    text: `At ${seconds(now.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
     fact: `${citeEvent(event)}: ${JSON.stringify(event.facts.wire?.body)?.slice(0, 120)}.`,
     about: [now, event],
     answer: { event },

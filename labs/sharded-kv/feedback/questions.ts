@@ -4,7 +4,6 @@
  * transactions, and an append whose shard is split.
  */
 import {
-  at,
   callOf,
   citeEvent,
   type Explain,
@@ -15,6 +14,7 @@ import {
   question,
   type RunEvent,
   type RunRecord,
+  seconds,
   whatCaused,
   whatHappenedBefore,
   whatIfLost,
@@ -102,7 +102,7 @@ const answeredBy = question('answered-by', (run) => {
   const last = replies.at(-1) as RunEvent;
   const [before, after] = [groupOf(first.node ?? ''), groupOf(last.node ?? '')];
   return {
-    text: `${citeEvent(call)}; it resolves at ${at(answer.atMs)}, when ${last.node} of group ${after} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
+    text: `${citeEvent(call)}; it resolves at ${seconds(answer.atMs)}, when ${last.node} of group ${after} has said that it is done. Which event is the first message that says so, heard or not? From then on no crash may lose the append, and nobody may do it again.`,
     fact: `${citeEvent(first)}. It was lost. Group ${before} had the append in its log, and what it had answered ${call.node} went to group ${after} with the shard of "${key}": so ${last.node} answered without appending.`,
     about: [call, answer],
     answer: { event: first },
@@ -139,7 +139,7 @@ const whichTime = question('which-time', (run) => {
     (event) => event.number < read.number && carriesTimestamp(event),
   );
   return {
-    text: `${citeEvent(call)}; at ${at(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
+    text: `${citeEvent(call)}; at ${seconds(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
     fact: `${citeEvent(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
     about: [writing, read],
     answer: { event: write, orAlso: [writing, ...carriers] },
@@ -189,7 +189,7 @@ const whichShard = question('which-shard', (run) => {
   if (found.length === 0) return undefined;
   const { client, key, came: arrival, done, split, made } = run.draw('which-shard').pick(found);
   return {
-    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${at(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${arrival.node} is the reason?`,
+    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${arrival.node} is the reason?`,
     fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
     about: [arrival, done],
     answer: { event: split },
@@ -255,7 +255,7 @@ const comesBefore = question('comes-before', (run) => {
   const formatChoice = ({ call, steps }: Transaction) =>
     `that of ${call.node}: ${formatSteps(steps)}`;
   return {
-    text: `${candidate.call.node} transacts ${formatSteps(candidate.steps)} (#${candidate.call.number}, ${at(candidate.call.atMs)}) and is told ${JSON.stringify(candidate.values)} at ${at(candidate.answer.atMs)}. Which of these transactions comes before it in every serial order?`,
+    text: `${candidate.call.node} transacts ${formatSteps(candidate.steps)} (#${candidate.call.number}, ${seconds(candidate.call.atMs)}) and is told ${JSON.stringify(candidate.values)} at ${seconds(candidate.answer.atMs)}. Which of these transactions comes before it in every serial order?`,
     fact: `It has read what #${before.call.number} appended. It has not seen what the others append to the same keys: they come after it.`,
     about: [candidate.call, candidate.answer],
     answer: { choice: formatChoice(before), wrong: after.map(formatChoice) },
