@@ -73,6 +73,12 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
   return [...checkers, ...systems, 'grader/servers/harness', 'grader/runners/servers'];
 }
 
+/** The code that a lab contributes to those that use it. Its scenarios are no part of that. */
+const programPathsOf = (slug: string) =>
+  [`labs/${slug}/contract.ts`, `labs/${slug}/skeleton`, `solutions/${slug}`].filter((path) =>
+    existsSync(join(ROOT, path)),
+  );
+
 /** Reads each input once. Make a new one to see later edits. */
 export class Fingerprinter {
   readonly #paths = new Map<string, string>();
@@ -100,9 +106,12 @@ export class Fingerprinter {
     const lab = await loadLab(slug);
     const definition = definitionOf(slug);
     const folders = [relative(ROOT, labFolder(slug)), `solutions/${slug}`, 'solutions/edits.ts'];
-    const paths = [...folders, ...graderPathsOf(lab, definition)];
+    const paths = [
+      ...folders,
+      ...(lab.uses ?? []).flatMap(programPathsOf),
+      ...graderPathsOf(lab, definition),
+    ];
     const parts = [definition, ...paths.map((path) => this.#ofPath(path))];
-    for (const used of lab.uses ?? []) parts.push(await this.#ofLab(used));
     // A lab that cannot run is due, and its suites then say what is wrong with it.
     if (isSimulated(lab)) parts.push(await traceHashOf(lab, 1).then(({ hash }) => hash, String));
     return hashOf(parts);
