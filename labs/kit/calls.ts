@@ -1,8 +1,8 @@
 /**
  * Records the most recent RPCs of a run and formats them as the picture of a finding.
  *
- * The story of a finding lists the faults. This picture shows what the nodes' code did, which tells
- * apart different causes of the same symptom. Recording never changes a run.
+ * A finding's story lists the injected faults. Its picture shows what the nodes' code did, which
+ * distinguishes different causes of the same symptom. Recording never changes a run.
  */
 import type { Invariant, InvariantContext, NodeId, WireMessage } from 'faultlab';
 
@@ -26,21 +26,21 @@ interface Call {
   reply?: { readonly body: unknown; readonly afterMs: number };
 }
 
-type Run = Pick<InvariantContext, 'state'>;
-interface Log {
+type RunState = Pick<InvariantContext, 'state'>;
+interface CallLog {
   readonly messages: { readonly atMs: number; readonly wire: WireMessage }[];
   /** Messages up to this time have been dropped from the log. */
   droppedUntilMs?: number;
   /** Calls are recorded only in runs with a trace. */
   isRecording?: boolean;
 }
-const logOf = (run: Run) => run.state<Log>('calls', () => ({ messages: [] }));
+const logOf = (run: RunState) => run.state<CallLog>('calls', () => ({ messages: [] }));
 
 /**
  * A diagnostic invariant that records the calls of these methods, or all calls if none is named.
  */
 export function recordCalls(...methods: readonly string[]): Invariant {
-  let log: Log | undefined;
+  let log: CallLog | undefined;
   let sizeBytes = 0;
   const record = (kind: WireMessage['kind']) => (wire: WireMessage, context: InvariantContext) => {
     if (wire.kind !== kind || (methods.length > 0 && !methods.includes(wire.method))) return;
@@ -69,7 +69,7 @@ export function recordCalls(...methods: readonly string[]): Invariant {
 /**
  * The recorded calls, oldest first. This scans the whole log, so call it only after a violation.
  */
-export function callsOf(run: Run): readonly Call[] {
+export function callsOf(run: RunState): readonly Call[] {
   const calls: Call[] = [];
   const byLink = new Map<string, Call[]>();
   for (const { atMs, wire } of logOf(run).messages) {
@@ -103,7 +103,7 @@ interface PictureOptions {
 }
 
 /** Formats the last calls. A broadcast takes one row, as do repeats with the same outcome. */
-export function lastCalls(run: Run, options: PictureOptions): string[] {
+export function lastCalls(run: RunState, options: PictureOptions): string[] {
   if (!logOf(run).isRecording) return [];
   const { title, pick, rowsMax = 6, isOneWay = false, gist = (value) => value } = options;
   const formatRequest = (call: Call) => `${call.method} ${formatValue(gist(call.args, call))}`;
@@ -142,7 +142,7 @@ export function lastCalls(run: Run, options: PictureOptions): string[] {
 }
 
 /** The last calls that these nodes have made. */
-export const lastCallsOf = (run: Run, ...nodes: readonly (NodeId | undefined)[]): string[] =>
+export const lastCallsOf = (run: RunState, ...nodes: readonly (NodeId | undefined)[]): string[] =>
   lastCalls(run, {
     title: `of ${[...new Set(nodes.flatMap((node) => node ?? []))].join(', ') || 'those who wait'}`,
     pick: ({ from }) => nodes.includes(from),
@@ -153,18 +153,18 @@ export const formatTimestamp = (ms: number) => (ms / 1000).toFixed(3);
 
 /** Groups consecutive items that have the same key. */
 function groupConsecutive<T>(items: readonly T[], keyOf: (item: T) => string): [T, ...T[]][] {
-  const found: [T, ...T[]][] = [];
+  const groups: [T, ...T[]][] = [];
   let last: string | undefined;
   for (const item of items) {
     const key = keyOf(item);
-    if (key === last) found.at(-1)?.push(item);
-    else found.push([item]);
+    if (key === last) groups.at(-1)?.push(item);
+    else groups.push([item]);
     last = key;
   }
-  return found;
+  return groups;
 }
 
-/** `17 × true, 2 × false`: the most frequent first. */
+/** Counts equal strings and lists the most frequent first: `17 × true, 2 × false`. */
 function tally(texts: readonly string[]): string {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);

@@ -25,19 +25,19 @@ export function expectResolved(
 
 /**
  * Runs each client in a closed loop for `ms`, starting at a random time within `startWithinMs`.
- * `act` invokes one operation and calls `next` when the following one is due. This function only
- * schedules; it does not advance virtual time.
+ * `invoke` starts one operation and calls `next` when the following one is due. This function
+ * only schedules; it does not advance virtual time.
  */
 export function runClosedLoop(
   cluster: Cluster,
   clients: readonly NodeId[],
   { ms, startWithinMs = 20 }: { readonly ms: number; readonly startWithinMs?: number },
-  act: (client: NodeId, next: () => void) => void,
+  invoke: (client: NodeId, next: () => void) => void,
 ): void {
   const endMs = cluster.nowMs + ms;
   for (const client of clients) {
     const next = () => {
-      if (cluster.nowMs < endMs) act(client, next);
+      if (cluster.nowMs < endMs) invoke(client, next);
     };
     cluster.after(cluster.draw.int(0, startWithinMs), next);
   }

@@ -68,25 +68,25 @@ export const timedFault =
     cluster.after(args.inMs + args.forMs, () => end(cluster, args));
   };
 
-/** `Where` holds the arguments of a step that select the leader, such as its group. */
-type LeaderOf<Where> = (cluster: Cluster, where: Where) => NodeId | undefined;
+/** `Selector` holds the arguments of a step that select the leader, such as its group. */
+type LeaderOf<Selector> = (cluster: Cluster, selector: Selector) => NodeId | undefined;
 
 /**
  * A plan action that injects a fault on the current leader for `forMs`. `begin` returns the
  * function that ends the fault. The action does nothing while there is no leader.
  */
 export const onLeader =
-  <Where>(
-    leaderOf: LeaderOf<Where>,
+  <Selector>(
+    leaderOf: LeaderOf<Selector>,
     begin: (cluster: Cluster, leader: NodeId, forMs: number) => () => void,
   ) =>
-  (cluster: Cluster, args: NoInfer<Where> & { readonly forMs: number }): void => {
+  (cluster: Cluster, args: NoInfer<Selector> & { readonly forMs: number }): void => {
     const leader = leaderOf(cluster, args);
     if (leader !== undefined) endAfter(cluster, args.forMs, begin(cluster, leader, args.forMs));
   };
 
 /** The actions `crashLeader`, `pauseLeader` and `isolateLeader` of a lab with clients. */
-export const leaderFaults = <Where>(leaderOf: LeaderOf<Where>) => ({
+export const leaderFaults = <Selector>(leaderOf: LeaderOf<Selector>) => ({
   crashLeader: onLeader(leaderOf, (cluster, leader) => {
     cluster.crash(leader);
     return () => cluster.restart(leader);

@@ -22,7 +22,7 @@ export class HistoryRecorder<Call extends Invocation, Output> {
     return this.#pending;
   }
 
-  /** The operations that have ended, in that order. */
+  /** The operations that have ended, in order of completion. */
   get completed(): readonly Operation<Call['input'], Output>[] {
     return this.#completed;
   }
@@ -36,7 +36,7 @@ export class HistoryRecorder<Call extends Invocation, Output> {
     this.#pending.add(call);
   }
 
-  /** Records that the operation returns now, and has taken effect (`ok`) or certainly has not. */
+  /** Records that the operation returns now. It took effect (`ok`) or did not (`fail`). */
   complete(call: Call, output: Output, outcome: 'ok' | 'fail' = 'ok'): void {
     this.#pending.delete(call);
     this.#completed.push({ ...call, output, outcome, returnAt: this.#cluster.nowMs });

@@ -6,7 +6,7 @@ export const without = (nodes: readonly NodeId[], ...excluded: readonly NodeId[]
   nodes.filter((node) => !excluded.includes(node));
 
 /** The fields that `inspect()` returns on every node that runs Raft. */
-interface Member {
+interface RaftStatus {
   readonly role: 'follower' | 'candidate' | 'leader';
   readonly term: number;
 }
@@ -16,7 +16,7 @@ export function leaderAmong(cluster: Cluster, nodes: readonly NodeId[]): NodeId 
   let leader: { readonly node: NodeId; readonly term: number } | undefined;
   for (const node of nodes) {
     if (!cluster.isUp(node) || cluster.isPaused(node)) continue;
-    const { role, term = 0 } = (cluster.inspect(node) ?? {}) as Partial<Member>;
+    const { role, term = 0 } = (cluster.inspect(node) ?? {}) as Partial<RaftStatus>;
     if (role === 'leader' && term > (leader?.term ?? -1)) leader = { node, term };
   }
   return leader?.node;

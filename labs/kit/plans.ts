@@ -4,14 +4,16 @@ import type { Draw, NodeIds } from 'faultlab';
 /** The generator for each kind of step: `{ pause: (draw, ids) => ({ node: … }) }`. */
 export type StepGenerators = Readonly<Record<string, (draw: Draw, ids: NodeIds) => object>>;
 
-type GeneratedStep<D extends StepGenerators> = {
-  readonly [Kind in keyof D & string]: { readonly atMs: number; readonly do: Kind } & ReturnType<
-    D[Kind]
-  >;
-}[keyof D & string];
+type GeneratedStep<Generators extends StepGenerators> = {
+  readonly [Kind in keyof Generators & string]: {
+    readonly atMs: number;
+    readonly do: Kind;
+  } & ReturnType<Generators[Kind]>;
+}[keyof Generators & string];
 
-export const drawStep = <D extends StepGenerators>(
-  generators: D,
-  step: { readonly atMs: number; readonly do: keyof D & string },
+export const drawStep = <Generators extends StepGenerators>(
+  generators: Generators,
+  step: { readonly atMs: number; readonly do: keyof Generators & string },
   [draw, ids]: readonly [Draw, NodeIds],
-): GeneratedStep<D> => ({ ...step, ...generators[step.do]?.(draw, ids) }) as GeneratedStep<D>;
+): GeneratedStep<Generators> =>
+  ({ ...step, ...generators[step.do]?.(draw, ids) }) as GeneratedStep<Generators>;

@@ -28,16 +28,16 @@ export const failWithoutLeader = (cluster: Cluster, evidence: string): never =>
 export function monotonicApply(
   rule = 'A state machine goes forwards: each index is applied once in a life',
 ): Invariant {
-  const reached = new Map<NodeId, number>();
+  const lastApplied = new Map<NodeId, number>();
   return {
     name: 'forwards',
     onBoot(node) {
-      reached.set(node, 0);
+      lastApplied.set(node, 0);
     },
     onState(node, state, context) {
       const { applied = 0 } = (state ?? {}) as Partial<ReplicaState>;
-      const before = reached.get(node) ?? 0;
-      reached.set(node, applied);
+      const before = lastApplied.get(node) ?? 0;
+      lastApplied.set(node, applied);
       if (applied >= before) return;
       context.fail({
         kind: 'safety',

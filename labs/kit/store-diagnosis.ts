@@ -5,7 +5,7 @@
 import type { Diagnosis, FailedRun, TimelineEntry } from 'faultlab';
 
 import { between, type Exchange, LATE_MS, mentions, mergeRepeats } from './exchanges.ts';
-import { causeIn } from './store-causes.ts';
+import { findCause } from './store-causes.ts';
 import {
   type AppliedStep,
   type ClientCall,
@@ -30,7 +30,10 @@ export function timelineOf(
   const requests = calls.flatMap((call) => store.requestsOf(call).filter(isAccepted));
   const unacknowledged = calls.flatMap((call) => {
     const own = store.requestsOf(call);
-    if (own.some((step) => isOk(step) && !step.isLost) || !Number.isFinite(call.returnAtMs))
+    if (
+      own.some((request) => isOk(request) && !request.isLost) ||
+      !Number.isFinite(call.returnAtMs)
+    )
       return [];
     const why =
       own.length === 0 ? 'without a request' : `though none of ${own.length} requests got ok`;
@@ -47,21 +50,22 @@ export function suspectsOf({ finding: { core = [] } }: FailedRun, store: StoreTr
     .map(({ value }) => tokensOf(value));
   if (calls.some(({ method }) => method !== 'get')) return calls;
   const token =
-    first.find((word, i) => first.indexOf(word) < i) ??
-    second?.findLast((word) => first.includes(word)) ??
+    first.find((candidate, i) => first.indexOf(candidate) < i) ??
+    second?.findLast((candidate) => first.includes(candidate)) ??
     first.at(-1);
   return [...store.calls.filter(({ args }) => args.at(-1) === token), ...calls];
 }
 
 /**
- * Follows the operations through the log. `more` are other entries that may have touched their key.
+ * Follows the operations through the log. `relatedEntries` are other entries that may have touched
+ * their key.
  */
 export function diagnoseAnomaly(
   store: StoreTrace,
   calls: readonly ClientCall[],
-  more: readonly AppliedStep[] = [],
+  relatedEntries: readonly AppliedStep[] = [],
 ): Diagnosis {
-  const isMeanwhile = between(
+  const isDuringCalls = between(
     Math.min(...calls.map(({ atMs }) => atMs)),
     Math.max(...calls.map(({ returnAtMs }) => returnAtMs)),
   );
@@ -87,28 +91,31 @@ export function diagnoseAnomaly(
       .filter(({ node, index }) => node[0] === entry.node[0] && index < entry.index)
       .slice(-2);
   });
-  const entries = [...writes.flatMap(entriesOf), ...restores, ...appliedInstead, ...more].filter(
-    isMeanwhile,
-  );
-  const lags = requests.flatMap((exchange) => lagAt(store, exchange));
+  const entries = [
+    ...writes.flatMap(entriesOf),
+    ...restores,
+    ...appliedInstead,
+    ...relatedEntries,
+  ].filter(isDuringCalls);
+  const lags = requests.flatMap((exchange) => lagEntries(store, exchange));
   return {
     title: 'What became of these operations',
     moments: [...timelineOf(store, calls, [...beforeSkipped, ...entries]), ...lags],
-    lookAt: causeIn(store, calls),
+    lookAt: findCause(store, calls),
   };
 }
 
 /** A timeline entry for a get that a server answers while others in its group are ahead of it. */
-function lagAt(
+function lagEntries(
   store: StoreTrace,
   { to, args, atMs, arrivedMs = atMs, reply }: Exchange,
 ): TimelineEntry[] {
   if (reply === undefined || requestIn(args)?.operation.kind !== 'get') return [];
-  const ownAt = (ms: number) =>
+  const appliedIndexAt = (ms: number) =>
     store.applied.findLast((step) => step.node === to && step.atMs <= ms)?.index ?? 0;
   const ahead = store.entries.findLast((entry) => entry.node[0] === to[0] && entry.atMs <= atMs);
-  if (ahead === undefined || ahead.index <= ownAt(atMs)) return [];
-  const text = `${to} answers, having applied ${ownAt(reply.atMs)}; when the get was sent it was at ${ownAt(atMs)}, and ${ahead.node} at ${ahead.index}; ${store.describeHeartbeats(to, arrivedMs, reply.atMs)}`;
+  if (ahead === undefined || ahead.index <= appliedIndexAt(atMs)) return [];
+  const text = `${to} answers, having applied ${appliedIndexAt(reply.atMs)}; when the get was sent it was at ${appliedIndexAt(atMs)}, and ${ahead.node} at ${ahead.index}; ${store.describeHeartbeats(to, arrivedMs, reply.atMs)}`;
   return [{ atMs: reply.atMs, text }];
 }
 
@@ -135,14 +142,14 @@ function diagnoseDivergence(
       other.seq === request.seq
     );
   });
-  const same = groupEntries.find(
+  const matchingStep = groupEntries.find(
     ({ state, node }) => node !== diverged.node && state === diverged.state,
   );
-  const sameState = same
+  const sameStateRows = matchingStep
     ? [
         {
           atMs: diverged.atMs,
-          text: `${diverged.node} now holds what ${same.node} held after entry ${same.index}`,
+          text: `${diverged.node} now holds what ${matchingStep.node} held after entry ${matchingStep.index}`,
         },
       ]
     : [];
@@ -155,42 +162,44 @@ function diagnoseDivergence(
       between(first.atMs - 5, first.atMs)(exchange.reply),
   );
   // The internal steps that the group had in progress when the snapshot was taken.
-  const pending = groupEntries.filter(
+  const internalSteps = groupEntries.filter(
     ({ index, command }) => index <= diverged.index && command && !requestIn(command),
   );
   const restored = own.filter((step) => step.isRestored && step.atMs <= diverged.atMs).slice(-1);
   const steps = diverged.isRestored
-    ? store.timeline([], [...pending.slice(-2), diverged])
+    ? store.timeline([], [...internalSteps.slice(-2), diverged])
     : store.timeline(answered.slice(-2), [...earlier, ...restored, ...previous, first, diverged]);
   const lookAt = diverged.isRestored
-    ? whyRestoreDiverged(diverged, same)
-    : whyApplyDiverged(first, {
+    ? explainRestoreDivergence(diverged, matchingStep)
+    : explainApplyDivergence(first, {
         isRepeated: earlier.length > 0,
-        isFresh: restored.length === 0,
+        neverRestored: restored.length === 0,
       });
-  return { title, moments: [...steps, ...sameState], lookAt };
+  return { title, moments: [...steps, ...sameStateRows], lookAt };
 }
 
-/** `same` is the step at which another replica had the state that `diverged` restored. */
-function whyRestoreDiverged(
+/** `matchingStep` is where another replica had the state that `diverged` restored. */
+function explainRestoreDivergence(
   diverged: AppliedStep,
-  same: AppliedStep | undefined,
+  matchingStep: AppliedStep | undefined,
 ): string | undefined {
-  const offset = (same?.index ?? Number.POSITIVE_INFINITY) - diverged.index;
+  const offset = (matchingStep?.index ?? Number.POSITIVE_INFINITY) - diverged.index;
   if (Math.abs(offset) < 10)
-    return `the snapshot of index ${diverged.index} has the state after entry ${same?.index}: when is its text made, and which index goes with it?`;
-  return diverged.before !== undefined && diverged.state !== diverged.before && same === undefined
+    return `the snapshot of index ${diverged.index} has the state after entry ${matchingStep?.index}: when is its text made, and which index goes with it?`;
+  return diverged.before !== undefined &&
+    diverged.state !== diverged.before &&
+    matchingStep === undefined
     ? `${diverged.node} had a state of its own before: what does restore keep of that?`
     : undefined;
 }
 
-function whyApplyDiverged(
+function explainApplyDivergence(
   first: AppliedStep,
-  { isRepeated, isFresh }: { isRepeated: boolean; isFresh: boolean },
+  { isRepeated, neverRestored }: { isRepeated: boolean; neverRestored: boolean },
 ): string | undefined {
   if (isRepeated)
     return 'this request is in the log twice: which replicas notice that, and is it in apply?';
-  if (!isFresh) return undefined;
+  if (!neverRestored) return undefined;
   if (first.command === null)
     return `entry ${first.index} is no command, and ${first.node} holds more after it: what changes the state outside of apply?`;
   return undefined;
@@ -241,7 +250,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: 'The requests that led there',
         moments: timelineOf(store, keyCalls),
-        lookAt: causeIn(store, keyCalls),
+        lookAt: findCause(store, keyCalls),
       };
     }
     case 'not-logged':
@@ -249,7 +258,7 @@ export function diagnoseStore(run: FailedRun, store: StoreTrace): Diagnosis | un
       return {
         title: `The ${last.method} of ${last.client}`,
         moments: timelineOf(store, [last]),
-        lookAt: causeIn(store, [last]),
+        lookAt: findCause(store, [last]),
       };
     case 'no-answer':
       return lastRequests(

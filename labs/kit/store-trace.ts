@@ -40,8 +40,9 @@ export interface AppliedStep {
   readonly isRestored: boolean;
   /** Undefined if no message in the trace carries the command. */
   readonly command: unknown;
-  /** The digest of its keys; for a controller, the number of its configuration. */
+  /** The digest of the node's keys after this step, or a controller's configuration number. */
   readonly state: number;
+  /** The value of `state` before this step. Undefined for the first step after a boot. */
   readonly before: number | undefined;
   /** Whether this node is the first of its group to reach the index. */
   readonly isFirst: boolean;
@@ -58,7 +59,7 @@ export function requestIn(value: unknown): ClientRequest | undefined {
   return Object.values(value).map(requestIn).find(Boolean);
 }
 
-/** Whether a server took up the request, as opposed to a probe for the leader or the owner. */
+/** Whether a server handled the request. Probes for the leader or the owner do not count. */
 export const isAccepted = ({ arrivedMs, reply, args }: Exchange): boolean =>
   arrivedMs !== undefined &&
   (reply?.body as { error?: string } | undefined)?.error !== 'not-leader' &&
@@ -70,7 +71,7 @@ export const isOk = ({ reply }: Exchange): boolean =>
 export const hasEffect = ({ state, before }: AppliedStep): boolean => state !== before;
 
 /** Parses a command as JSON, or returns it unchanged if it is not JSON. */
-export function parseOrKeep(command: string | undefined): unknown {
+export function tryParseJson(command: string | undefined): unknown {
   try {
     return JSON.parse(command as string);
   } catch {
@@ -78,15 +79,15 @@ export function parseOrKeep(command: string | undefined): unknown {
   }
 }
 
-function appliedIn(trace: Trace): AppliedStep[] {
-  const all: AppliedStep[] = [];
-  const last = new Map<NodeId, AppliedStep>();
+function extractAppliedSteps(trace: Trace): AppliedStep[] {
+  const steps: AppliedStep[] = [];
+  const lastSteps = new Map<NodeId, AppliedStep>();
   /** The entries by group and index, as the latest leader sent them. */
-  const sent = new Map<string, { term: number; command: string }>();
-  const reached = new Set<string>();
+  const sentEntries = new Map<string, { term: number; command: string }>();
+  const appliedSlots = new Set<string>();
   for (const { atMs, node = '', kind, facts } of trace) {
     const slotOf = (index: number) => `${node[0]}${index}`;
-    if (kind === 'restart') last.delete(node);
+    if (kind === 'restart') lastSteps.delete(node);
     if (kind === 'send' && facts.method === 'appendEntries' && facts.wire.kind === 'request') {
       const { term, prevLogIndex, entries } = facts.wire.body as {
         term: number;
@@ -95,7 +96,7 @@ function appliedIn(trace: Trace): AppliedStep[] {
       };
       for (const [i, { command }] of entries.entries()) {
         const slot = slotOf(prevLogIndex + 1 + i);
-        if (term >= (sent.get(slot)?.term ?? 0)) sent.set(slot, { term, command });
+        if (term >= (sentEntries.get(slot)?.term ?? 0)) sentEntries.set(slot, { term, command });
       }
     }
     if (facts.emitted === undefined) continue;
@@ -104,19 +105,19 @@ function appliedIn(trace: Trace): AppliedStep[] {
       digest?: number;
       num: number;
     };
-    const isRestored = index > (last.get(node)?.index ?? 0) + 1;
-    const command = isRestored ? undefined : parseOrKeep(sent.get(slotOf(index))?.command);
-    const isFirst = !reached.has(slotOf(index));
-    const states = { state: digest ?? num, before: last.get(node)?.state };
+    const isRestored = index > (lastSteps.get(node)?.index ?? 0) + 1;
+    const command = isRestored ? undefined : tryParseJson(sentEntries.get(slotOf(index))?.command);
+    const isFirst = !appliedSlots.has(slotOf(index));
+    const states = { state: digest ?? num, before: lastSteps.get(node)?.state };
     const applied = { atMs, node, index, isRestored, command, isFirst, ...states };
-    reached.add(slotOf(index));
-    last.set(node, applied);
-    all.push(applied);
+    appliedSlots.add(slotOf(index));
+    lastSteps.set(node, applied);
+    steps.push(applied);
   }
-  return all;
+  return steps;
 }
 
-function callsIn(trace: Trace): ClientCall[] {
+function extractCalls(trace: Trace): ClientCall[] {
   const returns = new Map(
     trace
       .filter(({ kind }) => kind === 'return')
@@ -130,7 +131,8 @@ function callsIn(trace: Trace): ClientCall[] {
   });
 }
 
-export function carries(command: unknown, args: unknown): boolean {
+/** Whether a command contains the request in `args`: the same client and sequence number. */
+export function containsRequest(command: unknown, args: unknown): boolean {
   const [logged, requested] = [requestIn(command), requestIn(args)];
   return (
     requested !== undefined && logged?.client === requested.client && logged.seq === requested.seq
@@ -138,10 +140,10 @@ export function carries(command: unknown, args: unknown): boolean {
 }
 
 /** Parses the JSON objects that are embedded as strings in `json`, except for commands. */
-function statesIn(json: string): object[] {
+function embeddedStates(json: string): object[] {
   const strings = json.match(/"\{(?:\\.|[^"\\])*"/g) ?? [];
   return strings
-    .map((text) => parseOrKeep(parseOrKeep(text) as string))
+    .map((text) => tryParseJson(tryParseJson(text) as string))
     .filter(
       (value): value is object => typeof value === 'object' && value !== null && !requestIn(value),
     );
@@ -152,12 +154,12 @@ function statesIn(json: string): object[] {
  * `keys: 4, such as …; sessions: none`.
  */
 function describeSnapshot(trace: Trace, node: NodeId): string {
-  const strings = trace.flatMap(({ node: own, kind, facts: { request, wire } }) => {
-    if (own !== node) return [];
+  const strings = trace.flatMap(({ node: eventNode, kind, facts: { request, wire } }) => {
+    if (eventNode !== node) return [];
     if (kind === 'deliver' && wire?.method === 'installSnapshot') return JSON.stringify(wire.body);
     return request?.kind === 'write' ? request.data : [];
   });
-  const state = strings.map((text) => statesIn(text)[0]).findLast(Boolean);
+  const state = strings.map((text) => embeddedStates(text)[0]).findLast(Boolean);
   if (state === undefined) return '';
   const fields = Object.entries(state).map(([field, value]) => `${field}: ${describeField(value)}`);
   return `, whose text has ${fields.join('; ')}`;
@@ -194,16 +196,16 @@ export class StoreTrace {
   /** The first application of each log entry. */
   readonly entries: readonly AppliedStep[];
   readonly #trace: Trace;
-  readonly #gist: (value: unknown) => unknown;
+  readonly #summarize: (value: unknown) => unknown;
 
-  /** `gist` reduces a request, a reply or a command to what the reader needs. */
-  constructor({ trace }: FailedRun, gist = (value: unknown) => value) {
-    this.calls = callsIn(trace);
+  /** `summarize` reduces a request, a reply or a command to what the reader needs. */
+  constructor({ trace }: FailedRun, summarize = (value: unknown) => value) {
+    this.calls = extractCalls(trace);
     this.exchanges = exchangesOf(trace, (method) => !RAFT_METHODS.has(method));
-    this.applied = appliedIn(trace);
+    this.applied = extractAppliedSteps(trace);
     this.entries = this.applied.filter(({ isFirst }) => isFirst);
     this.#trace = trace;
-    this.#gist = gist;
+    this.#summarize = summarize;
   }
 
   callAt({ client, callAtMs }: { client: NodeId; callAtMs: number }): ClientCall[] {
@@ -239,15 +241,15 @@ export class StoreTrace {
     const replies = exchangesOf(this.#trace, (method) => method === 'appendEntries').filter(
       ({ from, reply, isLost }) => from === node && !isLost && reply && reply.atMs <= untilMs,
     );
-    const heard = new Set(replies.filter(between(fromMs)).map(({ to }) => to));
-    return `its heartbeats since the get came were answered by ${[...heard].join(', ') || 'nobody'}`;
+    const responders = new Set(replies.filter(between(fromMs)).map(({ to }) => to));
+    return `its heartbeats since the get came were answered by ${[...responders].join(', ') || 'nobody'}`;
   }
 
   #entryOf({ args, to, arrivedMs, reply }: Exchange): AppliedStep | undefined {
     if (arrivedMs === undefined || reply === undefined) return undefined;
     return this.applied
       .filter(between(arrivedMs, reply.atMs))
-      .find(({ node, command }) => node === to && carries(command, args));
+      .find(({ node, command }) => node === to && containsRequest(command, args));
   }
 
   #appliedEntry(applied: AppliedStep): TimelineEntry {
@@ -267,14 +269,14 @@ export class StoreTrace {
   /** `#7 append {key: "domi", value: "301."}` */
   #formatRequest(value: unknown): string {
     const request = requestIn(value);
-    if (request === undefined) return formatValue(this.#gist(value));
-    const { client, seq, operation, ...more } = this.#gist(request) as ClientRequest;
+    if (request === undefined) return formatValue(this.#summarize(value));
+    const { client, seq, operation, ...more } = this.#summarize(request) as ClientRequest;
     const { kind, ...fields } = operation;
     return `#${seq} ${kind} ${formatValue({ ...fields, ...more })}`;
   }
 
   #formatReply(body: unknown): string {
-    const { ok, error, ...rest } = (this.#gist(body) ?? {}) as Record<string, unknown>;
+    const { ok, error, ...rest } = (this.#summarize(body) ?? {}) as Record<string, unknown>;
     if (ok !== true) return typeof error === 'string' ? error : formatValue(body);
     return `ok ${formatValue(rest.result ?? rest)}`.replace(/^ok \{\}$/, 'ok');
   }

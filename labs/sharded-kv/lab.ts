@@ -2,7 +2,7 @@
 
 import { defineLab } from 'faultlab';
 import { invariants } from './checks/invariants.ts';
-import { view } from './checks/view.ts';
+import { observedState } from './checks/observed-state.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -47,7 +47,7 @@ export default defineLab({
   // Only clients get random names, because the contract fixes the rest: `k1` … are the controllers,
   // and `p1`, `p2`, `p3` are group `p`. The contract also bounds the clock offset.
   randomize: { names: ['c'], clocksApartMs: 0 },
-  prepare: (cluster) => void view(cluster),
+  prepare: (cluster) => void observedState(cluster),
   invariants,
   hunts,
   explain,

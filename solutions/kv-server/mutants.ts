@@ -328,8 +328,8 @@ export default defineMutants([
   lease('lease-without-end', {
     bug: 'A lock is free only when its holder gives it back.',
     by: 'D2',
-    find: 'nowMs - seen.sinceMs >= this.#leaseMs',
-    put: 'nowMs < seen.sinceMs',
+    find: 'nowMs - watch.sinceMs >= this.#leaseMs',
+    put: 'nowMs < watch.sinceMs',
   }),
   lease('lease-by-wall-clock', {
     bug: 'A client that waits measures the lease with Date.now().',
@@ -341,8 +341,8 @@ export default defineMutants([
   lease('renewal-not-seen', {
     bug: 'The lease is measured from when the waiter first saw it, whether it was renewed or not.',
     by: 'D3',
-    find: 'if (seen?.version !== version) seen = { version, sinceMs: nowMs };',
-    put: 'seen ??= { version, sinceMs: nowMs };',
+    find: 'if (watch?.version !== version) watch = { version, sinceMs: nowMs };',
+    put: 'watch ??= { version, sinceMs: nowMs };',
   }),
   lease('not-waited-for', {
     bug: 'The lock is taken from a holder that is alive.',

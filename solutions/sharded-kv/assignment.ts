@@ -8,11 +8,11 @@ type Owners = readonly (GroupId | null)[];
  * group. Ties are broken by name, never by randomness, a clock or the order of an object's keys.
  */
 export function shareOut(owners: Owners, groups: readonly GroupId[]): Owners {
-  const has = (group: GroupId) => owners.filter((owner) => owner === group).length;
+  const load = (group: GroupId) => owners.filter((owner) => owner === group).length;
   // The fullest groups get the remainder, which saves a move each.
-  const byLoad = [...groups].sort((a, b) => has(b) - has(a) || (a < b ? -1 : 1));
-  const [least, more] = [Math.floor(owners.length / groups.length), owners.length % groups.length];
-  const quota = new Map(byLoad.map((group, i) => [group, least + (i < more ? 1 : 0)]));
+  const byLoad = [...groups].sort((a, b) => load(b) - load(a) || (a < b ? -1 : 1));
+  const [base, extra] = [Math.floor(owners.length / groups.length), owners.length % groups.length];
+  const quota = new Map(byLoad.map((group, i) => [group, base + (i < extra ? 1 : 0)]));
   const kept = owners.map((owner) => {
     const left = owner === null ? 0 : (quota.get(owner) ?? 0);
     if (owner === null || left === 0) return null;

@@ -4,7 +4,7 @@
 import type { NodeId } from 'faultlab/node';
 import type { ShardContext, ShardRpcs } from './contract.ts';
 
-/** Longer than a commit takes, shorter than an election. */
+/** The RPC timeout: longer than a commit takes, and shorter than an election. */
 const REPLY_MS = 300;
 
 /** The last known leader of each group, keyed by the group's first node. */
@@ -22,13 +22,13 @@ export async function attempt<Method extends keyof ShardRpcs>(
 ): Promise<Awaited<ReturnType<ShardRpcs[Method]>> | null> {
   const [first = ''] = group;
   const target = leaders.get(first) ?? first;
-  const another = group[(group.indexOf(target) + 1) % group.length] as NodeId;
+  const nextNode = group[(group.indexOf(target) + 1) % group.length] as NodeId;
   try {
     const reply = await node.call(target, method, args, { timeoutMs: REPLY_MS });
-    if (!reply.ok && reply.error === 'not-leader') leaders.set(first, another);
+    if (!reply.ok && reply.error === 'not-leader') leaders.set(first, nextNode);
     return reply;
   } catch {
-    leaders.set(first, another);
+    leaders.set(first, nextNode);
     return null;
   }
 }

@@ -61,10 +61,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   readonly #controllers: readonly NodeId[];
   readonly #leaders: Leaders = new Map();
   /**
-   * The highest timestamp that this client has seen. Its own clock may be wrong, so is not
-   * included.
+   * The highest timestamp that this client has seen. Readings of its own clock do not count,
+   * because that clock may be wrong.
    */
-  #seen: Timestamp = 0;
+  #maxSeen: Timestamp = 0;
   #config = NO_CONFIG;
   #seq = 0;
 
@@ -106,7 +106,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    */
   async #readNow(keys: readonly string[]) {
     const until = (Date.now() + MAX_OFFSET_MS) * TICKS;
-    for (let at = Math.max(this.#seen, Date.now() * TICKS); ; ) {
+    for (let at = Math.max(this.#maxSeen, Date.now() * TICKS); ; ) {
       const { uncertain, ...read } = await this.#readAt(keys, at, until);
       this.#observe(at);
       if (uncertain === 0) return { at, ...read };
@@ -128,21 +128,21 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     const keys = [...new Set(steps.map(({ key }) => key))];
     for (;;) {
       const { at, values, versions } = await this.#readNow(keys);
-      const now = new Map(keys.map((key, i) => [key, values[i] as string]));
-      const seen = new Map(keys.map((key, i) => [key, versions[i] as Timestamp]));
+      const current = new Map(keys.map((key, i) => [key, values[i] as string]));
+      const reads = new Map(keys.map((key, i) => [key, versions[i] as Timestamp]));
       const written = new Set<string>();
       const results = steps.map((step) => {
-        const value = now.get(step.key) ?? '';
+        const value = current.get(step.key) ?? '';
         if (step.kind === 'get') return value;
-        now.set(step.key, value + step.value);
+        current.set(step.key, value + step.value);
         written.add(step.key);
         return null;
       });
       const [first] = written;
       if (first === undefined) return { at, values: results };
-      const whole = { reads: [...seen], writes: [...now].filter(([key]) => written.has(key)) };
+      const all = { reads: [...reads], writes: [...current].filter(([key]) => written.has(key)) };
       const parts = [...this.#byShard(keys).values()].map((own) =>
-        restrict(whole, (key) => own.includes(key)),
+        restrict(all, (key) => own.includes(key)),
       );
       const anchor = shardIn(this.#config, first);
       const attempt = { id: `${this.#node.id}/${this.#seq + 1}`, anchor };
@@ -156,10 +156,10 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
 
   /** Resolves to each participant's earliest commit timestamp, or undefined where it voted no. */
   async prepare(attempt: Attempt, part: TransactionPart): Promise<(Timestamp | undefined)[]> {
-    const promises = await this.#perShard(keysOf(part), (own) => {
+    const votes = await this.#perShard(keysOf(part), (own) => {
       return { kind: 'prepare', attempt, part: restrict(part, (key) => own.includes(key)) };
     });
-    return promises.map(([, { at }]) => at);
+    return votes.map(([, { at }]) => at);
   }
 
   async decide(attempt: Attempt, part: TransactionPart, at: Timestamp | null): Promise<void> {
@@ -171,7 +171,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
   }
 
   #observe(at: Timestamp): void {
-    this.#seen = Math.max(this.#seen, at);
+    this.#maxSeen = Math.max(this.#maxSeen, at);
   }
 
   /** Sends one read to each shard. `uncertain` is 0 if all of them returned values. */
@@ -205,12 +205,12 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
    */
   async #perShard(
     keys: readonly string[],
-    about: (own: readonly string[]) => Operation,
+    makeOperation: (own: readonly string[]) => Operation,
     skewsMax?: number,
   ): Promise<(readonly [own: readonly string[], result: Result])[]> {
     const pending = [...this.#byShard(keys).values()].map(async (own) => {
-      const result = await this.#request(about(own), skewsMax);
-      if (result === undefined) return this.#perShard(own, about, skewsMax);
+      const result = await this.#request(makeOperation(own), skewsMax);
+      if (result === undefined) return this.#perShard(own, makeOperation, skewsMax);
       return [[own, result] as const];
     });
     return (await Promise.all(pending)).flat();
@@ -261,7 +261,7 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
     operation: Operation,
     skewsMax = Number.POSITIVE_INFINITY,
   ): Promise<Result | undefined> {
-    const numbered = { ...this.#numbered(operation), after: this.#seen };
+    const numbered = { ...this.#numbered(operation), after: this.#maxSeen };
     let skews = 0;
     for (let count = 1; ; count++) {
       const shard = shardOfRequest(this.#config, operation);
@@ -278,8 +278,8 @@ export default class Client implements Kv, Operator, TimedKv, TransactionalKv {
         if (reply?.error === 'too-old') throw new Error(`the versions of that time are gone`);
         if (reply?.error === 'clock-skew' && ++skews >= skewsMax)
           throw new Error(`clock skew: ${owner} says that its clock and this one are far apart`);
-        const isLost = reply === null || reply.error === 'not-leader';
-        if (isLost && count % nodes.length !== 0) continue;
+        const missedLeader = reply === null || reply.error === 'not-leader';
+        if (missedLeader && count % nodes.length !== 0) continue;
       }
       if (count > 1) await sleep(PAUSE_MS);
       await this.#refresh();

@@ -25,7 +25,7 @@ export default defineMutants([
     bug: 'Which group gets one shard more is decided by name, not by which has it already.',
     by: 'A2',
     id: 'H19',
-    find: 'has(b) - has(a) || (a < b ? -1 : 1)',
+    find: 'load(b) - load(a) || (a < b ? -1 : 1)',
     put: 'a < b ? -1 : 1',
   }),
   assignment('newcomers-get-nothing', {
@@ -39,8 +39,8 @@ export default defineMutants([
     by: 'A3',
     id: 'K24',
     common: true,
-    find: 'has(b) - has(a) || (a < b ? -1 : 1)',
-    put: 'has(b) - has(a) || (Math.random() < 0.5 ? -1 : 1)',
+    find: 'load(b) - load(a) || (a < b ? -1 : 1)',
+    put: 'load(b) - load(a) || (Math.random() < 0.5 ? -1 : 1)',
   }),
   assignment('all-may-leave', {
     bug: 'The last group may leave.',
@@ -115,8 +115,8 @@ export default defineMutants([
   assignment('more-groups-than-shards', {
     bug: 'With more groups than shards, a group may keep two while others have none.',
     by: 'A2',
-    find: 'least + (i < more ? 1 : 0)',
-    put: 'least === 0 ? 2 : least + (i < more ? 1 : 0)',
+    find: 'base + (i < extra ? 1 : 0)',
+    put: 'base === 0 ? 2 : base + (i < extra ? 1 : 0)',
   }),
   controller('only-the-last-change-is-known', {
     bug: 'A change counts as repeated only if it has the very last number, so a late copy is made again.',
@@ -262,7 +262,7 @@ export default defineMutants([
     by: 'C3',
     id: 'H01',
     common: true,
-    find: 'if (shard === undefined) return this.#refusal(at) as Refusal;',
+    find: 'if (shard === undefined) return this.#refusal(id) as Refusal;',
     put: 'if (shard === undefined) return { ok: true, result: {} };',
   }),
   server('serves-before-it-has', {
@@ -337,7 +337,7 @@ export default defineMutants([
       {
         file: 'server.ts',
         find: `    for (const arrival of this.#awaited.values())
-      this.#jobs.begin(\`fetch \${nameOf(arrival)}\`, () => this.#fetch(arrival));
+      this.#jobs.begin(\`fetch \${moveId(arrival)}\`, () => this.#fetch(arrival));
 `,
         replace: '',
       },
@@ -370,8 +370,8 @@ export default defineMutants([
     bug: 'A delete names the shard, but not the configuration in which it went.',
     by: 'C9',
     id: 'H15',
-    find: 'return this.#leaving.delete(nameOf(order));',
-    put: "for (const name of this.#leaving.keys())\n          if (name.split('/')[1] === String(order.shard)) this.#leaving.delete(name);\n        return true;",
+    find: 'return this.#leaving.delete(moveId(entry));',
+    put: "for (const name of this.#leaving.keys())\n          if (name.split('/')[1] === String(entry.shard)) this.#leaving.delete(name);\n        return true;",
   }),
   server('served-until-fetched', {
     bug: 'While a shard is on its way, the new owner answers gets with what it has: nothing.',
@@ -397,8 +397,8 @@ export default defineMutants([
     bug: 'When a group refuses, the client begins anew, with another number.',
     by: 'C4',
     id: 'H20',
-    find: "const isLost = reply === null || reply.error === 'not-leader';",
-    put: "const isLost = reply === null || reply.error === 'not-leader';\n        if (reply?.error === 'wrong-group') Object.assign(numbered, { seq: ++this.#seq });",
+    find: "const missedLeader = reply === null || reply.error === 'not-leader';",
+    put: "const missedLeader = reply === null || reply.error === 'not-leader';\n        if (reply?.error === 'wrong-group') Object.assign(numbered, { seq: ++this.#seq });",
   }),
   server('leaving-not-in-snapshot', {
     bug: 'The snapshot of a replica holds the shards that it serves, but not those that are to be fetched.',
@@ -470,8 +470,8 @@ export default defineMutants([
     bug: 'A group gives no shard away while it waits for one.',
     by: 'D3',
     id: 'H16',
-    find: '    const state = this.#leaving.get(nameOf(move));',
-    put: '    const state = this.#awaited.size > 0 ? undefined : this.#leaving.get(nameOf(move));',
+    find: '    const state = this.#leaving.get(moveId(move));',
+    put: '    const state = this.#awaited.size > 0 ? undefined : this.#leaving.get(moveId(move));',
   }),
   client('lost-without-controllers', {
     bug: 'A client that is refused goes on only when a controller has answered.',
@@ -497,7 +497,7 @@ export default defineMutants([
   server('arrivals-never-forgotten', {
     bug: 'A group announces forever that it has a shard.',
     by: 'D7',
-    find: '        return this.#arrived.delete(nameOf(order));',
+    find: '        return this.#arrived.delete(moveId(entry));',
     put: '        return false;',
   }),
   jobs('fetched-again-and-again', {
@@ -605,7 +605,7 @@ export default defineMutants([
     bug: 'The client does not tell the server which times it has seen.',
     by: 'E2',
     common: true,
-    find: 'after: this.#seen };',
+    find: 'after: this.#maxSeen };',
     put: 'after: 0 };',
   }),
   server('observes-nothing', {
@@ -618,21 +618,21 @@ export default defineMutants([
     bug: 'No server compares its clock with that of the client.',
     by: 'E6',
     common: true,
-    find: 'if (isFuture || isFar)',
-    put: 'if (isFuture && isFar && nowMs < 0)',
+    find: 'if (isFuture || isSkewed)',
+    put: 'if (isFuture && isSkewed && nowMs < 0)',
   }),
   server('believes-any-time', {
     bug: 'A server compares clocks, but believes any time that a client has seen or asks for.',
     by: 'E6',
     common: true,
-    find: 'if (isFuture || isFar)',
-    put: 'if (isFar || (isFuture && isFar))',
+    find: 'if (isFuture || isSkewed)',
+    put: 'if (isSkewed || (isFuture && isSkewed))',
   }),
   server('only-who-is-ahead-is-refused', {
     bug: 'A client is refused when its clock is ahead, and not when it is behind.',
     by: 'E6',
-    find: 'Math.abs(mine - nowMs) > MAX_OFFSET_MS',
-    put: 'nowMs - mine > MAX_OFFSET_MS',
+    find: 'Math.abs(localMs - nowMs) > MAX_OFFSET_MS',
+    put: 'nowMs - localMs > MAX_OFFSET_MS',
   }),
   shard('read-times-not-saved', {
     bug: 'The snapshot holds all versions, but not the time up to which the shard was read.',
@@ -772,8 +772,8 @@ export default defineMutants([
     bug: 'A put or an append writes to a key that a transaction is about to write.',
     by: 'F8',
     common: true,
-    find: 'if (transactions[isBusy](operation.key)) return LOCKED;',
-    put: 'if (isRead && transactions[isBusy](operation.key)) return LOCKED;',
+    find: 'if (transactions[lockCheck](operation.key)) return LOCKED;',
+    put: 'if (isRead && transactions[lockCheck](operation.key)) return LOCKED;',
   }),
   shard('writes-what-was-read', {
     bug: 'A put or an append writes to a key that an open transaction has read.',
@@ -865,7 +865,7 @@ export default defineMutants([
     by: 'G1',
     find: 'if (half !== undefined) this.#shards.set(split.shard, half);\n      return;',
     put: `const arrival = { num: config.num, shard: split.shard, from: config.groups[this.#group] ?? [] };
-      if (half !== undefined) this.#leaving.set(nameOf(arrival), half.save());
+      if (half !== undefined) this.#leaving.set(moveId(arrival), half.save());
       if (half !== undefined) this.#awaited.set(split.shard, arrival);
       return;`,
   }),
@@ -941,8 +941,8 @@ export default defineMutants([
   shard('promised-unasked', {
     bug: 'A part that has promised once says so again, even about other keys.',
     by: 'G4',
-    find: 'return keysOf(part).every((key) => has.has(key)) ? { at: known.at } : { done: false };',
-    put: 'return { at: has.size > 0 ? known.at : 0 };',
+    find: 'return keysOf(part).every((key) => prepared.has(key)) ? { at: known.at } : { done: false };',
+    put: 'return { at: prepared.size > 0 ? known.at : 0 };',
   }),
   client('grouped-once', {
     bug: 'A client that was refused asks for the same keys in one request again, though they are in two shards by now.',

@@ -67,7 +67,7 @@ interface Arrival extends MoveArgs {
 const refuse = (error: Refusal['error']): Refusal => ({ ok: false, error });
 const replyOf = (result: Result | Refusal): Reply =>
   'error' in result ? result : { ok: true, result };
-const nameOf = ({ num, shard }: MoveArgs) => `${num}/${shard}`;
+const moveId = ({ num, shard }: MoveArgs) => `${num}/${shard}`;
 
 export default class Server implements ShardServer {
   readonly #node: ShardContext;
@@ -83,7 +83,7 @@ export default class Server implements ShardServer {
   #config = NO_CONFIG;
   /** The shards that are served. */
   #shards = new Map<Shard, ShardState>();
-  /** Frozen copies of what this group owned before configuration `num`. */
+  /** Frozen copies of the shards that this group has given away, keyed by `moveId`. */
   #leaving = new Map<string, string>();
   /** Shards of this configuration that are not here yet. */
   #awaited = new Map<Shard, Arrival>();
@@ -134,11 +134,11 @@ export default class Server implements ShardServer {
    * late message.
    */
   #clockRefusal({ nowMs, after = 0, operation }: RequestArgs): Refusal | undefined {
-    const mine = Date.now();
+    const localMs = Date.now();
     const times = operation.kind === 'read' ? [after, operation.at] : [after];
-    const isFuture = times.some((time) => time > (mine + MAX_OFFSET_MS) * TICKS);
-    const isFar = nowMs !== undefined && Math.abs(mine - nowMs) > MAX_OFFSET_MS;
-    if (isFuture || isFar) return refuse('clock-skew');
+    const isFuture = times.some((time) => time > (localMs + MAX_OFFSET_MS) * TICKS);
+    const isSkewed = nowMs !== undefined && Math.abs(localMs - nowMs) > MAX_OFFSET_MS;
+    if (isFuture || isSkewed) return refuse('clock-skew');
     for (const time of times) this.#clock.observe(time);
     return undefined;
   }
@@ -165,32 +165,32 @@ export default class Server implements ShardServer {
   // ── The state machine ─────────────────────────────────────────────────────────────────────────
 
   apply(command: unknown): unknown {
-    const order = command as Command;
-    switch (order.kind) {
+    const entry = command as Command;
+    switch (entry.kind) {
       case 'request':
-        return this.#execute(order.args, order.now);
+        return this.#execute(entry.args, entry.now);
       case 'config':
-        return this.#configure(order.config);
+        return this.#configure(entry.config);
       case 'install':
-        return this.#install(order);
+        return this.#install(entry);
       case 'delete':
-        return this.#leaving.delete(nameOf(order));
+        return this.#leaving.delete(moveId(entry));
       case 'forget':
-        return this.#arrived.delete(nameOf(order));
+        return this.#arrived.delete(moveId(entry));
       case 'conclude':
-        return this.#shards.get(order.attempt.anchor)?.conclude(order.attempt, order.at);
+        return this.#shards.get(entry.attempt.anchor)?.conclude(entry.attempt, entry.at);
       case 'end':
         return this.#shards
-          .get(order.attempt.anchor)
-          ?.transactions.records.delete(order.attempt.id);
+          .get(entry.attempt.anchor)
+          ?.transactions.records.delete(entry.attempt.id);
     }
   }
 
   /** The shard may have moved since the proposal: only ownership at this entry counts. */
   #execute(args: RequestArgs, now: Timestamp): Reply {
-    const at = this.#shardOf(args.operation);
-    const shard = at === undefined ? undefined : this.#shards.get(at);
-    if (shard === undefined) return this.#refusal(at) as Refusal;
+    const id = this.#shardOf(args.operation);
+    const shard = id === undefined ? undefined : this.#shards.get(id);
+    if (shard === undefined) return this.#refusal(id) as Refusal;
     return replyOf(shard.execute(args, now));
   }
 
@@ -213,7 +213,7 @@ export default class Server implements ShardServer {
       const move = { num: config.num, shard };
       if (owner === from) continue;
       if (from === this.#group) {
-        this.#leaving.set(nameOf(move), (this.#shards.get(shard) as ShardState).save());
+        this.#leaving.set(moveId(move), (this.#shards.get(shard) as ShardState).save());
         this.#shards.delete(shard);
       } else if (owner === this.#group) {
         if (from === null) this.#shards.set(shard, new ShardState());
@@ -227,7 +227,7 @@ export default class Server implements ShardServer {
     if (arrival === undefined || arrival.num !== num) return; // It came late, or twice.
     this.#awaited.delete(shard);
     this.#shards.set(shard, new ShardState(state));
-    this.#arrived.set(nameOf(arrival), arrival);
+    this.#arrived.set(moveId(arrival), arrival);
   }
 
   /** Replies as soon as the transaction is decided. The participants are told in the background. */
@@ -249,9 +249,9 @@ export default class Server implements ShardServer {
   #tick(): void {
     if (!this.#log.isLeader) return;
     for (const arrival of this.#awaited.values())
-      this.#jobs.begin(`fetch ${nameOf(arrival)}`, () => this.#fetch(arrival));
+      this.#jobs.begin(`fetch ${moveId(arrival)}`, () => this.#fetch(arrival));
     for (const arrival of this.#arrived.values())
-      this.#jobs.begin(`delete ${nameOf(arrival)}`, () => this.#delete(arrival));
+      this.#jobs.begin(`delete ${moveId(arrival)}`, () => this.#delete(arrival));
     if (this.#awaited.size === 0) this.#jobs.begin('config', () => this.#advance());
     this.#coordinator.tick(this.#shards);
   }
@@ -277,7 +277,7 @@ export default class Server implements ShardServer {
 
   /** A frozen copy is the same on all replicas that have it, so any of them may return it. */
   #onFetch(move: MoveArgs): { readonly ok: true; readonly state: string } | Refusal {
-    const state = this.#leaving.get(nameOf(move));
+    const state = this.#leaving.get(moveId(move));
     return state === undefined ? refuse('not-leader') : { ok: true, state };
   }
 

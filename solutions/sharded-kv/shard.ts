@@ -129,8 +129,8 @@ export class ShardState {
       return {};
     }
     const isRead = operation.kind === 'get';
-    const isBusy = isRead ? 'willWrite' : 'isLocked';
-    if (transactions[isBusy](operation.key)) return LOCKED;
+    const lockCheck = isRead ? 'willWrite' : 'isLocked';
+    if (transactions[lockCheck](operation.key)) return LOCKED;
     const result = this.#perform(operation, now);
     this.#sessions.set(client, { seq, result });
     return result;
@@ -186,8 +186,8 @@ export class ShardState {
     const known = this.transactions.promised.get(attempt.id);
     if (known !== undefined) {
       // After a split, a second coordinator may ask for more keys than were prepared.
-      const has = new Set(keysOf(known.part));
-      return keysOf(part).every((key) => has.has(key)) ? { at: known.at } : { done: false };
+      const prepared = new Set(keysOf(known.part));
+      return keysOf(part).every((key) => prepared.has(key)) ? { at: known.at } : { done: false };
     }
     const readsAreCurrent = part.reads.every(([key, version]) => version === this.#versionOf(key));
     if (!readsAreCurrent || !this.transactions.isFree(part)) return { done: false };

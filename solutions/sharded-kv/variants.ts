@@ -23,7 +23,7 @@ const assignment = (find: string, replace: string) => ({ file: 'assignment.ts', 
 /** A transaction sees what its client has seen, but may miss other clients' latest writes. */
 export const READS_AT_ITS_OWN_TIME = client(
   'const { at, values, versions } = await this.#readNow(keys);',
-  `const at = Math.max(this.#seen, Date.now() * TICKS);
+  `const at = Math.max(this.#maxSeen, Date.now() * TICKS);
       const { values, versions } = await this.#readAt(keys, at);
       this.#observe(at);`,
 );
@@ -62,8 +62,8 @@ const variants: readonly Variant[] = [
   ]),
   vary('only-the-leader-gives', 'Only the leader of a group gives a frozen shard away.', [
     server(
-      'const state = this.#leaving.get(nameOf(move));',
-      'const state = this.#log.isLeader ? this.#leaving.get(nameOf(move)) : undefined;',
+      'const state = this.#leaving.get(moveId(move));',
+      'const state = this.#log.isLeader ? this.#leaving.get(moveId(move)) : undefined;',
     ),
   ]),
   vary(
@@ -72,7 +72,7 @@ const variants: readonly Variant[] = [
     [
       server(
         "const done = await this.#submit({ kind: 'delete', num, shard });",
-        `if (this.#config.num >= num && this.#log.isLeader && !this.#leaving.has(nameOf({ num, shard })))
+        `if (this.#config.num >= num && this.#log.isLeader && !this.#leaving.has(moveId({ num, shard })))
       return { ok: true };
     const done = await this.#submit({ kind: 'delete', num, shard });`,
       ),

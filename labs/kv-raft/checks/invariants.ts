@@ -8,28 +8,31 @@ import type { KvRaftContract } from './types.ts';
 
 /** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
 function sameStatePerIndex(): Invariant<KvRaftContract> {
-  const first = new Map<number, Reached & { readonly node: NodeId; readonly atMs: number }>();
+  const firstReports = new Map<
+    number,
+    Reached & { readonly node: NodeId; readonly atMs: number }
+  >();
   return {
     name: 'one-state',
-    onEmit(node, name, reached, context) {
+    onEmit(node, name, report, context) {
       if (name !== 'applied' && name !== 'restored') return;
 
-      const { index, keys, digest } = reached;
-      const earlier = first.get(index);
+      const { index, keys, digest } = report;
+      const earlier = firstReports.get(index);
       if (earlier === undefined) {
-        first.set(index, { ...reached, node, atMs: context.nowMs });
+        firstReports.set(index, { ...report, node, atMs: context.nowMs });
         return;
       }
       if (earlier.digest === digest) return;
       const isRestored = name === 'restored';
       const when = isRestored ? `with the snapshot of index ${index}` : `after index ${index}`;
-      const mine = keys === earlier.keys ? 'other keys or values' : formatKeyCount(keys);
-      const theirs = keys === earlier.keys ? 'did' : `held ${formatKeyCount(earlier.keys)}`;
+      const ownKeys = keys === earlier.keys ? 'other keys or values' : formatKeyCount(keys);
+      const earlierKeys = keys === earlier.keys ? 'did' : `held ${formatKeyCount(earlier.keys)}`;
       context.fail({
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log hold the same keys (Raft §2)',
-        evidence: `${when}, ${node} holds ${mine} at ${formatSeconds(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${theirs} at ${formatSeconds(earlier.atMs)}`,
+        evidence: `${when}, ${node} holds ${ownKeys} at ${formatSeconds(context.nowMs)}${keys === earlier.keys ? ' than' : ';'} ${earlier.node} ${earlierKeys} at ${formatSeconds(earlier.atMs)}`,
         lookAt: isRestored
           ? 'what does the text of the snapshot hold, and what does restore make of it?'
           : 'what does apply use that is not in the log, and what changes the keys before it is called or after it has returned?',

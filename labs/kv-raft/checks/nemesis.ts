@@ -2,7 +2,7 @@
 
 import type { Actions, Cluster, Draw, NodeIds, StepOf } from 'faultlab';
 import { leaderFaults, onLeader, powerFailure } from '../../kit/faults.ts';
-import { ask, drawOperations, type OperationOptions } from './operations.ts';
+import { drawOperations, invokeOperation, type OperationOptions } from './operations.ts';
 import type { KvRaftContract } from './types.ts';
 import { kvWorkload } from './workload.ts';
 
@@ -10,7 +10,7 @@ const leader = (cluster: Cluster<KvRaftContract>) => kvWorkload(cluster).leader(
 
 /** The actions of random plans. Each fault hits the current leader. */
 export const actions = {
-  ask,
+  ask: invokeOperation,
   ...leaderFaults(leader),
   skewLeader: onLeader(leader, (cluster, node, forMs) => {
     cluster.jumpClock(node, forMs * -20);

@@ -15,9 +15,9 @@ import { kvWorkload } from './workload.ts';
 export interface OperationOptions {
   readonly durationMs: number;
   /** @default 2 */
-  readonly keys?: number;
+  readonly keyCount?: number;
   /** The share of gets. @default 0.4 */
-  readonly reads?: number;
+  readonly readShare?: number;
 }
 
 export interface OperationStep {
@@ -27,23 +27,32 @@ export interface OperationStep {
 }
 
 /** The action of an `ask` step. */
-export function ask(cluster: Cluster<KvRaftContract>, { client, kind, key }: OperationStep): void {
+export function invokeOperation(
+  cluster: Cluster<KvRaftContract>,
+  { client, kind, key }: OperationStep,
+): void {
   const workload = kvWorkload(cluster);
-  // A client has one operation at a time: a step that comes meanwhile is skipped.
+  // A client runs one operation at a time, so the step is skipped if the client is busy.
   if (workload.isBusy(client)) return;
   workload[kind](client, randomName(cluster, key));
 }
 
-/** Draws `ask` steps for all clients, starting when a leader can have been elected. */
+/** Draws `ask` steps for all clients, starting at the earliest time at which a leader may exist. */
 export function drawOperations(
   [draw, ids]: readonly [Draw, NodeIds],
-  { durationMs, keys = 2, reads = 0.4 }: OperationOptions,
+  { durationMs, keyCount = 2, readShare = 0.4 }: OperationOptions,
 ) {
-  const steps: StepOf<{ ask: typeof ask }>[] = [];
+  const steps: StepOf<{ ask: typeof invokeOperation }>[] = [];
   const clients = clientsOf(ids);
   for (let atMs = 200; atMs < durationMs; atMs += draw.int(4, 24)) {
-    const kind = draw.chance(reads) ? 'get' : draw.chance(0.2) ? 'put' : 'append';
-    steps.push({ atMs, do: 'ask', client: draw.pick(clients), kind, key: `k${draw.int(1, keys)}` });
+    const kind = draw.chance(readShare) ? 'get' : draw.chance(0.2) ? 'put' : 'append';
+    steps.push({
+      atMs,
+      do: 'ask',
+      client: draw.pick(clients),
+      kind,
+      key: `k${draw.int(1, keyCount)}`,
+    });
   }
   return steps;
 }

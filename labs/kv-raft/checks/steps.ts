@@ -21,10 +21,10 @@ export const dropReplies = (cluster: Cluster<KvRaftContract>, count: number) =>
 
 /** Delays the next request of this kind until its client has retried and moved on. */
 export function delayNextRequest(cluster: Cluster<KvRaftContract>, kind: Operation['kind']): void {
-  let dump = 0;
+  let delayedCount = 0;
   cluster.filter((message) => {
-    if (!isRequest(message) || kindOf(message) !== kind || dump > 0) return undefined;
-    dump++;
+    if (!isRequest(message) || kindOf(message) !== kind || delayedCount > 0) return undefined;
+    delayedCount++;
     cluster.note(`the ${kind} of ${message.from} to ${message.to} takes 1.8 s`);
     return 1800;
   });

@@ -15,11 +15,11 @@ import { hasWritten, resultOf } from '../../kit/store-results.ts';
 import type { LogIndex, Operation, Result } from '../contract.ts';
 import type { KvRaftContract } from './types.ts';
 
-/** Allows a connected majority an election with split votes, and the client a few attempts. */
+/** Long enough for an election with split votes and a few attempts by the client. */
 export const ANSWER_WITHIN_MS = 6000;
 const ELECTION_WITHIN_MS = 4000;
 const CONVERGE_WITHIN_MS = 3000;
-/** How long an isolated leader is given to answer a put, which it must not do. */
+/** How long the grader waits to confirm that an isolated leader does not answer a put. */
 const ISOLATION_MS = 100;
 
 interface PendingCall {
@@ -27,7 +27,7 @@ interface PendingCall {
   readonly input: Operation;
   readonly callAt: number;
   /** The highest index that any server had applied at the invocation. */
-  readonly applied: LogIndex;
+  readonly appliedAtCall: LogIndex;
 }
 
 export function describeOperation(input: Operation): string {
@@ -48,22 +48,22 @@ export class KvWorkload {
   readonly #history: HistoryRecorder<PendingCall, Result>;
   /** Random key names, which a submission cannot know in advance. */
   readonly keys: readonly [string, string, string, string];
-  #values: number;
-  #applied: LogIndex = 0;
+  #lastValue: number;
+  #highestApplied: LogIndex = 0;
 
   constructor(cluster: Cluster<KvRaftContract>) {
     this.#cluster = cluster;
     this.#history = new HistoryRecorder(cluster);
     const key = (name: string) => randomName(cluster, name);
     this.keys = [key('x'), key('y'), key('z'), key('w')];
-    this.#values = cluster.draw.int(100, 400);
+    this.#lastValue = cluster.draw.int(100, 400);
     cluster.onEmit((_node, name, value) => {
-      if (name === 'applied') this.#applied = Math.max(this.#applied, value.index);
+      if (name === 'applied') this.#highestApplied = Math.max(this.#highestApplied, value.index);
     });
   }
 
   /** How many operations have ended. */
-  get answered(): number {
+  get completedCount(): number {
     return this.#history.completed.length;
   }
 
@@ -83,7 +83,7 @@ export class KvWorkload {
 
   /** A unique token. No token is a substring of another. */
   newValue(): string {
-    return `${++this.#values}.`;
+    return `${++this.#lastValue}.`;
   }
 
   get(client: NodeId, key: string, then?: (result: Result) => void): void {
@@ -103,7 +103,7 @@ export class KvWorkload {
       client,
       input,
       callAt: this.#cluster.nowMs,
-      applied: this.#applied,
+      appliedAtCall: this.#highestApplied,
     };
     this.#history.invoke(call);
     // The method is chosen at run time, and its result is validated below.
@@ -119,8 +119,8 @@ export class KvWorkload {
   }
 
   /** An entry proposed after the invocation has a higher index than any applied before it. */
-  #expectLogged({ client, input, callAt, applied }: PendingCall): void {
-    this.#cluster.expect(this.#applied > applied, {
+  #expectLogged({ client, input, callAt, appliedAtCall }: PendingCall): void {
+    this.#cluster.expect(this.#highestApplied > appliedAtCall, {
       kind: 'safety',
       ruleId: 'not-logged',
       rule: 'What changes the state comes out of the log: a write is answered once its entry has been applied (handout, The contract)',
@@ -131,8 +131,8 @@ export class KvWorkload {
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: Operation, withinMs = ANSWER_WITHIN_MS): Result {
-    const ask = (then: (result: Result) => void) => this.invoke(client, input, then);
-    return awaitResult(this.#cluster, withinMs, ask) ?? this.#failUnanswered(withinMs);
+    const start = (then: (result: Result) => void) => this.invoke(client, input, then);
+    return awaitResult(this.#cluster, withinMs, start) ?? this.#failUnanswered(withinMs);
   }
 
   /** Puts a new value, waits for the completion, and returns the value. */
@@ -173,40 +173,40 @@ export class KvWorkload {
       ruleId: 'no-answer',
       rule: 'Every operation ends while a majority of the servers can be reached (contract, Kv)',
       evidence: `${this.#history.pending.size} open for ${withinMs} ms, the first is ${what}: ${stage}; ${this.describe()}${first ? this.#cluster.describeSilence(first.client) : ''}`,
-      lookAt: this.#whyUnanswered(first),
+      lookAt: this.#explainUnanswered(first),
     });
   }
 
-  #whyUnanswered(call: PendingCall | undefined): string {
+  #explainUnanswered(call: PendingCall | undefined): string {
     if (call === undefined || this.#cluster.describeSilence(call.client) !== '')
       return 'the client has stopped asking: what does it wait for, and for how long?';
     if (call.input.kind === 'get')
       return 'does the client get to the leader, and what does a get wait for there?';
-    return this.#applied > call.applied
+    return this.#highestApplied > call.appliedAtCall
       ? 'entries were applied meanwhile: does the client get to the leader, and who answers it once its entry is applied?'
       : 'nothing was applied meanwhile: does the client get to the leader, and does that propose its request?';
   }
 
   /**
-   * Runs each client in a closed loop on the first `keys` keys for `ms`. Writes use unique tokens,
-   * so that a get reveals which puts and appends it has seen.
+   * Runs each client in a closed loop on the first `keyCount` keys for `ms`. Writes use unique
+   * tokens, so that a get reveals which puts and appends it has seen.
    */
   runRandomClients(
     ms: number,
     {
       clients = this.#cluster.clients,
-      keys = 2,
-      reads = 0.4,
-    }: { clients?: readonly NodeId[]; keys?: number; reads?: number } = {},
+      keyCount = 2,
+      readShare = 0.4,
+    }: { clients?: readonly NodeId[]; keyCount?: number; readShare?: number } = {},
   ): void {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
-      const key = draw.pick(this.keys.slice(0, keys));
-      const again = () => this.#cluster.after(draw.int(1, 40), next);
-      if (draw.chance(reads)) this.get(client, key, again);
-      else if (draw.chance(0.2)) this.put(client, key, this.newValue(), again);
-      else this.append(client, key, this.newValue(), again);
+      const key = draw.pick(this.keys.slice(0, keyCount));
+      const scheduleNext = () => this.#cluster.after(draw.int(1, 40), next);
+      if (draw.chance(readShare)) this.get(client, key, scheduleNext);
+      else if (draw.chance(0.2)) this.put(client, key, this.newValue(), scheduleNext);
+      else this.append(client, key, this.newValue(), scheduleNext);
     });
     this.#cluster.run(ms);
   }
@@ -245,19 +245,19 @@ export class KvWorkload {
       if (message.kind === 'reply' && message.to === reader) leader = message.from;
       return undefined;
     });
-    const last = read();
+    const finalValues = read();
     this.#cluster.filter(undefined);
     this.expectConverged();
     this.expectLinearizable();
-    this.#expectDumpMatches(last);
-    this.#expectDurable(leader ?? this.awaitLeader(), last, read);
+    this.#expectDumpMatches(finalValues);
+    this.#expectDurable(leader ?? this.awaitLeader(), finalValues, read);
   }
 
   /** Checks that `dump()` agrees with what clients read. */
-  #expectDumpMatches(last: ReadonlyMap<string, string>): void {
+  #expectDumpMatches(finalValues: ReadonlyMap<string, string>): void {
     const [node = ''] = this.#cluster.nodes;
     const dump = this.#cluster.invoke(node, 'dump') ?? {};
-    for (const [key, value] of last)
+    for (const [key, value] of finalValues)
       this.#cluster.expect((dump[key] ?? '') === value, {
         kind: 'contract',
         ruleId: 'not-held',
@@ -273,7 +273,7 @@ export class KvWorkload {
    */
   #expectDurable(
     leader: NodeId,
-    last: ReadonlyMap<string, string>,
+    finalValues: ReadonlyMap<string, string>,
     read: () => ReadonlyMap<string, string>,
   ): void {
     const [writer = ''] = this.#clients;
@@ -282,14 +282,14 @@ export class KvWorkload {
     this.#cluster.partition([leader, writer], others);
     const [key] = this.keys;
     const value = this.newValue();
-    const applied = this.#applied;
+    const applied = this.#highestApplied;
     this.put(writer, key, value);
     this.#cluster.run(ISOLATION_MS);
     this.#cluster.expect(this.isBusy(writer), {
       kind: 'safety',
       ruleId: 'minority-answered',
       rule: 'Without a majority nothing is committed, so nothing is answered (Raft §8)',
-      evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${this.#applied}, from ${applied}`,
+      evidence: `${leader} reaches no other server, and ${writer} was told that its put of ${key} is done; meanwhile Raft has applied up to index ${this.#highestApplied}, from ${applied}`,
       lookAt:
         'on how many disks was the entry when Raft applied it? (--with-reference raft tests on the reference solution)',
     });
@@ -297,13 +297,13 @@ export class KvWorkload {
     this.#cluster.heal();
     this.#cluster.note(`the power fails, and ${leader}, which led, stays down`);
     this.settle();
-    const expected = new Map(last).set(key, value);
-    for (const [name, now] of read())
-      this.#cluster.expect(expected.get(name) === now, {
+    const expected = new Map(finalValues).set(key, value);
+    for (const [name, actual] of read())
+      this.#cluster.expect(expected.get(name) === actual, {
         kind: 'safety',
         ruleId: 'not-kept',
         rule: 'What was answered is on the disks of a majority, and outlives a power failure (Raft §5.1, §5.3)',
-        evidence: `${name} was "${expected.get(name)}" before the power of all servers failed; without ${leader}, which led, it is "${now}"`,
+        evidence: `${name} was "${expected.get(name)}" before the power of all servers failed; without ${leader}, which led, it is "${actual}"`,
         lookAt: 'on how many disks was the entry when its client was answered?',
       });
   }
@@ -315,9 +315,9 @@ export class KvWorkload {
 
   expectConverged(nodes: readonly NodeId[] = this.#cluster.nodes): void {
     const states = () => new Map(nodes.map((node) => [node, this.#cluster.invoke(node, 'dump')]));
-    const converged = () => whyNotConverged(states()) === undefined;
-    this.#cluster.runUntil(converged, CONVERGE_WITHIN_MS);
-    this.#cluster.expect(converged(), {
+    const isConverged = () => whyNotConverged(states()) === undefined;
+    this.#cluster.runUntil(isConverged, CONVERGE_WITHIN_MS);
+    this.#cluster.expect(isConverged(), {
       kind: 'liveness',
       ruleId: 'not-converged',
       rule: 'Connected servers that are asked nothing come to one state (Raft §2)',

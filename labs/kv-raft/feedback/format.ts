@@ -16,7 +16,7 @@ export const outputFormatters: OutputFormattersOf<KvRaftContract> = {
   restored: progressFormatter('restored the snapshot of'),
 };
 
-/** `#9 append x "12."`, and `done {"value":"12."}`. */
+/** Formats a request as `#9 append x "12."`, and its reply as `done {"value":"12."}`. */
 function formatRequest({ kind, body }: MessageOf<KvRaftContract>): string {
   if (kind === 'request') {
     const { seq, operation } = body;

@@ -28,7 +28,7 @@ const isAppend = isReturnOf('append');
 const isGet = isReturnOf('get');
 
 /** The successful replies that were sent for the operation that `answer` completes. */
-function doneReplies(run: RunRecord, answer: RunEvent): RunEvent[] {
+function successReplies(run: RunRecord, answer: RunEvent): RunEvent[] {
   const call = callOf(run, answer)?.number ?? 0;
   return run.all('send').filter(({ number, facts: { wire } }) => {
     const isReply = wire?.kind === 'reply' && wire.method === 'request' && wire.to === answer.node;
@@ -42,31 +42,37 @@ const exactlyOnce = question('once', async (run) => {
   for (const append of appends) {
     const call = callOf(run, append);
     const [key = '', value = ''] = (call?.facts.called?.args ?? []) as string[];
-    const [reply, ...more] = doneReplies(run, append);
-    const isAbout = (e: RunEvent) => callOf(run, e)?.facts.called?.args[0] === key && isGet(e, run);
+    const [reply, ...more] = successReplies(run, append);
+    const isGetOfKey = (event: RunEvent) =>
+      callOf(run, event)?.facts.called?.args[0] === key && isGet(event, run);
     if (call === undefined || reply === undefined || more.length > 0) continue;
-    const other = await run.rerun({ drop: [reply.facts.message ?? 0] });
-    const isAboutThere = (e: RunEvent) =>
-      callOf(other, e)?.facts.called?.args[0] === key && isGet(e, other);
-    const then = other.all('return').findLast(isAboutThere)?.facts.answered?.value;
-    const now = run.all('return').findLast(isAbout)?.facts.answered?.value;
-    if (typeof then !== 'string' || typeof now !== 'string' || !now.includes(value)) continue;
-    const arrivals = other.all('deliver').filter(({ facts: { wire } }) => {
+    const rerun = await run.rerun({ drop: [reply.facts.message ?? 0] });
+    const isGetOfKeyInRerun = (event: RunEvent) =>
+      callOf(rerun, event)?.facts.called?.args[0] === key && isGet(event, rerun);
+    const valueInRerun = rerun.all('return').findLast(isGetOfKeyInRerun)?.facts.answered?.value;
+    const originalValue = run.all('return').findLast(isGetOfKey)?.facts.answered?.value;
+    if (
+      typeof valueInRerun !== 'string' ||
+      typeof originalValue !== 'string' ||
+      !originalValue.includes(value)
+    )
+      continue;
+    const arrivals = rerun.all('deliver').filter(({ facts: { wire } }) => {
       const args = wire?.body as Partial<RequestArgs> | undefined;
       const operation = args?.operation as { key?: string; value?: string } | undefined;
       return wire?.kind === 'request' && operation?.key === key && operation.value === value;
     });
     return {
       text: `${citeEvent(call)}; it is answered at ${seconds(append.atMs)}. Suppose that the reply that said so, #${reply.number}, had been lost. What would the last get of "${key}" in this run have given?`,
-      fact: `Run again without #${reply.number}: ${JSON.stringify(then)}. The request for this append then reached servers ${arrivals.length} times.`,
+      fact: `Run again without #${reply.number}: ${JSON.stringify(valueInRerun)}. The request for this append then reached servers ${arrivals.length} times.`,
       about: [call, append],
       answer: {
-        choice: JSON.stringify(then),
+        choice: JSON.stringify(valueInRerun),
         wrong: [
-          now.replace(value, value + value),
-          now.replace(value, ''),
-          now.replace(value, '') + value,
-          now,
+          originalValue.replace(value, value + value),
+          originalValue.replace(value, ''),
+          originalValue.replace(value, '') + value,
+          originalValue,
         ].map((text) => JSON.stringify(text)),
       },
     };
@@ -82,30 +88,30 @@ interface AppendEntriesArgs {
 
 /** Which entries a node sends, as index → term, with the first message that carries each. */
 function entriesOf(run: RunRecord, node: NodeId): Map<number, { term: number; event: RunEvent }> {
-  const found = new Map<number, { term: number; event: RunEvent }>();
+  const sent = new Map<number, { term: number; event: RunEvent }>();
   for (const event of run.all('send', node)) {
     const { wire } = event.facts;
     if (wire?.kind !== 'request' || wire.method !== 'appendEntries') continue;
     const { prevLogIndex, entries } = wire.body as AppendEntriesArgs;
     entries.forEach(({ term }, i) => {
       const index = prevLogIndex + 1 + i;
-      if (found.get(index)?.term !== term) found.set(index, { term, event });
+      if (sent.get(index)?.term !== term) sent.set(index, { term, event });
     });
   }
-  return found;
+  return sent;
 }
 
 /** Asks what a deposed leader may answer when another leader has overwritten its entry. */
 const deposed = question('deposed', (run) => {
   for (const oldLeader of run.nodes) {
-    for (const next of run.nodes.filter((node) => node !== oldLeader)) {
-      const [mine, theirs] = [entriesOf(run, oldLeader), entriesOf(run, next)];
-      const overwritten = [...mine].find(
-        ([index, { term }]) => (theirs.get(index)?.term ?? 0) > term,
+    for (const newLeader of run.nodes.filter((node) => node !== oldLeader)) {
+      const [oldEntries, newEntries] = [entriesOf(run, oldLeader), entriesOf(run, newLeader)];
+      const overwritten = [...oldEntries].find(
+        ([index, { term }]) => (newEntries.get(index)?.term ?? 0) > term,
       );
       if (overwritten === undefined) continue;
       const [index, { term, event }] = overwritten;
-      const after = theirs.get(index)?.term ?? 0;
+      const newTerm = newEntries.get(index)?.term ?? 0;
       const request = run.all('deliver', oldLeader).findLast(({ number, facts: { wire } }) => {
         return wire?.method === 'request' && wire.kind === 'request' && number <= event.number;
       });
@@ -115,13 +121,13 @@ const deposed = question('deposed', (run) => {
       const what = `the ${operation.kind} of ${client}`;
       return {
         text: `${citeEvent(request)}: ${oldLeader}, leader of term ${term}, puts it at index ${index}, and no other node gets it. Later ${oldLeader} applies index ${index}. What may it then tell ${client}?`,
-        fact: `Index ${index} holds an entry of term ${after}, made by ${next}. The index alone does not tell whose entry it is: index and term together do.`,
-        about: [request, theirs.get(index)?.event ?? event],
+        fact: `Index ${index} holds an entry of term ${newTerm}, made by ${newLeader}. The index alone does not tell whose entry it is: index and term together do.`,
+        about: [request, newEntries.get(index)?.event ?? event],
         answer: {
-          choice: `not that it is done: what it applies at index ${index} is an entry of term ${after}, made by ${next}`,
+          choice: `not that it is done: what it applies at index ${index} is an entry of term ${newTerm}, made by ${newLeader}`,
           wrong: [
             `that it is done: the entry at index ${index} is committed, and that is where it put ${what}`,
-            `that it is done: ${next} has taken over ${what} into term ${after}`,
+            `that it is done: ${newLeader} has taken over ${what} into term ${newTerm}`,
             `nothing, ever: whether ${what} is done can no longer be known`,
           ],
         },
@@ -135,8 +141,8 @@ const deposed = question('deposed', (run) => {
 function appends(run: RunRecord): Measurement[] {
   return run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
-    const isAsked = call !== undefined && isAppend(answer, run);
-    return isAsked ? [{ value: answer.atMs - call.atMs, about: [call, answer] }] : [];
+    const isAppendReturn = call !== undefined && isAppend(answer, run);
+    return isAppendReturn ? [{ value: answer.atMs - call.atMs, about: [call, answer] }] : [];
   });
 }
 

@@ -3,8 +3,8 @@
 import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { without } from '../../kit/nodes.ts';
-import { ask, drawOperations } from '../checks/operations.ts';
-import { DIRECTED, RANDOM_A } from '../checks/seeds.ts';
+import { drawOperations, invokeOperation } from '../checks/operations.ts';
+import { RANDOM_A, SCRIPTED } from '../checks/seeds.ts';
 import { startWithLeader } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { describeOperation, kvWorkload } from '../checks/workload.ts';
@@ -23,7 +23,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a single client sees the results of its own operations',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a request get into the log, and its result back to the client?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -54,7 +54,9 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     seeds: RANDOM_A,
     lookAt:
       'what keeps clients apart, in the numbers of requests and among those who wait, and does each answer come from a server?',
-    ...planned({ ask }, (draw, ids) => drawOperations([draw, ids], { durationMs: 2500 })),
+    ...planned({ ask: invokeOperation }, (draw, ids) =>
+      drawOperations([draw, ids], { durationMs: 2500 }),
+    ),
     run(cluster) {
       kvWorkload(cluster).finish();
     },
@@ -64,13 +66,13 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'an operation is answered as soon as its entry is applied',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the server do between applying an entry and replying?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1 } = cluster.ids;
       workload.putAndWait(c1, x);
-      const before = workload.answered;
+      const before = workload.completedCount;
       for (let i = 0; i < 40; i++) workload.appendAndWait(c1, x);
       const latencies = workload.latenciesMs.slice(before).toSorted((a, b) => a - b);
       const median = latencies[latencies.length >> 1] ?? 0;
@@ -88,22 +90,22 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a client that knows the leader asks nobody else',
     points: 3,
     nodes: { n: 5, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which server does the next operation ask first?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       for (const client of cluster.clients) workload.put(client, x);
       workload.settle();
-      const [requests, answered] = [cluster.count('requests', 'request'), workload.answered];
+      const [requests, answered] = [cluster.count('requests', 'request'), workload.completedCount];
       workload.runRandomClients(1500);
       workload.settle();
-      const each =
-        (cluster.count('requests', 'request') - requests) / (workload.answered - answered);
-      cluster.expect(each <= 1.2, {
+      const requestsPerOperation =
+        (cluster.count('requests', 'request') - requests) / (workload.completedCount - answered);
+      cluster.expect(requestsPerOperation <= 1.2, {
         kind: 'contract',
         ruleId: 'leader-forgotten',
         rule: 'While the leader stays, an operation takes one request (handout, The contract)',
-        evidence: `${workload.answered - answered} operations took ${each.toFixed(2)} requests each`,
+        evidence: `${workload.completedCount - answered} operations took ${requestsPerOperation.toFixed(2)} requests each`,
       });
       workload.finish();
     },
@@ -113,7 +115,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'a minority answers nobody, a majority everybody, and the two never differ',
     points: 4,
     nodes: { n: 5, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'may a server answer when it has proposed, or only when the entry is committed?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -130,12 +132,12 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       workload.get(c2, x);
       workload.awaitLeader(others);
       // These clients may first have to time out on the old leader.
-      workload.runRandomClients(4000, { clients: [c3, c4], keys: 1 });
-      cluster.expect(![c3, c4].some((c) => workload.isBusy(c)) || workload.answered > 6, {
+      workload.runRandomClients(4000, { clients: [c3, c4], keyCount: 1 });
+      cluster.expect(![c3, c4].some((c) => workload.isBusy(c)) || workload.completedCount > 6, {
         kind: 'liveness',
         ruleId: 'majority-stuck',
         rule: 'A majority continues without the others (Raft §2)',
-        evidence: `${c3} and ${c4} reach ${others.join(',')} and were answered ${workload.answered - 4} times in 4 s`,
+        evidence: `${c3} and ${c4} reach ${others.join(',')} and were answered ${workload.completedCount - 4} times in 4 s`,
       });
       cluster.expect(workload.isBusy(c1) && workload.isBusy(c2), {
         kind: 'safety',
@@ -155,7 +157,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'while no server leads, clients keep asking, but do not flood',
     points: 3,
     nodes: { n: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how long does a client wait when every server has said that it does not lead?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -169,12 +171,13 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
       const before = cluster.count('requests', 'request');
       for (const client of cluster.clients) workload.put(client, client);
       cluster.run(4000);
-      const each = (cluster.count('requests', 'request') - before) / 4 / cluster.clients.length;
-      cluster.expect(each <= 80, {
+      const requestsPerSecond =
+        (cluster.count('requests', 'request') - before) / 4 / cluster.clients.length;
+      cluster.expect(requestsPerSecond <= 80, {
         kind: 'contract',
         ruleId: 'flood',
         rule: 'A client sends at most 80 requests a second (handout, The contract)',
-        evidence: `while no server led, each client sent ${each.toFixed(0)} requests a second`,
+        evidence: `while no server led, each client sent ${requestsPerSecond.toFixed(0)} requests a second`,
       });
       cluster.heal();
       workload.finish();
@@ -185,7 +188,7 @@ export const stateMachine: readonly Scenario<KvRaftContract>[] = [
     title: 'of several clients that compare and set the same key at once, one succeeds',
     points: 1,
     nodes: { n: 3, c: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what may happen between comparing and setting, and who decides that it was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);

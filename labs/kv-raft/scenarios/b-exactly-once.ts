@@ -5,7 +5,7 @@ import { cutBetween, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
 import { drawOperations } from '../checks/operations.ts';
-import { DIRECTED_RACES, RANDOM_B } from '../checks/seeds.ts';
+import { RANDOM_B, SCRIPTED_RACES } from '../checks/seeds.ts';
 import {
   delayNextRequest,
   dropReplies,
@@ -23,7 +23,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an append whose reply was lost happens once',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'how does a server know that it has done this request before?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -41,7 +41,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a cas whose reply was lost gives its first answer again',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'is it enough to remember that a request was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -59,7 +59,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an operation that a leader committed but could not answer happens once',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'who else must know what a client was answered, besides the leader of that moment?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
@@ -89,7 +89,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a deposed leader does not answer a client because of the entry of another',
     points: 4,
     nodes: { n: 3, c: 3 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'is the entry that was applied at this index the one that this client waits for?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -104,7 +104,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       cluster.partition([oldLeader, ...stranded], [...others, c2]);
       // Slow clocks keep these clients from timing out on the only server that they reach.
       for (const client of stranded) cluster.clockRate(client, 0.05);
-      // Two entries, because the new leader may put a no-op at the first index but not the second.
+      // Two entries are needed, because the new leader may fill the first index with a no-op.
       workload.append(c1, x);
       cluster.run(30);
       workload.append(c3, z);
@@ -129,7 +129,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'an old request that arrives late changes nothing',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'what happens to a request older than the last one that was done?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -147,12 +147,12 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a power failure of all servers loses nothing and repeats nothing',
     points: 3,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'how does a server that has just booted learn what clients were answered?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
-      workload.runRandomClients(800, { keys: 1 });
+      workload.runRandomClients(800, { keyCount: 1 });
       workload.settle();
       cluster.filter((message) => (isSuccessReply(message) ? 'drop' : undefined));
       workload.append(c1, x);
@@ -198,7 +198,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a repeated cas gives its first answer, whatever others have written since',
     points: 2,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt:
       'does the answer to a repetition come from the first answer, or from the keys as they are now?',
     run(cluster) {
@@ -206,19 +206,19 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
       const { c1, c2 } = cluster.ids;
       const from = workload.putAndWait(c1, x);
       // After its cas is executed, c1 is cut off until c2 has read and overwritten the value.
-      let isDoneOnce = false;
+      let isCasExecuted = false;
       cluster.filter((message) => {
-        isDoneOnce ||= isSuccessReply(message) && message.to === c1;
-        return isDoneOnce && (message.to === c1 || message.from === c1) ? 'drop' : undefined;
+        isCasExecuted ||= isSuccessReply(message) && message.to === c1;
+        return isCasExecuted && (message.to === c1 || message.from === c1) ? 'drop' : undefined;
       });
       workload.invoke(c1, { kind: 'cas', key: x, from, to: workload.newValue() });
-      cluster.runUntil(() => isDoneOnce, 3000);
+      cluster.runUntil(() => isCasExecuted, 3000);
       workload.callAndWait(c2, { kind: 'get', key: x });
       workload.putAndWait(c2, x);
       cluster.filter(undefined);
       cluster.note(`${c2} has overwritten what the cas of ${c1} wrote; ${c1} asks again`);
       workload.settle();
-      cluster.sometimes('the reply to a cas was lost', isDoneOnce);
+      cluster.sometimes('the reply to a cas was lost', isCasExecuted);
       workload.finish();
     },
   },
@@ -227,7 +227,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'a cas that has failed does not succeed later, when a copy of it arrives late',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'what does a server remember of an operation that changed nothing?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);
@@ -247,7 +247,7 @@ export const exactlyOnce: readonly Scenario<KvRaftContract>[] = [
     title: 'two equal operations are both done, and one number that is sent twice is done once',
     points: 1,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'how does a server tell a repetition from a new operation that is equal to the last?',
     run(cluster) {
       const { workload, x } = startWithLeader(cluster);

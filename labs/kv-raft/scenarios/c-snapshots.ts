@@ -4,7 +4,7 @@ import { type Cluster, type NodeId, planned, randomName, type Scenario } from 'f
 import { healAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { DIRECTED, LONG_RUN, RANDOM_C } from '../checks/seeds.ts';
+import { LONG_RUN, RANDOM_C, SCRIPTED } from '../checks/seeds.ts';
 import { isSuccessReply, readAndFinish } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
@@ -29,14 +29,14 @@ function overwrite(
     });
 }
 
-function expectSmallDisks(cluster: Cluster<KvRaftContract>, after: string): void {
+function expectSmallDisks(cluster: Cluster<KvRaftContract>, activity: string): void {
   for (const node of cluster.nodes) {
     const sizeBytes = cluster.diskBytes(node);
     cluster.expect(sizeBytes <= DISK_BYTES_MAX, {
       kind: 'contract',
       ruleId: 'disk-grows',
       rule: `There is a snapshot at least every ${SNAPSHOT_EVERY} entries, and it grows only with the keys and clients (contract, SNAPSHOT_EVERY)`,
-      evidence: `after ${after}, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed; the others: ${without(
+      evidence: `after ${activity}, the files of ${node} hold ${sizeBytes} bytes; at most ${DISK_BYTES_MAX} are needed; the others: ${without(
         cluster.nodes,
         node,
       )
@@ -69,7 +69,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'after a power failure the snapshot and the log make up the state',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which entries are in the snapshot, and with which one does applying continue?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -87,7 +87,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a retry after a snapshot and a power failure happens once',
     points: 4,
     nodes: { n: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'does the snapshot hold all that a server needs to decide as the others do?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -116,7 +116,7 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
     title: 'a server that was away for long gets a snapshot, and can lead',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'how much of the old state is still true when a snapshot from another server is restored?',
     run(cluster) {
@@ -155,15 +155,15 @@ export const snapshots: readonly Scenario<KvRaftContract>[] = [
       randomPlan({
         durationMs: 6000,
         faults: ['crashLeader', 'powerCycle', 'isolateLeader', 'crashLeader'],
-        keys: 3,
-        reads: 0.25,
+        keyCount: 3,
+        readShare: 0.25,
       }),
     ),
     run(cluster) {
       const workload = kvWorkload(cluster);
       healAll(cluster);
       workload.finish();
-      expectSmallDisks(cluster, `${workload.answered} operations`);
+      expectSmallDisks(cluster, `${workload.completedCount} operations`);
     },
   },
 ];

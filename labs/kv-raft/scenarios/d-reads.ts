@@ -4,7 +4,7 @@ import { type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, randomPlan } from '../checks/nemesis.ts';
-import { DIRECTED_RACES, RANDOM_D } from '../checks/seeds.ts';
+import { RANDOM_D, SCRIPTED_RACES } from '../checks/seeds.ts';
 import { startWithLeader } from '../checks/steps.ts';
 import type { KvRaftContract } from '../checks/types.ts';
 import { kvWorkload } from '../checks/workload.ts';
@@ -19,9 +19,9 @@ function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: Node
   const [x] = workload.keys;
   const others = without(cluster.nodes, oldLeader);
   cluster.partition([oldLeader, c1], [...others, c2]);
-  let isOver = false;
+  let isStopped = false;
   const read = () => {
-    if (!isOver) workload.get(c1, x, () => cluster.after(5, read));
+    if (!isStopped) workload.get(c1, x, () => cluster.after(5, read));
   };
   read();
   workload.awaitLeader(others);
@@ -29,7 +29,7 @@ function readFromDeposedLeader(cluster: Cluster<KvRaftContract>, oldLeader: Node
   cluster.run(400);
   workload.expectLinearizable();
   cluster.heal();
-  isOver = true;
+  isStopped = true;
   workload.settle();
 }
 
@@ -39,18 +39,18 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'gets add nothing to the log, and no leader answers them alone',
     points: 5,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'what has to be known before a read, and how can it be known without an entry?',
     run(cluster) {
       const { workload, x, leader } = startWithLeader(cluster);
       const { c1, c2 } = cluster.ids;
       workload.putAndWait(c1, x);
       workload.callAndWait(c2, { kind: 'get', key: x });
-      const length = () => workload.state(leader)?.lastLogIndex ?? 0;
-      const before = length();
+      const logLength = () => workload.state(leader)?.lastLogIndex ?? 0;
+      const before = logLength();
       for (let i = 0; i < 50; i++)
         workload.callAndWait(i % 2 === 0 ? c1 : c2, { kind: 'get', key: x });
-      const added = length() - before;
+      const added = logLength() - before;
       cluster.expect(added <= 5, {
         kind: 'contract',
         ruleId: 'reads-write',
@@ -79,7 +79,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that is cut off answers no read with old data',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'when did this server last learn that it leads, and from whom?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
@@ -94,7 +94,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that has just been elected knows what the one before has committed',
     points: 4,
     nodes: { n: 3, c: 7 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt:
       'how far has a new leader applied, and what must it have committed before it may answer?',
     run(cluster) {
@@ -127,7 +127,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader with a wrong clock answers no read with old data',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'which part of this answer depends on a clock?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);
@@ -146,7 +146,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a leader that was paused answers with current data when it continues',
     points: 4,
     nodes: { n: 3, c: 2 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'what may have happened between deciding on a reply and sending it?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -178,8 +178,8 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
       randomPlan({
         durationMs: 5000,
         faults: ['isolateLeader', 'pauseLeader', 'skewLeader', 'crashLeader', 'isolateLeader'],
-        keys: 1,
-        reads: 0.7,
+        keyCount: 1,
+        readShare: 0.7,
       }),
     ),
     run(cluster) {
@@ -193,7 +193,7 @@ export const reads: readonly Scenario<KvRaftContract>[] = [
     title: 'a confirmation from before a read arrived does not count for that read',
     points: 1,
     nodes: { n: 3, c: 3 },
-    seeds: DIRECTED_RACES,
+    seeds: SCRIPTED_RACES,
     lookAt: 'was this server sure after the get had come, or before?',
     run(cluster) {
       const { workload, x, leader: oldLeader } = startWithLeader(cluster);

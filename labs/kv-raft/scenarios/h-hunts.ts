@@ -22,7 +22,12 @@ function drawCrash(draw: Draw, ids: NodeIds, atMs: number): KvStep[] {
 function drawPlan(draw: Draw, ids: NodeIds): KvStep[] {
   const durationMs = draw.int(1000, 4000);
   const faults = draw.shuffle(FAULTS).slice(0, draw.int(1, FAULTS.length));
-  const options = { durationMs, faults, keys: draw.int(1, 3), reads: draw.pick([0.1, 0.4, 0.7]) };
+  const options = {
+    durationMs,
+    faults,
+    keyCount: draw.int(1, 3),
+    readShare: draw.pick([0.1, 0.4, 0.7]),
+  };
   // A leader may serve reads only after committing an entry of its term, so one client always
   // writes.
   const [writer] = clientsOf(ids);

@@ -8,7 +8,7 @@ import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { SERVER } from '../contract.ts';
 
-/** For each node, the latest virtual time of it that is in the causal past. */
+/** Maps each node to the virtual time of its latest event in the clock owner's causal past. */
 type Clock = ReadonlyMap<NodeId, number>;
 
 const EMPTY_CLOCK: Clock = new Map();
@@ -51,26 +51,27 @@ export interface LockEvent {
   readonly client: NodeId;
   readonly atMs: number;
   /** Describes the action, as in `released it`. */
-  readonly what: string;
+  readonly description: string;
 }
 
 /**
- * Checks that a new holder has heard from the server since it asked, and that `after`, the last
- * action of the previous holder, is in its causal past.
+ * Checks that a new holder has heard from the server since it asked, and that `predecessor`, the
+ * last action of the previous holder, is in its causal past.
  */
 export function expectCausalHandover(
   cluster: Cluster,
   client: NodeId,
-  askedMs: number,
-  after: LockEvent | undefined,
+  requestedAtMs: number,
+  predecessor: LockEvent | undefined,
 ): void {
   const clocks = clocksOf(cluster);
-  const isAnswered = clocks.knows(client, SERVER, askedMs);
-  const isInformed = after === undefined || clocks.knows(client, after.client, after.atMs);
-  const missing = isAnswered
-    ? `${after?.client} ${after?.what} at ${formatSeconds(after?.atMs ?? 0)}, and no message since then can have told ${client} of it`
-    : `since it asked, at ${formatSeconds(askedMs)}, ${SERVER} has told it nothing`;
-  if (!isAnswered || !isInformed)
+  const hasHeardFromServer = clocks.knows(client, SERVER, requestedAtMs);
+  const followsPredecessor =
+    predecessor === undefined || clocks.knows(client, predecessor.client, predecessor.atMs);
+  const missing = hasHeardFromServer
+    ? `${predecessor?.client} ${predecessor?.description} at ${formatSeconds(predecessor?.atMs ?? 0)}, and no message since then can have told ${client} of it`
+    : `since it asked, at ${formatSeconds(requestedAtMs)}, ${SERVER} has told it nothing`;
+  if (!hasHeardFromServer || !followsPredecessor)
     cluster.fail({
       kind: 'safety',
       ruleId: 'not-told',

@@ -12,16 +12,16 @@ import type { ClientMethods, KvServerContract } from './types.ts';
 /** The grant of a lease to a client. */
 interface Grant {
   readonly client: NodeId;
-  readonly askedMs: number;
+  readonly requestedAtMs: number;
   readonly atMs: number;
   /** When the client began its last successful acquisition or renewal. */
-  aliveMs: number;
+  renewedAtMs: number;
 }
 
 export class LeaseWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
-  readonly #lock: string;
+  readonly #lockName: string;
   /** The duration of a lease, which depends on the seed. */
   readonly leaseMs: number;
   /** The token of the lease that each client believes it holds. */
@@ -30,9 +30,9 @@ export class LeaseWorkload {
   readonly #grants = new Map<number, Grant>();
   readonly #lastWrite = new Map<NodeId, { value: string; reply?: WriteReply | null }>();
   /** The highest token given out, if any. */
-  #highest: number | undefined;
-  #isWorking = false;
-  #values = 0;
+  #highestToken: number | undefined;
+  #areClientsRunning = false;
+  #writeCount = 0;
   /** The values that the storage has accepted. */
   readonly #written = new Set<string>();
   /** The client that was given the lock last, unless it has released it. */
@@ -40,7 +40,7 @@ export class LeaseWorkload {
 
   constructor(cluster: Cluster<KvServerContract>) {
     this.#cluster = cluster;
-    this.#lock = randomName(cluster, 'lease');
+    this.#lockName = randomName(cluster, 'lease');
     this.leaseMs = 500 + 100 * (cluster.seed % 4);
     cluster.onEmit((node, name, write) => {
       if (node === STORAGE && name === 'written' && write) this.#written.add(write.value);
@@ -49,16 +49,16 @@ export class LeaseWorkload {
       // After a boot a client knows nothing of its lease.
       this.#tokens.delete(node);
       if (this.holder === node) this.holder = undefined;
-      if (this.#isWorking && cluster.clients.includes(node)) {
-        cluster.after(1, () => this.#workOn(node));
+      if (this.#areClientsRunning && cluster.clients.includes(node)) {
+        cluster.after(1, () => this.#runClient(node));
       }
     });
   }
 
   acquire(client: NodeId, then?: () => void): void {
-    const before = this.#highest;
-    const askedMs = this.#cluster.nowMs;
-    this.#request(client, 'acquireLease', [this.#lock, this.leaseMs], (outcome) => {
+    const highestBefore = this.#highestToken;
+    const requestedAtMs = this.#cluster.nowMs;
+    this.#request(client, 'acquireLease', [this.#lockName, this.leaseMs], (outcome) => {
       const token = outcome.ok ? outcome.value : outcome.error;
       this.#cluster.expect(outcome.ok && Number.isInteger(token), {
         kind: 'contract',
@@ -66,33 +66,42 @@ export class LeaseWorkload {
         rule: 'acquire resolves to a fencing token, a whole number (contract, LeaseLike)',
         evidence: `acquire of ${client} ended with ${JSON.stringify(token)}${outcome.ok ? '' : outcome.where}`,
       });
-      this.#recordGrant(client, token as number, askedMs, before);
+      this.#recordGrant(client, token as number, requestedAtMs, highestBefore);
       then?.();
     });
   }
 
   /** Checks and records a grant. A paused client may learn of it late, when its token is stale. */
-  #recordGrant(client: NodeId, token: number, askedMs: number, before: number | undefined): void {
+  #recordGrant(
+    client: NodeId,
+    token: number,
+    requestedAtMs: number,
+    highestBefore: number | undefined,
+  ): void {
     const { nowMs } = this.#cluster;
     const grant = this.#grants.get(token);
-    const isHigher = before === undefined || token > before;
+    const isHigher = highestBefore === undefined || token > highestBefore;
     if (!isHigher || grant !== undefined)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'token-order',
         rule: 'A fencing token is given out once, and is higher than those before (contract, LeaseLike)',
-        evidence: `${client} was given token ${token} at ${formatSeconds(nowMs)}; ${grant ? this.#describeGrant(token) : `before it asked, ${this.#describeGrant(before)}`}`,
+        evidence: `${client} was given token ${token} at ${formatSeconds(nowMs)}; ${grant ? this.#describeGrant(token) : `before it asked, ${this.#describeGrant(highestBefore)}`}`,
         lookAt: 'what grows with each holder, and is known to all?',
         picture: lastWrites(this.#cluster, client),
       });
-    const last = before === undefined ? undefined : this.#grants.get(before);
-    const event = last && { client: last.client, atMs: last.askedMs, what: 'asked for it' };
-    expectCausalHandover(this.#cluster, client, askedMs, event);
-    this.#grants.set(token, { client, askedMs, atMs: nowMs, aliveMs: askedMs });
+    const previousGrant = highestBefore === undefined ? undefined : this.#grants.get(highestBefore);
+    const event = previousGrant && {
+      client: previousGrant.client,
+      atMs: previousGrant.requestedAtMs,
+      description: 'asked for it',
+    };
+    expectCausalHandover(this.#cluster, client, requestedAtMs, event);
+    this.#grants.set(token, { client, requestedAtMs, atMs: nowMs, renewedAtMs: requestedAtMs });
     this.#tokens.set(client, token);
-    if (this.#highest !== undefined && token < this.#highest) return;
+    if (this.#highestToken !== undefined && token < this.#highestToken) return;
     this.#expectExpired(client);
-    this.#highest = token;
+    this.#highestToken = token;
     this.holder = client;
   }
 
@@ -100,23 +109,25 @@ export class LeaseWorkload {
   #expectExpired(next: NodeId): void {
     const { nowMs } = this.#cluster;
     const { holder } = this;
-    const lease = this.#highest === undefined ? undefined : this.#grants.get(this.#highest);
-    const isOver = !holder || holder === next || !lease || nowMs - lease.aliveMs >= this.leaseMs;
-    const hasJumped = this.#cluster.faultCount('clock') > 0;
-    if (!isOver)
+    const lease =
+      this.#highestToken === undefined ? undefined : this.#grants.get(this.#highestToken);
+    const isAvailable =
+      !holder || holder === next || !lease || nowMs - lease.renewedAtMs >= this.leaseMs;
+    const hasClockJumped = this.#cluster.faultCount('clock') > 0;
+    if (!isAvailable)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'lease-taken',
         rule: 'A lease that is renewed in time is not taken away (contract, LeaseLike)',
-        evidence: `${holder} ${lease?.aliveMs === lease?.askedMs ? 'took' : 'renewed'} its lease of ${this.leaseMs} ms at ${formatSeconds(lease?.aliveMs ?? 0)}, and ${next} was given the lock at ${formatSeconds(nowMs)}`,
-        ...(hasJumped
+        evidence: `${holder} ${lease?.renewedAtMs === lease?.requestedAtMs ? 'took' : 'renewed'} its lease of ${this.leaseMs} ms at ${formatSeconds(lease?.renewedAtMs ?? 0)}, and ${next} was given the lock at ${formatSeconds(nowMs)}`,
+        ...(hasClockJumped
           ? {}
           : { lookAt: 'since when has the holder been silent, and who sees that?' }),
         picture: lastWrites(this.#cluster, next),
       });
   }
 
-  /** `c1 was given token 4 at 1.204 s`. */
+  /** Describes the grant of a token: `c1 was given token 4 at 1.204 s`. */
   #describeGrant(token: number | undefined): string {
     const grant = token === undefined ? undefined : this.#grants.get(token);
     return grant === undefined
@@ -127,27 +138,27 @@ export class LeaseWorkload {
   release(client: NodeId, then?: () => void): void {
     if (this.holder === client) this.holder = undefined;
     this.#tokens.delete(client);
-    this.#request(client, 'releaseLease', [this.#lock], () => then?.());
+    this.#request(client, 'releaseLease', [this.#lockName], () => then?.());
   }
 
   renew(client: NodeId, then: (isHeld: boolean) => void): void {
     const { nowMs } = this.#cluster;
     const token = this.#tokens.get(client) ?? Number.NaN;
     const lease = this.#grants.get(token);
-    const highest = this.#highest ?? token;
-    this.#request(client, 'renewLease', [this.#lock], (outcome) => {
+    const highestToken = this.#highestToken ?? token;
+    this.#request(client, 'renewLease', [this.#lockName], (outcome) => {
       const isHeld = outcome.ok && outcome.value === true;
       // A higher token was granted before this call began, so this lease was already over.
-      if (isHeld && highest > token)
+      if (isHeld && highestToken > token)
         this.#cluster.fail({
           kind: 'safety',
           ruleId: 'renewed',
           rule: 'renew tells whether the lock is still held (contract, LeaseLike)',
-          evidence: `${client}, with token ${token}, asked at ${formatSeconds(nowMs)} and was told at ${formatSeconds(this.#cluster.nowMs)} that it still holds the lock; ${this.#describeGrant(highest)}`,
+          evidence: `${client}, with token ${token}, asked at ${formatSeconds(nowMs)} and was told at ${formatSeconds(this.#cluster.nowMs)} that it still holds the lock; ${this.#describeGrant(highestToken)}`,
           lookAt: 'what did the server answer to this renewal, and what does that say?',
           picture: lastWrites(this.#cluster, client),
         });
-      if (isHeld && lease) lease.aliveMs = nowMs;
+      if (isHeld && lease) lease.renewedAtMs = nowMs;
       then(isHeld);
     });
   }
@@ -166,7 +177,7 @@ export class LeaseWorkload {
   write(client: NodeId, then?: (reply: WriteReply | null) => void): void {
     const token = this.#tokens.get(client) ?? 0;
     const write: { value: string; reply?: WriteReply | null } = {
-      value: randomName(this.#cluster, `w${++this.#values}`),
+      value: randomName(this.#cluster, `w${++this.#writeCount}`),
     };
     this.#lastWrite.set(client, write);
     this.#request(client, 'write', [token, write.value], (outcome) => {
@@ -182,7 +193,7 @@ export class LeaseWorkload {
       kind: 'liveness',
       ruleId: 'lease-stuck',
       rule: 'A lock whose holder is silent goes to somebody who wants it (contract, LeaseLike)',
-      evidence: `${client} wants the lock, and does not have it at ${formatSeconds(this.#cluster.nowMs)}; a lease runs for ${this.leaseMs} ms; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${client} wants the lock, and does not have it at ${formatSeconds(this.#cluster.nowMs)}; a lease runs for ${this.leaseMs} ms; the last lease: ${this.#describeGrant(this.#highestToken)}`,
       lookAt: 'how does a waiting client notice that the holder is silent?',
       picture: lastWrites(this.#cluster, client),
     });
@@ -190,12 +201,12 @@ export class LeaseWorkload {
 
   expectWritten(client: NodeId): void {
     const { value = '', reply } = this.#lastWrite.get(client) ?? {};
-    const isTaken = this.#written.has(value);
-    this.#cluster.expect(reply?.ok === true && isTaken, {
+    const isAccepted = this.#written.has(value);
+    this.#cluster.expect(reply?.ok === true && isAccepted, {
       kind: 'liveness',
       ruleId: 'write-refused',
       rule: 'The storage takes the writes of the current holder, and reports them (contract, StorageLike)',
-      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value}; the reply of ${STORAGE} was ${JSON.stringify(reply)}, and it reported ${isTaken ? 'the write' : 'nothing'}; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value}; the reply of ${STORAGE} was ${JSON.stringify(reply)}, and it reported ${isAccepted ? 'the write' : 'nothing'}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
       lookAt: 'which tokens are too old, and which one is current?',
     });
   }
@@ -206,7 +217,7 @@ export class LeaseWorkload {
       kind: 'safety',
       ruleId: 'late-write-taken',
       rule: 'The storage refuses a token that is older than one it has seen (contract, WriteReply)',
-      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value} after the next holder had written; the reply of ${STORAGE} was ${JSON.stringify(reply)}; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${client}, with token ${this.#tokens.get(client)}, wrote ${value} after the next holder had written; the reply of ${STORAGE} was ${JSON.stringify(reply)}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
       lookAt: 'who is able to notice that this writer is late?',
     });
   }
@@ -227,7 +238,7 @@ export class LeaseWorkload {
         kind: 'safety',
         ruleId: 'renewed',
         rule: 'renew tells whether the lock is still held (contract, LeaseLike)',
-        evidence: `renew of ${client} gave ${answer ?? 'nothing within 3 s'}; the last lease: ${this.#describeGrant(this.#highest)}${isReleased ? ', and no longer has it' : ''}`,
+        evidence: `renew of ${client} gave ${answer ?? 'nothing within 3 s'}; the last lease: ${this.#describeGrant(this.#highestToken)}${isReleased ? ', and no longer has it' : ''}`,
         lookAt: expected
           ? 'who has written to the key of the lock since this holder did, and what was that client entitled to?'
           : isReleased
@@ -238,31 +249,34 @@ export class LeaseWorkload {
   }
 
   /**
-   * All clients acquire, write three times, renew, release, and begin again, even after a crash.
+   * Starts all clients in a loop: acquire, write and renew three times, release. A client that
+   * restarts resumes the loop.
    */
-  work(): void {
-    if (this.#isWorking) return;
-    this.#isWorking = true;
-    for (const client of this.#cluster.clients) this.#workOn(client);
+  startClients(): void {
+    if (this.#areClientsRunning) return;
+    this.#areClientsRunning = true;
+    for (const client of this.#cluster.clients) this.#runClient(client);
   }
 
-  #workOn(client: NodeId): void {
+  #runClient(client: NodeId): void {
     const pause = (ms: number, then: () => void) => this.#cluster.after(ms, then);
-    const turn = (left: number) => {
-      if (left === 0) {
-        this.release(client, () => pause(20, () => this.#workOn(client)));
+    const writeAndRenew = (remaining: number) => {
+      if (remaining === 0) {
+        this.release(client, () => pause(20, () => this.#runClient(client)));
         return;
       }
       this.write(client, () => {
-        this.renew(client, (isHeld) => pause(30, () => (isHeld ? turn(left - 1) : turn(0))));
+        this.renew(client, (isHeld) =>
+          pause(30, () => (isHeld ? writeAndRenew(remaining - 1) : writeAndRenew(0))),
+        );
       });
     };
-    this.acquire(client, () => turn(3));
+    this.acquire(client, () => writeAndRenew(3));
   }
 
   /** Checks progress: the storage accepts ten more writes within `ms`. */
-  expectWork(ms: number): void {
-    this.work();
+  expectProgress(ms: number): void {
+    this.startClients();
     const before = this.#written.size;
     const goal = before + 10;
     if (this.#cluster.runUntil(() => this.#written.size >= goal, ms)) return;
@@ -270,7 +284,7 @@ export class LeaseWorkload {
       kind: 'liveness',
       ruleId: 'no-work',
       rule: 'Once all faults have ended, holders take turns and their writes are taken',
-      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; the last lease: ${this.#describeGrant(this.#highest)}`,
+      evidence: `${this.#written.size - before} writes were taken in ${formatSeconds(ms)}; the last lease: ${this.#describeGrant(this.#highestToken)}`,
       lookAt: 'whom does the key of the lock name now, and does that client know?',
     });
   }

@@ -9,25 +9,25 @@ import type { GetResult } from '../contract.ts';
 import { expectCausalHandover, type LockEvent, lastWrites } from './causality.ts';
 import type { KvServerContract } from './types.ts';
 
-/** On a network that lets messages through, a free lock has a holder within this time. */
+/** While the network delivers messages, a waiting client gets a free lock within this time. */
 export const ACQUIRE_WITHIN_MS = 4000;
 export const RELEASE_WITHIN_MS = 4000;
 
 export class LockWorkload {
   readonly #cluster: Cluster<KvServerContract>;
-  readonly #lock: string;
+  readonly #lockName: string;
   #holder: { readonly client: NodeId; readonly sinceMs: number } | undefined;
   #lastRelease: LockEvent | undefined;
   /** How often each client has held the lock. */
   readonly turns = new Map<NodeId, number>();
-  /** The start time of each pending call. */
+  /** The start time of each pending call, keyed by a description such as `acquire of c1`. */
   readonly #pending = new Map<string, number>();
   /** The question to ask when two clients hold the lock. A scenario may set a more specific one. */
   conflictQuestion = 'how does a client know that the lock is its own?';
 
   constructor(cluster: Cluster<KvServerContract>) {
     this.#cluster = cluster;
-    this.#lock = randomName(cluster, 'lock');
+    this.#lockName = randomName(cluster, 'lock');
   }
 
   get holder(): NodeId | undefined {
@@ -35,7 +35,7 @@ export class LockWorkload {
   }
 
   acquire(client: NodeId, then?: () => void): void {
-    const askedMs = this.#cluster.nowMs;
+    const requestedAtMs = this.#cluster.nowMs;
     this.#call(client, 'acquire', () => {
       const { nowMs } = this.#cluster;
       const other = this.#holder;
@@ -48,7 +48,7 @@ export class LockWorkload {
           lookAt: this.conflictQuestion,
           picture: lastWrites(this.#cluster, client),
         });
-      expectCausalHandover(this.#cluster, client, askedMs, this.#lastRelease);
+      expectCausalHandover(this.#cluster, client, requestedAtMs, this.#lastRelease);
       this.#holder = { client, sinceMs: nowMs };
       this.turns.set(client, (this.turns.get(client) ?? 0) + 1);
       then?.();
@@ -57,14 +57,14 @@ export class LockWorkload {
 
   release(client: NodeId, then?: () => void): void {
     this.#holder = undefined;
-    this.#lastRelease = { client, atMs: this.#cluster.nowMs, what: 'released it' };
+    this.#lastRelease = { client, atMs: this.#cluster.nowMs, description: 'released it' };
     this.#call(client, 'release', () => then?.());
   }
 
   #call(client: NodeId, method: 'acquire' | 'release', then: () => void): void {
     const key = `${method} of ${client}`;
     this.#pending.set(key, this.#cluster.nowMs);
-    this.#cluster.request(client, method, [this.#lock], (outcome) => {
+    this.#cluster.request(client, method, [this.#lockName], (outcome) => {
       if (!outcome.ok) {
         this.#cluster.fail({
           kind: 'contract',
@@ -95,19 +95,19 @@ export class LockWorkload {
   }): void {
     const endMs = this.#cluster.nowMs + options.ms;
     for (const client of this.#cluster.clients) {
-      const again = () => {
+      const nextTurn = () => {
         if (this.#cluster.nowMs >= endMs) return;
-        this.takeTurn(client, options.holdMs, () => this.#cluster.after(options.restMs, again));
+        this.takeTurn(client, options.holdMs, () => this.#cluster.after(options.restMs, nextTurn));
       };
-      this.#cluster.after(this.#cluster.draw.int(0, 10), again);
+      this.#cluster.after(this.#cluster.draw.int(0, 10), nextTurn);
     }
     this.#cluster.run(options.ms);
   }
 
   /** Waits until nobody holds the lock and nobody wants it. */
   settle(withinMs = ACQUIRE_WITHIN_MS * this.#cluster.clients.length): void {
-    const isQuiet = () => this.#pending.size === 0 && this.#holder === undefined;
-    if (this.#cluster.runUntil(isQuiet, withinMs)) return;
+    const isIdle = () => this.#pending.size === 0 && this.#holder === undefined;
+    if (this.#cluster.runUntil(isIdle, withinMs)) return;
     this.failStuck();
   }
 
@@ -141,13 +141,14 @@ export class LockWorkload {
   /** Reads the lock's key through a client and describes it. Empty if there is no answer. */
   #describeKey(): string {
     const [client = ''] = this.#cluster.clients;
-    let found: GetResult | undefined;
-    this.#cluster.request(client, 'get', [this.#lock], (outcome) => {
-      if (outcome.ok) found = outcome.value;
+    let result: GetResult | undefined;
+    this.#cluster.request(client, 'get', [this.#lockName], (outcome) => {
+      if (outcome.ok) result = outcome.value;
     });
-    if (!this.#cluster.runUntil(() => found !== undefined, 1000) || found === undefined) return '';
-    if (!found.ok) return '; its key was never written';
-    return `; its key holds ${JSON.stringify(found.value).slice(0, 60)} at version ${found.version}`;
+    if (!this.#cluster.runUntil(() => result !== undefined, 1000) || result === undefined)
+      return '';
+    if (!result.ok) return '; its key was never written';
+    return `; its key holds ${JSON.stringify(result.value).slice(0, 60)} at version ${result.version}`;
   }
 }
 

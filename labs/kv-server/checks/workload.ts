@@ -58,7 +58,7 @@ export class KvWorkload {
   readonly #history: HistoryRecorder<PendingCall, Result>;
   /** The last version that each client saw of each key. */
   readonly #seenVersions = new Map<string, Version>();
-  #values = 0;
+  #valueCount = 0;
 
   constructor(cluster: Cluster<KvServerContract>) {
     this.#cluster = cluster;
@@ -66,7 +66,7 @@ export class KvWorkload {
   }
 
   /** How many calls have ended. */
-  get answered(): number {
+  get completedCount(): number {
     return this.#history.completed.length;
   }
 
@@ -87,7 +87,7 @@ export class KvWorkload {
 
   /** A value that is unique in this run. */
   newValue(): string {
-    return randomName(this.#cluster, `v${++this.#values}`);
+    return randomName(this.#cluster, `v${++this.#valueCount}`);
   }
 
   call(client: NodeId, input: Input, then: (result: Result) => void): void {
@@ -110,11 +110,11 @@ export class KvWorkload {
   }
 
   #expectValidResult(client: NodeId, input: Input, result: Result): void {
-    const isKnown =
+    const isValid =
       result?.ok === true
         ? Number.isInteger(result.version) && (input.kind === 'put' || 'value' in result)
         : result?.ok === false && ['no-key', 'version', 'maybe'].includes(result.error);
-    this.#cluster.expect(isKnown, {
+    this.#cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'unknown-result',
       rule: 'A get and a put resolve to what the contract allows (contract, GetResult, PutResult)',
@@ -134,9 +134,11 @@ export class KvWorkload {
       return;
     }
     const [first] = this.#history.pending;
-    const left = this.#history.pending.size - 1;
+    const otherCount = this.#history.pending.size - 1;
     const others =
-      left === 0 ? '' : `, and ${left} more ${left === 1 ? 'call is' : 'calls are'} open`;
+      otherCount === 0
+        ? ''
+        : `, and ${otherCount} more ${otherCount === 1 ? 'call is' : 'calls are'} open`;
     const silence = first === undefined ? '' : this.#cluster.describeSilence(first.node);
     const since = first === undefined ? '' : `, since ${formatSeconds(first.callAt)}`;
     const what = first === undefined ? '' : `${first.client}: ${describeInput(first.input)}`;
@@ -186,10 +188,10 @@ export class KvWorkload {
     const key = randomName(this.#cluster, 'k1');
     for (const client of this.#cluster.clients) {
       let answer: PutResult | undefined;
-      let seen: Version = 0;
+      let version: Version = 0;
       this.get(client, key, (result) => {
-        seen = result.ok ? result.version : 0;
-        this.put(client, key, seen, (put) => {
+        version = result.ok ? result.version : 0;
+        this.put(client, key, version, (put) => {
           answer = put;
         });
       });
@@ -198,7 +200,7 @@ export class KvWorkload {
         kind: 'liveness',
         ruleId: 'no-puts',
         rule: 'A put that names the current version happens (contract, Kv.put)',
-        evidence: `${client}, on its own, saw ${key} at version ${seen} and put it at that version; the answer was ${JSON.stringify(answer) ?? `none, within ${ANSWER_WITHIN_MS} ms`}`,
+        evidence: `${client}, on its own, saw ${key} at version ${version} and put it at that version; the answer was ${JSON.stringify(answer) ?? `none, within ${ANSWER_WITHIN_MS} ms`}`,
       });
     }
   }

@@ -44,15 +44,15 @@ const maybe = question('maybe', (run) => {
       const isSamePut = args?.key === key && args?.value === value && wire?.to === call.node;
       return wire?.kind === 'reply' && wire.method === 'put' && isSamePut;
     });
-    const done = replies.find(
+    const successReply = replies.find(
       ({ facts }) => (facts.wire?.body as PutReply | undefined)?.ok === true,
     );
-    return [{ answer, call, replies, done }];
+    return [{ answer, call, replies, done: successReply }];
   });
-  // A put that did not happen makes the better question; both are fair.
-  const found = maybes.find(({ done }) => done === undefined) ?? maybes[0];
-  if (found === undefined) return undefined;
-  const { answer, call, replies, done } = found;
+  // Prefer a put that did not take effect, which makes the more instructive question.
+  const chosen = maybes.find(({ done }) => done === undefined) ?? maybes[0];
+  if (chosen === undefined) return undefined;
+  const { answer, call, replies, done } = chosen;
   const happened = (event: RunEvent) => `it happened once, at ${seconds(event.atMs)}`;
   const refused = `it did not happen: the server refused every request that reached it`;
   const others = replies.map(happened);
@@ -90,30 +90,30 @@ const fence = question('fence', (run) => {
   if (late === undefined) return undefined;
   const values = (list: readonly RunEvent[]) =>
     list.map((event) => argsOf(event).value).join(' → ');
-  const taken = writes.filter((event) => !refused.includes(event));
+  const accepted = writes.filter((event) => !refused.includes(event));
   const byToken = [...writes].sort((a, b) => argsOf(a).token - argsOf(b).token);
   return {
     text: `Suppose that the storage service took every write, whatever its token, and all else in this run stayed the same. In which order would the values be written?`,
-    fact: `${citeEvent(late)} with token ${argsOf(late).token}, after a write with token ${Math.max(...taken.filter((e) => e.number < late.number).map((e) => argsOf(e).token))}: without the fence, ${argsOf(late).value}, from a lease that was over, would overwrite it.`,
+    fact: `${citeEvent(late)} with token ${argsOf(late).token}, after a write with token ${Math.max(...accepted.filter((event) => event.number < late.number).map((event) => argsOf(event).token))}: without the fence, ${argsOf(late).value}, from a lease that was over, would overwrite it.`,
     about: writes,
     answer: {
       choice: values(writes),
       wrong: [
-        values(taken),
+        values(accepted),
         values(byToken),
-        values([...taken, ...refused]),
+        values([...accepted, ...refused]),
         values([...writes].reverse()),
       ],
     },
   };
 });
 
-const isToken = (answer: RunEvent, run: RunRecord) =>
+const isLeaseGrant = (answer: RunEvent, run: RunRecord) =>
   callOf(run, answer)?.facts.called?.method === 'acquireLease';
 
 /** The time from the waiting client's call until it gets its token. */
 function leaseWait(run: RunRecord): Measurement[] {
-  const token = run.all('return').findLast((answer) => isToken(answer, run));
+  const token = run.all('return').findLast((answer) => isLeaseGrant(answer, run));
   const call = token && callOf(run, token);
   return token && call ? [{ value: token.atMs - call.atMs, about: [call, token] }] : [];
 }
@@ -149,7 +149,8 @@ export const explain: readonly Explain[] = [
       }),
       fence,
       whatIfLost({
-        pick: (event, run) => event.kind === 'return' && isToken(event, run) && event.atMs > 100,
+        pick: (event, run) =>
+          event.kind === 'return' && isLeaseGrant(event, run) && event.atMs > 100,
       }),
       predict({
         id: 'waiting',

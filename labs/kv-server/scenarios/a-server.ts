@@ -2,7 +2,7 @@
 
 import { type Draw, type NodeId, planned, randomName, type Scenario } from 'faultlab';
 import { lastCallsOf } from '../../kit/calls.ts';
-import { DIRECTED_FEW, RANDOM_FEW } from '../checks/seeds.ts';
+import { RANDOM_FEW, SCRIPTED_FEW } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import {
   actions,
@@ -19,7 +19,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
     title: 'a get returns what was put, and versions count the puts',
     points: 5,
     nodes: { n: 1, c: 2 },
-    seeds: DIRECTED_FEW,
+    seeds: SCRIPTED_FEW,
     lookAt:
       'which version does a key have before it is ever written, and after its first put? (contract)',
     run(cluster) {
@@ -30,29 +30,29 @@ export const server: readonly Scenario<KvServerContract>[] = [
         randomName(cluster, 'b'),
         randomString(draw, 40),
       ];
-      const [x, y, long] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
+      const [x, y, longValue] = [workload.newValue(), workload.newValue(), randomString(draw, 100)];
       // A key that every plain object inherits.
       const inheritedKey = draw.pick(['constructor', 'toString', 'hasOwnProperty', '__proto__']);
-      const none = { ok: false, error: 'no-key' } as const;
-      const other = { ok: false, error: 'version' } as const;
+      const noKey = { ok: false, error: 'no-key' } as const;
+      const wrongVersion = { ok: false, error: 'version' } as const;
       const get = (key: string): Input => ({ kind: 'get', key });
       const put = (key: string, value: string, version: Version): Input => {
         return { kind: 'put', key, value, version };
       };
       const steps: [Input, GetResult | PutResult][] = [
-        [get(a), none],
-        [put(a, x, 3), none],
+        [get(a), noKey],
+        [put(a, x, 3), noKey],
         [put(a, x, 0), { ok: true, version: 1 }],
-        [put(a, y, 0), other],
+        [put(a, y, 0), wrongVersion],
         [get(a), { ok: true, value: x, version: 1 }],
         [put(a, y, 1), { ok: true, version: 2 }],
-        [put(a, x, 3), other],
+        [put(a, x, 3), wrongVersion],
         [get(a), { ok: true, value: y, version: 2 }],
         [put(b, '', 0), { ok: true, version: 1 }],
         [get(b), { ok: true, value: '', version: 1 }],
-        [put(unusualKey, long, 0), { ok: true, version: 1 }],
-        [get(unusualKey), { ok: true, value: long, version: 1 }],
-        [get(inheritedKey), none],
+        [put(unusualKey, longValue, 0), { ok: true, version: 1 }],
+        [get(unusualKey), { ok: true, value: longValue, version: 1 }],
+        [get(inheritedKey), noKey],
         [put(inheritedKey, x, 0), { ok: true, version: 1 }],
         [get(inheritedKey), { ok: true, value: x, version: 1 }],
       ];
@@ -64,7 +64,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
           answer = result;
         });
         workload.settle();
-        if (!isSame(answer, expected))
+        if (!matchesExpected(answer, expected))
           cluster.fail({
             kind: 'safety',
             ruleId: 'wrong-answer',
@@ -80,7 +80,7 @@ export const server: readonly Scenario<KvServerContract>[] = [
     title: 'exactly one of several puts at the same version happens',
     points: 5,
     nodes: { n: 1, c: 5 },
-    seeds: DIRECTED_FEW,
+    seeds: SCRIPTED_FEW,
     lookAt: 'what does the server compare, and what happens between comparing and writing?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -119,20 +119,23 @@ export const server: readonly Scenario<KvServerContract>[] = [
       workload.expectPuts();
       workload.expectLinearizable();
       const requests = cluster.count('requests', 'get') + cluster.count('requests', 'put');
-      cluster.expect(requests === workload.answered, {
+      cluster.expect(requests === workload.completedCount, {
         kind: 'contract',
         ruleId: 'needless-requests',
         rule: 'On a calm network a call costs one request (handout, The contract)',
-        evidence: `${workload.answered} calls cost ${requests} requests`,
+        evidence: `${workload.completedCount} calls cost ${requests} requests`,
       });
       workload.expectNoMaybe();
     },
   },
 ];
 
-function isSame(answer: GetResult | PutResult | undefined, expected: GetResult | PutResult) {
-  const all = { ...answer } as Record<string, unknown>;
-  return Object.entries(expected).every(([name, value]) => all[name] === value);
+function matchesExpected(
+  answer: GetResult | PutResult | undefined,
+  expected: GetResult | PutResult,
+) {
+  const fields = { ...answer } as Record<string, unknown>;
+  return Object.entries(expected).every(([name, value]) => fields[name] === value);
 }
 
 /** A random string: any string is a valid key or value. */

@@ -12,7 +12,7 @@ import {
 } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { actions, drawOperations, kvWorkload } from '../checks/workload.ts';
 import { type GetResult, type PutResult, SERVER } from '../contract.ts';
@@ -23,11 +23,11 @@ const SLOW_ANSWER_WITHIN_MS = 10_000;
 const isPut = (message: WireMessage, kind: WireMessage['kind']) =>
   message.kind === kind && message.method === 'put';
 
-/** Drops the first message that `matches`, or delays it by `fate` ms. Others are unaffected. */
-function onFirst(
+/** Drops the first message that `matches`, or delays it by `action` ms. Others are unaffected. */
+function dropOrDelayFirst(
   cluster: Cluster<KvServerContract>,
   matches: (message: WireMessage) => boolean,
-  fate: 'drop' | number,
+  action: 'drop' | number,
 ): void {
   let isFirst = true;
   cluster.filter((message) => {
@@ -37,8 +37,8 @@ function onFirst(
       message.kind === 'reply'
         ? `the reply to the ${message.method} of ${message.to}`
         : `the ${message.method} of ${message.from}`;
-    cluster.note(`${what} ${fate === 'drop' ? 'is lost' : `takes ${fate} ms`}`);
-    return fate;
+    cluster.note(`${what} ${action === 'drop' ? 'is lost' : `takes ${action} ms`}`);
+    return action;
   });
 }
 
@@ -57,18 +57,18 @@ function putOnce(
   return answer;
 }
 
-interface OnNode {
+interface NodeArgs {
   readonly node: NodeId;
 }
 
 const faults = {
   ...actions,
   stall: timedFault(
-    (cluster, { node }: OnNode) => cluster.pause(node),
+    (cluster, { node }: NodeArgs) => cluster.pause(node),
     (cluster, { node }) => cluster.resume(node),
   ),
   cutOff: timedFault(
-    (cluster, { node }: OnNode) => cluster.isolate(node),
+    (cluster, { node }: NodeArgs) => cluster.isolate(node),
     (cluster) => cluster.heal(),
   ),
 } satisfies Actions;
@@ -99,12 +99,12 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'a put whose reply was lost is not reported as failed',
     points: 4,
     nodes: { n: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'the first request was lost, or the first reply: what differs for the client?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const workload = kvWorkload(cluster);
-      onFirst(cluster, (message) => isPut(message, 'reply'), 'drop');
+      dropOrDelayFirst(cluster, (message) => isPut(message, 'reply'), 'drop');
       const answer = putOnce(cluster, c1, 0);
       cluster.expect(answer?.ok === true || answer?.error === 'maybe', {
         kind: 'safety',
@@ -123,13 +123,13 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'the reply to a first attempt, and a success, are reported as definite',
     points: 4,
     nodes: { n: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'after which replies is there still any doubt?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
       const expectAnswer = (answer: PutResult | undefined, expected: string, why: string) => {
-        const winners = answer?.ok ? 'ok' : answer?.error;
-        cluster.expect(winners === expected, {
+        const actual = answer?.ok ? 'ok' : answer?.error;
+        cluster.expect(actual === expected, {
           kind: 'safety',
           ruleId: 'needless-maybe',
           rule: 'maybe is allowed only when the answer cannot be known (contract, Kv.put)',
@@ -142,7 +142,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
         'version',
         'the first request was answered with "version"',
       );
-      onFirst(cluster, (message) => isPut(message, 'request'), 'drop');
+      dropOrDelayFirst(cluster, (message) => isPut(message, 'request'), 'drop');
       expectAnswer(
         putOnce(cluster, c1, 1),
         'ok',
@@ -161,7 +161,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'a request that arrives late makes no earlier answer wrong',
     points: 4,
     nodes: { n: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'when a put is answered, which of its attempts may still be under way, and what will they find?',
     run(cluster) {
@@ -169,7 +169,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
       const workload = kvWorkload(cluster);
       const [a, b] = [randomName(cluster, 'a'), randomName(cluster, 'b')];
       // The first put of c1 takes 900 ms to arrive. Meanwhile c1 retries, and c2 keeps writing.
-      onFirst(cluster, (message) => isPut(message, 'request'), 900);
+      dropOrDelayFirst(cluster, (message) => isPut(message, 'request'), 900);
       workload.put(c1, a, 0);
       cluster.run(400);
       for (let version = 1; version <= 3; version++) {
@@ -180,8 +180,8 @@ export const network: readonly Scenario<KvServerContract>[] = [
       workload.settle();
       workload.get(c2, a);
       workload.settle();
-      // The same with a key that nobody has written when the put is sent again.
-      onFirst(cluster, (message) => isPut(message, 'request'), 900);
+      // Repeat this with a key that does not exist yet when c1 retries its put.
+      dropOrDelayFirst(cluster, (message) => isPut(message, 'request'), 900);
       workload.put(c1, b, 1);
       cluster.run(400);
       workload.put(c2, b, 0);
@@ -193,22 +193,26 @@ export const network: readonly Scenario<KvServerContract>[] = [
       const d = randomName(cluster, 'd');
       workload.put(c1, d, 0);
       workload.settle();
-      onFirst(cluster, (message) => message.kind === 'reply' && message.method === 'get', 100);
+      dropOrDelayFirst(
+        cluster,
+        (message) => message.kind === 'reply' && message.method === 'get',
+        100,
+      );
       workload.get(c1, d);
       cluster.run(20);
       workload.put(c2, d, 1);
       cluster.run(40);
-      const askedMs = cluster.nowMs;
-      let found: GetResult | undefined;
+      const requestedAtMs = cluster.nowMs;
+      let secondGet: GetResult | undefined;
       workload.get(c1, d, (result) => {
-        found = result;
+        secondGet = result;
       });
       workload.settle();
-      cluster.expect(!found?.ok || found.version !== 1, {
+      cluster.expect(!secondGet?.ok || secondGet.version !== 1, {
         kind: 'safety',
         ruleId: 'wrong-answer',
         rule: 'A call sees what was done before it, by whichever client (contract, Kv)',
-        evidence: `${c2} had put ${d}, which made its version 2; ${c1} got it at ${formatSeconds(askedMs)}, and was told version 1`,
+        evidence: `${c2} had put ${d}, which made its version 2; ${c1} got it at ${formatSeconds(requestedAtMs)}, and was told version 1`,
         lookAt: 'two gets are under way: when was each asked, and which reply may answer it?',
       });
       // From here on, any message may be delayed beyond the clients' timeouts.
@@ -232,7 +236,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'a server that is away for five seconds is not flooded, and is found again',
     points: 2,
     nodes: { n: 1, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a client tell its caller when the server comes back?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -244,12 +248,12 @@ export const network: readonly Scenario<KvServerContract>[] = [
       const before = cluster.count('requests');
       for (const client of cluster.clients) workload.get(client, key);
       cluster.run(5000);
-      const each = (cluster.count('requests') - before) / cluster.clients.length;
-      cluster.expect(each <= 50, {
+      const requestsPerCall = (cluster.count('requests') - before) / cluster.clients.length;
+      cluster.expect(requestsPerCall <= 50, {
         kind: 'contract',
         ruleId: 'flood',
         rule: 'A call sends at most 50 requests while the server is away for 5 s (handout, The contract)',
-        evidence: `${each} requests for each of ${cluster.clients.length} calls`,
+        evidence: `${requestsPerCall} requests for each of ${cluster.clients.length} calls`,
         lookAt:
           'how long does a client wait before it tries again, and before the time after that?',
       });
@@ -300,7 +304,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'a network that takes half a second each way is slow, not broken',
     points: 3,
     nodes: { n: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the client know after a timeout that it did not know before?',
     run(cluster) {
       const workload = kvWorkload(cluster);
@@ -327,7 +331,7 @@ export const network: readonly Scenario<KvServerContract>[] = [
     title: 'when two clients write the same value, neither claims the put of the other',
     points: 2,
     nodes: { n: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'a client finds its own value under the key: who else could have written that?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -337,9 +341,19 @@ export const network: readonly Scenario<KvServerContract>[] = [
         const value = workload.newValue();
         const winners: string[] = [];
         const put = (client: NodeId) => {
-          workload.put(client, key, version, (r) => void (r.ok && winners.push(client)), value);
+          workload.put(
+            client,
+            key,
+            version,
+            (result) => void (result.ok && winners.push(client)),
+            value,
+          );
         };
-        onFirst(cluster, (message) => isPut(message, 'request') && message.from === c1, 'drop');
+        dropOrDelayFirst(
+          cluster,
+          (message) => isPut(message, 'request') && message.from === c1,
+          'drop',
+        );
         put(c1);
         cluster.run(20);
         put(c2);

@@ -2,7 +2,7 @@
 
 import { planned, type Scenario, type WireMessage } from 'faultlab';
 import { ACQUIRE_WITHIN_MS, lockWorkload } from '../checks/lock-workload.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 import { ANSWER_WITHIN_MS } from '../checks/workload.ts';
 import { SERVER } from '../contract.ts';
@@ -15,7 +15,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'five clients take turns, and never two at a time',
     points: 4,
     nodes: { n: 1, c: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'two clients find the lock free at the same time: who decides?',
     run(cluster) {
       const workload = lockWorkload(cluster);
@@ -28,7 +28,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'a client that took the lock and was never told still has it',
     points: 5,
     nodes: { n: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'put said maybe: who knows the truth?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -50,7 +50,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'a lock whose release was not confirmed is still freed, and only once',
     points: 5,
     nodes: { n: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who may hold the lock by the time a release is retried?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -110,7 +110,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'waiting clients ask rarely, and still get a free lock soon',
     points: 4,
     nodes: { n: 1, c: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how often does a client look while the lock is taken?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -142,7 +142,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'nobody waits forever',
     points: 4,
     nodes: { n: 1, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who is faster: the client that has just released the lock, or one that waits?',
     run(cluster) {
       const workload = lockWorkload(cluster);
@@ -164,7 +164,7 @@ export const lock: readonly Scenario<KvServerContract>[] = [
     title: 'while the server cannot be reached nobody gets the lock; then everybody does',
     points: 3,
     nodes: { n: 1, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a client know of the lock while nobody answers?',
     run(cluster) {
       const workload = lockWorkload(cluster);

@@ -2,7 +2,7 @@
 
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { leaseWorkload } from '../checks/lease-workload.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { KvServerContract } from '../checks/types.ts';
 
 const faults = {
@@ -22,7 +22,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'holders take turns, and each token is higher than the one before',
     points: 5,
     nodes: { n: 1, s: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what grows with each holder, and is known to all?',
     run(cluster) {
       const workload = leaseWorkload(cluster);
@@ -43,7 +43,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'the lease of a crashed holder ends, and another client gets the lock',
     points: 6,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a waiting client notice that the holder is silent?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -62,8 +62,8 @@ export const lease: readonly Scenario<KvServerContract>[] = [
       workload.release(c2);
       workload.acquire(c1);
       workload.expectHolder(c1);
-      // The same with a restart before the lease expires: c1 finds its own name from its previous
-      // incarnation.
+      // Now c1 restarts before its lease expires, so it finds its own name under the key, written
+      // by its previous incarnation.
       cluster.crash(c1);
       cluster.restart(c1);
       workload.acquire(c1);
@@ -75,7 +75,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'a holder that renews in time keeps the lock, whatever the wall clocks say',
     points: 5,
     nodes: { n: 1, s: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which clock says that a lease is over, and whose?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -103,7 +103,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'a holder that was paused beyond its lease does no damage when it continues',
     points: 6,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who is able to notice that this writer is late?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -119,15 +119,16 @@ export const lease: readonly Scenario<KvServerContract>[] = [
       cluster.run(100);
       workload.expectWritten(c2);
       cluster.resume(c1);
-      workload.write(c1); // it still believes in its lease
+      workload.write(c1); // c1 still believes that it holds the lease
       cluster.run(200);
       workload.expectRefused(c1);
       // On even seeds the client must retry, and the reply to a retry is less conclusive.
-      let isLost = cluster.seed % 2 === 0;
+      let shouldDrop = cluster.seed % 2 === 0;
       cluster.filter((message) => {
-        const isAnswer = message.kind === 'reply' && message.method === 'put' && message.to === c1;
-        if (!isLost || !isAnswer) return undefined;
-        isLost = false;
+        const isPutReply =
+          message.kind === 'reply' && message.method === 'put' && message.to === c1;
+        if (!shouldDrop || !isPutReply) return undefined;
+        shouldDrop = false;
         cluster.note(`the reply to the put of ${c1} is lost`);
         return 'drop';
       });
@@ -147,7 +148,7 @@ export const lease: readonly Scenario<KvServerContract>[] = [
     title: 'delayed writes are refused once the lock has a new holder',
     points: 4,
     nodes: { n: 1, s: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the storage remember, and since when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -220,17 +221,17 @@ export const lease: readonly Scenario<KvServerContract>[] = [
         cluster.resume(client);
         cluster.restart(client);
       }
-      workload.expectWork(5000);
+      workload.expectProgress(5000);
     },
   },
 ];
 
 /** Crashes or pauses the holder for longer than its lease. */
-function suspendHolder(cluster: Cluster<KvServerContract>, how: 'crash' | 'pause'): void {
+function suspendHolder(cluster: Cluster<KvServerContract>, fault: 'crash' | 'pause'): void {
   const workload = leaseWorkload(cluster);
-  workload.work();
+  workload.startClients();
   const holder = workload.holder ?? cluster.draw.pick(cluster.clients);
-  if (how === 'crash') cluster.crash(holder);
+  if (fault === 'crash') cluster.crash(holder);
   else cluster.pause(holder);
   cluster.after(1200, () => {
     cluster.resume(holder);

@@ -7,7 +7,7 @@ import type { ShardedKvContract } from './types.ts';
 import { describeOperation } from './workload.ts';
 
 /** How many shards each group of a configuration has. */
-function loads({ shards, groups }: Config): Map<GroupId, number> {
+function shardCounts({ shards, groups }: Config): Map<GroupId, number> {
   const counts = new Map(Object.keys(groups).map((id) => [id, 0]));
   for (const owner of shards) if (owner !== null) counts.set(owner, (counts.get(owner) ?? 0) + 1);
   return counts;
@@ -16,14 +16,14 @@ function loads({ shards, groups }: Config): Map<GroupId, number> {
 /** The minimum number of moves: all shards of departed groups, and the surplus of the others. */
 function movesNeeded(before: Config, after: Config): number {
   const groups = Object.keys(after.groups).length;
-  const all = after.shards.length;
-  const counts = [...loads(after).keys()]
+  const shardCount = after.shards.length;
+  const counts = [...shardCounts(after).keys()]
     .map((id) => before.shards.filter((owner) => owner === id).length)
     .sort((a, b) => b - a);
   const kept = counts.map((count, i) =>
-    Math.min(count, Math.floor(all / groups) + (i < all % groups ? 1 : 0)),
+    Math.min(count, Math.floor(shardCount / groups) + (i < shardCount % groups ? 1 : 0)),
   );
-  return all - kept.reduce((a, b) => a + b, 0);
+  return shardCount - kept.reduce((a, b) => a + b, 0);
 }
 
 /** Checks that an assignment is balanced and complete, and moved as few shards as possible. */
@@ -33,7 +33,7 @@ export function expectBalanced(
   change: Change,
   after: Config,
 ): void {
-  const counts = [...loads(after).values()];
+  const counts = [...shardCounts(after).values()];
   const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
   const hasUnowned = after.shards.includes(null);
   const nonMembers = after.shards.filter((id) => id !== null && !Object.hasOwn(after.groups, id));

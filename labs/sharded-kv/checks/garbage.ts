@@ -2,21 +2,21 @@
 
 import type { Cluster } from 'faultlab';
 import { type GroupId, shardIn } from '../contract.ts';
+import { observedState, ownedBy } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { ownedBy, view } from './view.ts';
 
 /** How soon its old owner deletes a moved shard, once all can hear each other. */
 export const DELETED_WITHIN_MS = 2000;
 
 /** The keys that a group still stores for shards that it does not own. */
-function leftOver(cluster: Cluster<ShardedKvContract>, group: GroupId): string[] {
+function leftoverKeys(cluster: Cluster<ShardedKvContract>, group: GroupId): string[] {
   const owned = ownedBy(cluster, group);
-  return view(cluster)
+  return observedState(cluster)
     .nodesOf(group)
     .flatMap((node) => {
       const keys = Object.keys(cluster.invoke(node, 'dump') ?? {});
       return keys
-        .filter((key) => !owned.includes(shardIn(view(cluster).latest, key)))
+        .filter((key) => !owned.includes(shardIn(observedState(cluster).latestConfig, key)))
         .map((key) => `${key} on ${node}`);
     });
 }
@@ -25,9 +25,9 @@ export function expectDeleted(
   cluster: Cluster<ShardedKvContract>,
   groups: readonly GroupId[],
 ): void {
-  const left = () => groups.flatMap((group) => leftOver(cluster, group));
-  cluster.runUntil(() => left().length === 0, DELETED_WITHIN_MS);
-  const keys = left();
+  const leftovers = () => groups.flatMap((group) => leftoverKeys(cluster, group));
+  cluster.runUntil(() => leftovers().length === 0, DELETED_WITHIN_MS);
+  const keys = leftovers();
   cluster.expect(keys.length === 0, {
     kind: 'contract',
     ruleId: 'not-deleted',

@@ -8,55 +8,59 @@ import { formatSeconds } from '../../kit/format.ts';
 import { monotonicApply } from '../../kit/state-machines.ts';
 import type { GroupId, Shard, Split } from '../contract.ts';
 import { formatShards } from '../feedback/format.ts';
+import { type Applied, type GroupState, groupOf } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { type Applied, type GroupState, groupOf } from './view.ts';
 
-/** `num is 0, not 1`: the first field in which two reports differ. */
-function difference(replica: object, other: unknown): string {
+/** Describes the first field in which two reports differ: `num is 0, not 1`. */
+function describeDifference(replica: object, other: unknown): string {
   for (const [field, value] of Object.entries(replica)) {
-    const [mine, theirs] = [value, (other as Record<string, unknown>)[field]].map((part) =>
+    const [actual, expected] = [value, (other as Record<string, unknown>)[field]].map((part) =>
       JSON.stringify(part),
     );
-    if (field !== 'digest' && mine !== theirs) return `${field} is ${mine}, not ${theirs}`;
+    if (field !== 'digest' && actual !== expected) return `${field} is ${actual}, not ${expected}`;
   }
   return 'the same configuration and shards, but other keys or values';
 }
 
 /** A replicated state machine is deterministic (Raft §2): the same log gives the same state. */
 function sameStatePerIndex(): Invariant<ShardedKvContract> {
-  const first = new Map<string, { node: NodeId; digest: string; atMs: number; value: object }>();
-  const reached = new Map<NodeId, number>();
+  const firstReports = new Map<
+    string,
+    { node: NodeId; digest: string; atMs: number; value: object }
+  >();
+  const lastApplied = new Map<NodeId, number>();
   /** The index of the last snapshot that each node restored in this incarnation. */
   const restored = new Map<NodeId, number>();
   return {
     name: 'one-state',
     onBoot(node) {
-      reached.delete(node);
+      lastApplied.delete(node);
       restored.delete(node);
     },
     onEmit(node, name, value, context) {
       const { index } = value;
-      if (index > (reached.get(node) ?? 0) + 1) restored.set(node, index);
-      reached.set(node, index);
+      if (index > (lastApplied.get(node) ?? 0) + 1) restored.set(node, index);
+      lastApplied.set(node, index);
       const digest = name === 'applied' ? String(value.digest) : JSON.stringify(value);
       const slot = `${groupOf(node)}/${index}`;
-      const earlier = first.get(slot);
-      if (earlier === undefined) first.set(slot, { node, digest, atMs: context.nowMs, value });
+      const earlier = firstReports.get(slot);
+      if (earlier === undefined)
+        firstReports.set(slot, { node, digest, atMs: context.nowMs, value });
       if (earlier === undefined || earlier.digest === digest) return;
-      const restorer = [node, earlier.node].find(
+      const restoredNode = [node, earlier.node].find(
         (replica) => (restored.get(replica) ?? Number.POSITIVE_INFINITY) <= index,
       );
       const since =
-        restorer === undefined
+        restoredNode === undefined
           ? ''
-          : `; ${restorer} had restored the snapshot of index ${restored.get(restorer)}`;
+          : `; ${restoredNode} had restored the snapshot of index ${restored.get(restoredNode)}`;
       context.fail({
         kind: 'safety',
         ruleId: 'one-state',
         rule: 'State machines that have applied the same log are in the same state (Raft §2)',
-        evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${earlier.node} had at ${formatSeconds(earlier.atMs)}: ${difference(value, earlier.value)}${since}`,
+        evidence: `after index ${index}, ${node} has another state at ${formatSeconds(context.nowMs)} than ${earlier.node} had at ${formatSeconds(earlier.atMs)}: ${describeDifference(value, earlier.value)}${since}`,
         lookAt:
-          restorer === undefined
+          restoredNode === undefined
             ? 'what does apply use that is not in the log, and what changes the state outside of apply?'
             : 'what does save leave out, or restore keep from before?',
       });
@@ -78,9 +82,9 @@ function singleOwner(): Invariant<ShardedKvContract> {
     name: 'one-owner',
     onEmit(node, name, value, context) {
       if (name === 'configured') {
-        const { num, owners, splits: made = [] } = value;
+        const { num, owners, splits: reportedSplits = [] } = value;
         configs.set(num, owners);
-        if (made.length > splits.length) splits = made;
+        if (reportedSplits.length > splits.length) splits = reportedSplits;
         return;
       }
       const applied = value;
@@ -115,15 +119,15 @@ function singleOwner(): Invariant<ShardedKvContract> {
           lookAt: 'at which entry does a group stop serving a shard?',
         });
       }
-      const halves = splits.filter(
+      const halfServedSplits = splits.filter(
         ({ of, shard }) =>
           before?.serving.includes(of) &&
-          !isShard(shard, configs.get(before.num)) &&
-          isShard(shard, owners) &&
+          !hasShard(shard, configs.get(before.num)) &&
+          hasShard(shard, owners) &&
           !(applied.serving.includes(of) && applied.serving.includes(shard)),
       );
-      if (halves[0] !== undefined) {
-        const { of, shard } = halves[0];
+      if (halfServedSplits[0] !== undefined) {
+        const { of, shard } = halfServedSplits[0];
         context.fail({
           kind: 'safety',
           ruleId: 'half-a-shard',
@@ -132,17 +136,17 @@ function singleOwner(): Invariant<ShardedKvContract> {
           lookAt: 'who has to be asked for what was in the same log all along?',
         });
       }
-      const own = served(applied, splits, configs);
+      const groupShards = servedShards(applied, splits, configs);
       for (const [other, state] of states) {
         if (other === group) continue;
-        const others = served(state, splits, configs);
-        const both = own.filter((shard) => others.includes(shard));
-        if (both.length === 0) continue;
+        const otherShards = servedShards(state, splits, configs);
+        const overlap = groupShards.filter((shard) => otherShards.includes(shard));
+        if (overlap.length === 0) continue;
         context.fail({
           kind: 'safety',
           ruleId: 'two-owners',
           rule: 'At no time do two groups serve one shard (handout, The contract)',
-          evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(both)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
+          evidence: `at ${formatSeconds(context.nowMs)} group ${group} (config ${applied.num}) serves ${formatShards(overlap)}, and so does ${other} (config ${state.num}, since ${formatSeconds(state.atMs)})`,
           lookAt: 'what must the old owner have done before the new one may serve?',
         });
       }
@@ -151,20 +155,20 @@ function singleOwner(): Invariant<ShardedKvContract> {
 }
 
 /** Whether a configuration has this shard. An unreported configuration has the first ten. */
-const isShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
+const hasShard = (shard: Shard, owners = '0123456789') => shard < owners.length;
 
 /**
  * The shards that a group serves, in terms of the latest splits: a shard that it has not split yet
  * counts as all of its parts.
  */
-function served(
+function servedShards(
   { num, serving }: Applied,
   splits: readonly Split[],
   configs: ReadonlyMap<number, string>,
 ): Shard[] {
   const all = new Set(serving);
   for (const { of, shard } of splits)
-    if (!isShard(shard, configs.get(num)) && all.has(of)) all.add(shard);
+    if (!hasShard(shard, configs.get(num)) && all.has(of)) all.add(shard);
   return [...all];
 }
 

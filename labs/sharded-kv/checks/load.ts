@@ -6,8 +6,8 @@
 import type { Cluster, NodeId } from 'faultlab';
 import type { GroupId } from '../contract.ts';
 import { isClient } from './nemesis.ts';
+import { CONTROLLERS, groupOf } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { CONTROLLERS, groupOf } from './view.ts';
 import { shardWorkload } from './workload.ts';
 
 const SERVICE_MS = 8;
@@ -19,9 +19,9 @@ export interface Load {
   /** The operations on hot keys that completed per second. */
   readonly hotPerSecond: number;
   /** The share of all requests that `p` had to answer, in percent. */
-  readonly shareOfP: number;
+  readonly percentToP: number;
   /** How long an operation on another key of `p` took, on average. */
-  readonly othersMs: number;
+  readonly otherKeyLatencyMs: number;
 }
 
 /**
@@ -63,34 +63,43 @@ export class LoadMeter {
    */
   measure({ hot, other }: { hot: readonly string[]; other: string }): Load {
     const workload = shardWorkload(this.#cluster);
-    const since = this.#cluster.nowMs;
+    const startMs = this.#cluster.nowMs;
     const before = { p: this.#count('p'), q: this.#count('q') };
     const [, neighbour = '', ...hotClients] = this.#cluster.clients;
     workload.startRandomClients(LOAD_MS, {
       clients: [neighbour],
       keys: [other],
-      reads: 1,
+      readShare: 1,
       pauseMs: 20,
     });
-    workload.runRandomClients(LOAD_MS, { clients: hotClients, keys: hot, reads: 1, pauseMs: 2 });
-    const done = workload.doneSince(since);
-    const others = done.filter(({ input }) => input.key === other);
+    workload.runRandomClients(LOAD_MS, {
+      clients: hotClients,
+      keys: hot,
+      readShare: 1,
+      pauseMs: 2,
+    });
+    const completed = workload.completedSince(startMs);
+    const others = completed.filter(({ input }) => input.key === other);
     const [p, q] = [this.#count('p') - before.p, this.#count('q') - before.q];
     workload.settle();
-    const tookMs = others.reduce((sum, { callAt, returnAt }) => sum + returnAt - callAt, 0);
+    const totalLatencyMs = others.reduce((sum, { callAt, returnAt }) => sum + returnAt - callAt, 0);
     return {
-      hotPerSecond: ((done.length - others.length) * 1000) / LOAD_MS,
-      shareOfP: (100 * p) / Math.max(1, p + q),
-      othersMs: tookMs / Math.max(1, others.length),
+      hotPerSecond: ((completed.length - others.length) * 1000) / LOAD_MS,
+      percentToP: (100 * p) / Math.max(1, p + q),
+      otherKeyLatencyMs: totalLatencyMs / Math.max(1, others.length),
     };
   }
 }
 
-export const describeLoad = ({ hotPerSecond, shareOfP, othersMs }: Load): string =>
+export const describeLoad = ({
+  hotPerSecond,
+  percentToP: shareOfP,
+  otherKeyLatencyMs: othersMs,
+}: Load): string =>
   `p gets ${shareOfP.toFixed(0)} % of the requests, ${hotPerSecond.toFixed(0)} operations a second on hot keys end, and one on another key of p takes ${othersMs.toFixed(0)} ms`;
 
 export const formatComparison = (before: Load, after: Load): readonly string[] => [
-  `requests that p gets     ${before.shareOfP.toFixed(0)} % → ${after.shareOfP.toFixed(0)} %`,
+  `requests that p gets     ${before.percentToP.toFixed(0)} % → ${after.percentToP.toFixed(0)} %`,
   `operations on hot keys   ${before.hotPerSecond.toFixed(0)} /s → ${after.hotPerSecond.toFixed(0)} /s`,
-  `one on another key of p  ${before.othersMs.toFixed(0)} ms → ${after.othersMs.toFixed(0)} ms`,
+  `one on another key of p  ${before.otherKeyLatencyMs.toFixed(0)} ms → ${after.otherKeyLatencyMs.toFixed(0)} ms`,
 ];

@@ -22,8 +22,8 @@ import {
   restartAll,
 } from '../../kit/faults.ts';
 import type { GroupId, Shard } from '../contract.ts';
+import { CONTROLLERS, groupOf, observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { CONTROLLERS, groupOf, view } from './view.ts';
 import { keyIn, shardWorkload } from './workload.ts';
 
 export const isClient = (node: NodeId) => groupOf(node) === 'c';
@@ -38,7 +38,8 @@ export const isConfigUpdate = ({ from, to }: WireMessage): boolean =>
   groupOf(from) === CONTROLLERS && groupOf(to) !== CONTROLLERS && !isClient(to);
 
 /**
- * Whether a message stays within one group or the controllers: Raft, whatever its RPCs are called.
+ * Whether a message stays within one group or among the controllers. This identifies Raft traffic,
+ * whatever its RPCs are called.
  */
 export const isWithinGroup = ({ from, to }: WireMessage): boolean => groupOf(from) === groupOf(to);
 
@@ -65,7 +66,7 @@ export const actions = {
   begin: (cluster) => void shardWorkload(cluster).join('p', 'q'),
   ask(cluster, { client, kind, shard }: OperationStep) {
     const workload = shardWorkload(cluster);
-    // A client has one operation at a time: a step that comes meanwhile is skipped.
+    // A client runs one operation at a time, so the step is skipped if the client is busy.
     if (workload.isBusy(client)) return;
     const key = keyIn(cluster, shard);
     if (kind === 'get') workload.invoke(client, { kind, key });
@@ -75,22 +76,26 @@ export const actions = {
   joinOrLeave(cluster, { client, group }: GroupArgs & { readonly client: NodeId }) {
     const workload = shardWorkload(cluster);
     if (workload.isBusy(client)) return;
-    const isIn = Object.hasOwn(view(cluster).latest.groups, group);
-    if (isIn) workload.invoke(client, { kind: 'leave', groups: [group] });
+    const isMember = Object.hasOwn(observedState(cluster).latestConfig.groups, group);
+    if (isMember) workload.invoke(client, { kind: 'leave', groups: [group] });
     else workload.invoke(client, { kind: 'join', groups: workload.groupsOf(group) });
   },
   move(cluster, { client, shard, group }: Omit<OperationStep, 'kind'> & GroupArgs) {
     const workload = shardWorkload(cluster);
     if (!workload.isBusy(client)) workload.invoke(client, { kind: 'move', shard, group });
   },
-  ...leaderFaults((cluster, { group }: GroupArgs) => view(cluster).leaderOf(group)),
+  ...leaderFaults((cluster, { group }: GroupArgs) => observedState(cluster).leaderOf(group)),
   /** Cuts all links between two groups. */
   parts(cluster, { group, other, forMs }: TimedGroupArgs & { readonly other: GroupId }) {
-    cutBetween(cluster, view(cluster).nodesOf(group), view(cluster).nodesOf(other));
+    cutBetween(
+      cluster,
+      observedState(cluster).nodesOf(group),
+      observedState(cluster).nodesOf(other),
+    );
     endAfter(cluster, forMs, () => cluster.heal());
   },
   powerCycle(cluster, { group, forMs }: TimedGroupArgs) {
-    const nodes = view(cluster).nodesOf(group);
+    const nodes = observedState(cluster).nodesOf(group);
     crashAll(cluster, nodes);
     endAfter(cluster, forMs, () => restartAll(cluster, nodes));
   },
@@ -105,16 +110,23 @@ export interface PlanOptions {
   readonly groups: readonly GroupId[];
   readonly faults: readonly ShardFault[];
   /** The groups that join, leave and receive single shards. If there are none, nothing moves. */
-  readonly movers?: readonly GroupId[];
+  readonly movingGroups?: readonly GroupId[];
   /** How many shards the clients use. */
-  readonly shards?: number;
+  readonly shardCount?: number;
   /** The share of gets. */
-  readonly reads?: number;
+  readonly readShare?: number;
 }
 
 /** A plan with continuous operations, a lossy network, moves, and a fault about once a second. */
 export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => ShardStep[] {
-  const { durationMs, groups, faults, movers = [], shards = 4, reads = 0.3 } = options;
+  const {
+    durationMs,
+    groups,
+    faults,
+    movingGroups = [],
+    shardCount = 4,
+    readShare = 0.3,
+  } = options;
   return (draw, ids) => {
     const profile = {
       dropChance: draw.pick([0, 0.05, 0.15]),
@@ -128,16 +140,16 @@ export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => 
     ];
     // If shards move, the first client is the operator.
     const [operator = '', ...others] = clientsOf(ids);
-    const clients = movers.length > 0 ? others : clientsOf(ids);
+    const clients = movingGroups.length > 0 ? others : clientsOf(ids);
     for (let atMs = 300; atMs < durationMs; atMs += draw.int(4, 30)) {
-      const kind = draw.chance(reads) ? 'get' : 'append';
-      const shard = draw.int(0, shards - 1);
+      const kind = draw.chance(readShare) ? 'get' : 'append';
+      const shard = draw.int(0, shardCount - 1);
       steps.push({ atMs, do: 'ask', client: draw.pick(clients), kind, shard });
     }
-    for (let atMs = 500; movers.length > 0 && atMs < durationMs; atMs += draw.int(150, 800)) {
-      const group = draw.pick(movers);
-      const what = draw.chance(0.5) ? 'joinOrLeave' : 'move';
-      steps.push({ atMs, do: what, client: operator, shard: draw.int(0, shards - 1), group });
+    for (let atMs = 500; movingGroups.length > 0 && atMs < durationMs; atMs += draw.int(150, 800)) {
+      const group = draw.pick(movingGroups);
+      const action = draw.chance(0.5) ? 'joinOrLeave' : 'move';
+      steps.push({ atMs, do: action, client: operator, shard: draw.int(0, shardCount - 1), group });
     }
     for (let atMs = 800; atMs < durationMs; atMs += draw.int(400, 1400)) {
       const [group, other] = [draw.pick(groups), draw.pick(groups)];
@@ -149,24 +161,25 @@ export function randomPlan(options: PlanOptions): (draw: Draw, ids: NodeIds) => 
 
 /**
  * A plan of message loss, moves between `p` and `q`, and faults, for clients that run by themselves
- * once the step `use` has started them. Delays stay below the clock bound, because a late message
+ * once `startStep` has started them. Delays stay below the clock bound, because a late message
  * would be refused as clock skew.
  */
-export function backgroundFaults<const Use extends { readonly atMs: number }>(
+export function backgroundFaults<const Start extends { readonly atMs: number }>(
   [draw, ids]: readonly [Draw, NodeIds],
   durationMs: number,
-  use: Use,
-): (ShardStep | Use)[] {
+  startStep: Start,
+): (ShardStep | Start)[] {
   const steps = randomPlan({
     durationMs,
     groups: ['k', 'p', 'q'],
     faults: ['crashLeader', 'isolateLeader', 'parts', 'powerCycle'],
-    movers: ['p', 'q'],
+    movingGroups: ['p', 'q'],
   })(draw, ids);
-  return steps.flatMap((step): (ShardStep | Use)[] => {
+  return steps.flatMap((step): (ShardStep | Start)[] => {
     if (step.do === 'begin') return [step];
-    if (step.do === 'network') return [{ ...step, profile: { ...step.profile, tailMs: 50 } }, use];
-    return step.do !== 'ask' && step.atMs > use.atMs ? [step] : [];
+    if (step.do === 'network')
+      return [{ ...step, profile: { ...step.profile, tailMs: 50 } }, startStep];
+    return step.do !== 'ask' && step.atMs > startStep.atMs ? [step] : [];
   });
 }
 
@@ -175,15 +188,15 @@ export const healAllFaults = (cluster: Cluster<ShardedKvContract>): void =>
   healCluster(cluster, (node) => cluster.clockRate(node, 1));
 
 /** Delays the next request of this client, possibly until after a retry has been answered. */
-export function delayNext(
+export function delayNextRequest(
   cluster: Cluster<ShardedKvContract>,
   client: NodeId,
-  lateMs: number,
+  delayMs: number,
 ): void {
-  cluster.note(`the next request of ${client} is ${lateMs} ms late`);
+  cluster.note(`the next request of ${client} is ${delayMs} ms late`);
   cluster.filter(({ from }) => {
     if (from !== client) return undefined;
     cluster.filter(undefined);
-    return lateMs;
+    return delayMs;
   });
 }

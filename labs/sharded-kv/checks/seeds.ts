@@ -1,9 +1,9 @@
 /** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const DIRECTED = { test: 4, grade: 20 };
+export const SCRIPTED = { test: 4, grade: 20 };
 /** Scripted scenarios of parts E and F. */
-export const DIRECTED_TIMESTAMPS = { test: 5, grade: 20 };
+export const SCRIPTED_TIMESTAMPS = { test: 5, grade: 20 };
 /** Scenarios with random operations or a random plan. */
 export const RANDOM = { test: 8, grade: 60 };
 export const RANDOM_MANY = { test: 10, grade: 60 };

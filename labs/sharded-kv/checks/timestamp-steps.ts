@@ -2,14 +2,14 @@
 
 import type { Cluster, NodeId } from 'faultlab';
 import { type GroupId, MAX_OFFSET_MS } from '../contract.ts';
+import { observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { view } from './view.ts';
 import { fourKeys, shardWorkload } from './workload.ts';
 
 /**
- * The clock offset, as a share of the bound, at which no request may be refused. The rest is a
- * margin for late messages.
+ * The largest clock offset, as a share of MAX_OFFSET_MS, at which no request may be refused. The
+ * rest of the bound is a margin for late messages.
  */
 export const SAFE_OFFSET = 0.8;
 
@@ -19,10 +19,13 @@ const allNodes = (cluster: Cluster<ShardedKvContract>): readonly NodeId[] => [
 ];
 
 /** Skews all clocks to near the limit: some ahead by up to half the bound, and some behind. */
-export function skew(cluster: Cluster<ShardedKvContract>): void {
+export function skewClocks(cluster: Cluster<ShardedKvContract>): void {
   for (const node of allNodes(cluster)) {
-    const far = cluster.draw.chance(0.7) ? SAFE_OFFSET / 2 : SAFE_OFFSET / 3;
-    cluster.jumpClock(node, Math.round((cluster.draw.chance(0.5) ? far : -far) * MAX_OFFSET_MS));
+    const magnitude = cluster.draw.chance(0.7) ? SAFE_OFFSET / 2 : SAFE_OFFSET / 3;
+    cluster.jumpClock(
+      node,
+      Math.round((cluster.draw.chance(0.5) ? magnitude : -magnitude) * MAX_OFFSET_MS),
+    );
   }
 }
 
@@ -32,20 +35,23 @@ export function offsetGroupClocks(
   group: GroupId,
   share: number,
 ): void {
-  const members = new Set(view(cluster).nodesOf(group));
+  const members = new Set(observedState(cluster).nodesOf(group));
   for (const node of allNodes(cluster))
     cluster.jumpClock(node, Math.round((members.has(node) ? 0.5 : -0.5) * share * MAX_OFFSET_MS));
 }
 
-/** Sets p and its reader c2 as far ahead of q as allowed, so that no client tells q the time. */
-export function setPAhead(cluster: Cluster<ShardedKvContract>): void {
+/**
+ * Sets the clocks of group p and its reader c2 as far ahead of q as allowed. Only c2 sees these
+ * future read timestamps, so q cannot learn them from another client.
+ */
+export function setGroupPClocksAhead(cluster: Cluster<ShardedKvContract>): void {
   const { c2 } = cluster.ids;
   offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
   cluster.jumpClock(c2, SAFE_OFFSET * MAX_OFFSET_MS);
 }
 
 /** Ends every scenario with timestamps: reads must be consistent, also after a power failure. */
-export function finishTimes(
+export function finishTimestamps(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly string[] = fourKeys(cluster),
 ): void {
@@ -55,12 +61,12 @@ export function finishTimes(
   shardWorkload(cluster).settle();
   shardWorkload(cluster).expectSettled();
   const read = (count: number) => {
-    store.readAgain(c1, count);
+    store.repeatReads(c1, count);
     store.snapshot(c1, keys);
     store.wait(c1);
     store.expectConsistent();
   };
   read(8);
-  shardWorkload(cluster).loseLeaders(c1);
+  shardWorkload(cluster).failOverAllGroups(c1);
   read(2);
 }

@@ -9,7 +9,7 @@ import { formatSeconds } from '../../kit/format.ts';
 import { HISTORY_MS, MAX_OFFSET_MS, type Snapshot, TICKS, type Timestamp } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
 import { aboutOperations } from '../feedback/suspects.ts';
-import { expectLogged, newCall } from './logged.ts';
+import { expectLogged, newCall } from './logged-writes.ts';
 import type { ShardedKvContract } from './types.ts';
 import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
@@ -19,8 +19,8 @@ interface Write {
   readonly value: string;
   readonly callAt: number;
   /**
-   * Infinity, with no `at`, while the write is pending or if it was refused: it may have taken
-   * effect.
+   * Infinity while the write is pending, or if it was refused. Such a write has no `at`, but it may
+   * have taken effect.
    */
   returnAt: number;
   at?: Timestamp;
@@ -31,7 +31,7 @@ interface Read {
   readonly keys: readonly string[];
   readonly callAt: number;
   /** True for `snapshot`, which must see all completed writes, and false for `snapshotAt`. */
-  readonly fresh: boolean;
+  readonly mustBeCurrent: boolean;
   returnAt: number;
   at: Timestamp;
   values: readonly string[];
@@ -57,15 +57,15 @@ export class TimestampWorkload {
   readonly writes: Write[] = [];
   readonly reads: Read[] = [];
   readonly #pending = new Set<NodeId>();
-  #values: number;
+  #lastValue: number;
   /** How many operations were refused, which is allowed only when clocks are out of bounds. */
-  refused = 0;
-  /** Whether a clock is out of bounds at this moment, or was. */
+  refusedCount = 0;
+  /** Whether refusals are allowed, because a clock is or recently was out of bounds. */
   mayRefuse = false;
 
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
-    this.#values = firstValue(cluster);
+    this.#lastValue = firstValue(cluster);
   }
 
   isBusy(client: NodeId): boolean {
@@ -73,13 +73,13 @@ export class TimestampWorkload {
   }
 
   write(client: NodeId, key: string, then?: () => void): Write {
-    const value = `${++this.#values}.`;
+    const value = `${++this.#lastValue}.`;
     const call = newCall(this.#cluster, client);
     const { callAt } = call;
     const write: Write = { client, key, value, callAt, returnAt: Number.POSITIVE_INFINITY };
     this.writes.push(write);
     this.#invoke(client, 'putAt', [key, value], then, (at) => {
-      this.#expectTime(client, `putAt ${key}`, at);
+      this.#expectTimestamp(client, `putAt ${key}`, at);
       expectLogged(this.#cluster, call, `putAt ${key} "${value}"`);
       this.#expectNotFarFuture(client, key, at);
       write.at = at;
@@ -92,10 +92,10 @@ export class TimestampWorkload {
     const callAt = this.#cluster.nowMs;
     this.#invoke(client, 'snapshot', [keys], then, (value) => {
       const { at, values } = (value ?? {}) as Partial<Snapshot>;
-      this.#expectTime(client, 'snapshot', at);
+      this.#expectTimestamp(client, 'snapshot', at);
       this.#expectValues(client, keys, values);
       const returnAt = this.#cluster.nowMs;
-      this.reads.push({ client, keys, callAt, fresh: true, returnAt, at, values });
+      this.reads.push({ client, keys, callAt, mustBeCurrent: true, returnAt, at, values });
     });
   }
 
@@ -104,7 +104,7 @@ export class TimestampWorkload {
     this.#invoke(client, 'snapshotAt', [at, keys], then, (values) => {
       this.#expectValues(client, keys, values);
       const returnAt = this.#cluster.nowMs;
-      this.reads.push({ client, keys, callAt, fresh: false, returnAt, at, values });
+      this.reads.push({ client, keys, callAt, mustBeCurrent: false, returnAt, at, values });
     });
   }
 
@@ -119,13 +119,13 @@ export class TimestampWorkload {
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
       if (outcome.ok) done(outcome.value);
-      else this.#refuse(client, method, args, `${outcome.error}${outcome.where}`);
+      else this.#recordRefusal(client, method, args, `${outcome.error}${outcome.where}`);
       if (then) this.#cluster.after(0, then);
     });
   }
 
-  #refuse(client: NodeId, method: string, args: readonly unknown[], error: string): void {
-    this.refused++;
+  #recordRefusal(client: NodeId, method: string, args: readonly unknown[], error: string): void {
+    this.refusedCount++;
     const [at] = args;
     const what =
       method === 'snapshotAt' ? `${method} ${formatHlc(this.#cluster, at as Timestamp)}` : method;
@@ -137,7 +137,7 @@ export class TimestampWorkload {
     });
   }
 
-  #expectTime(client: NodeId, what: string, at: unknown): asserts at is Timestamp {
+  #expectTimestamp(client: NodeId, what: string, at: unknown): asserts at is Timestamp {
     this.#cluster.expect(Number.isSafeInteger(at), {
       kind: 'contract',
       ruleId: 'no-time',
@@ -165,8 +165,8 @@ export class TimestampWorkload {
     keys: readonly string[],
     values: unknown,
   ): asserts values is readonly string[] {
-    const isRight = Array.isArray(values) && values.length === keys.length;
-    this.#cluster.expect(isRight && values.every((value) => typeof value === 'string'), {
+    const isValid = Array.isArray(values) && values.length === keys.length;
+    this.#cluster.expect(isValid && values.every((value) => typeof value === 'string'), {
       kind: 'contract',
       ruleId: 'no-values',
       rule: 'A snapshot gives a string for each key (contract, Snapshot)',
@@ -208,25 +208,26 @@ export class TimestampWorkload {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms }, (client, next) => {
       if (this.isBusy(client)) return;
-      const again = () => this.#cluster.after(draw.int(1, 40), next);
-      const some = draw.shuffle(keys).slice(0, draw.int(2, keys.length));
-      const known = this.writes.filter(({ at }) => at !== undefined).at(-draw.int(1, 12));
-      if (draw.chance(0.5)) this.write(client, draw.pick(keys), again);
-      else if (draw.chance(0.6) || known?.at === undefined) this.snapshot(client, some, again);
-      else this.snapshotAt(client, known.at, some, again);
+      const scheduleNext = () => this.#cluster.after(draw.int(1, 40), next);
+      const keysToRead = draw.shuffle(keys).slice(0, draw.int(2, keys.length));
+      const earlierWrite = this.writes.filter(({ at }) => at !== undefined).at(-draw.int(1, 12));
+      if (draw.chance(0.5)) this.write(client, draw.pick(keys), scheduleNext);
+      else if (draw.chance(0.6) || earlierWrite?.at === undefined)
+        this.snapshot(client, keysToRead, scheduleNext);
+      else this.snapshotAt(client, earlierWrite.at, keysToRead, scheduleNext);
     });
   }
 
   /** Repeats the last reads at their timestamps. The results must be the same. */
-  readAgain(client: NodeId, count: number): void {
+  repeatReads(client: NodeId, count: number): void {
     for (const { at, keys } of this.reads.slice(-count)) {
-      if (at < this.#newest() - (HISTORY_MS / 2) * TICKS) continue;
+      if (at < this.#newestTimestamp() - (HISTORY_MS / 2) * TICKS) continue;
       this.snapshotAt(client, at, keys);
       this.wait(client);
     }
   }
 
-  #newest(): Timestamp {
+  #newestTimestamp(): Timestamp {
     return Math.max(0, ...this.writes.map(({ at }) => at ?? 0));
   }
 
@@ -235,22 +236,22 @@ export class TimestampWorkload {
     for (const read of this.reads)
       for (const key of read.keys) this.#expectLatestVersion(read, key);
     this.#expectRepeatable();
-    this.#expectSessions();
-    this.#expectVersions();
+    this.#expectSessionOrder();
+    this.#expectVersionOrder();
   }
 
-  /** A read at a time shows the last version of each key up to it. */
+  /** Checks that a read returned the latest version of the key at or before its timestamp. */
   #expectLatestVersion(read: Read, key: string): void {
     const value = read.values[read.keys.indexOf(key)] as string;
     const keyWrites = this.writes.filter((write) => write.key === key);
     const returned = keyWrites.find((write) => write.value === value);
-    const where = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
+    const readDescription = `${read.client} read ${read.keys.join(', ')} at ${formatHlc(this.#cluster, read.at)} (asked ${formatSeconds(read.callAt)}, told ${formatSeconds(read.returnAt)}), ${key} was ${formatReadValue(value)}`;
     const fail = (ruleId: string, rule: string, evidence: string, lookAt: string, other?: Write) =>
       this.#cluster.fail({
         kind: 'safety',
         ruleId,
         rule,
-        evidence: `${where}; ${evidence}`,
+        evidence: `${readDescription}; ${evidence}`,
         about: aboutOperations([key], read, ...[returned ?? [], other ?? []].flat()),
         lookAt,
       });
@@ -284,7 +285,7 @@ export class TimestampWorkload {
             : 'did this shard know of the read at that time when it gave the write an earlier one: also under another leader, or another owner?',
         missed,
       );
-    if (!read.fresh) return;
+    if (!read.mustBeCurrent) return;
     const unseen = keyWrites.find(
       ({ at, returnAt }) => at !== undefined && returnAt < read.callAt && at > read.at,
     );
@@ -299,12 +300,12 @@ export class TimestampWorkload {
   }
 
   #expectRepeatable(): void {
-    const seen = new Map<string, Read>();
+    const firstReads = new Map<string, Read>();
     for (const read of this.reads)
       for (const [i, key] of read.keys.entries()) {
         const name = `${key} ${read.at}`;
-        const before = seen.get(name);
-        if (before === undefined) seen.set(name, read);
+        const before = firstReads.get(name);
+        if (before === undefined) firstReads.set(name, read);
         const value = before?.values[before.keys.indexOf(key)];
         if (before === undefined || value === read.values[i]) continue;
         this.#cluster.fail({
@@ -320,7 +321,7 @@ export class TimestampWorkload {
   }
 
   /** Checks that a client's write is later than every timestamp that it has seen. */
-  #expectSessions(): void {
+  #expectSessionOrder(): void {
     const events = [...this.writes, ...this.reads].sort((a, b) => a.callAt - b.callAt);
     const last = new Map<NodeId, { at: Timestamp; returnAt: number }>();
     for (const event of events) {
@@ -341,8 +342,8 @@ export class TimestampWorkload {
     }
   }
 
-  /** Versions of a key are in the order in which they were written. */
-  #expectVersions(): void {
+  /** Checks that the timestamps of a key's versions follow the real-time order of the writes. */
+  #expectVersionOrder(): void {
     for (const earlier of this.writes)
       for (const later of this.writes) {
         if (earlier === later || earlier.key !== later.key) continue;

@@ -10,16 +10,16 @@ import { fourKeys, shardWorkload } from './workload.ts';
 
 /** Checks that every snapshot shows all writes of a transaction or none. */
 function expectAtomicSnapshots(cluster: Cluster<ShardedKvContract>): void {
-  const { done } = transactionWorkload(cluster);
+  const { completed } = transactionWorkload(cluster);
   for (const read of timestampWorkload(cluster).reads)
-    for (const transaction of done) {
+    for (const transaction of completed) {
       const appends = transaction.steps.flatMap((step) => {
         const i = read.keys.indexOf(step.key);
         if (step.kind === 'get' || i < 0) return [];
-        return [{ step, isIn: `.${read.values[i]}`.includes(`.${step.value}`) }];
+        return [{ step, isVisible: `.${read.values[i]}`.includes(`.${step.value}`) }];
       });
-      const [visible, invisible] = [true, false].map((isIn) =>
-        appends.find((each) => each.isIn === isIn),
+      const [visible, invisible] = [true, false].map((isVisible) =>
+        appends.find((append) => append.isVisible === isVisible),
       );
       if (visible === undefined || invisible === undefined) continue;
       cluster.fail({
@@ -39,14 +39,14 @@ export function finishTransactions(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly string[] = fourKeys(cluster),
 ): void {
-  const work = transactionWorkload(cluster);
-  work.settle();
+  const txns = transactionWorkload(cluster);
+  txns.settle();
   timestampWorkload(cluster).settle();
   shardWorkload(cluster).settle();
   shardWorkload(cluster).expectSettled();
   const { reader } = shardWorkload(cluster);
-  work.finish(reader, keys);
+  txns.finish(reader, keys);
   expectAtomicSnapshots(cluster);
-  shardWorkload(cluster).loseLeaders(reader);
-  work.finish(reader, keys);
+  shardWorkload(cluster).failOverAllGroups(reader);
+  txns.finish(reader, keys);
 }

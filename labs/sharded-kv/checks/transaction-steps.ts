@@ -1,5 +1,5 @@
 /**
- * Steps that disturb a transaction in progress: its shards are partitioned, slow or moving, while
+ * Steps that inject faults during a transaction: its shards are partitioned, slow or moving, while
  * other clients use the same keys.
  */
 
@@ -9,10 +9,10 @@ import { without } from '../../kit/nodes.ts';
 import { type GroupId, MAX_OFFSET_MS, type Step, shardOf } from '../contract.ts';
 import { formatHlc } from '../feedback/format.ts';
 import { isMigration } from './nemesis.ts';
+import { observedState } from './observed-state.ts';
 import { timestampWorkload } from './timestamp-workload.ts';
 import { transactionWorkload } from './transaction-workload.ts';
 import type { ShardedKvContract } from './types.ts';
-import { view } from './view.ts';
 import { ANSWER_WITHIN_MS, fourKeys, keyIn, shardWorkload } from './workload.ts';
 
 /** The largest clock offset that still leaves a margin for late messages. */
@@ -23,13 +23,13 @@ export const get = (key: string): Step => ({ kind: 'get', key });
 /** Gives shard 0 to `p` and shard 8 to `q`, and waits until all earlier work has finished. */
 export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
   const workload = shardWorkload(cluster);
-  const [P1, , Q1] = fourKeys(cluster);
+  const [keyP, , keyQ] = fourKeys(cluster);
   for (const [key, group] of [
-    [P1, 'p'],
-    [Q1, 'q'],
+    [keyP, 'p'],
+    [keyQ, 'q'],
   ] as const) {
     const shard = shardOf(key);
-    if (view(cluster).latest.shards[shard] !== group) workload.move(shard, group);
+    if (observedState(cluster).latestConfig.shards[shard] !== group) workload.move(shard, group);
   }
   workload.expectSettled();
   cluster.run(1000);
@@ -40,46 +40,46 @@ export function settleOwners(cluster: Cluster<ShardedKvContract>): void {
  * soon as its client is told. Then the first shard, which holds the record, moves to `r`. Since `r`
  * reaches everybody, it must finish the transaction, whichever shard coordinates.
  *
- * With `twice`, the previous owner reaches the other shard again and `r` does not. The previous
- * owner has all votes but no longer the record, so its decision must not count.
+ * With `when` set to `twice`, the previous owner reaches the other shard again and `r` does not.
+ * The previous owner has all votes but no longer the record, so its decision must not count.
  */
-export function moveMidway(
+export function moveDuringTransaction(
   cluster: Cluster<ShardedKvContract>,
   when: 'open' | 'decided' | 'twice',
 ): void {
   const { c1, c2, c3 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
-  const [P1, , Q1] = fourKeys(cluster);
-  const [first, second] = cluster.draw.chance(0.5) ? [P1, Q1] : [Q1, P1];
-  const [before, other] = first === P1 ? ['p', 'q'] : ['q', 'p'];
-  const nodesOf = (group: GroupId) => view(cluster).nodesOf(group);
+  const [keyP, , keyQ] = fourKeys(cluster);
+  const [first, second] = cluster.draw.chance(0.5) ? [keyP, keyQ] : [keyQ, keyP];
+  const [oldOwner, other] = first === keyP ? ['p', 'q'] : ['q', 'p'];
+  const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
   settleOwners(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
     const state = when === 'decided' ? when : 'open';
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${state}`);
   };
-  const steps = [work.append(first), work.append(second)];
+  const steps = [txns.append(first), txns.append(second)];
   if (when !== 'decided') cut();
-  work.transact(c1, steps, when === 'decided' ? cut : undefined);
+  txns.transact(c1, steps, when === 'decided' ? cut : undefined);
   if (when !== 'decided') cluster.run(300);
-  else work.settle();
+  else txns.settle();
   if (when === 'twice') cutBetween(cluster, nodesOf('r'), nodesOf(other));
   workload.controlAndWait(c2, { kind: 'move', shard: shardOf(first), group: 'r' });
   if (when === 'twice') {
     cluster.runUntil(
-      () => view(cluster).groups.get('r')?.serving.includes(shardOf(first)) ?? false,
+      () => observedState(cluster).groups.get('r')?.serving.includes(shardOf(first)) ?? false,
       2000,
     );
     cluster.mend(nodesOf('p'), nodesOf('q'));
     cluster.mend(nodesOf('q'), nodesOf('p'));
-    cluster.note(`r has the record, and ${before}, which had it, can hear ${other} again`);
+    cluster.note(`r has the record, and ${oldOwner}, which had it, can hear ${other} again`);
     cluster.run(1200);
     cluster.heal();
   }
-  work.settle();
-  work.transactAndWait(c3, [get(first), get(second)]);
+  txns.settle();
+  txns.transactAndWait(c3, [get(first), get(second)]);
   cluster.heal();
 }
 
@@ -93,67 +93,67 @@ export function readUndecidedShard(
   keys: readonly [string, string],
 ): void {
   const { c1, c2, c3 } = cluster.ids;
-  const work = transactionWorkload(cluster);
-  const nodesOf = (group: GroupId) => view(cluster).nodesOf(group);
+  const txns = transactionWorkload(cluster);
+  const nodesOf = (group: GroupId) => observedState(cluster).nodesOf(group);
   const [key = ''] = cluster.draw.shuffle(keys);
   const startOperations = () => {
     cutBetween(cluster, nodesOf('p'), nodesOf('q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is committed`);
-    work.plain(c1, get(key));
-    work.plain(c2, work.append(keys[0]), () => work.plain(c2, get(keys[0])));
-    work.plain(c3, work.append(keys[1]), () => work.plain(c3, get(keys[1])));
+    txns.invokePlain(c1, get(key));
+    txns.invokePlain(c2, txns.append(keys[0]), () => txns.invokePlain(c2, get(keys[0])));
+    txns.invokePlain(c3, txns.append(keys[1]), () => txns.invokePlain(c3, get(keys[1])));
   };
-  work.transact(
+  txns.transact(
     c1,
-    keys.map((written) => work.append(written)),
+    keys.map((written) => txns.append(written)),
     startOperations,
   );
-  cluster.runUntil(() => !work.isBusy(c1), ANSWER_WITHIN_MS);
+  cluster.runUntil(() => !txns.isBusy(c1), ANSWER_WITHIN_MS);
   cluster.run(300);
   cluster.heal();
-  work.settle();
+  txns.settle();
 }
 
 /**
- * A transaction reads in one shard, and writes there and in a second shard that is slow to hear of
- * it. Meanwhile another client appends to the key that was read, and then reads the key that is not
- * yet written.
+ * A transaction reads in one shard, and writes there and in a second shard whose messages are
+ * delayed. Meanwhile another client appends to the key that was read, and then reads the key that
+ * is not yet written.
  */
-export function readBefore(
+export function overwriteReadKey(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly [string, string],
 ): void {
   const { c1, c2 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const [read, written] = keys;
   cluster.filter((message) =>
     isMigration(message) && message.kind === 'request' ? 80 : undefined,
   );
-  const writes = [work.append(`${read}2`), work.append(written)];
-  work.transact(c1, [get(read), ...cluster.draw.shuffle(writes)]);
+  const writes = [txns.append(`${read}2`), txns.append(written)];
+  txns.transact(c1, [get(read), ...cluster.draw.shuffle(writes)]);
   cluster.run(cluster.draw.int(30, 60));
-  work.plain(c2, work.append(read), () => work.plain(c2, get(written)));
-  work.settle();
+  txns.invokePlain(c2, txns.append(read), () => txns.invokePlain(c2, get(written)));
+  txns.settle();
   cluster.filter(undefined);
 }
 
 /**
  * Isolates a client during its transaction. Others that need the same keys must not wait for it.
  */
-export function cutOffMidway(
+export function isolateClientDuringTransaction(
   cluster: Cluster<ShardedKvContract>,
   keys: readonly [string, string],
 ): void {
   const { c1, c2 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const [first, second] = cluster.draw.shuffle(keys) as [string, string];
-  work.transact(c1, [work.append(first), work.append(second)]);
+  txns.transact(c1, [txns.append(first), txns.append(second)]);
   cluster.run(cluster.draw.int(8, 40));
   cluster.partition([c1], without([...cluster.nodes, ...cluster.clients], c1));
   cluster.note(`${c1} is cut off, in the middle of its transaction or just after it`);
-  work.transactAndWait(c2, [work.append(second), get(first)]);
+  txns.transactAndWait(c2, [txns.append(second), get(first)]);
   cluster.heal();
-  work.settle();
+  txns.settle();
 }
 
 /**
@@ -163,21 +163,21 @@ export function cutOffMidway(
  */
 export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2, c3 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
-  work.expectSerializable();
-  for (const node of view(cluster).nodesOf('p')) cluster.jumpClock(node, AHEAD_MS);
+  txns.expectSerializable();
+  for (const node of observedState(cluster).nodesOf('p')) cluster.jumpClock(node, AHEAD_MS);
   cluster.note(`the clocks of p are ${AHEAD_MS} ms ahead`);
   for (const reader of [c2, c3]) {
-    work.transactAndWait(c1, [work.append(key)]);
+    txns.transactAndWait(c1, [txns.append(key)]);
     if (reader === c3) {
       workload.move(shardOf(key), 'q');
       workload.expectSettled();
     }
-    work.plain(reader, get(key));
-    work.settle();
-    work.transactAndWait(reader, [get(key)]);
-    work.expectSerializable(
+    txns.invokePlain(reader, get(key));
+    txns.settle();
+    txns.transactAndWait(reader, [get(key)]);
+    txns.expectSerializable(
       'a client has seen a value by a get: at which time does its next transaction read, and by whose clock?',
     );
   }
@@ -189,15 +189,15 @@ export function readAfterGet(cluster: Cluster<ShardedKvContract>, key: string): 
  */
 export function writeAfterCommit(cluster: Cluster<ShardedKvContract>): void {
   const { c1, c2 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const { shards } = workload.join('r');
   workload.expectSettled();
   cluster.run(2 * MAX_OFFSET_MS);
   const [ahead = '', key = ''] = ['p', 'q'].map((id) => keyIn(cluster, shards.indexOf(id), 'x'));
-  const { at = 0 } = work.transactAndWait(c1, [work.append(ahead), work.append(key)]);
-  work.plain(c1, get(key));
-  work.settle();
+  const { at = 0 } = txns.transactAndWait(c1, [txns.append(ahead), txns.append(key)]);
+  txns.invokePlain(c1, get(key));
+  txns.settle();
   workload.move(shardOf(key), 'r');
   workload.expectSettled();
   const next = timestampWorkload(cluster).writeAndWait(c2, key);

@@ -10,9 +10,9 @@ import { runClosedLoop } from '../../kit/clients.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { type Committed, MAX_OFFSET_MS, type Step, type Timestamp } from '../contract.ts';
 import { aboutOperations, describeSuspects } from '../feedback/suspects.ts';
-import { expectLogged, type LoggedCall, newCall } from './logged.ts';
+import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
+import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { view } from './view.ts';
 import { ANSWER_WITHIN_MS, firstValue } from './workload.ts';
 
 /** Other clients' writes are visible after this time, whatever the clock offsets. */
@@ -58,13 +58,13 @@ const formatSteps = (steps: readonly Step[]) =>
 export class TransactionWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
-  readonly done: CompletedTransaction[] = [];
+  readonly completed: CompletedTransaction[] = [];
   readonly #pending = new Map<NodeId, PendingTransaction>();
-  #values: number;
+  #lastValue: number;
 
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
-    this.#values = firstValue(cluster);
+    this.#lastValue = firstValue(cluster);
   }
 
   isBusy(client: NodeId): boolean {
@@ -72,7 +72,7 @@ export class TransactionWorkload {
   }
 
   append(key: string): Extract<Step, { readonly kind: 'append' }> {
-    return { kind: 'append', key, value: `${++this.#values}.` };
+    return { kind: 'append', key, value: `${++this.#lastValue}.` };
   }
 
   transact(client: NodeId, steps: readonly Step[], then?: () => void): void {
@@ -83,7 +83,7 @@ export class TransactionWorkload {
   }
 
   /** A get or append outside a transaction. It must still fit into the serial order. */
-  plain(client: NodeId, step: Step, then?: () => void): void {
+  invokePlain(client: NodeId, step: Step, then?: () => void): void {
     const args = step.kind === 'get' ? [step.key] : [step.key, step.value];
     const valuesOf = (value: unknown) => [step.kind === 'get' ? (value as string) : null];
     this.#invoke({ client, method: step.kind, args, steps: [step], then }, valuesOf);
@@ -99,11 +99,11 @@ export class TransactionWorkload {
     this.#cluster.request(client, method, args, (outcome) => {
       this.#pending.delete(client);
       const values = outcome.ok ? valuesOf(outcome.value) : undefined;
-      const isRight =
+      const isValid =
         values?.length === steps.length &&
         steps.every(({ kind }, i) => (kind === 'get') === (typeof values[i] === 'string'));
       const isTransaction = method === 'transact';
-      this.#cluster.expect(isRight, {
+      this.#cluster.expect(isValid, {
         kind: 'contract',
         ruleId: 'no-result',
         rule: isTransaction
@@ -118,7 +118,7 @@ export class TransactionWorkload {
         expectLogged(this.#cluster, pending, formatSteps(steps));
       const returnAt = this.#cluster.nowMs;
       const at = outcome.ok && isTransaction ? (outcome.value as Committed).at : undefined;
-      this.done.push({
+      this.completed.push({
         ...pending,
         values: values as CompletedTransaction['values'],
         returnAt,
@@ -137,7 +137,7 @@ export class TransactionWorkload {
     this.#cluster.run(1);
     this.transact(client, steps);
     this.#wait(withinMs, [client]);
-    return this.done.findLast(
+    return this.completed.findLast(
       (transaction) => transaction.client === client,
     ) as CompletedTransaction;
   }
@@ -149,16 +149,16 @@ export class TransactionWorkload {
   }
 
   #wait(withinMs: number, clients: readonly NodeId[]): void {
-    const open = () => clients.flatMap((client) => this.#pending.get(client) ?? []);
-    this.#cluster.runUntil(() => open().length === 0, withinMs);
-    const [first] = open();
+    const pending = () => clients.flatMap((client) => this.#pending.get(client) ?? []);
+    this.#cluster.runUntil(() => pending().length === 0, withinMs);
+    const [first] = pending();
     if (first !== undefined) {
       this.#cluster.fail({
         kind: 'liveness',
         ruleId: 'transaction-hangs',
         about: { keys: first.steps.map(({ key }) => key) },
         rule: 'Every transaction ends while majorities can be reached; no lock is held forever (handout, Part F)',
-        evidence: `${open().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${view(this.#cluster).describe()}`,
+        evidence: `${pending().length} open after ${withinMs} ms, the first is ${first.client}: ${formatSteps(first.steps)}, since ${formatSeconds(first.callAt)}; ${observedState(this.#cluster).describe()}`,
         lookAt:
           'who holds a lock on these keys, for which transaction, and who could tell what has become of it?',
       });
@@ -171,9 +171,9 @@ export class TransactionWorkload {
     const { draw } = this.#cluster;
     runClosedLoop(this.#cluster, clients, { ms, startWithinMs: 30 }, (client, next) => {
       if (this.isBusy(client)) return;
-      const some = draw.shuffle(keys).slice(0, draw.int(2, 3));
+      const chosenKeys = draw.shuffle(keys).slice(0, draw.int(2, 3));
       const isReader = draw.chance(0.25);
-      const steps = some.map((key): Step => {
+      const steps = chosenKeys.map((key): Step => {
         return isReader || draw.chance(0.4) ? { kind: 'get', key } : this.append(key);
       });
       this.transact(client, steps, () => this.#cluster.after(draw.int(1, 60), next));
@@ -197,12 +197,13 @@ export class TransactionWorkload {
       keys.map((key): Step => ({ kind: 'get', key })),
     );
     this.expectSerializable();
-    for (const [i, key] of keys.entries()) this.#expectAll(key, last.values[i] as string, last);
+    for (const [i, key] of keys.entries())
+      this.#expectNoLostAppend(key, last.values[i] as string, last);
   }
 
-  #expectAll(key: string, value: string, { client, callAt }: CompletedTransaction): void {
+  #expectNoLostAppend(key: string, value: string, { client, callAt }: CompletedTransaction): void {
     const present = new Set(listOf(value));
-    for (const { steps, ...done } of this.done)
+    for (const { steps, ...done } of this.completed)
       for (const step of steps) {
         const isMissing =
           step.kind === 'append' &&
@@ -222,19 +223,19 @@ export class TransactionWorkload {
   }
 
   expectSerializable(lookAt?: string): void {
-    const open = [...this.#pending.values()].map(({ client, steps, callAt }) => {
+    const pending = [...this.#pending.values()].map(({ client, steps, callAt }) => {
       const input = steps.map(inputOf);
       const returnAt = Number.POSITIVE_INFINITY;
       return { client, input, callAt, returnAt, outcome: 'unknown' as const };
     });
-    const done = this.done.map(({ client, steps, values, callAt, returnAt }) => {
+    const done = this.completed.map(({ client, steps, values, callAt, returnAt }) => {
       const input = steps.map(inputOf);
-      const output = input.map((micro, i): MicroOp => {
-        return micro[0] === 'r' ? ['r', micro[1], listOf(values[i] as string)] : micro;
+      const output = input.map((microOp, i): MicroOp => {
+        return microOp[0] === 'r' ? ['r', microOp[1], listOf(values[i] as string)] : microOp;
       });
       return { client, input, output, callAt, returnAt, outcome: 'ok' as const };
     });
-    const history: TransactionHistory = [...done, ...open];
+    const history: TransactionHistory = [...done, ...pending];
     const { verdict, summary, lines, grounds } = judgeHistory(history, {
       model: 'list-append',
       consistency: 'strong-session-serializable',
@@ -251,7 +252,7 @@ export class TransactionWorkload {
       evidence: summary,
       picture: lines,
       ...(lookAt === undefined ? {} : { lookAt }),
-      ...describeSuspects(this.done, cycle?.flatMap((i) => this.done[i] ?? []) ?? []),
+      ...describeSuspects(this.completed, cycle?.flatMap((i) => this.completed[i] ?? []) ?? []),
     });
   }
 }

@@ -6,7 +6,7 @@
 
 import {
   type Cluster,
-  type Operation as Done,
+  type Operation as HistoryOperation,
   kv as model,
   type NodeId,
   randomName,
@@ -30,14 +30,14 @@ import {
   shardIn,
 } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
-import { expectLogged, type LoggedCall, newCall } from './logged.ts';
+import { expectLogged, type LoggedCall, newCall } from './logged-writes.ts';
+import { CONTROLLERS, groupOf, type ObservedState, observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { CONTROLLERS, groupOf, type View, view } from './view.ts';
 
-/** Allows connected majorities elections with split votes, a move, and a few attempts. */
+/** Long enough for elections with split votes, a shard move, and a few attempts by the client. */
 export const ANSWER_WITHIN_MS = 6000;
 const ELECTION_WITHIN_MS = 4000;
-/** How long isolated leaders are given to answer, which they must not do. */
+/** How long the grader waits to confirm that isolated leaders do not answer. */
 const ISOLATION_MS = 100;
 /** The limit from a configuration change until all shards are served, once faults are over. */
 export const SETTLE_WITHIN_MS = 6000;
@@ -62,10 +62,10 @@ export interface ControlResult {
 
 /**
  * A key of this shard, such as `domi`. The first letter selects the shard and the rest depends on
- * the seed. Keys with a `tail` sort after it, by their tails: `domi3`, `domi6`.
+ * the seed. Keys with a `suffix` sort after it, by suffix: `domi3`, `domi6`.
  */
-export const keyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard, tail = ''): string =>
-  `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${tail}`;
+export const keyIn = (cluster: Cluster<ShardedKvContract>, shard: Shard, suffix = ''): string =>
+  `${String.fromCharCode(100 + (shard % SHARDS))}${randomName(cluster, 'key').slice(1)}${suffix}`;
 
 /** Keys in four shards. With the usual assignments, `p` owns two of them and `q` two. */
 export const fourKeys = (cluster: Cluster<ShardedKvContract>) =>
@@ -102,10 +102,10 @@ export function describeOperation(input: ClientOperation): string {
 export interface RandomClientOptions {
   readonly clients?: readonly NodeId[];
   readonly shards?: readonly Shard[];
-  /** @default one of each of `shards` */
+  /** @default one key in each of `shards` */
   readonly keys?: readonly string[];
   /** The share of gets. */
-  readonly reads?: number;
+  readonly readShare?: number;
   /** How long a client waits at most before its next operation. */
   readonly pauseMs?: number;
 }
@@ -125,27 +125,27 @@ const isKeyCall = (call: PendingCall): call is PendingCall & { readonly input: K
 export class ShardWorkload {
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
-  readonly view: View;
+  readonly observed: ObservedState;
   readonly #history: HistoryRecorder<PendingCall & { readonly input: KeyOperation }, Result>;
   /** Every change and query that has ended. */
   readonly controlResults: ControlResult[] = [];
   readonly #pending = new Map<NodeId, PendingCall>();
-  #values: number;
+  #lastValue: number;
 
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     this.#history = new HistoryRecorder(cluster);
-    this.#values = firstValue(cluster);
-    this.view = view(cluster);
+    this.#lastValue = firstValue(cluster);
+    this.observed = observedState(cluster);
   }
 
   /** How many operations on keys have ended. */
-  get answered(): number {
+  get completedCount(): number {
     return this.#history.completed.length;
   }
 
   /** The completed key operations that began at or after `ms`, in order of completion. */
-  doneSince(ms: number): readonly Done<KeyOperation, Result>[] {
+  completedSince(ms: number): readonly HistoryOperation<KeyOperation, Result>[] {
     return this.#history.completed.filter(({ callAt }) => callAt >= ms);
   }
 
@@ -162,17 +162,17 @@ export class ShardWorkload {
 
   /** A unique token. No token is a substring of another. */
   newValue(): string {
-    return `${++this.#values}.`;
+    return `${++this.#lastValue}.`;
   }
 
   /** The replicas of some groups, as `join` takes them. */
   groupsOf(...ids: readonly GroupId[]): Config['groups'] {
-    return Object.fromEntries(ids.map((id) => [id, this.view.nodesOf(id)]));
+    return Object.fromEntries(ids.map((id) => [id, this.observed.nodesOf(id)]));
   }
 
   invoke(client: NodeId, input: ClientOperation, then?: (result: Result) => void): void {
     const call: PendingCall = { ...newCall(this.#cluster, client), input };
-    const known = this.view.latest.num;
+    const knownNum = this.observed.latestConfig.num;
     this.#pending.set(client, call);
     if (isKeyCall(call)) this.#history.invoke(call);
     this.#cluster.request(client, input.kind, argsOf(input), (outcome) => {
@@ -184,8 +184,8 @@ export class ShardWorkload {
         const config = this.#configOf(call, value);
         this.controlResults.push({ client, input, config, callAt: call.callAt, returnAt });
         // Annotate configuration changes, so that the story of a key shows the moves of its shard.
-        const isNew = input.kind !== 'query' && config.num > known;
-        if (isNew && this.view.groupIds.length > 0)
+        const isNew = input.kind !== 'query' && config.num > knownNum;
+        if (isNew && this.observed.groupIds.length > 0)
           this.#cluster.note(`config ${config.num} is made: ${describeOperation(input)}`);
         if (then) this.#cluster.after(0, () => then({}));
         return;
@@ -221,8 +221,8 @@ export class ShardWorkload {
 
   /** Invokes one operation and waits for its result, while other clients keep running. */
   callAndWait(client: NodeId, input: KeyOperation, withinMs = ANSWER_WITHIN_MS): Result {
-    const ask = (then: (result: Result) => void) => this.invoke(client, input, then);
-    return awaitResult(this.#cluster, withinMs, ask) ?? this.failUnanswered(withinMs);
+    const start = (then: (result: Result) => void) => this.invoke(client, input, then);
+    return awaitResult(this.#cluster, withinMs, start) ?? this.failUnanswered(withinMs);
   }
 
   /** Invokes one change or query, and waits for its configuration. */
@@ -236,11 +236,11 @@ export class ShardWorkload {
   }
 
   /**
-   * Makes a change with no concurrent ones, and checks that it creates `makes` configurations: one,
-   * or none if it is impossible.
+   * Makes a change with no concurrent ones, and checks that it creates `newConfigs` configurations:
+   * one, or none if it is impossible.
    */
-  changeAndWait(client: NodeId, change: Change, { makes = 1 } = {}): Config {
-    const num = this.view.latest.num + makes;
+  changeAndWait(client: NodeId, change: Change, { newConfigs = 1 } = {}): Config {
+    const num = this.observed.latestConfig.num + newConfigs;
     const config = this.controlAndWait(client, change);
     this.#cluster.expect(config.num === num, {
       kind: 'safety',
@@ -271,7 +271,7 @@ export class ShardWorkload {
     return this.changeAndWait(this.#cluster.ids.c1, { kind: 'split', shard, at });
   }
 
-  /** A key of each shard gets a value, one after the other. */
+  /** Appends a value to one key of each shard, sequentially. */
   fill(shards: readonly Shard[] = ALL_SHARDS, client: NodeId = this.#cluster.ids.c1): void {
     for (const shard of shards) this.appendAndWait(client, keyIn(this.#cluster, shard));
   }
@@ -291,33 +291,33 @@ export class ShardWorkload {
     const since = first
       ? `${first.client}: ${describeOperation(first.input)}, since ${formatSeconds(first.callAt)}`
       : '';
-    const [stage, lookAt, unserved] = first ? this.#whyPending(first.input) : [];
+    const [stage, lookAt, unserved] = first ? this.#explainPending(first.input) : [];
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'no-answer',
       about: { keys: unserved === undefined ? [] : [unserved] },
       rule: 'Every operation ends while majorities of the controllers and of the groups that it needs can be reached (contract, Kv)',
-      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.view.describe()}`,
+      evidence: `${this.#pending.size} open for ${withinMs} ms, the first is ${since}; ${stage}; ${this.observed.describe()}`,
       lookAt: lookAt ?? 'who waits for whom: the client for a reply, or the group for a shard?',
     });
   }
 
   /** What an operation is waiting for, and the question to ask about that. */
-  #whyPending(
+  #explainPending(
     input: ClientOperation,
   ): readonly [stage: string, lookAt?: string, unservedKey?: string] {
-    if (this.view.leaderOf(CONTROLLERS) === undefined) return ['no controller leads'];
+    if (this.observed.leaderOf(CONTROLLERS) === undefined) return ['no controller leads'];
     if (isControl(input))
       return [
         'a controller leads, but the client has no answer',
         'does the client get to the leader, and what does that make of this request?',
       ];
-    const shard = shardIn(this.view.latest, input.key);
-    const owner = this.view.latest.shards[shard] ?? null;
+    const shard = shardIn(this.observed.latestConfig, input.key);
+    const owner = this.observed.latestConfig.shards[shard] ?? null;
     if (owner === null)
       return [`shard ${shard} is nobody's`, 'which change should have given it to a group?'];
-    const serves = this.view.groups.get(owner)?.serving.includes(shard) ?? false;
-    if (this.view.leaderOf(owner) === undefined) return [`its owner ${owner} has no leader`];
+    const serves = this.observed.groups.get(owner)?.serving.includes(shard) ?? false;
+    if (this.observed.leaderOf(owner) === undefined) return [`its owner ${owner} has no leader`];
     return serves
       ? [
           `its owner ${owner} serves shard ${shard}, but the client has no answer`,
@@ -343,7 +343,7 @@ export class ShardWorkload {
       clients = this.#cluster.clients,
       shards = ALL_SHARDS,
       keys = shards.map((shard) => keyIn(this.#cluster, shard)),
-      reads = 0.4,
+      readShare = 0.4,
       pauseMs = 40,
     }: RandomClientOptions,
   ): void {
@@ -352,15 +352,15 @@ export class ShardWorkload {
       // The client may still have an earlier operation pending.
       if (this.isBusy(client)) return this.#cluster.after(pauseMs, next);
       const key = draw.pick(keys);
-      const again = () => this.#cluster.after(draw.int(1, pauseMs), next);
-      if (draw.chance(reads)) this.invoke(client, { kind: 'get', key }, again);
-      else this.invoke(client, { kind: 'append', key, value: this.newValue() }, again);
+      const scheduleNext = () => this.#cluster.after(draw.int(1, pauseMs), next);
+      if (draw.chance(readShare)) this.invoke(client, { kind: 'get', key }, scheduleNext);
+      else this.invoke(client, { kind: 'append', key, value: this.newValue() }, scheduleNext);
     });
   }
 
   awaitLeaders(...groups: readonly GroupId[]): void {
-    const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.view.groupIds];
-    const missing = () => wanted.filter((group) => this.view.leaderOf(group) === undefined);
+    const wanted = groups.length > 0 ? groups : [CONTROLLERS, ...this.observed.groupIds];
+    const missing = () => wanted.filter((group) => this.observed.leaderOf(group) === undefined);
     this.#cluster.runUntil(() => missing().length === 0, ELECTION_WITHIN_MS);
     if (missing().length === 0) return;
     const evidence = `no leader in ${missing().join(', ')} for ${ELECTION_WITHIN_MS} ms`;
@@ -369,26 +369,26 @@ export class ShardWorkload {
 
   /** The leader of a group. Waits for an election if there is none. */
   leader(group: GroupId): NodeId {
-    if (this.view.leaderOf(group) === undefined) this.awaitLeaders(group);
-    return this.view.leaderOf(group) as NodeId;
+    if (this.observed.leaderOf(group) === undefined) this.awaitLeaders(group);
+    return this.observed.leaderOf(group) as NodeId;
   }
 
   /** Waits until every group serves exactly what the latest configuration gives to it. */
   expectSettled(
-    groups: readonly GroupId[] = this.view.groupIds,
+    groups: readonly GroupId[] = this.observed.groupIds,
     withinMs = SETTLE_WITHIN_MS,
   ): void {
-    const late = () => groups.filter((group) => !this.view.hasSettled(group));
-    this.#cluster.runUntil(() => late().length === 0, withinMs);
-    const [group] = late();
+    const unsettled = () => groups.filter((group) => !this.observed.hasSettled(group));
+    this.#cluster.runUntil(() => unsettled().length === 0, withinMs);
+    const [group] = unsettled();
     if (group === undefined) return;
-    const { num, shards: owners } = this.view.latest;
+    const { num, shards: owners } = this.observed.latestConfig;
     const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'not-settled',
       rule: 'Once faults are over, every shard is served by its owner in the latest configuration within 6 s (handout, The contract)',
-      evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${owned.join(', ') || '(none)'}; ${this.view.describe()}`,
+      evidence: `${withinMs} ms were not enough: config ${num} gives ${group} the shards ${owned.join(', ') || '(none)'}; ${this.observed.describe()}`,
       lookAt: 'which step of which move is missing, and whose task is it when its leader is gone?',
     });
   }
@@ -406,7 +406,7 @@ export class ShardWorkload {
     const read = () => keys.map((key) => this.callAndWait(reader, { kind: 'get', key }).value);
     const before = read();
     this.expectLinearizable();
-    this.loseLeaders(reader);
+    this.failOverAllGroups(reader);
     for (const [i, value] of read().entries())
       this.#cluster.expect(value === before[i], {
         kind: 'safety',
@@ -421,12 +421,12 @@ export class ShardWorkload {
    * Checks that acknowledged writes are on a majority: isolated leaders must answer nobody. Then
    * the power fails and those leaders stay down, so that later reads cannot rely on their disks.
    */
-  loseLeaders(writer: NodeId): void {
+  failOverAllGroups(writer: NodeId): void {
     const { nodes, clients } = this.#cluster;
-    const { groupIds } = this.view;
+    const { groupIds } = this.observed;
     // A group of one or two nodes cannot lose any.
-    const groups = [CONTROLLERS, ...groupIds].filter((id) => this.view.nodesOf(id).length > 2);
-    const key = keyIn(this.#cluster, 0, `end${++this.#values}`);
+    const groups = [CONTROLLERS, ...groupIds].filter((id) => this.observed.nodesOf(id).length > 2);
+    const key = keyIn(this.#cluster, 0, `end${++this.#lastValue}`);
     const responder = groupIds.length > 0 ? this.#findLeader(writer, key) : '';
     const leaders = groups.map((id) => (groupOf(responder) === id ? responder : this.leader(id)));
     if (leaders.length > 0) {
@@ -455,14 +455,14 @@ export class ShardWorkload {
 
   /** The node that answers this client for a key, whatever `inspect()` reports. */
   #findLeader(client: NodeId, key: string): NodeId {
-    let answered: NodeId = '';
+    let responder: NodeId = '';
     this.#cluster.filter((message) => {
-      if (message.kind === 'reply' && message.to === client) answered = message.from;
+      if (message.kind === 'reply' && message.to === client) responder = message.from;
       return undefined;
     });
     this.callAndWait(client, { kind: 'get', key });
     this.#cluster.filter(undefined);
-    return answered;
+    return responder;
   }
 
   /** Checks the history of key operations, with pending ones as indeterminate. */

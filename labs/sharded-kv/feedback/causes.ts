@@ -13,7 +13,7 @@ import {
   requestIn,
   type StoreTrace,
 } from '../../kit/store-trace.ts';
-import { groupOf } from '../checks/view.ts';
+import { groupOf } from '../checks/observed-state.ts';
 import type { MoveArgs, Result, Snapshot, Step, TransactionPart } from '../contract.ts';
 
 /** A group that has sent no request for this long counts as having stopped. */
@@ -23,44 +23,47 @@ const resultOf = (exchange: Exchange | undefined) =>
   (exchange?.reply?.body as { result?: Result } | undefined)?.result;
 
 /** The last requests and entries about one shard. */
-export interface Move {
+export interface MigrationTrace {
   readonly requests: readonly Exchange[];
   readonly entries: readonly AppliedStep[];
   readonly nowMs: number;
 }
 
-const numIn = (move: unknown) => (move as MoveArgs).num;
+const configNumOf = (move: unknown) => (move as MoveArgs).num;
 
 /** Explains why a shard's new owner does not serve it. */
-export function whyNotArrived({ requests, entries, nowMs }: Move): string {
+export function explainMissingShard({ requests, entries, nowMs }: MigrationTrace): string {
   const fetches = requests.filter(({ method }) => method === 'fetchShard');
   const last = fetches.at(-1);
   if (last === undefined)
     return 'nobody has asked for it: when does a leader fetch a shard, and in which configuration does it look up whom to ask?';
   // Later moves wait for the earliest.
-  const [open] = fetches
+  const [oldestFetch] = fetches
     .filter(between(nowMs - RECENT_MS))
-    .sort((a, b) => numIn(a.args) - numIn(b.args));
-  if (open === undefined)
+    .sort((a, b) => configNumOf(a.args) - configNumOf(b.args));
+  if (oldestFetch === undefined)
     return `${groupOf(last.from)} has not asked since ${formatTimestamp(last.atMs)}: what makes its leader ask again, also a new one?`;
-  const [owner, oldOwner] = [groupOf(open.from), groupOf(open.to)];
+  const [owner, oldOwner] = [groupOf(oldestFetch.from), groupOf(oldestFetch.to)];
   const step = entries.findLast((entry) => groupOf(entry.node) === oldOwner && hasEffect(entry));
-  const num = step && numIn(step.command);
+  const num = step && configNumOf(step.command);
   const isDeleteSent = requests.some(
     ({ method, to, args }) =>
-      method === 'deleteShard' && groupOf(to) === oldOwner && numIn(args) === num,
+      method === 'deleteShard' && groupOf(to) === oldOwner && configNumOf(args) === num,
   );
-  if (num === numIn(open.args))
+  if (num === configNumOf(oldestFetch.args))
     return isDeleteSent
       ? `${owner} sent deleteShard, and asks for the shard again: was it in its log before that?`
       : `${oldOwner} gave the shard up at entry ${step?.index}, without a deleteShard: when may an old owner delete?`;
   return isDeleteSent
-    ? `${oldOwner} applied the deleteShard of config ${num} at entry ${step?.index}, and is asked for the shard of config ${numIn(open.args)}: which move does a delete name?`
+    ? `${oldOwner} applied the deleteShard of config ${num} at entry ${step?.index}, and is asked for the shard of config ${configNumOf(oldestFetch.args)}: which move does a delete name?`
     : `${owner} asks again and again: what does the handler of fetchShard demand before it gives a shard?`;
 }
 
 /** Explains why a shard's old owner still has its keys. */
-export function whyNotDeleted({ requests, entries }: Move, store: StoreTrace): string {
+export function explainUndeletedShard(
+  { requests, entries }: MigrationTrace,
+  store: StoreTrace,
+): string {
   const last = requests.findLast(({ method }) => method === 'deleteShard');
   if (last === undefined) return 'nobody has sent deleteShard: who is to send it, and when?';
   if (!isOk(last)) {
@@ -84,7 +87,7 @@ function operationIn(value: unknown) {
 }
 
 /** Explains a snapshot that reports one timestamp but read a key at another. */
-export function whyAtOtherTime(
+export function explainTimestampMismatch(
   store: StoreTrace,
   call: ClientCall,
   key: string,
@@ -102,25 +105,28 @@ export function whyAtOtherTime(
  * Explains why a call's append to a key was lost. `moves` are the entries that moved or split its
  * shard.
  */
-export function whyLost(
+export function explainLoss(
   store: StoreTrace,
   { call, key, moves }: { call: ClientCall; key: string; moves: readonly AppliedStep[] },
 ): string | undefined {
   const steps = (call.method === 'transact' ? call.args[0] : []) as readonly Step[];
-  const isWrite = (kind: string, of: unknown) => kind === 'append' && of === key;
+  const isWrite = (kind: string, target: unknown) => kind === 'append' && target === key;
   if (!isWrite(call.method, call.args[0]) && !steps.some((step) => isWrite(step.kind, step.key)))
     return undefined;
   const begin = store
     .requestsOf(call)
     .findLast((request) => operationIn(request.args).id && isOk(request));
   const { id } = operationIn(begin?.args);
-  const isOf = (kind: string, value: unknown) =>
+  const isOperationOnKey = (kind: string, value: unknown) =>
     operationIn(value).kind === kind && mentions(value, key);
   if (id === undefined) {
-    const isLocked = store.entries
+    const lastLockEntry = store.entries
       .filter(between(0, call.returnAtMs))
-      .findLast(({ command }) => isOf('prepare', command) || isOf('decide', command));
-    return isOf('prepare', isLocked?.command)
+      .findLast(
+        ({ command }) =>
+          isOperationOnKey('prepare', command) || isOperationOnKey('decide', command),
+      );
+    return isOperationOnKey('prepare', lastLockEntry?.command)
       ? `a transaction held ${key} when this ${call.method} was applied: where does a plain write look at locks?`
       : undefined;
   }
@@ -129,14 +135,20 @@ export function whyLost(
   const answers = store.exchanges.filter(
     (exchange) => operationIn(exchange.args).id === id && isOk(exchange),
   );
-  if (answers.some((answer) => isOf('prepare', answer.args) && resultOf(answer)?.done === false))
+  if (
+    answers.some(
+      (answer) => isOperationOnKey('prepare', answer.args) && resultOf(answer)?.done === false,
+    )
+  )
     return `a part refused to promise for ${id}, and it was committed: which answers does the anchor need for a commit?`;
-  const own = (kind: string) =>
-    store.entries.filter(({ command }) => isOf(kind, command) && operationIn(command).id === id);
-  const [prepared] = own('prepare');
-  const [decided] = own('decide');
+  const attemptEntries = (kind: string) =>
+    store.entries.filter(
+      ({ command }) => isOperationOnKey(kind, command) && operationIn(command).id === id,
+    );
+  const [prepared] = attemptEntries('prepare');
+  const [decided] = attemptEntries('decide');
   if (prepared === undefined || decided === undefined) return undefined;
-  if (operationIn(decided.command).at === null) return whyAborted(store, id, decided);
+  if (operationIn(decided.command).at === null) return explainAbort(store, id, decided);
   if (!hasEffect(decided)) {
     const move = moves.find(between(prepared.atMs, decided.atMs));
     return (
@@ -146,29 +158,29 @@ export function whyLost(
   }
   const committed = new Set(
     store.entries
-      .filter((entry) => isOf('decide', entry.command) && hasEffect(entry))
+      .filter((entry) => isOperationOnKey('decide', entry.command) && hasEffect(entry))
       .map(({ command }) => operationIn(command).id),
   );
-  const rival = store.entries.find(
+  const conflicting = store.entries.find(
     ({ command, atMs }) =>
-      isOf('prepare', command) &&
+      isOperationOnKey('prepare', command) &&
       operationIn(command).id !== id &&
       atMs >= prepared.atMs - RECENT_MS &&
       committed.has(operationIn(command).id) &&
       operationIn(command).part?.writes.some(([name]) => name === key) &&
       versionRead(command, key) === versionRead(prepared.command, key),
   );
-  if (rival === undefined) return undefined;
-  return rival.atMs < decided.atMs
-    ? `entries ${prepared.index} and ${rival.index} both promise ${key}, with no decision between them: what does prepare lock, and look at?`
-    : `entry ${rival.index} promises ${key} though what it had read was overwritten: what does prepare compare with the versions that were read?`;
+  if (conflicting === undefined) return undefined;
+  return conflicting.atMs < decided.atMs
+    ? `entries ${prepared.index} and ${conflicting.index} both promise ${key}, with no decision between them: what does prepare lock, and look at?`
+    : `entry ${conflicting.index} promises ${key} though what it had read was overwritten: what does prepare compare with the versions that were read?`;
 }
 
 const versionRead = (command: unknown, key: string) =>
   operationIn(command).part?.reads.find(([name]) => name === key)?.[1];
 
 /** Explains why a participant aborted a transaction that its client saw committed. */
-function whyAborted(store: StoreTrace, id: string, abort: AppliedStep): string {
+function explainAbort(store: StoreTrace, id: string, abort: AppliedStep): string {
   const isInquiry = (value: unknown) =>
     operationIn(value).kind === 'inquire' && operationIn(value).id === id;
   const what = `${groupOf(abort.node)} aborted ${id} at entry ${abort.index}`;
@@ -182,12 +194,12 @@ function whyAborted(store: StoreTrace, id: string, abort: AppliedStep): string {
   );
   if (resultOf(answer)?.done !== false)
     return `${what}, while its anchor had not decided: what does a part make of an inquire without an outcome?`;
-  const isEnded = store.entries
+  const endEntry = store.entries
     .filter(between(0, inquiry.atMs))
     .filter(({ command }) => !requestIn(command) && mentions(command, id))
     .slice(1)
     .at(0);
-  return isEnded
-    ? `${what}, as the anchor no longer knew it after entry ${isEnded.index}: when may a record go?`
+  return endEntry
+    ? `${what}, as the anchor no longer knew it after entry ${endEntry.index}: when may a record go?`
     : `${what}, as ${groupOf(inquiry.node)} did not know its record: does that move with the shard of the anchor?`;
 }

@@ -16,13 +16,18 @@ import {
   type AppliedStep,
   type ClientCall,
   isAccepted,
-  parseOrKeep,
   requestIn,
   StoreTrace,
+  tryParseJson,
 } from '../../kit/store-trace.ts';
-import { groupOf } from '../checks/view.ts';
+import { groupOf } from '../checks/observed-state.ts';
 import { type Config, type MoveArgs, NO_CONFIG, shardIn, TICKS } from '../contract.ts';
-import { whyAtOtherTime, whyLost, whyNotArrived, whyNotDeleted } from './causes.ts';
+import {
+  explainLoss,
+  explainMissingShard,
+  explainTimestampMismatch,
+  explainUndeletedShard,
+} from './causes.ts';
 import { formatConfig, formatHlc } from './format.ts';
 
 /** A number within a day of the start of the run is assumed to be a timestamp. */
@@ -31,15 +36,15 @@ const TIMESTAMP_RULES = /snapshot|future|backwards|repeatable|half-a-transaction
 
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const { finding, about } = run;
-  const store = new StoreTrace(run, (value) => gist(run, value));
+  const store = new StoreTrace(run, (value) => summarize(run, value));
   const calls = about.operations.flatMap((operation) => store.callAt(operation));
   if (calls.length > 0) return diagnoseOperations(run, store, calls);
   switch (finding.ruleId) {
     case 'linearizability': {
       const suspects = suspectsOf(run, store);
-      const steps = movesOf(store, [String(suspects[0]?.args[0])]);
+      const steps = migrationEntries(store, [String(suspects[0]?.args[0])]);
       const diagnosis = diagnoseAnomaly(store, suspects, steps);
-      return { ...diagnosis, lookAt: diagnosis.lookAt ?? whyMissingAfterMove(suspects, steps) };
+      return { ...diagnosis, lookAt: diagnosis.lookAt ?? explainMissingAfterMove(suspects, steps) };
     }
     case 'not-once':
       return diagnoseRepeatedChange(store);
@@ -86,20 +91,20 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
  * Shortens a value for display: formats timestamps as the evidence does, omits those that do not
  * matter for the rule, and keeps only the end of long values.
  */
-function gist(run: FailedRun, value: unknown): unknown {
+function summarize(run: FailedRun, value: unknown): unknown {
   const { ruleId } = run.finding;
   if (typeof value === 'number')
     return Math.abs(value / TICKS - run.epochMs) < DAY_MS ? formatHlc(run, value) : value;
-  if (typeof value === 'string' && value.startsWith('{')) return outline(run, parseOrKeep(value));
+  if (typeof value === 'string' && value.startsWith('{')) return outline(run, tryParseJson(value));
   if (typeof value === 'string') return value.replace(/(?:\d+\.){2,}?((?:\d+\.){2})(?!\d)/g, '…$1');
   if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return value.map((member) => gist(run, member));
+  if (Array.isArray(value)) return value.map((member) => summarize(run, member));
   if ('shards' in value && 'num' in value) {
     const config = value as Config;
     return formatConfig({ ...config, splits: config.splits?.slice(-1) }).replace('config ', '');
   }
   if ('anchor' in value && 'id' in value) return value.id;
-  const isLeftOut = (field: string, member: unknown) =>
+  const isOmitted = (field: string, member: unknown) =>
     field === 'nowMs' ||
     field === 'versions' ||
     (field === 'parts' && 'attempt' in value) ||
@@ -108,7 +113,7 @@ function gist(run: FailedRun, value: unknown): unknown {
     (field === 'at' && typeof member === 'number' && !TIMESTAMP_RULES.test(ruleId));
   return Object.fromEntries(
     Object.entries(value).flatMap(([field, member]) =>
-      isLeftOut(field, member) ? [] : [[field, gist(run, member)]],
+      isOmitted(field, member) ? [] : [[field, summarize(run, member)]],
     ),
   );
 }
@@ -119,7 +124,7 @@ function outline(run: FailedRun, state: unknown): unknown {
   return Object.fromEntries(
     Object.entries(state).map(([field, member]) => [
       field,
-      typeof member === 'object' ? Object.keys(member ?? {}).length : gist(run, member),
+      typeof member === 'object' ? Object.keys(member ?? {}).length : summarize(run, member),
     ]),
   );
 }
@@ -130,7 +135,7 @@ const configIn = (command: unknown): Config | undefined =>
 /**
  * Entries that bring one of the keys into a group, or that change which of their shards it serves.
  */
-function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
+function migrationEntries(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
   const own = store.entries.filter(
     ({ node, command }) => !node.startsWith('k') && !requestIn(command),
   );
@@ -158,7 +163,7 @@ function movesOf(store: StoreTrace, keys: readonly string[]): AppliedStep[] {
  * The question for a write that took effect but is missing from a later get. It names the last
  * migration step of the key's shard between the two.
  */
-function whyMissingAfterMove(
+function explainMissingAfterMove(
   calls: readonly ClientCall[],
   steps: readonly AppliedStep[],
 ): string | undefined {
@@ -181,7 +186,7 @@ const attemptsOf = (store: StoreTrace, call: ClientCall) => [
   ),
 ];
 
-/** The operations that a finding names, as far as they concern its keys. */
+/** Shows the requests and entries of a finding's operations that concern the finding's keys. */
 function diagnoseOperations(
   { about: { keys, atMs }, finding }: FailedRun,
   store: StoreTrace,
@@ -191,25 +196,25 @@ function diagnoseOperations(
     attemptsOf(store, call).slice(calls.length > 1 ? -1 : -2),
   );
 
-  const isOfKeys = (value: unknown) => keys.some((key) => mentions(value, key));
-  const isOfAttempts = (value: unknown) => {
+  const mentionsKeys = (value: unknown) => keys.some((key) => mentions(value, key));
+  const belongsToAttempts = (value: unknown) => {
     const kind = requestIn(value)?.operation.kind;
     if (kind === 'begin' || !attempts.some((id) => mentions(value, id))) return false;
-    return isOfKeys(value) || (kind !== 'prepare' && kind !== 'decide');
+    return mentionsKeys(value) || (kind !== 'prepare' && kind !== 'decide');
   };
   const own = calls.flatMap((call) => {
     const accepted = store
       .requestsOf(call)
-      .filter((request) => isAccepted(request) && isOfKeys(request.args));
+      .filter((request) => isAccepted(request) && mentionsKeys(request.args));
     return accepted.slice(attemptsOf(store, call).length === 0 ? -2 : -1);
   });
   const isInquiry = (value: unknown) => requestIn(value)?.operation.kind === 'inquire';
   const all = store.exchanges.filter(
-    (exchange) => isAccepted(exchange) && isOfAttempts(exchange.args),
+    (exchange) => isAccepted(exchange) && belongsToAttempts(exchange.args),
   );
   const lastInquiry = all.findLast(({ args }) => isInquiry(args));
   const others = all.filter((exchange) => exchange === lastInquiry || !isInquiry(exchange.args));
-  const isMeanwhile = between(
+  const isDuringCalls = between(
     Math.min(...calls.map((call) => call.atMs)),
     Math.max(atMs, ...others.map((other) => other.atMs)),
   );
@@ -217,17 +222,17 @@ function diagnoseOperations(
     ({ isRestored, node }) => isRestored && own.some(({ to }) => to === node),
   );
   const entries = [
-    ...store.entries.filter(({ command }) => isOfAttempts(command) && !isInquiry(command)),
+    ...store.entries.filter(({ command }) => belongsToAttempts(command) && !isInquiry(command)),
     ...store.entries
-      .filter(({ command }) => isInquiry(command) && isOfAttempts(command))
+      .filter(({ command }) => isInquiry(command) && belongsToAttempts(command))
       .slice(0, 1),
-    ...[...movesOf(store, keys), ...restores].filter(isMeanwhile),
+    ...[...migrationEntries(store, keys), ...restores].filter(isDuringCalls),
   ];
   const causes = calls.flatMap((call) =>
     keys.map((key) =>
       finding.ruleId === 'not-serializable'
-        ? whyLost(store, { call, key, moves: movesOf(store, [key]) })
-        : whyAtOtherTime(store, call, key),
+        ? explainLoss(store, { call, key, moves: migrationEntries(store, [key]) })
+        : explainTimestampMismatch(store, call, key),
     ),
   );
   return {
@@ -249,22 +254,20 @@ function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnos
   );
   const config = own.map(({ command }) => configIn(command)).findLast(Boolean) ?? NO_CONFIG;
   const shard = key === undefined ? shardOfMove(all.at(-1)?.args) : shardIn(config, key);
-  const configs = own.filter(
-    (member) => configIn(member.command) && member.state !== member.before,
-  );
+  const configs = own.filter((entry) => configIn(entry.command) && entry.state !== entry.before);
   const lastOfEachGroup = (steps: readonly AppliedStep[]) =>
     new Map(steps.map((step) => [step.node[0], step])).values();
   // Refusals from several replicas of a group share one row.
   const requests = all
     .filter(({ args }) => shardOfMove(args) === shard)
-    .map((member) => (isAccepted(member) ? member : { ...member, to: groupOf(member.to) }));
+    .map((request) => (isAccepted(request) ? request : { ...request, to: groupOf(request.to) }));
   const entries = own.filter(
     ({ command }) => shard !== undefined && shardOfMove(command) === shard,
   );
   const move = { requests, entries, nowMs: finding.atMs };
   const isStuck = ['no-answer', 'not-settled'].includes(finding.ruleId);
-  const stuck = isStuck ? whyNotArrived(move) : undefined;
-  const diagnosis = store.timeline(requests, [
+  const stuckQuestion = isStuck ? explainMissingShard(move) : undefined;
+  const timeline = store.timeline(requests, [
     ...entries,
     ...lastOfEachGroup(configs),
     ...lastOfEachGroup(store.applied.filter(({ isRestored }) => isRestored)),
@@ -275,8 +278,8 @@ function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnos
       requests.length === 0
         ? `No group has asked another${topic}. Their last steps`
         : `The last steps of the groups${topic}`,
-    moments: mergeRepeats(diagnosis).slice(-12),
-    lookAt: finding.ruleId === 'not-deleted' ? whyNotDeleted(move, store) : stuck,
+    moments: mergeRepeats(timeline).slice(-12),
+    lookAt: finding.ruleId === 'not-deleted' ? explainUndeletedShard(move, store) : stuckQuestion,
   };
 }
 
@@ -285,15 +288,14 @@ function diagnoseMove({ finding, about }: FailedRun, store: StoreTrace): Diagnos
  */
 function diagnoseRepeatedChange(store: StoreTrace): Diagnosis | undefined {
   for (const call of store.calls.filter(({ method }) => method !== 'query')) {
-    const numbers = store.requestsOf(call).map(({ args }) => requestIn(args)?.seq);
+    const seqs = store.requestsOf(call).map(({ args }) => requestIn(args)?.seq);
     const entries = store.entries.filter(({ node, command }) => {
       const request = requestIn(command);
-      return (
-        node.startsWith('k') && request?.client === call.client && numbers.includes(request.seq)
-      );
+      return node.startsWith('k') && request?.client === call.client && seqs.includes(request.seq);
     });
-    const made = entries.filter(({ state, before }) => state !== before);
-    if (made.every(({ state }) => state === (call.value as Config | undefined)?.num)) continue;
+    const effectiveEntries = entries.filter(({ state, before }) => state !== before);
+    if (effectiveEntries.every(({ state }) => state === (call.value as Config | undefined)?.num))
+      continue;
     const restores = store.applied.filter(
       ({ isRestored, node }) => isRestored && node === entries.at(-1)?.node,
     );
@@ -301,7 +303,7 @@ function diagnoseRepeatedChange(store: StoreTrace): Diagnosis | undefined {
       title: `What became of one ${call.method} of ${call.client}`,
       moments: timelineOf(store, [call], [...entries, ...restores]),
       lookAt:
-        made.length > 1
+        effectiveEntries.length > 1
           ? undefined
           : 'the change was made once: what is its repetition answered with, and where is that kept?',
     };

@@ -20,7 +20,7 @@ import {
   whatIfLost,
 } from 'faultlab';
 import { isMigration } from '../checks/nemesis.ts';
-import { type Applied, type Configured, groupOf } from '../checks/view.ts';
+import { type Applied, type Configured, groupOf } from '../checks/observed-state.ts';
 import {
   type Committed,
   type GroupId,
@@ -41,23 +41,25 @@ const isPutAt = isReturnOf('putAt');
 const isTransact = isReturnOf('transact');
 
 /** The first application of each log entry in each group. */
-function decisions(run: RunRecord): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
-  const reached = new Map<GroupId, number>();
+function firstApplications(
+  run: RunRecord,
+): { event: RunEvent; group: GroupId; serving: Shard[] }[] {
+  const lastApplied = new Map<GroupId, number>();
   return run.all('emit').flatMap((event) => {
     const { emitted } = event.facts;
     const group = groupOf(event.node as NodeId);
     if (emitted?.name !== 'applied') return [];
     const { index, serving } = emitted.value as Applied;
-    if (index <= (reached.get(group) ?? 0)) return [];
-    reached.set(group, index);
+    if (index <= (lastApplied.get(group) ?? 0)) return [];
+    lastApplied.set(group, index);
     return [{ event, group, serving: [...serving] }];
   });
 }
 
 /** Asks for the time between the entry that gives up a shard and the entry that installs it. */
-const nobody = question('nobody', (run) => {
-  const all = decisions(run);
-  const gaps = all.flatMap(({ event: ends, group, serving }, i) => {
+const unservedGap = question('nobody', (run) => {
+  const all = firstApplications(run);
+  const gaps = all.flatMap(({ event: released, group, serving }, i) => {
     const before = all.slice(0, i).findLast((candidate) => candidate.group === group);
     return (before?.serving ?? [])
       .filter((shard) => !serving.includes(shard))
@@ -65,37 +67,41 @@ const nobody = question('nobody', (run) => {
         const next = all
           .slice(i)
           .find((candidate) => candidate.group !== group && candidate.serving.includes(shard));
-        return next === undefined ? [] : [{ shard, ends, from: group, next }];
+        return next === undefined ? [] : [{ shard, ends: released, from: group, next }];
       });
   });
   if (gaps.length === 0) return undefined;
   const { shard, ends, from, next } = run.draw('nobody').pick(gaps);
-  const tookMs = next.event.atMs - ends.atMs;
+  const gapMs = next.event.atMs - ends.atMs;
   return {
     text: `Shard ${shard} goes from group ${from} to group ${next.group}. For how many milliseconds did nobody serve it, going by the first replica of each group to apply the change?`,
     fact: `${citeEvent(ends)}: the first replica of ${from} without shard ${shard}. ${citeEvent(next.event)}: the first of ${next.group} with it.`,
     about: [ends, next.event],
-    answer: { number: Math.round(tookMs), tolerance: 2, unit: 'ms' },
+    answer: { number: Math.round(gapMs), tolerance: 2, unit: 'ms' },
   };
 });
 
 /** Asks about an append whose first reply was lost and that was retried at the next owner. */
 const answeredBy = question('answered-by', (run) => {
-  const isDone = ({ facts: { wire } }: RunEvent, client: NodeId | undefined, value: string) => {
+  const isSuccessReply = (
+    { facts: { wire } }: RunEvent,
+    client: NodeId | undefined,
+    value: string,
+  ) => {
     const { operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
     const isSame = operation?.kind === 'append' && operation.value === value;
     return wire?.kind === 'reply' && wire.to === client && isOk && isSame;
   };
-  const found = run.all('return').flatMap((answer) => {
+  const candidates = run.all('return').flatMap((answer) => {
     const call = callOf(run, answer);
     const [key = '', value = ''] = (call?.facts.called?.args ?? []) as string[];
     if (call === undefined || !isAppend(answer, run)) return [];
-    const replies = run.all('send').filter((send) => isDone(send, answer.node, value));
+    const replies = run.all('send').filter((send) => isSuccessReply(send, answer.node, value));
     const groups = new Set(replies.map(({ node = '' }) => groupOf(node)));
     return groups.size < 2 ? [] : [{ call, answer, key, replies }];
   });
-  const [candidate] = found;
+  const [candidate] = candidates;
   if (candidate === undefined) return undefined;
   const { call, answer, key, replies } = candidate;
   const first = replies[0] as RunEvent;
@@ -110,13 +116,13 @@ const answeredBy = question('answered-by', (run) => {
 });
 
 /** Asks about a snapshot that moved to the timestamp of a write in its uncertainty interval. */
-const whichTime = question('which-time', (run) => {
+const snapshotTimestamp = question('which-time', (run) => {
   const timeOf = ({ facts: { answered } }: RunEvent): number | undefined => {
     const value = answered?.value as number | Partial<Snapshot> | null | undefined;
     return typeof value === 'number' ? value : value?.at;
   };
   const answers = run.all('return');
-  const found = answers.flatMap((read) => {
+  const candidates = answers.flatMap((read) => {
     const call = callOf(run, read);
     if (call === undefined || !isSnapshot(read, run)) return [];
     const same = answers.filter(
@@ -126,14 +132,13 @@ const whichTime = question('which-time', (run) => {
     if (write === undefined || !isPutAt(write, run) || write.number > call.number) return [];
     return same.some(({ node }) => node === read.node) ? [] : [{ call, read, write }];
   });
-  if (found.length === 0) return undefined;
-  const { call, read, write } = run.draw('which-time').pick(found);
-  const writing = callOf(run, write) ?? write;
+  if (candidates.length === 0) return undefined;
+  const { call, read, write } = run.draw('which-time').pick(candidates);
+  const writeCall = callOf(run, write) ?? write;
   // Also accept the messages with that timestamp: the reply to the write, or to the uncertain read.
   const carriesTimestamp = ({ kind, facts: { wire } }: RunEvent) => {
-    const { at: of, uncertain } = ((wire?.body as { result?: Result } | null)?.result ??
-      {}) as Result;
-    return (kind === 'send' || kind === 'deliver') && [of, uncertain].includes(timeOf(read));
+    const { at, uncertain } = ((wire?.body as { result?: Result } | null)?.result ?? {}) as Result;
+    return (kind === 'send' || kind === 'deliver') && [at, uncertain].includes(timeOf(read));
   };
   const carriers = run.events.filter(
     (event) => event.number < read.number && carriesTimestamp(event),
@@ -141,8 +146,8 @@ const whichTime = question('which-time', (run) => {
   return {
     text: `${citeEvent(call)}; at ${seconds(read.atMs)} it resolves to a snapshot at the time ${timeOf(read)}, of which ${read.node} had not been told before. Which event is the reason for exactly this time?`,
     fact: `${citeEvent(write)}: a version with this very time. By its own clock ${read.node} could not know whether it was written before the snapshot was asked for, so everything was read once more, at this time.`,
-    about: [writing, read],
-    answer: { event: write, orAlso: [writing, ...carriers] },
+    about: [writeCall, read],
+    answer: { event: write, orAlso: [writeCall, ...carriers] },
   };
 });
 
@@ -155,7 +160,7 @@ const whichShard = question('which-shard', (run) => {
     return emitted?.name === 'configured' ? (emitted.value as Configured).splits : [];
   });
   const arrivals = run.all('deliver').filter(({ facts: { wire } }) => wire?.kind === 'request');
-  const found = run.all('send').flatMap((done) => {
+  const candidates = run.all('send').flatMap((done) => {
     const { wire } = done.facts;
     const { client, seq, operation } = (wire?.args ?? {}) as Partial<RequestArgs>;
     const isOk = (wire?.body as { ok?: boolean } | null)?.ok === true;
@@ -179,17 +184,17 @@ const whichShard = question('which-shard', (run) => {
     const shards = (event: RunEvent) => applied(event).serving.join();
     const split = between.find((event) => shards(event) !== shards(before));
     if (split === undefined || split.atMs === last.atMs) return [];
-    const made = applied(split).serving.find(
+    const newShard = applied(split).serving.find(
       (candidate) => !applied(before).serving.includes(candidate),
     );
     const { key } = operation;
-    const isAbove = splits.some(({ shard, at: from }) => shard === made && key >= from);
-    return isAbove ? [{ client, key, came: arrival, done, split, made }] : [];
+    const isInUpperHalf = splits.some(({ shard, at: from }) => shard === newShard && key >= from);
+    return isInUpperHalf ? [{ client, key, arrival, done, split, newShard }] : [];
   });
-  if (found.length === 0) return undefined;
-  const { client, key, came: arrival, done, split, made } = run.draw('which-shard').pick(found);
+  if (candidates.length === 0) return undefined;
+  const { client, key, arrival, done, split, newShard } = run.draw('which-shard').pick(candidates);
   return {
-    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(done.atMs)} ${client} is told that it is done, and it was done in shard ${made}. Which event on ${arrival.node} is the reason?`,
+    text: `${citeEvent(arrival)}: an append to "${key}", which for ${arrival.node} is in shard ${shardOf(key)} at that moment. At ${seconds(done.atMs)} ${client} is told that it is done, and it was done in shard ${newShard}. Which event on ${arrival.node} is the reason?`,
     fact: `${citeEvent(split)}: the entry that splits the shard stands in the log before the append. When the message came, and what the leader knew then, decides nothing: so it is the same on all replicas.`,
     about: [arrival, done],
     answer: { event: split },
@@ -217,7 +222,7 @@ const listOf = (value: string) => value.split('.').filter((token) => token !== '
 /**
  * Asks for the serial order: a transaction follows the writes it read and precedes those it missed.
  */
-const comesBefore = question('comes-before', (run) => {
+const serialOrder = question('comes-before', (run) => {
   const all = transactionsOf(run);
   const final = new Map<string, string[]>();
   for (const { steps, values } of all)
@@ -231,7 +236,7 @@ const comesBefore = question('comes-before', (run) => {
         (step) => step.kind === 'append' && step.key === key && step.value === `${token}.`,
       ),
     );
-  const found = all.flatMap((candidate) => {
+  const candidates = all.flatMap((candidate) => {
     const reads = candidate.steps.flatMap(({ kind, key }, i) => {
       const seen = listOf(candidate.values[i] ?? '');
       return kind === 'get' ? [{ key, seen, later: final.get(key)?.slice(seen.length) ?? [] }] : [];
@@ -240,18 +245,18 @@ const comesBefore = question('comes-before', (run) => {
       reads
         .flatMap(({ key, ...read }) => read[tokens].map((token) => writer(key, token)))
         .filter((other) => other !== undefined && other !== candidate) as Transaction[];
-    // Use concurrent transactions, whose order cannot be read off the clock.
-    const open = (other: Transaction) =>
+    // Use concurrent transactions, whose order does not follow from their start and end times.
+    const isConcurrent = (other: Transaction) =>
       other.call.number < candidate.answer.number && candidate.call.number < other.answer.number;
-    const before = others('seen').findLast(open);
+    const before = others('seen').findLast(isConcurrent);
     // Exclude the same client's transactions, which come later anyway.
     const later = others('later').filter((other) => other.call.node !== candidate.call.node);
-    const after = [...new Set([...later.filter(open), ...later])].slice(0, 3);
-    return before === undefined || after.length < 2 ? [] : [{ one: candidate, before, after }];
+    const after = [...new Set([...later.filter(isConcurrent), ...later])].slice(0, 3);
+    return before === undefined || after.length < 2 ? [] : [{ candidate, before, after }];
   });
-  const last = found.at(-1);
+  const last = candidates.at(-1);
   if (last === undefined) return undefined;
-  const { one: candidate, before, after } = last;
+  const { candidate, before, after } = last;
   const formatChoice = ({ call, steps }: Transaction) =>
     `that of ${call.node}: ${formatSteps(steps)}`;
   return {
@@ -268,7 +273,7 @@ const formatSteps = (steps: readonly Step[]) =>
     .join(', ');
 
 /** The latency of each transaction that writes and uses several keys. */
-function commits(run: RunRecord): Measurement[] {
+function commitLatencies(run: RunRecord): Measurement[] {
   return transactionsOf(run).flatMap(({ call, answer, steps }) => {
     const shards = new Set(steps.map(({ key }) => key));
     const isWriter = steps.some(({ kind }) => kind === 'append');
@@ -286,7 +291,7 @@ const isSlowAppend = (event: RunEvent, run: RunRecord) =>
 export const explain: readonly Explain[] = [
   {
     scenario: 'C1',
-    questions: [nobody],
+    questions: [unservedGap],
   },
   { scenario: 'C4', questions: [answeredBy, whatHappenedBefore({ pick: isAppend })] },
   {
@@ -299,13 +304,13 @@ export const explain: readonly Explain[] = [
       }),
     ],
   },
-  { scenario: 'E3', questions: [whichTime] },
+  { scenario: 'E3', questions: [snapshotTimestamp] },
   {
     scenario: 'F1',
     questions: [
       predict({
         id: 'latency',
-        of: commits,
+        of: commitLatencies,
         holds: growsUpTo(3),
         is: (ms, [call]) => `${call ? citeEvent(call) : ''}; it is answered after ${ms} ms.`,
         change: { latencyFactor: 3 },
@@ -317,6 +322,6 @@ export const explain: readonly Explain[] = [
       }),
     ],
   },
-  { scenario: 'F3', questions: [comesBefore] },
+  { scenario: 'F3', questions: [serialOrder] },
   { scenario: 'G1', questions: [whichShard] },
 ];

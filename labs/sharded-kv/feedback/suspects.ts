@@ -29,16 +29,16 @@ export const aboutOperations = (
 
 /** Narrows a finding to the suspect transactions. `cycle` are those that the checker reported. */
 export function describeSuspects(
-  done: readonly Transaction[],
+  completed: readonly Transaction[],
   cycle: readonly Transaction[],
 ): Partial<Failure> {
   const touches = (transaction: Transaction, key: string, kind?: Step['kind']) =>
     transaction.steps.some((step) => step.key === key && step.kind === (kind ?? step.kind));
-  for (const transaction of done)
+  for (const transaction of completed)
     for (const step of transaction.steps) {
       if (step.kind === 'get') continue;
       const { key, value } = step;
-      const reader = done.findLast((other) => touches(other, key, 'get'));
+      const reader = completed.findLast((other) => touches(other, key, 'get'));
       // A read may miss writes that other clients completed within the last second.
       if (reader === undefined || reader.callAt < transaction.returnAt + 2 * MAX_OFFSET_MS)
         continue;
@@ -46,10 +46,10 @@ export function describeSuspects(
         reader.values[
           reader.steps.findIndex((other) => other.key === key && other.kind === 'get')
         ] ?? '';
-      const times = read.split('.').filter((token) => `${token}.` === value).length;
-      if (times === 1) continue;
+      const occurrences = read.split('.').filter((token) => `${token}.` === value).length;
+      if (occurrences === 1) continue;
       const gapMs = (other: Transaction) => Math.abs(other.returnAt - transaction.returnAt);
-      const rivals = done
+      const concurrentWriters = completed
         .filter(
           (other) =>
             other !== transaction &&
@@ -59,11 +59,15 @@ export function describeSuspects(
         .filter((other) => transaction.steps.length === 1 || other.returnAt > transaction.callAt)
         .sort((a, b) => gapMs(a) - gapMs(b));
       return {
-        evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${formatSeconds(reader.callAt)}, that is ${times === 0 ? 'lost' : `there ${times} times`}`,
+        evidence: `${transaction.client} was told at ${formatSeconds(transaction.returnAt)} that it has appended "${value}" to ${key}; in what ${reader.client} read at ${formatSeconds(reader.callAt)}, that is ${occurrences === 0 ? 'lost' : `there ${occurrences} times`}`,
         picture: undefined,
-        about: aboutOperations([key], transaction, ...rivals.slice(0, times === 0 ? 1 : 0)),
+        about: aboutOperations(
+          [key],
+          transaction,
+          ...concurrentWriters.slice(0, occurrences === 0 ? 1 : 0),
+        ),
         lookAt:
-          times === 0
+          occurrences === 0
             ? 'did the shard of this key promise, was it told the outcome that the client was told, and who else could write there meanwhile?'
             : 'which attempt took effect although its client tried again, and where was its outcome decided?',
       };

@@ -5,10 +5,10 @@ import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { expectBalanced } from '../checks/balance.ts';
-import { actions, delayNext, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { actions, delayNextRequest, healAllFaults, isSuccessReply } from '../checks/nemesis.ts';
+import { CONTROLLERS, observedState, splitsKey } from '../checks/observed-state.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { CONTROLLERS, splitsOf, view } from '../checks/view.ts';
 import { describeOperation, shardWorkload } from '../checks/workload.ts';
 import { type Change, type Config, type GroupId, NO_CONFIG, SHARDS } from '../contract.ts';
 import { formatConfig } from '../feedback/format.ts';
@@ -17,18 +17,18 @@ import { formatConfig } from '../feedback/format.ts';
 const CHURN_MS = 4000;
 
 /** The replicas of a fictitious group. They need not exist, as controllers never contact them. */
-const namesOf = (group: GroupId) => [`${group}1`, `${group}2`, `${group}3`];
-const joined = (...ids: readonly GroupId[]): Config['groups'] =>
-  Object.fromEntries(ids.map((id) => [id, namesOf(id)]));
-const join = (...ids: readonly GroupId[]): Change => ({ kind: 'join', groups: joined(...ids) });
+const replicasOf = (group: GroupId) => [`${group}1`, `${group}2`, `${group}3`];
+const groupsOf = (...ids: readonly GroupId[]): Config['groups'] =>
+  Object.fromEntries(ids.map((id) => [id, replicasOf(id)]));
+const join = (...ids: readonly GroupId[]): Change => ({ kind: 'join', groups: groupsOf(...ids) });
 const leave = (...groups: readonly GroupId[]): Change => ({ kind: 'leave', groups });
 
-const isSame = (a: Config, b: Config) =>
+const isSameConfig = (a: Config, b: Config) =>
   `${a.shards}` === `${b.shards}` &&
   Object.keys(a.groups).sort().join() === Object.keys(b.groups).sort().join() &&
-  splitsOf(a) === splitsOf(b);
+  splitsKey(a) === splitsKey(b);
 
-const withGroups = (config: Config) =>
+const formatWithGroups = (config: Config) =>
   `${formatConfig(config)} with the groups ${Object.keys(config.groups).sort().join(', ') || '(none)'}`;
 
 /**
@@ -36,14 +36,14 @@ const withGroups = (config: Config) =>
  * and that no later request returned an older one.
  */
 function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
-  const { controlResults, view: clusterView } = shardWorkload(cluster);
+  const { controlResults, observed } = shardWorkload(cluster);
   for (const { client, input, config, returnAt } of controlResults) {
-    const logged = clusterView.configs[config.num];
-    cluster.expect(logged !== undefined && isSame(logged, config), {
+    const logged = observed.configs[config.num];
+    cluster.expect(logged !== undefined && isSameConfig(logged, config), {
       kind: 'safety',
       ruleId: 'config-differs',
       rule: 'A configuration that exists never changes (contract, Config)',
-      evidence: `${client}: ${describeOperation(input)} gave ${withGroups(config)} at ${formatSeconds(returnAt)}; the log made ${logged ? withGroups(logged) : 'none with that number'}`,
+      evidence: `${client}: ${describeOperation(input)} gave ${formatWithGroups(config)} at ${formatSeconds(returnAt)}; the log made ${logged ? formatWithGroups(logged) : 'none with that number'}`,
       lookAt: 'from which state is the answer taken, and is it committed?',
     });
   }
@@ -65,8 +65,8 @@ function expectOneHistory(cluster: Cluster<ShardedKvContract>): void {
 /** Ends every scenario of this part: all configurations must survive a power failure. */
 function finish(cluster: Cluster<ShardedKvContract>): void {
   expectOneHistory(cluster);
-  const { num: latest } = view(cluster).latest;
-  shardWorkload(cluster).loseLeaders(cluster.ids.c1);
+  const { num: latest } = observedState(cluster).latestConfig;
+  shardWorkload(cluster).failOverAllGroups(cluster.ids.c1);
   for (const num of [1, latest, -1])
     shardWorkload(cluster).controlAndWait(shardWorkload(cluster).reader, { kind: 'query', num });
   expectOneHistory(cluster);
@@ -76,9 +76,9 @@ function finish(cluster: Cluster<ShardedKvContract>): void {
  * Checks that each change created exactly one configuration. All changes must have been possible.
  */
 function expectEachOnce(cluster: Cluster<ShardedKvContract>): void {
-  const { controlResults, view: clusterView } = shardWorkload(cluster);
+  const { controlResults, observed } = shardWorkload(cluster);
   const changes = controlResults.filter(({ input }) => input.kind !== 'query');
-  const { num } = clusterView.latest;
+  const { num } = observed.latestConfig;
   const nums = new Set(changes.map(({ config }) => config.num));
   cluster.expect(num === changes.length && nums.size === changes.length, {
     kind: 'safety',
@@ -97,7 +97,7 @@ function toggleMembership(
 ): void {
   const workload = shardWorkload(cluster);
   for (const [i, client] of clients.entries()) {
-    const own = 'defghij'[i] as string;
+    const group = 'defghij'[i] as string;
     let isIn = false;
     const next = () => {
       if (cluster.nowMs >= untilMs || workload.isBusy(client)) return;
@@ -106,7 +106,7 @@ function toggleMembership(
         workload.invoke(client, { kind: 'query', num: -1 }, again);
         return;
       }
-      workload.invoke(client, isIn ? leave(own) : join(own), again);
+      workload.invoke(client, isIn ? leave(group) : join(group), again);
       isIn = !isIn;
     };
     cluster.after(cluster.draw.int(0, 50), next);
@@ -114,8 +114,8 @@ function toggleMembership(
 }
 
 /** A member group that does not own this shard. */
-const otherThan = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId => {
-  const { groups, shards } = view(cluster).latest;
+const nonOwnerOf = (cluster: Cluster<ShardedKvContract>, shard: number): GroupId => {
+  const { groups, shards } = observedState(cluster).latestConfig;
   return Object.keys(groups).find((id) => id !== shards[shard]) as GroupId;
 };
 
@@ -128,36 +128,37 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a single operator sees the results of its own changes',
     points: 2,
     nodes: { k: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which changes make a configuration, and what is in it?',
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = shardWorkload(cluster);
-      const made: Config[] = [NO_CONFIG];
-      const makes = (change: Change) => made.push(workload.changeAndWait(c1, change));
-      const isImpossible = (change: Change) => workload.changeAndWait(c1, change, { makes: 0 });
-      makes(join('p'));
-      makes(join('q', 'r'));
-      isImpossible(join('p', 's'));
-      isImpossible(leave('s'));
-      isImpossible({ kind: 'move', shard: 3, group: 's' });
-      const owner = made.at(-1)?.shards[3] as GroupId;
-      isImpossible({ kind: 'move', shard: 3, group: owner });
-      makes({ kind: 'move', shard: 3, group: owner === 'p' ? 'q' : 'p' });
-      isImpossible(leave('p', 'q', 'r'));
-      makes(leave('q'));
-      makes(join('s'));
-      for (const [num, config] of [...made.entries(), [-1, made.at(-1)] as const]) {
+      const configs: Config[] = [NO_CONFIG];
+      const applyChange = (change: Change) => configs.push(workload.changeAndWait(c1, change));
+      const expectImpossible = (change: Change) =>
+        workload.changeAndWait(c1, change, { newConfigs: 0 });
+      applyChange(join('p'));
+      applyChange(join('q', 'r'));
+      expectImpossible(join('p', 's'));
+      expectImpossible(leave('s'));
+      expectImpossible({ kind: 'move', shard: 3, group: 's' });
+      const owner = configs.at(-1)?.shards[3] as GroupId;
+      expectImpossible({ kind: 'move', shard: 3, group: owner });
+      applyChange({ kind: 'move', shard: 3, group: owner === 'p' ? 'q' : 'p' });
+      expectImpossible(leave('p', 'q', 'r'));
+      applyChange(leave('q'));
+      applyChange(join('s'));
+      for (const [num, config] of [...configs.entries(), [-1, configs.at(-1)] as const]) {
         const returned = workload.controlAndWait(c1, { kind: 'query', num });
-        cluster.expect(returned.num === config?.num && isSame(returned, config), {
+        cluster.expect(returned.num === config?.num && isSameConfig(returned, config), {
           kind: 'safety',
           ruleId: 'config-differs',
           rule: 'A configuration that exists never changes (contract, Config)',
-          evidence: `query ${num} gave ${withGroups(returned)}, but it was ${config && withGroups(config)}`,
+          evidence: `query ${num} gave ${formatWithGroups(returned)}, but it was ${config && formatWithGroups(config)}`,
           lookAt: 'does a change make a new configuration, or change the old one?',
         });
       }
-      const moved = made[3] as Config;
+      const moved = configs[3] as Config;
       cluster.expect(moved.shards[3] !== owner && Object.hasOwn(moved.groups, 'r'), {
         kind: 'safety',
         ruleId: 'move-ignored',
@@ -181,23 +182,23 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       const all = draw.shuffle([...'abdefghijlmnopqrstuvwxyz']).slice(0, 13);
       let config = NO_CONFIG;
       for (let i = 0; i < 30; i++) {
-        const isIn = Object.keys(config.groups);
-        const isOut = all.filter((id) => !isIn.includes(id));
-        const some = (from: readonly GroupId[], most: number) =>
-          draw.shuffle(from).slice(0, draw.int(1, most));
-        if (isIn.length > 1 && draw.chance(0.3)) {
+        const members = Object.keys(config.groups);
+        const nonMembers = all.filter((id) => !members.includes(id));
+        const pickSome = (from: readonly GroupId[], countMax: number) =>
+          draw.shuffle(from).slice(0, draw.int(1, countMax));
+        if (members.length > 1 && draw.chance(0.3)) {
           // A manual move, which the next join or leave must rebalance.
           const move = {
             kind: 'move',
             shard: draw.int(0, SHARDS - 1),
-            group: draw.pick(isIn),
+            group: draw.pick(members),
           } as const;
           config = workload.controlAndWait(c1, move);
         }
         const change =
-          isOut.length > 0 && (isIn.length < 2 || draw.chance(0.55))
-            ? join(...some(isOut, 3))
-            : leave(...some(isIn, Math.min(3, isIn.length - 1)));
+          nonMembers.length > 0 && (members.length < 2 || draw.chance(0.55))
+            ? join(...pickSome(nonMembers, 3))
+            : leave(...pickSome(members, Math.min(3, members.length - 1)));
         const after = workload.changeAndWait(c1, change);
         expectBalanced(cluster, config, change, after);
         config = after;
@@ -210,7 +211,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'the same changes give the same configurations on every controller, even after a crash',
     points: 1,
     nodes: { k: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what decides which shard goes where, when two choices are equally good?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -221,10 +222,11 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
         workload.changeAndWait(c1, join(first, second));
         const leader = workload.leader(CONTROLLERS);
         if (cluster.draw.chance(0.5)) workload.changeAndWait(c1, leave('p'));
-        else workload.changeAndWait(c1, { kind: 'move', shard: 3, group: otherThan(cluster, 3) });
+        else workload.changeAndWait(c1, { kind: 'move', shard: 3, group: nonOwnerOf(cluster, 3) });
         cluster.crash(leader);
         workload.changeAndWait(c1, leave(first));
-        if (!Object.hasOwn(view(cluster).latest.groups, 'p')) workload.changeAndWait(c1, join('p'));
+        if (!Object.hasOwn(observedState(cluster).latestConfig.groups, 'p'))
+          workload.changeAndWait(c1, join('p'));
         cluster.restart(leader);
         cluster.run(200);
       }
@@ -240,7 +242,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a change makes one configuration, though its reply is lost or a copy is late',
     points: 2,
     nodes: { k: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a controller know that it has made this change before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -249,16 +251,16 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       workload.changeAndWait(c1, join('p', 'q'));
       // A retried move that is executed again would create an extra configuration.
       for (const group of ['p', 'q', 'p', 'q']) {
-        const shard = view(cluster).latest.shards.indexOf(group === 'p' ? 'q' : 'p');
-        const { num } = view(cluster).latest;
+        const shard = observedState(cluster).latestConfig.shards.indexOf(group === 'p' ? 'q' : 'p');
+        const { num } = observedState(cluster).latestConfig;
         dropFirst(cluster, 2, (message) => message.to === c1 && isSuccessReply(message));
         workload.invoke(c1, { kind: 'move', shard, group });
-        cluster.runUntil(() => view(cluster).latest.num > num, 1000);
+        cluster.runUntil(() => observedState(cluster).latestConfig.num > num, 1000);
         // Meanwhile another operator undoes it, so that moving again is possible.
         workload.controlAndWait(c2, { kind: 'move', shard, group: group === 'p' ? 'q' : 'p' });
         workload.settle();
       }
-      delayNext(cluster, c1, 1200);
+      delayNextRequest(cluster, c1, 1200);
       workload.changeAndWait(c1, join('r'));
       workload.changeAndWait(c1, leave('r'));
       cluster.run(1200);
@@ -272,7 +274,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       'a controller that is cut off changes nothing, and gives nobody an outdated configuration',
     points: 1,
     nodes: { k: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a controller know that it still leads, and that it has applied everything?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -283,7 +285,10 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
       cluster.partition([oldLeader, c1], [...others, c2]);
       workload.invoke(c1, { kind: 'query', num: -1 });
       cluster.runUntil(() => !workload.isBusy(c1), 30);
-      cluster.runUntil(() => view(cluster).leaderOf(CONTROLLERS, others) !== undefined, 3000);
+      cluster.runUntil(
+        () => observedState(cluster).leaderOf(CONTROLLERS, others) !== undefined,
+        3000,
+      );
       for (const id of ['q', 'r', 's']) workload.controlAndWait(c2, join(id));
       if (!workload.isBusy(c1)) workload.invoke(c1, { kind: 'query', num: -1 });
       cluster.run(600);
@@ -299,7 +304,7 @@ export const controller: readonly Scenario<ShardedKvContract>[] = [
     title: 'a power failure of all controllers forgets no configuration and repeats no change',
     points: 2,
     nodes: { k: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'does the snapshot hold all that a controller needs to decide as the others do?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

@@ -4,19 +4,19 @@ import { type Cluster, planned, type Scenario } from 'faultlab';
 import { expectSequentialResult } from '../../kit/clients.ts';
 import { crashAll, dropFirst, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
+import { expectLatency, measureLatency } from '../checks/latency.ts';
 import {
   actions,
-  delayNext,
+  delayNextRequest,
   healAllFaults,
   isClient,
   isConfigUpdate,
   isSuccessReply,
   randomPlan,
 } from '../checks/nemesis.ts';
-import { expectPace, measurePace } from '../checks/pace.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { CONTROLLERS, groupOf, observedState } from '../checks/observed-state.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { CONTROLLERS, groupOf, view } from '../checks/view.ts';
 import {
   ALL_SHARDS,
   describeOperation,
@@ -26,7 +26,7 @@ import {
 } from '../checks/workload.ts';
 import { MAX_OFFSET_MS, type Result, SHARDS, type Shard, shardOf } from '../contract.ts';
 
-/** How long a leader without a majority is given to answer, which it must not do. */
+/** How long the grader waits to confirm that a leader without a majority does not answer. */
 const ISOLATION_MS = 500;
 
 const LETTERS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'];
@@ -55,13 +55,13 @@ const LATE_MS = MAX_OFFSET_MS - 10;
 function sendLateCopies(cluster: Cluster<ShardedKvContract>, key: string): void {
   const { c1, c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  delayNext(cluster, c1, LATE_MS);
+  delayNextRequest(cluster, c1, LATE_MS);
   workload.appendAndWait(c1, key);
   workload.appendAndWait(c1, key);
   cluster.run(LATE_MS);
   workload.callAndWait(c2, { kind: 'get', key });
   const from = workload.newValue();
-  delayNext(cluster, c1, LATE_MS);
+  delayNextRequest(cluster, c1, LATE_MS);
   workload.callAndWait(c1, { kind: 'cas', key, from, to: workload.newValue() });
   workload.callAndWait(c2, { kind: 'put', key, value: from });
   cluster.run(LATE_MS);
@@ -73,7 +73,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a single client sees the results of its own operations in all shards',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'how does a client find the group that owns a key, and how does a group know what it owns?',
     run(cluster) {
@@ -101,7 +101,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation that comes before there is a group waits for one',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: "what does a client do when a shard is nobody's, or its group has not heard of it yet?",
     run(cluster) {
       const { c2, c3 } = cluster.ids;
@@ -155,7 +155,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation happens once, though its reply is lost or a copy of it is late',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a shard know that it has done this request before?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -176,14 +176,14 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a client that knows the configuration asks one node, and no controller',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a client remember from one operation to the next, and of which group?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(ALL_SHARDS, client);
-      const since = cluster.nowMs;
-      const before = workload.answered;
+      const startMs = cluster.nowMs;
+      const before = workload.completedCount;
       // The groups keep polling for the next configuration, but clients have no reason to.
       const asked = new Set<string>();
       let requests = 0;
@@ -196,20 +196,20 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.runRandomClients(1200);
       workload.settle();
       cluster.filter(undefined);
-      const each = requests / (workload.answered - before);
+      const requestsPerOperation = requests / (workload.completedCount - before);
       const rule =
         'While leaders and shards stay where they are, an operation takes one request (handout, The contract)';
-      cluster.expect(each <= 1.2, {
+      cluster.expect(requestsPerOperation <= 1.2, {
         kind: 'contract',
         ruleId: 'leader-forgotten',
         rule,
-        evidence: `${workload.answered - before} operations since ${formatSeconds(since)} took ${each.toFixed(2)} requests each`,
+        evidence: `${workload.completedCount - before} operations since ${formatSeconds(startMs)} took ${requestsPerOperation.toFixed(2)} requests each`,
       });
       cluster.expect(asked.size === 0, {
         kind: 'contract',
         ruleId: 'config-forgotten',
         rule,
-        evidence: `since ${formatSeconds(since)} nothing has moved, and ${[...asked].join(', ')} asked the controllers`,
+        evidence: `since ${formatSeconds(startMs)} nothing has moved, and ${[...asked].join(', ')} asked the controllers`,
         lookAt: 'when is what a client knows about the shards out of date, and how does it notice?',
       });
       workload.finish();
@@ -220,7 +220,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group without a majority stops nobody else',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: "what do the groups, and a client's requests to them, have to do with each other?",
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -228,11 +228,13 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       workload.fill();
       const owned = (group: string) =>
-        view(cluster).latest.shards.flatMap((owner, shard) => (owner === group ? [shard] : []));
-      const work = { clients: [c1, c2], shards: owned('q') };
-      const paceMs = measurePace(cluster, work);
+        observedState(cluster).latestConfig.shards.flatMap((owner, shard) =>
+          owner === group ? [shard] : [],
+        );
+      const probe = { clients: [c1, c2], shards: owned('q') };
+      const baselineMs = measureLatency(cluster, probe);
       const leader = workload.leader('p');
-      const crashed = view(cluster)
+      const crashed = observedState(cluster)
         .nodesOf('p')
         .filter((node) => node !== leader);
       crashAll(cluster, crashed);
@@ -241,11 +243,11 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
         key: keyIn(cluster, owned('p')[0] as number),
         value: 'p.',
       });
-      expectPace(cluster, work, {
+      expectLatency(cluster, probe, {
         ruleId: 'others-stuck',
         rule: 'A group that is intact answers, whatever becomes of another (handout, The contract)',
-        why: `${crashed.join(' and ')} are down`,
-        paceMs,
+        faultDescription: `${crashed.join(' and ')} are down`,
+        baselineMs,
       });
       cluster.run(ISOLATION_MS);
       cluster.expect(workload.isBusy(c3), {
@@ -264,7 +266,7 @@ export const staticShards: readonly Scenario<ShardedKvContract>[] = [
     title: 'a power failure of everything loses nothing and repeats nothing',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a snapshot of a replica hold besides keys?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;

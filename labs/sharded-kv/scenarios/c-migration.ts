@@ -10,9 +10,9 @@ import {
   isSuccessReply,
   randomPlan,
 } from '../checks/nemesis.ts';
-import { DIRECTED, RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY } from '../checks/seeds.ts';
+import { groupOf, nodesOf, observedState, ownedBy } from '../checks/observed-state.ts';
+import { RACE_LARGEST, RACE_MEDIUM, RANDOM_MANY, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { groupOf, nodesOf, ownedBy, view } from '../checks/view.ts';
 import { ALL_SHARDS, keyIn, SETTLE_WITHIN_MS, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Shard, SNAPSHOT_EVERY } from '../contract.ts';
 
@@ -27,9 +27,9 @@ function joinAndFill(cluster: Cluster<ShardedKvContract>): void {
 function runUntilConfig(
   cluster: Cluster<ShardedKvContract>,
   group: GroupId,
-  num = view(cluster).latest.num,
+  num = observedState(cluster).latestConfig.num,
 ): void {
-  cluster.runUntil(() => (view(cluster).groups.get(group)?.num ?? 0) >= num, 2000);
+  cluster.runUntil(() => (observedState(cluster).groups.get(group)?.num ?? 0) >= num, 2000);
 }
 
 /**
@@ -39,7 +39,7 @@ function runUntilConfig(
 function installTwice(cluster: Cluster<ShardedKvContract>, shard: Shard): void {
   const { c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
+  const serves = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
   workload.expectSettled();
   if (serves()) workload.move(shard, 'p');
   workload.expectSettled();
@@ -63,7 +63,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that joins gets its shards with all that is in them',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the new owner of a shard need, and whom must it ask for it?',
     run(cluster) {
       const { c1 } = cluster.ids;
@@ -84,7 +84,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that leaves can be switched off when it has given everything away',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a group that is no longer in any configuration still have to do?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -116,17 +116,17 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const { draw } = cluster;
       const others = without(cluster.clients, c1);
       const endMs = cluster.nowMs + 2500;
-      let to = false;
+      let isToP = false;
       const move = () => {
         if (cluster.nowMs >= endMs || workload.isBusy(c1)) return;
-        to = !to;
+        isToP = !isToP;
         const shard = draw.int(0, 1);
-        workload.invoke(c1, { kind: 'move', shard, group: to ? 'p' : 'q' }, () =>
+        workload.invoke(c1, { kind: 'move', shard, group: isToP ? 'p' : 'q' }, () =>
           cluster.after(draw.int(1, 250), move),
         );
       };
       move();
-      workload.runRandomClients(2500, { clients: others, shards: [0, 1], reads: 0.3 });
+      workload.runRandomClients(2500, { clients: others, shards: [0, 1], readShare: 0.3 });
       workload.finish();
     },
   },
@@ -135,7 +135,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'an append whose reply was lost happens once, though its shard has moved meanwhile',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'does a shard travel with all that its next owner needs to decide as this one would?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -171,7 +171,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a group that was away goes through all the configurations that it has missed',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what happened to the shard in the configurations in between?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -236,18 +236,19 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       // Power fails in q soon after the shard arrives: before it is written, when it is on one
       // disk, or on all. Bytes are counted because the shard may arrive in several pieces.
       const delayMs = 3 + cluster.draw.int(0, 25);
-      let bytesToCome = value.length;
+      let remainingBytes = value.length;
       cluster.filter((message) => {
-        if (groupOf(message.from) === 'p' && isMigration(message)) bytesToCome -= message.sizeBytes;
+        if (groupOf(message.from) === 'p' && isMigration(message))
+          remainingBytes -= message.sizeBytes;
         return undefined;
       });
-      const serves = () => view(cluster).groups.get('q')?.serving.includes(shard) ?? false;
+      const serves = () => observedState(cluster).groups.get('q')?.serving.includes(shard) ?? false;
       for (const node of nodesOf(cluster, 'q')) {
         cluster.onCrash(node, 'lose');
         cluster.disk(node, { fsyncMs: 10 });
       }
       workload.move(shard, 'q');
-      cluster.runUntil(() => bytesToCome <= 0 || serves(), SETTLE_WITHIN_MS);
+      cluster.runUntil(() => remainingBytes <= 0 || serves(), SETTLE_WITHIN_MS);
       cluster.run(delayMs);
       cluster.note('the power of q fails, in the middle of the move');
       crashAll(cluster, nodesOf(cluster, 'q'));
@@ -267,7 +268,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot knows which shards are on their way, and which have left',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which shards are in the snapshot of a replica: only those that it serves?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -276,16 +277,17 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       const shard = cluster.draw.pick(ownedBy(cluster, 'p'));
       workload.expectSettled();
       const [p, q] = [nodesOf(cluster, 'p'), nodesOf(cluster, 'q')];
-      const kept = ownedBy(cluster, 'p').find((own) => own !== shard) as Shard;
+      const keptShard = ownedBy(cluster, 'p').find((candidate) => candidate !== shard) as Shard;
       // This replica learns of the move from a snapshot, and keeps the shard in memory until then.
-      const behind = cluster.draw.pick(without(p, workload.leader('p')));
-      cluster.isolate(behind);
+      const laggingNode = cluster.draw.pick(without(p, workload.leader('p')));
+      cluster.isolate(laggingNode);
       cutBetween(cluster, p, q);
       workload.move(shard, 'q');
       runUntilConfig(cluster, 'p');
-      for (let i = 0; i < SNAPSHOT_EVERY + 5; i++) workload.appendAndWait(c1, keyIn(cluster, kept));
+      for (let i = 0; i < SNAPSHOT_EVERY + 5; i++)
+        workload.appendAndWait(c1, keyIn(cluster, keptShard));
       cluster.run(200);
-      const others = [...without(p, behind), ...q];
+      const others = [...without(p, laggingNode), ...q];
       crashAll(cluster, others);
       restartAll(cluster, others);
       cluster.heal();
@@ -309,10 +311,10 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
       for (let round = 0; round < 8; round++) {
         // One of the messages of this move arrives when the next ones are under way.
         let skip = draw.int(0, 5);
-        const lateMs = draw.int(60, 700);
+        const delayMs = draw.int(60, 700);
         cluster.filter((message) => {
           if (!isMigration(message)) return undefined;
-          if (message.kind === 'request' && skip-- === 0) return lateMs;
+          if (message.kind === 'request' && skip-- === 0) return delayMs;
           return draw.chance(0.5) ? 'duplicate' : undefined;
         });
         workload.move(shard, round % 2 === 0 ? 'q' : 'p');
@@ -329,7 +331,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
     title: 'two groups that cannot reach each other move no shard, and do so once they can',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'may a group serve a shard that it owns, but does not have yet?',
     run(cluster) {
       const { c2 } = cluster.ids;
@@ -345,7 +347,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         kind: 'safety',
         ruleId: 'served-without',
         rule: 'Nobody answers for a shard between its owners (handout, Part C)',
-        evidence: `p and q are cut off from each other, shard ${shard} is on its way from p to q, and the get of ${c2} was answered; ${view(cluster).describe()}`,
+        evidence: `p and q are cut off from each other, shard ${shard} is on its way from p to q, and the get of ${c2} was answered; ${observedState(cluster).describe()}`,
       });
       cluster.heal();
       workload.finish();
@@ -381,7 +383,10 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         read();
         workload.append(c3, key);
         workload.awaitLeaders(to);
-        cluster.runUntil(() => ['k', from].every((g) => isLed(cluster, g, oldLeaders)), 3000);
+        cluster.runUntil(
+          () => ['k', from].every((g) => hasNewLeader(cluster, g, oldLeaders)),
+          3000,
+        );
         cluster.runUntil(() => !workload.isBusy(c3), 3000);
         workload.move(shard, 'q');
         workload.appendAndWait(c3, key);
@@ -409,7 +414,7 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
         durationMs: 4500,
         groups: ['k', 'p', 'q', 'r'],
         faults: ['crashLeader', 'isolateLeader', 'pauseLeader', 'parts', 'powerCycle'],
-        movers: ['p', 'q', 'r'],
+        movingGroups: ['p', 'q', 'r'],
       }),
     ),
     run(cluster) {
@@ -419,8 +424,10 @@ export const migration: readonly Scenario<ShardedKvContract>[] = [
   },
 ];
 
-const isLed = (
+const hasNewLeader = (
   cluster: Cluster<ShardedKvContract>,
   group: GroupId,
   oldLeaders: readonly NodeId[],
-) => view(cluster).leaderOf(group, without(nodesOf(cluster, group), ...oldLeaders)) !== undefined;
+) =>
+  observedState(cluster).leaderOf(group, without(nodesOf(cluster, group), ...oldLeaders)) !==
+  undefined;

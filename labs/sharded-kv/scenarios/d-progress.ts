@@ -4,11 +4,11 @@ import type { Cluster, NodeId, Scenario } from 'faultlab';
 import { crashAll, cutBetween, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { DELETED_WITHIN_MS, expectDeleted } from '../checks/garbage.ts';
+import { expectLatency, type LatencyProbe, measureLatency } from '../checks/latency.ts';
 import { isMigration, isWithinGroup } from '../checks/nemesis.ts';
-import { expectPace, measurePace, type Work } from '../checks/pace.ts';
-import { DIRECTED, LONG_RUN, MEASUREMENT, RACE_MEDIUM } from '../checks/seeds.ts';
+import { groupOf, observedState, ownedBy } from '../checks/observed-state.ts';
+import { LONG_RUN, MEASUREMENT, RACE_MEDIUM, SCRIPTED } from '../checks/seeds.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { groupOf, ownedBy, view } from '../checks/view.ts';
 import {
   ALL_SHARDS,
   ANSWER_WITHIN_MS,
@@ -25,18 +25,18 @@ const DISK_BYTES_MAX = 60_000;
 function expectServed(
   cluster: Cluster<ShardedKvContract>,
   shards: readonly Shard[],
-  paceMs: number,
-  why: string,
+  baselineMs: number,
+  faultDescription: string,
 ) {
-  expectPace(cluster, workOn(cluster, shards), {
+  expectLatency(cluster, probeOf(cluster, shards), {
     ruleId: 'others-wait',
     rule: 'Only requests for a shard on its way wait for it (handout, The contract)',
-    why,
-    paceMs,
+    faultDescription,
+    baselineMs,
   });
 }
 
-const workOn = (cluster: Cluster<ShardedKvContract>, shards: readonly Shard[]): Work => {
+const probeOf = (cluster: Cluster<ShardedKvContract>, shards: readonly Shard[]): LatencyProbe => {
   return { clients: cluster.clients.slice(1), shards };
 };
 
@@ -46,18 +46,18 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'while one shard cannot arrive, all others are served',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a group wait for before it serves the shards that stay with it?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
-      const stays = ownedBy(cluster, 'q');
-      const paceMs = measurePace(cluster, workOn(cluster, stays));
-      crashAll(cluster, view(cluster).nodesOf('p'));
+      const unmovedShards = ownedBy(cluster, 'q');
+      const baselineMs = measureLatency(cluster, probeOf(cluster, unmovedShards));
+      crashAll(cluster, observedState(cluster).nodesOf('p'));
       workload.move(ownedBy(cluster, 'p')[0] as Shard, 'q');
       cluster.run(200);
-      expectServed(cluster, stays, paceMs, 'p is down');
+      expectServed(cluster, unmovedShards, baselineMs, 'p is down');
       restartAll(cluster);
       workload.finish();
     },
@@ -67,21 +67,29 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard that has arrived is served, though another one has not',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'does a group wait for a shard, or for a configuration?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       workload.fill();
-      const before = view(cluster).latest;
-      const paceMs = measurePace(cluster, workOn(cluster, ALL_SHARDS));
-      const down = cluster.draw.pick(['p', 'q']);
-      crashAll(cluster, view(cluster).nodesOf(down));
+      const before = observedState(cluster).latestConfig;
+      const baselineMs = measureLatency(cluster, probeOf(cluster, ALL_SHARDS));
+      const crashedGroup = cluster.draw.pick(['p', 'q']);
+      crashAll(cluster, observedState(cluster).nodesOf(crashedGroup));
       workload.join('r');
-      const arriving = ownedBy(cluster, 'r').filter((shard) => before.shards[shard] !== down);
-      const serves = (shard: Shard) => view(cluster).groups.get('r')?.serving.includes(shard);
+      const arriving = ownedBy(cluster, 'r').filter(
+        (shard) => before.shards[shard] !== crashedGroup,
+      );
+      const serves = (shard: Shard) =>
+        observedState(cluster).groups.get('r')?.serving.includes(shard);
       cluster.runUntil(() => arriving.every(serves), SETTLE_WITHIN_MS);
-      expectServed(cluster, arriving, paceMs, `r gets shards of p and q; ${down} is down`);
+      expectServed(
+        cluster,
+        arriving,
+        baselineMs,
+        `r gets shards of p and q; ${crashedGroup} is down`,
+      );
       restartAll(cluster);
       workload.finish();
     },
@@ -91,7 +99,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: "two groups that wait for each other's shards do not hold each other up",
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'can a group give a shard away while it waits for one itself?',
     run(cluster) {
       const workload = shardWorkload(cluster);
@@ -100,7 +108,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       const [first = 0] = ownedBy(cluster, 'p');
       const [other = 0] = ownedBy(cluster, 'q');
       // The moves are made while neither group can fetch, so both then go through them together.
-      cutBetween(cluster, view(cluster).nodesOf('p'), view(cluster).nodesOf('q'));
+      cutBetween(cluster, observedState(cluster).nodesOf('p'), observedState(cluster).nodesOf('q'));
       for (let round = 0; round < 4; round++) {
         workload.move(first, round % 2 === 0 ? 'q' : 'p');
         workload.move(other, round % 2 === 0 ? 'p' : 'q');
@@ -115,20 +123,20 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
     title: 'without controllers nothing moves, and everything is served',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does an operation on a key need a controller for?',
     run(cluster) {
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
       for (const client of cluster.clients) workload.fill(undefined, client);
-      const paceMs = measurePace(cluster, workOn(cluster, ALL_SHARDS));
-      crashAll(cluster, view(cluster).nodesOf('k'));
+      const baselineMs = measureLatency(cluster, probeOf(cluster, ALL_SHARDS));
+      crashAll(cluster, observedState(cluster).nodesOf('k'));
       const leader = workload.leader('p');
-      const why = 'the controllers are down';
-      expectServed(cluster, ALL_SHARDS, paceMs, why);
+      const faultDescription = 'the controllers are down';
+      expectServed(cluster, ALL_SHARDS, baselineMs, faultDescription);
       // For a while p has no majority: long enough that every client has asked each of its
       // replicas.
-      const other = without(view(cluster).nodesOf('p'), leader)[0] as NodeId;
+      const other = without(observedState(cluster).nodesOf('p'), leader)[0] as NodeId;
       cluster.crash(leader);
       cluster.pause(other);
       const shardsOfP = ownedBy(cluster, 'p');
@@ -137,7 +145,12 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       cluster.resume(other);
       workload.awaitLeaders('p');
       cluster.runUntil(() => cluster.clients.every((c) => !workload.isBusy(c)), ANSWER_WITHIN_MS);
-      expectServed(cluster, shardsOfP, paceMs, `${why}, and p has had to elect another leader`);
+      expectServed(
+        cluster,
+        shardsOfP,
+        baselineMs,
+        `${faultDescription}, and p has had to elect another leader`,
+      );
       restartAll(cluster);
       workload.finish();
     },
@@ -161,7 +174,8 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
       for (const to of ['p', 'q'] as const) {
         const from = to === 'p' ? 'q' : 'p';
         const shard = cluster.draw.pick(ownedBy(cluster, from));
-        const serves = () => view(cluster).groups.get(to)?.serving.includes(shard) ?? false;
+        const serves = () =>
+          observedState(cluster).groups.get(to)?.serving.includes(shard) ?? false;
         cluster.filter((message) =>
           isMigration(message) && groupOf(message.from) === to && serves() ? 'drop' : undefined,
         );
@@ -169,18 +183,18 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         cluster.runUntil(serves, 2000);
         cluster.run(cluster.draw.int(0, 60));
         // In the second round a snapshot is taken meanwhile, so the log no longer has the move.
-        const isForgotten = to === 'q';
+        const isCompacted = to === 'q';
         const append = { kind: 'append', key: keyIn(cluster, shard) } as const;
-        for (let i = 0; isForgotten && i <= SNAPSHOT_EVERY; i++)
+        for (let i = 0; isCompacted && i <= SNAPSHOT_EVERY; i++)
           workload.callAndWait(c2, { ...append, value: workload.newValue() });
-        const crashed = isForgotten ? view(cluster).nodesOf(to) : [workload.leader(to)];
+        const crashed = isCompacted ? observedState(cluster).nodesOf(to) : [workload.leader(to)];
         crashAll(cluster, crashed);
-        if (isForgotten) restartAll(cluster, crashed);
+        if (isCompacted) restartAll(cluster, crashed);
         cluster.filter(undefined);
         workload.awaitLeaders(to);
         workload.expectSettled();
         expectDeleted(cluster, ['p', 'q']);
-        if (!isForgotten) restartAll(cluster, crashed);
+        if (!isCompacted) restartAll(cluster, crashed);
       }
       workload.finish();
     },
@@ -204,7 +218,7 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         });
       for (let i = 0; i < 30; i++) {
         const shard = i % 4;
-        const owner = view(cluster).latest.shards[shard];
+        const owner = observedState(cluster).latestConfig.shards[shard];
         workload.move(shard, owner === 'p' ? 'q' : 'p');
         workload.appendAndWait(c2, keyIn(cluster, shard));
         if (shard === 3) workload.expectSettled();
@@ -245,19 +259,19 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
         value: 'v'.repeat(valueBytes),
       });
       cluster.run(1000);
-      const sent = { messages: 0, between: 0, bytes: 0 };
+      const sent = { messages: 0, betweenGroups: 0, bytes: 0 };
       cluster.filter((message) => {
         if (isWithinGroup(message)) return undefined;
         sent.messages++;
         if (!isMigration(message)) return undefined;
-        sent.between++;
+        sent.betweenGroups++;
         sent.bytes += message.sizeBytes;
         return undefined;
       });
       // High latency between the groups makes a short timeout fetch the shard twice.
       const setLatency = (profile: { minMs: number; typicalMs: number }) => {
-        for (const p of view(cluster).nodesOf('p'))
-          for (const q of view(cluster).nodesOf('q')) {
+        for (const p of observedState(cluster).nodesOf('p'))
+          for (const q of observedState(cluster).nodesOf('q')) {
             cluster.network(profile, { from: p, to: q });
             cluster.network(profile, { from: q, to: p });
           }
@@ -284,12 +298,12 @@ export const progress: readonly Scenario<ShardedKvContract>[] = [
 
 function expectQuiet(
   cluster: Cluster<ShardedKvContract>,
-  sent: { messages: number; between: number },
+  sent: { messages: number; betweenGroups: number },
 ): void {
   sent.messages = 0;
-  sent.between = 0;
+  sent.betweenGroups = 0;
   cluster.run(3000);
-  const [all, between] = [sent.messages / 3, sent.between / 3];
+  const [all, between] = [sent.messages / 3, sent.betweenGroups / 3];
   cluster.expect(all <= 200 && between <= 10, {
     kind: 'contract',
     ruleId: 'not-quiet',

@@ -3,17 +3,17 @@
 import { type Cluster, clientsOf, type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { actions, backgroundFaults, healAllFaults } from '../checks/nemesis.ts';
-import { DIRECTED_TIMESTAMPS, RACE_LARGEST, RANDOM } from '../checks/seeds.ts';
+import { observedState, ownedBy } from '../checks/observed-state.ts';
+import { RACE_LARGEST, RANDOM, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import {
-  finishTimes,
+  finishTimestamps,
   offsetGroupClocks,
   SAFE_OFFSET,
-  setPAhead,
-  skew,
+  setGroupPClocksAhead,
+  skewClocks,
 } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { ownedBy, view } from '../checks/view.ts';
 import { fourKeys, keyIn, shardWorkload } from '../checks/workload.ts';
 import {
   HISTORY_MS,
@@ -26,8 +26,8 @@ import {
 
 const DURATION_MS = 3500;
 
-/** Keys in two shards of each group, whichever ones these are. */
-function keysOf(cluster: Cluster<ShardedKvContract>): { ofP: string[]; ofQ: string[] } {
+/** Returns keys in two of the shards that each group currently owns. */
+function keysByGroup(cluster: Cluster<ShardedKvContract>): { ofP: string[]; ofQ: string[] } {
   const keys = (shards: readonly Shard[]) => shards.map((shard) => keyIn(cluster, shard));
   return {
     ofP: keys(ownedBy(cluster, 'p').slice(0, 2)),
@@ -42,7 +42,7 @@ function keysOf(cluster: Cluster<ShardedKvContract>): { ofP: string[]; ofQ: stri
 function fillLog(
   cluster: Cluster<ShardedKvContract>,
   excluded: readonly string[],
-  isEnough: (toSnapshot: number) => boolean,
+  isEnough: (untilSnapshot: number) => boolean,
 ): void {
   const { c1 } = cluster.ids;
   const workload = shardWorkload(cluster);
@@ -50,31 +50,31 @@ function fillLog(
     .map((shard) => keyIn(cluster, shard))
     .find((candidate) => !excluded.includes(candidate)) as string;
   for (let i = 0; i < 2 * SNAPSHOT_EVERY; i++) {
-    const { index = 0 } = view(cluster).groups.get('p') ?? {};
+    const { index = 0 } = observedState(cluster).groups.get('p') ?? {};
     if (isEnough(SNAPSHOT_EVERY - (index % SNAPSHOT_EVERY))) return;
     workload.appendAndWait(c1, key);
   }
 }
 
 /**
- * Reads at an old timestamp, in a run longer than the retention period, with keys that are
- * overwritten often, once or never.
+ * Reads at an old timestamp, in a run longer than the retention period. Since that timestamp,
+ * `hotKey` was overwritten twice, `coldKey` once, and the other keys not at all.
  */
-function readLongAfter(
+function readOldVersions(
   cluster: Cluster<ShardedKvContract>,
-  [often = '', once = '', ...never]: readonly string[],
+  [hotKey = '', coldKey = '', ...unchangedKeys]: readonly string[],
 ): void {
   const { c1, c2 } = cluster.ids;
   const store = timestampWorkload(cluster);
-  const keys = [often, once, ...never];
+  const keys = [hotKey, coldKey, ...unchangedKeys];
   cluster.run(0.6 * HISTORY_MS);
   store.snapshot(c2, keys);
   store.wait(c2);
   const at = store.reads.at(-1)?.at as Timestamp;
   cluster.run(0.15 * HISTORY_MS);
-  for (const key of [often, once]) store.writeAndWait(c1, key);
+  for (const key of [hotKey, coldKey]) store.writeAndWait(c1, key);
   cluster.run(0.55 * HISTORY_MS);
-  store.writeAndWait(c1, often);
+  store.writeAndWait(c1, hotKey);
   cluster.note(`what was overwritten 5.5 s ago is read, as it was 7 s ago`);
   store.snapshotAt(c2, at, keys);
   store.wait(c2);
@@ -84,14 +84,14 @@ function readLongAfter(
  * A client's clock is far ahead for its first attempt and correct for its retry, so the requested
  * timestamp is still wrong. A server that accepts it writes in the future from then on.
  */
-function askTooEarly(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
+function readAtFutureTimestamp(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1, c2 } = cluster.ids;
   const store = timestampWorkload(cluster);
-  const byMs = cluster.draw.int(6, 40) * MAX_OFFSET_MS;
-  cluster.jumpClock(c1, byMs);
+  const offsetMs = cluster.draw.int(6, 40) * MAX_OFFSET_MS;
+  cluster.jumpClock(c1, offsetMs);
   store.snapshot(c1, keys);
   cluster.run(cluster.draw.int(5, 60));
-  cluster.jumpClock(c1, -byMs);
+  cluster.jumpClock(c1, -offsetMs);
   store.wait(c1);
   for (const key of keys) store.writeAndWait(c2, key);
 }
@@ -102,7 +102,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'every write has a time, and a snapshot at a time shows what was written up to then',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt:
       'which versions of a key does a shard keep, and which of them does a read at a time take?',
     run(cluster) {
@@ -120,8 +120,8 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.writeAndWait(c2, keys[0]);
-      readLongAfter(cluster, keys);
-      finishTimes(cluster);
+      readOldVersions(cluster, keys);
+      finishTimestamps(cluster);
     },
   },
   {
@@ -129,7 +129,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a client that is told a time reads what was written at it, in every shard',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'what does a server that is behind do with a time that somebody else has seen?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -137,7 +137,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       shardWorkload(cluster).join('p', 'q');
       // What p writes is in the future of q, whose clock is behind, but within the bound.
       offsetGroupClocks(cluster, 'p', SAFE_OFFSET);
-      const { ofP, ofQ } = keysOf(cluster);
+      const { ofP, ofQ } = keysByGroup(cluster);
       const [inP = '', inQ = ''] = [ofP[0], ofQ[0]];
       for (let round = 0; round < 4; round++) {
         store.writeAndWait(c1, inP);
@@ -146,7 +146,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.wait(c2);
         store.writeAndWait(c2, inQ);
       }
-      finishTimes(cluster, [...ofP, ...ofQ]);
+      finishTimestamps(cluster, [...ofP, ...ofQ]);
     },
   },
   {
@@ -161,7 +161,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      skew(cluster);
+      skewClocks(cluster);
       for (let round = 0; round < 12; round++) {
         const [writer = '', reader = ''] = cluster.draw.shuffle(cluster.clients);
         store.writeAndWait(writer, cluster.draw.pick(keys));
@@ -169,7 +169,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         store.wait(reader);
       }
       store.runRandomClients(500, keys);
-      finishTimes(cluster);
+      finishTimestamps(cluster);
     },
   },
   {
@@ -177,14 +177,14 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'what was read at a time stays the same, whoever leads afterwards',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'who knows that somebody has read at this time, once another node leads?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      const { ofP } = keysOf(cluster);
+      const { ofP } = keysByGroup(cluster);
       // c2 reads in the future of all other nodes, and later writes must get later timestamps.
       cluster.jumpClock(c2, SAFE_OFFSET * MAX_OFFSET_MS);
       for (const [round, writer] of [c3, c4, c5].entries()) {
@@ -195,26 +195,26 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         cluster.crash(leader);
         workload.awaitLeaders('p');
         for (const key of ofP) store.writeAndWait(writer, key);
-        store.readAgain(c2, 2);
+        store.repeatReads(c2, 2);
         cluster.restart(leader);
         if (round !== 1) continue;
-        crashAll(cluster, view(cluster).nodesOf('p'));
-        restartAll(cluster, view(cluster).nodesOf('p'));
+        crashAll(cluster, observedState(cluster).nodesOf('p'));
+        restartAll(cluster, observedState(cluster).nodesOf('p'));
       }
       // A snapshot is taken soon after the read and p loses power, so only the snapshot records the
       // read.
       for (const writer of [c3, c4, c5]) {
-        fillLog(cluster, ofP, (toSnapshot) => toSnapshot === 4 || toSnapshot === 5);
+        fillLog(cluster, ofP, (untilSnapshot) => untilSnapshot === 4 || untilSnapshot === 5);
         store.snapshot(c2, ofP);
         store.wait(c2);
-        fillLog(cluster, ofP, (toSnapshot) => toSnapshot > 5);
-        crashAll(cluster, view(cluster).nodesOf('p'));
-        restartAll(cluster, view(cluster).nodesOf('p'));
+        fillLog(cluster, ofP, (untilSnapshot) => untilSnapshot > 5);
+        crashAll(cluster, observedState(cluster).nodesOf('p'));
+        restartAll(cluster, observedState(cluster).nodesOf('p'));
         workload.awaitLeaders('p');
         for (const key of ofP) store.writeAndWait(writer, key);
-        store.readAgain(c2, 2);
+        store.repeatReads(c2, 2);
       }
-      finishTimes(cluster, ofP);
+      finishTimestamps(cluster, ofP);
     },
   },
   {
@@ -222,15 +222,15 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard moves with its old versions, and its times keep increasing',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'what does a shard bring along besides the last value of each key?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      setPAhead(cluster);
-      const { ofP, ofQ } = keysOf(cluster);
+      setGroupPClocksAhead(cluster);
+      const { ofP, ofQ } = keysByGroup(cluster);
       for (const key of ofQ) store.writeAndWait(c1, key);
       for (const writer of [c3, c4, c5]) {
         for (const key of ofP) store.writeAndWait(c1, key);
@@ -240,11 +240,11 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         const shard = shardOf(key);
         workload.move(shard, 'q');
         store.writeAndWait(writer, key);
-        store.readAgain(c2, 3);
+        store.repeatReads(c2, 3);
         workload.move(shard, 'p');
         workload.expectSettled();
       }
-      finishTimes(cluster, [...ofP, ...ofQ]);
+      finishTimestamps(cluster, [...ofP, ...ofQ]);
     },
   },
   {
@@ -264,27 +264,27 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
       store.snapshot(c2, keys);
       store.wait(c2);
       store.mayRefuse = true;
-      const wrong = cluster.draw.pick([workload.leader('p'), workload.leader('q'), c1]);
-      const byMs = cluster.draw.pick([-1, 1]) * cluster.draw.int(4, 40) * MAX_OFFSET_MS;
-      cluster.jumpClock(wrong, byMs);
+      const skewedNode = cluster.draw.pick([workload.leader('p'), workload.leader('q'), c1]);
+      const offsetMs = cluster.draw.pick([-1, 1]) * cluster.draw.int(4, 40) * MAX_OFFSET_MS;
+      cluster.jumpClock(skewedNode, offsetMs);
       for (let round = 0; round < 4; round++)
         for (const client of [c1, c2, c3]) {
           if (cluster.draw.chance(0.6)) store.write(client, cluster.draw.pick(keys));
           else store.snapshot(client, keys);
           store.wait(client);
         }
-      cluster.expect(store.refused > 0, {
+      cluster.expect(store.refusedCount > 0, {
         kind: 'safety',
         ruleId: 'skew-unnoticed',
         rule: 'Clocks further apart than MAX_OFFSET_MS are noticed and refused (handout, Part E)',
-        evidence: `the clock of ${wrong} was wrong by ${byMs} ms, and none of 12 operations was refused`,
+        evidence: `the clock of ${skewedNode} was wrong by ${offsetMs} ms, and none of 12 operations was refused`,
       });
-      cluster.jumpClock(wrong, -byMs);
-      askTooEarly(cluster, keys);
+      cluster.jumpClock(skewedNode, -offsetMs);
+      readAtFutureTimestamp(cluster, keys);
       cluster.run(500);
       store.mayRefuse = false;
       for (const client of cluster.clients) store.writeAndWait(client, cluster.draw.pick(keys));
-      finishTimes(cluster);
+      finishTimestamps(cluster);
     },
   },
   {
@@ -299,7 +299,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
         ...actions,
         begin(cluster) {
           shardWorkload(cluster).join('p', 'q');
-          skew(cluster);
+          skewClocks(cluster);
         },
         mingle: (cluster, { clients }: { clients: readonly NodeId[] }) =>
           timestampWorkload(cluster).startRandomClients(
@@ -316,7 +316,7 @@ export const timestamps: readonly Scenario<ShardedKvContract>[] = [
     run(cluster) {
       cluster.run(Math.max(0, DURATION_MS - cluster.nowMs));
       healAllFaults(cluster);
-      finishTimes(cluster);
+      finishTimestamps(cluster);
     },
   },
 ];

@@ -16,22 +16,22 @@ import {
   isClient,
   isMigration,
 } from '../checks/nemesis.ts';
-import { DIRECTED_TIMESTAMPS, RACE_LARGEST, RANDOM_MANY } from '../checks/seeds.ts';
+import { groupOf, observedState } from '../checks/observed-state.ts';
+import { RACE_LARGEST, RANDOM_MANY, SCRIPTED_TIMESTAMPS } from '../checks/seeds.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
 import {
-  cutOffMidway,
   get,
-  moveMidway,
+  isolateClientDuringTransaction,
+  moveDuringTransaction,
+  overwriteReadKey,
   readAfterGet,
-  readBefore,
   readUndecidedShard,
   settleOwners,
   writeAfterCommit,
 } from '../checks/transaction-steps.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { groupOf, view } from '../checks/view.ts';
 import { fourKeys, shardWorkload } from '../checks/workload.ts';
 import { type GroupId, type Step, shardOf } from '../contract.ts';
 
@@ -55,15 +55,15 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a transaction reads and writes in several shards, and sees its own appends',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 2 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'what does a transaction read, and what does it ask the shards to write?',
     run(cluster) {
       const { c1 } = cluster.ids;
-      const work = transactionWorkload(cluster);
-      const [P1, P2, Q1, Q2] = fourKeys(cluster);
+      const txns = transactionWorkload(cluster);
+      const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
       const expect = (steps: readonly Step[], expected: readonly (string | null)[]) => {
-        const { client, values } = work.transactAndWait(c1, steps);
+        const { client, values } = txns.transactAndWait(c1, steps);
         cluster.expect(`${values}` === `${expected}`, {
           kind: 'safety',
           ruleId: 'one-client',
@@ -71,12 +71,15 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
           evidence: `${client}: ${steps.map(({ kind, key }) => `${kind} ${key}`).join(', ')} gave ${JSON.stringify(values)}, not ${JSON.stringify(expected)}`,
         });
       };
-      expect([get(P1), get(Q1)], ['', '']);
-      const [a, b, c] = [work.append(P1), work.append(Q1), work.append(P1)];
+      expect([get(keyP1), get(keyQ1)], ['', '']);
+      const [a, b, c] = [txns.append(keyP1), txns.append(keyQ1), txns.append(keyP1)];
       const both = `${a.value}${c.value}`;
-      expect([a, b, get(P1), get(Q1), c, get(P1)], [null, null, a.value, b.value, null, both]);
-      expect([get(Q1), get(P1), get(P2)], [b.value, both, '']);
-      expect([get(Q1), work.append(Q2)], [b.value, null]);
+      expect(
+        [a, b, get(keyP1), get(keyQ1), c, get(keyP1)],
+        [null, null, a.value, b.value, null, both],
+      );
+      expect([get(keyQ1), get(keyP1), get(keyP2)], [b.value, both, '']);
+      expect([get(keyQ1), txns.append(keyQ2)], [b.value, null]);
       finishTransactions(cluster);
     },
   },
@@ -85,25 +88,25 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'when each of two transactions reads what the other writes, one comes first',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'which of the things that a transaction has read may have changed before it commits?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
-      const work = transactionWorkload(cluster);
-      const [P1, P2, Q1, Q2] = fourKeys(cluster);
+      const txns = transactionWorkload(cluster);
+      const [keyP1, keyP2, keyQ1, keyQ2] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
-      for (const client of cluster.clients) work.transactAndWait(client, [get(P1), get(Q1)]);
+      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
+      for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
       for (let round = 0; round < 5; round++) {
-        work.transact(c1, [get(P1), get(Q1), work.append(P1)]);
-        work.transact(c2, [get(Q1), get(P1), work.append(Q1)]);
-        // Each of the next two holds its read while the other's write is on its way to that shard.
-        work.settle();
-        work.transact(c1, [work.append(Q2), get(Q1), work.append(P1)]);
-        work.transact(c2, [work.append(P2), get(P1), work.append(Q1)]);
-        if (round % 2 === 0) work.transact(c3, [get(P1), work.append(Q2)]);
-        if (round % 2 === 1) work.transact(c4, [get(Q2), get(P1), work.append(Q1)]);
-        work.settle();
+        txns.transact(c1, [get(keyP1), get(keyQ1), txns.append(keyP1)]);
+        txns.transact(c2, [get(keyQ1), get(keyP1), txns.append(keyQ1)]);
+        // In the next pair, each transaction holds a read lock on a key that the other one writes.
+        txns.settle();
+        txns.transact(c1, [txns.append(keyQ2), get(keyQ1), txns.append(keyP1)]);
+        txns.transact(c2, [txns.append(keyP2), get(keyP1), txns.append(keyQ1)]);
+        if (round % 2 === 0) txns.transact(c3, [get(keyP1), txns.append(keyQ2)]);
+        if (round % 2 === 1) txns.transact(c4, [get(keyQ2), get(keyP1), txns.append(keyQ1)]);
+        txns.settle();
       }
       finishTransactions(cluster);
     },
@@ -117,10 +120,10 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'which locks does a transaction hold, from when to when?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
-      const work = transactionWorkload(cluster);
+      const txns = transactionWorkload(cluster);
       const keys = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      work.runRandomClients(1000, keys, [c1, c2, c3, c4]);
+      txns.runRandomClients(1000, keys, [c1, c2, c3, c4]);
       finishTransactions(cluster);
     },
   },
@@ -133,10 +136,10 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'what does a read at a time do with a key that an undecided transaction may write?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
-      const work = transactionWorkload(cluster);
+      const txns = transactionWorkload(cluster);
       const store = timestampWorkload(cluster);
       const keys = fourKeys(cluster);
-      const [P1, P2, Q1, Q2] = keys;
+      const [keyP1, keyP2, keyQ1, keyQ2] = keys;
       shardWorkload(cluster).join('p', 'q');
       const endMs = cluster.nowMs + 600;
       // The decision reaches one shard later than the other.
@@ -155,13 +158,13 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
         const write = () => {
           const steps = cluster.draw
             .pick([
-              [P1, Q1],
-              [Q1, P1],
-              [P2, Q2],
-              [P1, Q2],
+              [keyP1, keyQ1],
+              [keyQ1, keyP1],
+              [keyP2, keyQ2],
+              [keyP1, keyQ2],
             ])
-            .map((key) => work.append(key));
-          if (cluster.nowMs < endMs) work.transact(client, steps, () => cluster.after(5, write));
+            .map((key) => txns.append(key));
+          if (cluster.nowMs < endMs) txns.transact(client, steps, () => cluster.after(5, write));
         };
         write();
       }
@@ -179,29 +182,30 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'how does a new leader know which transactions are not over?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const work = transactionWorkload(cluster);
-      const [P1, , Q1] = fourKeys(cluster);
+      const txns = transactionWorkload(cluster);
+      const [keyP1, , keyQ1] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
+      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 5; round++) {
-        const order = cluster.draw.chance(0.5) ? [P1, Q1] : [Q1, P1];
-        work.transact(
+        const order = cluster.draw.chance(0.5) ? [keyP1, keyQ1] : [keyQ1, keyP1];
+        txns.transact(
           c1,
-          order.map((key) => work.append(key)),
+          order.map((key) => txns.append(key)),
         );
         cluster.run(cluster.draw.int(5, 45));
         const leader = randomLeader(cluster);
-        const all = cluster.draw.chance(0.3);
-        const nodes = all ? view(cluster).nodesOf(groupOf(leader)) : [leader];
+        const isWholeGroup = cluster.draw.chance(0.3);
+        const nodes = isWholeGroup ? observedState(cluster).nodesOf(groupOf(leader)) : [leader];
         crashAll(cluster, nodes);
-        cluster.run(cluster.draw.int(0, all ? 900 : 300));
+        cluster.run(cluster.draw.int(0, isWholeGroup ? 900 : 300));
         // Another client needs the same keys, and must not wait forever for the crashed node.
-        work.transact(c2, [work.append(Q1), get(P1)]);
+        txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
         cluster.run(20);
         restartAll(cluster, nodes);
-        work.settle();
+        txns.settle();
       }
-      for (let round = 0; round < 3; round++) cutOffMidway(cluster, [P1, Q1]);
+      for (let round = 0; round < 3; round++)
+        isolateClientDuringTransaction(cluster, [keyP1, keyQ1]);
       finishTransactions(cluster);
     },
   },
@@ -214,22 +218,22 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'a request to lock comes after its transaction is over: who notices, and when?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
-      const work = transactionWorkload(cluster);
-      const [P1, , Q1] = fourKeys(cluster);
+      const txns = transactionWorkload(cluster);
+      const [keyP1, , keyQ1] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
-      work.transactAndWait(c1, [work.append(P1), work.append(Q1)]);
+      txns.transactAndWait(c1, [txns.append(keyP1), txns.append(keyQ1)]);
       for (let round = 0; round < 6; round++) {
         let skip = cluster.draw.int(0, 6);
-        const lateMs = cluster.draw.int(60, 600);
+        const delayMs = cluster.draw.int(60, 600);
         cluster.filter((message) => {
           if (!isTransactionMessage(message) || message.kind !== 'request') return undefined;
-          if (skip-- === 0) return lateMs;
+          if (skip-- === 0) return delayMs;
           return cluster.draw.chance(0.5) ? 'duplicate' : undefined;
         });
-        work.transact(c1, [work.append(P1), work.append(Q1)]);
+        txns.transact(c1, [txns.append(keyP1), txns.append(keyQ1)]);
         cluster.run(cluster.draw.int(0, 30));
-        work.transact(c2, [work.append(Q1), get(P1)]);
-        work.settle();
+        txns.transact(c2, [txns.append(keyQ1), get(keyP1)]);
+        txns.settle();
       }
       cluster.filter(undefined);
       cluster.run(700);
@@ -245,26 +249,26 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     lookAt: 'who sees through a transaction whose record has moved, and who keeps its promises?',
     run(cluster) {
       const { c2, c3, c4 } = cluster.ids;
-      const work = transactionWorkload(cluster);
+      const txns = transactionWorkload(cluster);
       const store = shardWorkload(cluster);
       const keys = fourKeys(cluster);
       store.join('p', 'q', 'r');
       const endMs = cluster.nowMs + 1200;
-      work.startRandomClients(1200, keys, [c2, c3, c4]);
+      txns.startRandomClients(1200, keys, [c2, c3, c4]);
       const { draw } = cluster;
       for (let round = 0; round < 5; round++) {
         cluster.run(draw.int(30, 180));
         const shard = shardOf(draw.pick(keys));
-        const { shards } = view(cluster).latest;
+        const { shards } = observedState(cluster).latestConfig;
         const others: GroupId[] = ['p', 'q', 'r'].filter((id) => id !== shards[shard]);
         store.move(shard, draw.pick(others));
       }
       cluster.run(Math.max(200, endMs - cluster.nowMs));
-      work.settle();
+      txns.settle();
       store.expectSettled();
-      moveMidway(cluster, 'open');
-      moveMidway(cluster, 'decided');
-      moveMidway(cluster, 'twice');
+      moveDuringTransaction(cluster, 'open');
+      moveDuringTransaction(cluster, 'decided');
+      moveDuringTransaction(cluster, 'twice');
       finishTransactions(cluster);
     },
   },
@@ -273,19 +277,19 @@ export const transactions: readonly Scenario<ShardedKvContract>[] = [
     title: 'a get or an append on its own respects what a transaction holds',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, r: 3, c: 3 },
-    seeds: DIRECTED_TIMESTAMPS,
+    seeds: SCRIPTED_TIMESTAMPS,
     lookAt: 'a get, a put or an append meets the lock of a transaction: what is it told?',
     run(cluster) {
-      const work = transactionWorkload(cluster);
-      const [P1, , Q1] = fourKeys(cluster);
+      const txns = transactionWorkload(cluster);
+      const [keyP1, , keyQ1] = fourKeys(cluster);
       shardWorkload(cluster).join('p', 'q');
       settleOwners(cluster);
       for (let round = 0; round < 4; round++) {
-        readUndecidedShard(cluster, [P1, Q1]);
-        readBefore(cluster, round % 2 === 0 ? [P1, Q1] : [Q1, P1]);
+        readUndecidedShard(cluster, [keyP1, keyQ1]);
+        overwriteReadKey(cluster, round % 2 === 0 ? [keyP1, keyQ1] : [keyQ1, keyP1]);
       }
-      for (const client of cluster.clients) work.transactAndWait(client, [get(P1), get(Q1)]);
-      readAfterGet(cluster, P1);
+      for (const client of cluster.clients) txns.transactAndWait(client, [get(keyP1), get(keyQ1)]);
+      readAfterGet(cluster, keyP1);
       writeAfterCommit(cluster);
       finishTransactions(cluster);
     },

@@ -13,13 +13,13 @@ import {
   isConfigUpdate,
   isSuccessReply,
 } from '../checks/nemesis.ts';
-import { DIRECTED, MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM } from '../checks/seeds.ts';
-import { finishTimes, setPAhead } from '../checks/timestamp-steps.ts';
+import { nodesOf, observedState, ownedBy, splitsKey } from '../checks/observed-state.ts';
+import { MEASUREMENT, RACE_LARGE, RACE_SMALL, RANDOM, SCRIPTED } from '../checks/seeds.ts';
+import { finishTimestamps, setGroupPClocksAhead } from '../checks/timestamp-steps.ts';
 import { timestampWorkload } from '../checks/timestamp-workload.ts';
 import { finishTransactions } from '../checks/transaction-checks.ts';
 import { transactionWorkload } from '../checks/transaction-workload.ts';
 import type { ShardedKvContract } from '../checks/types.ts';
-import { nodesOf, ownedBy, splitsOf, view } from '../checks/view.ts';
 import { keyIn, shardWorkload } from '../checks/workload.ts';
 import {
   type Config,
@@ -35,16 +35,16 @@ import { formatConfig } from '../feedback/format.ts';
 const DURATION_MS = 2600;
 
 /** A key of the hot shard. */
-const hotKey = (cluster: Cluster<ShardedKvContract>, tail: string) => keyIn(cluster, 0, tail);
+const hotKey = (cluster: Cluster<ShardedKvContract>, suffix: string) => keyIn(cluster, 0, suffix);
 
 /** Four keys of the hot shard, in ascending order. */
 const hotKeys = (cluster: Cluster<ShardedKvContract>) =>
   [hotKey(cluster, ''), hotKey(cluster, '3'), hotKey(cluster, '6'), hotKey(cluster, '9')] as const;
 
-const shardNow = (cluster: Cluster<ShardedKvContract>, key: string): Shard =>
-  shardIn(view(cluster).latest, key);
+const currentShard = (cluster: Cluster<ShardedKvContract>, key: string): Shard =>
+  shardIn(observedState(cluster).latestConfig, key);
 
-/** Every key gets a value: one after the other. */
+/** Appends a value to each key, sequentially. */
 function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): void {
   const { c1 } = cluster.ids;
   const workload = shardWorkload(cluster);
@@ -53,14 +53,14 @@ function fill(cluster: Cluster<ShardedKvContract>, keys: readonly string[]): voi
 
 /** Splits the shard that contains `at`, and checks that one group owns both halves. */
 function split(cluster: Cluster<ShardedKvContract>, at: string): Config {
-  const before = view(cluster).latest;
+  const before = observedState(cluster).latestConfig;
   const of = shardIn(before, at);
   const after = shardWorkload(cluster).split(of, at);
-  const made: Split = { of, at, shard: before.shards.length };
-  const splitActions = splitsOf({ ...before, splits: [...(before.splits ?? []), made] });
+  const newSplit: Split = { of, at, shard: before.shards.length };
+  const expectedSplits = splitsKey({ ...before, splits: [...(before.splits ?? []), newSplit] });
   const owners = [...before.shards, before.shards[of] ?? null];
-  const isRight = `${after.shards}` === `${owners}` && splitsOf(after) === splitActions;
-  cluster.expect(isRight, {
+  const isExpected = `${after.shards}` === `${owners}` && splitsKey(after) === expectedSplits;
+  cluster.expect(isExpected, {
     kind: 'safety',
     ruleId: 'wrong-split',
     rule: 'A split adds a shard with the next number and the same owner, and changes nothing else (contract, Change)',
@@ -78,14 +78,14 @@ function rebalance(
 ): void {
   const { c1 } = cluster.ids;
   const workload = shardWorkload(cluster);
-  const before = view(cluster).latest;
+  const before = observedState(cluster).latestConfig;
   const change =
     kind === 'join'
       ? ({ kind, groups: workload.groupsOf(group) } as const)
       : ({ kind, groups: [group] } as const);
   const after = workload.changeAndWait(c1, change);
   expectBalanced(cluster, before, change, after);
-  cluster.expect(splitsOf(after) === splitsOf(before), {
+  cluster.expect(splitsKey(after) === splitsKey(before), {
     kind: 'safety',
     ruleId: 'split-forgotten',
     rule: 'What was split stays split (contract, Config)',
@@ -102,20 +102,23 @@ const splitActions = {
   use(cluster) {
     const ms = DURATION_MS - cluster.nowMs;
     const { c2, c3, c4, c5 } = cluster.ids;
-    const keys = [...['1', '4', '7'].map((tail) => hotKey(cluster, tail)), keyIn(cluster, 1, '7')];
+    const keys = [
+      ...['1', '4', '7'].map((suffix) => hotKey(cluster, suffix)),
+      keyIn(cluster, 1, '7'),
+    ];
     transactionWorkload(cluster).startRandomClients(ms, transactedKeys(cluster), [c2, c3]);
     shardWorkload(cluster).startRandomClients(ms, { clients: [c4, c5], keys });
   },
   splitAt(cluster, { key }: { key: string }) {
     const { c1 } = cluster.ids;
     if (shardWorkload(cluster).isBusy(c1)) return;
-    const at = keyAt(cluster, key);
-    shardWorkload(cluster).invoke(c1, { kind: 'split', shard: shardNow(cluster, at), at });
+    const at = resolveKey(cluster, key);
+    shardWorkload(cluster).invoke(c1, { kind: 'split', shard: currentShard(cluster, at), at });
   },
   moveKey(cluster, { key, group }: { key: string; group: GroupId }) {
     const { c1 } = cluster.ids;
     if (shardWorkload(cluster).isBusy(c1)) return;
-    const shard = shardNow(cluster, keyAt(cluster, key));
+    const shard = currentShard(cluster, resolveKey(cluster, key));
     shardWorkload(cluster).invoke(c1, { kind: 'move', shard, group });
   },
 } satisfies Actions;
@@ -126,7 +129,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a shard is split while it is used, and nothing in it is lost',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which shard is a key in, for the client, for the group, and at which entry?',
     run(cluster) {
       const { c1, c2, c3, c4 } = cluster.ids;
@@ -135,8 +138,8 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       workload.join('p', 'q');
       const keys = [...hot, keyIn(cluster, 1), keyIn(cluster, 9)];
       fill(cluster, keys);
-      const isImpossible = (shard: Shard, at: string) =>
-        workload.changeAndWait(c1, { kind: 'split', shard, at }, { makes: 0 });
+      const expectImpossible = (shard: Shard, at: string) =>
+        workload.changeAndWait(c1, { kind: 'split', shard, at }, { newConfigs: 0 });
       workload.startRandomClients(700, { clients: [c2, c3, c4], keys });
       cluster.run(150);
       split(cluster, hotKey(cluster, '5'));
@@ -148,7 +151,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         [1, hotKey(cluster, '7')],
         [12, hotKey(cluster, '7')],
       ] as const)
-        isImpossible(shard, at);
+        expectImpossible(shard, at);
       // This split is at a key that has a value.
       split(cluster, hotKey(cluster, '9'));
       workload.expectSettled();
@@ -169,7 +172,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'an operation from before a split is not repeated after it, in either half',
     points: 2,
     nodes: { k: 3, p: 3, q: 3, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a shard know that belongs to no single key, and which half needs it?',
     run(cluster) {
       const { c1, c2, c3 } = cluster.ids;
@@ -197,8 +200,11 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         cluster.note(`the shard is split; it has done the append of ${c2}, unheard`);
         if (key !== lower) {
           // The half with the key moves before c2 gets a reply or learns of the split.
-          const shard = shardNow(cluster, key);
-          workload.move(shard, view(cluster).latest.shards[shard] === 'p' ? 'q' : 'p');
+          const shard = currentShard(cluster, key);
+          workload.move(
+            shard,
+            observedState(cluster).latestConfig.shards[shard] === 'p' ? 'q' : 'p',
+          );
           workload.expectSettled();
           cluster.run(500);
         }
@@ -209,13 +215,13 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       }
       // The reply to a split is lost, and a second operator splits again before the retry.
       dropFirst(cluster, 1, (message) => message.to === c1 && isSuccessReply(message));
-      const { num } = view(cluster).latest;
-      const shard = shardNow(cluster, hotKey(cluster, '4'));
+      const { num } = observedState(cluster).latestConfig;
+      const shard = currentShard(cluster, hotKey(cluster, '4'));
       workload.invoke(c1, { kind: 'split', shard, at: hotKey(cluster, '4') });
-      cluster.runUntil(() => view(cluster).latest.num > num, 1000);
+      cluster.runUntil(() => observedState(cluster).latestConfig.num > num, 1000);
       workload.controlAndWait(c3, { kind: 'split', shard: 1, at: keyIn(cluster, 1, '5') });
       workload.settle();
-      const made = view(cluster).latest.num - num;
+      const made = observedState(cluster).latestConfig.num - num;
       cluster.expect(made === 2, {
         kind: 'safety',
         ruleId: 'not-once',
@@ -246,10 +252,10 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         hotKey(cluster, '5'),
         hotKey(cluster, '8'),
       ])) {
-        const late = draw.chance(0.5);
+        const isDelayed = draw.chance(0.5);
         // The configuration reaches one leader late and the next one at once, so both propose it.
         cluster.filter((message) =>
-          late && isConfigUpdate(message) ? draw.int(0, 400) : undefined,
+          isDelayed && isConfigUpdate(message) ? draw.int(0, 400) : undefined,
         );
         split(cluster, at);
         cluster.run(draw.int(0, 90));
@@ -270,14 +276,14 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       // Fill the logs, so that after the crash the splits exist only in snapshots.
       for (let i = 0; i < SNAPSHOT_EVERY + 10; i++) {
         fill(cluster, [draw.pick(hot)]);
-        workload.changeAndWait(c1, { kind: 'split', shard: 1, at: last }, { makes: 0 });
+        workload.changeAndWait(c1, { kind: 'split', shard: 1, at: last }, { newConfigs: 0 });
       }
       const all = [...nodesOf(cluster, 'k'), ...nodesOf(cluster, 'p')];
       crashAll(cluster, all);
       cluster.run(20);
       restartAll(cluster, all);
       fill(cluster, hot);
-      workload.move(shardNow(cluster, last), 'q');
+      workload.move(currentShard(cluster, last), 'q');
       fill(cluster, hot);
       workload.finish();
     },
@@ -297,12 +303,12 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const rounds = draw.shuffle(['open', 'decided', 'decided', 'unheard'] as const);
       for (const [round, when] of rounds.entries()) {
         // Each round splits another shard. The third participant of each transaction is q.
-        const [lower, upper, at] = ['3', '6', '5'].map((tail) =>
-          keyIn(cluster, round, tail),
-        ) as Triple;
-        const far = keyIn(cluster, 8 - round, '1');
-        keys.push(lower, upper, far);
-        splitDuringTransaction(cluster, { lower, upper, at, far, when });
+        const [lower, upper, at] = ['3', '6', '5'].map((suffix) =>
+          keyIn(cluster, round, suffix),
+        ) as SplitKeys;
+        const remoteKey = keyIn(cluster, 8 - round, '1');
+        keys.push(lower, upper, remoteKey);
+        splitDuringTransaction(cluster, { lower, upper, at, remoteKey, when });
       }
       cluster.run(1000);
       timestampWorkload(cluster).snapshot(c4, keys);
@@ -315,19 +321,19 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
     title: 'a snapshot at a time before the split shows what was there then, and stays the same',
     points: 1,
     nodes: { k: 3, p: 3, q: 3, c: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which time has the shard reached, and which half must not go back before it?',
     run(cluster) {
       const { c1, c2, c3, c4, c5 } = cluster.ids;
       const store = timestampWorkload(cluster);
       const workload = shardWorkload(cluster);
       workload.join('p', 'q');
-      setPAhead(cluster);
+      setGroupPClocksAhead(cluster);
       const used: string[] = [];
       for (const [round, writer] of [c3, c4, c5].entries()) {
         const shard = ownedBy(cluster, 'p')[round] as Shard;
-        const [lower = '', upper = '', at = ''] = ['3', '6', '5'].map((tail) =>
-          keyIn(cluster, shard, tail),
+        const [lower = '', upper = '', at = ''] = ['3', '6', '5'].map((suffix) =>
+          keyIn(cluster, shard, suffix),
         );
         used.push(lower, upper);
         for (const key of [lower, upper, upper]) store.writeAndWait(c1, key);
@@ -335,14 +341,14 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
         store.snapshot(c2, [lower, upper]);
         store.wait(c2);
         split(cluster, at);
-        if (round > 0) workload.move(shardNow(cluster, upper), 'q');
+        if (round > 0) workload.move(currentShard(cluster, upper), 'q');
         store.writeAndWait(writer, upper);
         store.snapshotAt(c1, before, [lower, upper]);
         store.wait(c1);
-        store.readAgain(c2, 3);
+        store.repeatReads(c2, 3);
         workload.expectSettled();
       }
-      finishTimes(cluster, used);
+      finishTimestamps(cluster, used);
     },
   },
   {
@@ -363,7 +369,7 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       const meter = new LoadMeter(cluster);
       const before = meter.measure({ hot, other });
       split(cluster, hotKey(cluster, '5'));
-      workload.move(shardNow(cluster, last), 'q');
+      workload.move(currentShard(cluster, last), 'q');
       cluster.markChart('the half from d5 on goes to q');
       workload.expectSettled();
       for (const client of cluster.clients)
@@ -372,9 +378,9 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
       cluster.filter(undefined);
       for (const line of formatComparison(before, after)) cluster.reportMetric(line);
       const isRelieved =
-        after.shareOfP <= 75 &&
+        after.percentToP <= 75 &&
         after.hotPerSecond >= 1.3 * before.hotPerSecond &&
-        after.othersMs <= 0.9 * before.othersMs;
+        after.otherKeyLatencyMs <= 0.9 * before.otherKeyLatencyMs;
       cluster.expect(isRelieved, {
         kind: 'liveness',
         ruleId: 'not-relieved',
@@ -414,24 +420,24 @@ export const splitting: readonly Scenario<ShardedKvContract>[] = [
 ];
 
 /** The key that a plan calls `d5`: the letter selects the shard, and the rest is a suffix. */
-const keyAt = (cluster: Cluster<ShardedKvContract>, name: string) =>
+const resolveKey = (cluster: Cluster<ShardedKvContract>, name: string) =>
   keyIn(cluster, shardOf(name), name.slice(1));
 
 /** The keys that G7 uses in transactions. Plain operations use other keys. */
 const transactedKeys = (cluster: Cluster<ShardedKvContract>) => [
-  ...['3', '6', '9'].map((tail) => hotKey(cluster, tail)),
+  ...['3', '6', '9'].map((suffix) => hotKey(cluster, suffix)),
   keyIn(cluster, 1, '6'),
   keyIn(cluster, 8, '6'),
 ];
 
-type Triple = [lower: string, upper: string, at: string];
+type SplitKeys = [lower: string, upper: string, at: string];
 
 interface SplitCase {
   readonly lower: string;
   readonly upper: string;
   readonly at: string;
   /** A key in a shard of `q`. */
-  readonly far: string;
+  readonly remoteKey: string;
   /**
    * The state of the transaction at the split. With `unheard`, it begins before p learns of the
    * split.
@@ -445,20 +451,20 @@ interface SplitCase {
  */
 function splitDuringTransaction(cluster: Cluster<ShardedKvContract>, splitCase: SplitCase): void {
   const { c3 } = cluster.ids;
-  const { lower, upper, far, when } = splitCase;
-  const work = transactionWorkload(cluster);
+  const { lower, upper, remoteKey, when } = splitCase;
+  const txns = transactionWorkload(cluster);
   ensureOwner(cluster, lower, 'p');
-  ensureOwner(cluster, far, 'q');
+  ensureOwner(cluster, remoteKey, 'q');
   shardWorkload(cluster).expectSettled();
   cluster.run(800); // lets all earlier work finish
-  if (when === 'unheard') splitUnheard(cluster, splitCase);
+  if (when === 'unheard') splitBeforeGroupLearns(cluster, splitCase);
   else splitWhilePartitioned(cluster, splitCase);
   cluster.run(400);
   cluster.heal();
-  work.settle();
-  work.transactAndWait(
+  txns.settle();
+  txns.transactAndWait(
     c3,
-    [upper, lower, far].map((key): { kind: 'get'; key: string } => ({ kind: 'get', key })),
+    [upper, lower, remoteKey].map((key): { kind: 'get'; key: string } => ({ kind: 'get', key })),
   );
 }
 
@@ -471,48 +477,51 @@ const appends = (cluster: Cluster<ShardedKvContract>, ...keys: string[]) =>
  */
 function splitWhilePartitioned(
   cluster: Cluster<ShardedKvContract>,
-  { lower, upper, at, far, when }: SplitCase,
+  { lower, upper, at, remoteKey, when }: SplitCase,
 ): void {
   const { c1, c2 } = cluster.ids;
-  const work = transactionWorkload(cluster);
+  const txns = transactionWorkload(cluster);
   const workload = shardWorkload(cluster);
   const cut = () => {
     cutBetween(cluster, nodesOf(cluster, 'p'), nodesOf(cluster, 'q'));
     cluster.note(`p and q cannot hear each other; the transaction of ${c1} is ${when}`);
   };
-  // The record is in the lower half if that must still ask q, and in q if q must still tell both
-  // halves.
-  const order = when === 'open' ? [lower, upper, far] : [far, lower, upper];
+  // The first key's shard holds the record. For an open transaction that is the lower half, which
+  // still needs q's vote. For a decided one it is q, which must still tell both halves.
+  const order = when === 'open' ? [lower, upper, remoteKey] : [remoteKey, lower, upper];
   if (when === 'open') cut();
-  work.transact(c1, appends(cluster, ...order), when === 'decided' ? cut : undefined);
+  txns.transact(c1, appends(cluster, ...order), when === 'decided' ? cut : undefined);
   if (when === 'open') cluster.run(300);
-  else work.settle();
-  workload.controlAndWait(c2, { kind: 'split', shard: shardNow(cluster, at), at });
+  else txns.settle();
+  workload.controlAndWait(c2, { kind: 'split', shard: currentShard(cluster, at), at });
   if (cluster.draw.chance(0.7))
-    workload.controlAndWait(c2, { kind: 'move', shard: shardNow(cluster, at), group: 'r' });
+    workload.controlAndWait(c2, { kind: 'move', shard: currentShard(cluster, at), group: 'r' });
 }
 
 /** The client knows of the split and prepares in two shards of p, while p still has only one. */
-function splitUnheard(
+function splitBeforeGroupLearns(
   cluster: Cluster<ShardedKvContract>,
-  { lower, upper, at, far }: SplitCase,
+  { lower, upper, at, remoteKey }: SplitCase,
 ): void {
   const { c1, c2 } = cluster.ids;
   const workload = shardWorkload(cluster);
   cutBetween(cluster, nodesOf(cluster, 'k'), nodesOf(cluster, 'p'));
   cluster.note('p cannot hear the controllers');
-  workload.controlAndWait(c2, { kind: 'split', shard: shardNow(cluster, at), at });
+  workload.controlAndWait(c2, { kind: 'split', shard: currentShard(cluster, at), at });
   // Move a shard away from q, which forces c1 to fetch the new configuration.
-  const others = ownedBy(cluster, 'q').filter((shard) => shard !== shardNow(cluster, far));
+  const others = ownedBy(cluster, 'q').filter(
+    (shard) => shard !== currentShard(cluster, remoteKey),
+  );
   const moved = keyIn(cluster, others[0] as Shard);
   ensureOwner(cluster, moved, 'r');
   cluster.run(500);
   workload.callAndWait(c1, { kind: 'get', key: moved });
-  transactionWorkload(cluster).transact(c1, appends(cluster, far, lower, upper));
+  transactionWorkload(cluster).transact(c1, appends(cluster, remoteKey, lower, upper));
 }
 
 /** Gives the shard of a key to a group, unless it has it already. */
 function ensureOwner(cluster: Cluster<ShardedKvContract>, key: string, group: GroupId): void {
-  const shard = shardNow(cluster, key);
-  if (view(cluster).latest.shards[shard] !== group) shardWorkload(cluster).move(shard, group);
+  const shard = currentShard(cluster, key);
+  if (observedState(cluster).latestConfig.shards[shard] !== group)
+    shardWorkload(cluster).move(shard, group);
 }

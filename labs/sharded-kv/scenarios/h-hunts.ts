@@ -28,9 +28,9 @@ export const hunts: readonly Hunt<ShardedKvContract>[] = [
         durationMs: draw.int(1500, 4500),
         groups: draw.pick([['k'], ['p', 'q', 'r'], ['k', 'p', 'q', 'r']]),
         faults: draw.shuffle(FAULTS).slice(0, draw.int(1, 3)),
-        movers: draw.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
-        shards: draw.int(1, 6),
-        reads: draw.pick([0.1, 0.3, 0.7]),
+        movingGroups: draw.pick([['p', 'q'], ['r'], ['p', 'q', 'r']]),
+        shardCount: draw.int(1, 6),
+        readShare: draw.pick([0.1, 0.3, 0.7]),
       })(draw, ids),
     ),
     run(cluster) {

@@ -5,27 +5,27 @@
 
 import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
+import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { view } from './view.ts';
 
 export interface LoggedCall {
   readonly client: NodeId;
   readonly callAt: number;
   /** The number of entries that all groups together had applied at the invocation. */
-  readonly entries: number;
+  readonly appliedAtCall: number;
 }
 
 export const newCall = (cluster: Cluster<ShardedKvContract>, client: NodeId): LoggedCall => {
-  return { client, callAt: cluster.nowMs, entries: view(cluster).entries };
+  return { client, callAt: cluster.nowMs, appliedAtCall: observedState(cluster).appliedCount };
 };
 
 /** Call this when a write completes: some entry must have been applied since its invocation. */
 export function expectLogged(
   cluster: Cluster<ShardedKvContract>,
-  { client, callAt, entries }: LoggedCall,
+  { client, callAt, appliedAtCall }: LoggedCall,
   what: string,
 ): void {
-  cluster.expect(view(cluster).entries > entries, {
+  cluster.expect(observedState(cluster).appliedCount > appliedAtCall, {
     kind: 'safety',
     ruleId: 'not-logged',
     rule: 'A write is answered once the owner of its shard has applied its entry (handout, The contract)',

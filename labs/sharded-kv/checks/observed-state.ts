@@ -26,14 +26,14 @@ export interface GroupState extends Applied {
 
 export const CONTROLLERS: GroupId = 'k';
 
-/** `p2` → `p`. */
+/** The group of a node: `p2` → `p`. */
 export const groupOf = (node: NodeId): GroupId => node.replace(/\d+$/, '');
 
 /** The splits of a configuration as a string, for comparison. */
-export const splitsOf = ({ splits = [] }: Config): string =>
+export const splitsKey = ({ splits = [] }: Config): string =>
   splits.map(({ of, at, shard }) => `${of}/${at}/${shard}`).join();
 
-export class View {
+export class ObservedState {
   readonly #cluster: Cluster<ShardedKvContract>;
   /** The configurations by number, each as soon as a controller has applied it. */
   readonly configs: Config[] = [NO_CONFIG];
@@ -42,12 +42,12 @@ export class View {
   constructor(cluster: Cluster<ShardedKvContract>) {
     this.#cluster = cluster;
     cluster.onEmit((node, name, value) => {
-      if (name === 'configured') this.#configured(value);
-      else if (name === 'applied') this.#applied(node, value);
+      if (name === 'configured') this.#onConfigured(value);
+      else if (name === 'applied') this.#onApplied(node, value);
     });
   }
 
-  #configured({ num, owners, groups, splits }: Configured): void {
+  #onConfigured({ num, owners, groups, splits }: Configured): void {
     if (this.configs[num] !== undefined) return;
     const ids = groups.split(',').filter((id) => id !== '');
     this.configs[num] = {
@@ -58,18 +58,18 @@ export class View {
     };
   }
 
-  #applied(node: NodeId, applied: Applied): void {
+  #onApplied(node: NodeId, applied: Applied): void {
     const group = groupOf(node);
     if (applied.index <= (this.groups.get(group)?.index ?? 0)) return;
     this.groups.set(group, { ...applied, node, atMs: this.#cluster.nowMs });
   }
 
   /** How many entries all groups together have applied. */
-  get entries(): number {
+  get appliedCount(): number {
     return [...this.groups.values()].reduce((sum, { index }) => sum + index, 0);
   }
 
-  get latest(): Config {
+  get latestConfig(): Config {
     return this.configs.at(-1) as Config;
   }
 
@@ -88,7 +88,7 @@ export class View {
 
   /** Whether a group has reached the latest configuration and serves all of its shards. */
   hasSettled(group: GroupId): boolean {
-    const { num, shards: owners } = this.latest;
+    const { num, shards: owners } = this.latestConfig;
     const owned = owners.flatMap((owner, shard) => (owner === group ? [shard] : []));
     const state = this.groups.get(group);
     if (state === undefined) return owned.length === 0;
@@ -108,18 +108,20 @@ export class View {
   describe(): string {
     const controllers = this.leaderOf(CONTROLLERS) ?? 'no leader';
     const groups = this.groupIds.map((id) => this.describeGroup(id)).join('; ');
-    return `k (${controllers}) config ${this.latest.num}${groups === '' ? '' : `; ${groups}`}`;
+    return `k (${controllers}) config ${this.latestConfig.num}${groups === '' ? '' : `; ${groups}`}`;
   }
 }
 
-/** The view of a run. `prepare` in lab.ts creates it before the nodes boot. */
-export function view(cluster: Cluster<ShardedKvContract>): View {
-  return cluster.state('view', () => new View(cluster));
+/** The observed state of a run. `prepare` in lab.ts creates it before the nodes boot. */
+export function observedState(cluster: Cluster<ShardedKvContract>): ObservedState {
+  return cluster.state('view', () => new ObservedState(cluster));
 }
 
 /** The shards that the latest configuration gives to a group. */
 export const ownedBy = (cluster: Cluster<ShardedKvContract>, group: GroupId): Shard[] =>
-  view(cluster).latest.shards.flatMap((owner, shard) => (owner === group ? [shard] : []));
+  observedState(cluster).latestConfig.shards.flatMap((owner, shard) =>
+    owner === group ? [shard] : [],
+  );
 
 export const nodesOf = (cluster: Cluster<ShardedKvContract>, group: GroupId): NodeId[] =>
-  view(cluster).nodesOf(group);
+  observedState(cluster).nodesOf(group);

@@ -7,31 +7,35 @@ import type { Cluster, NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import type { Shard } from '../contract.ts';
 import { formatShards } from '../feedback/format.ts';
+import { observedState } from './observed-state.ts';
 import type { ShardedKvContract } from './types.ts';
-import { view } from './view.ts';
 import { ANSWER_WITHIN_MS, type KeyOperation, keyIn, shardWorkload } from './workload.ts';
 
 /**
- * The handout's limit: this multiple of the baseline, plus some time to find the new leader or
+ * The handout's limit is this multiple of the baseline, plus some time to find the new leader or
  * owner.
  */
 const SLOWDOWN_MAX = 3;
 const REDISCOVERY_MS = 1000;
 
-export interface Work {
+/** The fixed workload whose duration is measured. */
+export interface LatencyProbe {
   readonly clients: readonly NodeId[];
   readonly shards: readonly Shard[];
 }
 
 interface Progress {
   readonly total: number;
-  ended: number;
+  completed: number;
 }
 
 /** Each client reads a key of each shard and appends to it, one after the other. */
-function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): Progress {
+function startProbe(
+  cluster: Cluster<ShardedKvContract>,
+  { clients, shards }: LatencyProbe,
+): Progress {
   const workload = shardWorkload(cluster);
-  const progress = { total: 2 * clients.length * shards.length, ended: 0 };
+  const progress = { total: 2 * clients.length * shards.length, completed: 0 };
   for (const client of clients) {
     const todo = cluster.draw.shuffle(shards).flatMap((shard): KeyOperation[] => {
       const key = keyIn(cluster, shard);
@@ -46,7 +50,7 @@ function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): 
       const operation = todo.shift();
       if (operation === undefined) return;
       workload.invoke(client, operation, () => {
-        progress.ended++;
+        progress.completed++;
         cluster.after(1, next);
       });
     };
@@ -56,42 +60,43 @@ function begin(cluster: Cluster<ShardedKvContract>, { clients, shards }: Work): 
 }
 
 /** The baseline: the mean time that a client takes per shard without faults. */
-export function measurePace(cluster: Cluster<ShardedKvContract>, work: Work): number {
-  const sinceMs = cluster.nowMs;
-  const progress = begin(cluster, work);
-  while (progress.ended < progress.total) {
-    const { ended } = progress;
-    if (!cluster.runUntil(() => progress.ended > ended, ANSWER_WITHIN_MS))
+export function measureLatency(cluster: Cluster<ShardedKvContract>, probe: LatencyProbe): number {
+  const startMs = cluster.nowMs;
+  const progress = startProbe(cluster, probe);
+  while (progress.completed < progress.total) {
+    const { completed } = progress;
+    if (!cluster.runUntil(() => progress.completed > completed, ANSWER_WITHIN_MS))
       shardWorkload(cluster).failUnanswered(ANSWER_WITHIN_MS);
   }
   cluster.run(1);
-  return (cluster.nowMs - sinceMs) / work.shards.length;
+  return (cluster.nowMs - startMs) / probe.shards.length;
 }
 
-interface PaceCheck {
+interface LatencyCheck {
   readonly ruleId: string;
   readonly rule: string;
   /** Describes the fault, which should not affect these shards. */
-  readonly why: string;
-  /** The baseline from {@link measurePace}. */
-  readonly paceMs: number;
+  readonly faultDescription: string;
+  /** The baseline from {@link measureLatency}. */
+  readonly baselineMs: number;
 }
 
-export function expectPace(
+/** Checks that the probe finishes within the limit that follows from its baseline. */
+export function expectLatency(
   cluster: Cluster<ShardedKvContract>,
-  work: Work,
-  check: PaceCheck,
+  probe: LatencyProbe,
+  check: LatencyCheck,
 ): void {
-  const { ruleId, rule, why, paceMs } = check;
-  const usualMs = paceMs * work.shards.length;
-  const limitMs = SLOWDOWN_MAX * usualMs + REDISCOVERY_MS;
-  const progress = begin(cluster, work);
-  const isDone = cluster.runUntil(() => progress.ended === progress.total, limitMs);
+  const { ruleId, rule, faultDescription, baselineMs } = check;
+  const expectedMs = baselineMs * probe.shards.length;
+  const limitMs = SLOWDOWN_MAX * expectedMs + REDISCOVERY_MS;
+  const progress = startProbe(cluster, probe);
+  const isDone = cluster.runUntil(() => progress.completed === progress.total, limitMs);
   cluster.expect(isDone, {
     kind: 'liveness',
     ruleId,
     rule,
-    evidence: `${why}: of ${progress.total} operations on ${formatShards(work.shards)}, which need not wait for that, ${progress.ended} ended in ${formatSeconds(limitMs)}; before, all took ${formatSeconds(usualMs)}; ${view(cluster).describe()}`,
+    evidence: `${faultDescription}: of ${progress.total} operations on ${formatShards(probe.shards)}, which need not wait for that, ${progress.completed} ended in ${formatSeconds(limitMs)}; before, all took ${formatSeconds(expectedMs)}; ${observedState(cluster).describe()}`,
   });
   cluster.run(1);
 }
