@@ -29,7 +29,7 @@ export default defineLab({
   },
   randomize: {
     names: ['l', 'm', 'v', 'b', 'h', 't'],
-    // Hybrid clocks and stores are about the date: their scenarios set each clock themselves.
+    // The scenarios for hybrid clocks and stores set each wall clock themselves.
     clocksApartMs: { l: 60_000, m: 60_000, v: 60_000, b: 60_000 },
   },
   hours: '4–8',

@@ -2,7 +2,7 @@
 import { defineLab } from 'faultlab';
 import { recordCalls } from '../kit/calls.ts';
 import { detectorChecker } from './checks/detector.ts';
-import { group } from './checks/group.ts';
+import { groupChecker } from './checks/group.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
@@ -21,14 +21,15 @@ export default defineLab({
   program: 'main.ts',
   given: ['contract.ts', 'main.ts'],
   methods: { h: ['beat'], w: ['suspicions'], n: member, j: member },
-  // Newcomers know those who were there first; nobody knows them.
+  // Newcomers (`j`) have the initial members (`n`) as peers, but are nobody's peers themselves.
   peers: { h: ['w'], w: ['h'], n: ['n'], j: ['n'] },
   randomize: { names: ['h', 'n', 'j'], clocksApartMs: 60_000 },
   hours: '10–16',
   outputFormatters,
   explain,
-  // Each watches all that is reported, from the start.
-  prepare: (cluster) => void ('w1' in cluster.ids ? detectorChecker(cluster) : group(cluster)),
+  // The checkers are created before the first boot, so that they see every output.
+  prepare: (cluster) =>
+    void ('w1' in cluster.ids ? detectorChecker(cluster) : groupChecker(cluster)),
   diagnose,
   invariants: ({ id }) => (id.startsWith('A') ? [] : [recordCalls()]),
   parts: [

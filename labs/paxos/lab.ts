@@ -9,10 +9,10 @@ import { wellFormed } from './checks/well-formed.ts';
 import { messageFormatters, outputFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
 import { acceptor } from './scenarios/a-acceptor.ts';
-import { oneValue } from './scenarios/b-single-decree.ts';
+import { singleDecree } from './scenarios/b-single-decree.ts';
 import { log } from './scenarios/c-log.ts';
 import { forgetting } from './scenarios/d-forgetting.ts';
-import { reading } from './scenarios/e-reads.ts';
+import { reads } from './scenarios/e-reads.ts';
 
 export default defineLab({
   slug: 'paxos',
@@ -38,9 +38,9 @@ export default defineLab({
   ],
   parts: [
     { id: 'A', title: 'The acceptor', scenarios: acceptor },
-    { id: 'B', title: 'One value', needs: ['A'], scenarios: oneValue },
+    { id: 'B', title: 'One value', needs: ['A'], scenarios: singleDecree },
     { id: 'C', title: 'A log with a leader', needs: ['B'], scenarios: log },
     { id: 'D', title: 'Catching up and forgetting', needs: ['C'], scenarios: forgetting },
-    { id: 'E', title: 'Reads', needs: ['C'], scenarios: reading },
+    { id: 'E', title: 'Reads', needs: ['C'], scenarios: reads },
   ],
 });

@@ -1,5 +1,5 @@
-// Your Paxos, scenario by scenario, in an editor: grades work/paxos. The command: npx lab test
-// paxos
+// Your Paxos, scenario by scenario, in an editor: grades work/paxos.
+// The command: npx lab test paxos
 import { labAsTests } from 'faultlab/vitest';
 
 await labAsTests('paxos');

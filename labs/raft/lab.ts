@@ -10,7 +10,7 @@ import { election } from './scenarios/a-election.ts';
 import { replication } from './scenarios/b-replication.ts';
 import { persistence } from './scenarios/c-persistence.ts';
 import { snapshots } from './scenarios/d-snapshots.ts';
-import { extensions } from './scenarios/e-stability-and-reads.ts';
+import { stabilityAndReads } from './scenarios/e-stability-and-reads.ts';
 import { hunts } from './scenarios/h-random-faults.ts';
 
 export default defineLab({
@@ -34,6 +34,6 @@ export default defineLab({
     { id: 'B', title: 'Log replication', needs: ['A'], scenarios: replication },
     { id: 'C', title: 'Persistence', needs: ['B'], scenarios: persistence },
     { id: 'D', title: 'Snapshots', needs: ['C'], scenarios: snapshots },
-    { id: 'E', title: 'Stable leaders and reads', needs: ['B'], scenarios: extensions },
+    { id: 'E', title: 'Stable leaders and reads', needs: ['B'], scenarios: stabilityAndReads },
   ],
 });

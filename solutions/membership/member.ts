@@ -20,7 +20,7 @@ const ACK_MS_MAX = 1500;
 const JOIN_MS = 1000;
 /** k of the paper: the number of members that are asked to ping indirectly. */
 const HELPERS = 3;
-/** How long a suspect has to refute it. */
+/** How long a suspect has to refute the suspicion. */
 const SUSPECT_MS = 5000;
 /** A dead member is pinged once in this many periods. */
 const PING_DEAD_EVERY = 3;
@@ -29,7 +29,7 @@ interface Rpcs {
   ping(updates: readonly Update[]): readonly Update[];
   /** The paper's ping-req: whether the receiver gets an ack from `target`. */
   probe(args: { readonly target: NodeId }): Promise<boolean>;
-  /** All that a member knows, for one that has just started. */
+  /** Returns the whole membership list to a member that has just started. */
   join(args: null): readonly Update[];
 }
 
@@ -100,7 +100,7 @@ export default class Member implements MemberLike {
       await sleep(PERIOD_MS);
       const dead = this.#members.in('dead');
       const suspects = this.#members.in('suspect');
-      // It may be back, or was only cut off, and does not know that it was declared dead.
+      // A dead member may be back, or only cut off, without knowing that it was declared dead.
       if (period % PING_DEAD_EVERY === 0 && dead.length > 0) void this.#ping(oneOf(dead));
       else void this.#probe(this.#next());
       // A suspect learns of its suspicion this way, and its answer refutes it.
@@ -110,9 +110,9 @@ export default class Member implements MemberLike {
 
   /** Round-robin in a fresh random order, which bounds the time to detection (SWIM §4.3). */
   #next(): NodeId | undefined {
-    const there = this.#members.in('alive', 'suspect');
-    this.#round = this.#round.filter((member) => there.includes(member));
-    if (this.#round.length === 0) this.#round = shuffled(there);
+    const live = this.#members.in('alive', 'suspect');
+    this.#round = this.#round.filter((member) => live.includes(member));
+    if (this.#round.length === 0) this.#round = shuffled(live);
     return this.#round.pop();
   }
 

@@ -251,8 +251,8 @@ export default defineMutants([
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
     by: 'C1',
     common: true,
-    find: "const there = this.#members.in('alive', 'suspect');",
-    put: "const there = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
+    find: "const live = this.#members.in('alive', 'suspect');",
+    put: "const live = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
   }),
   member('leaves-before-others-know', {
     bug: 'The next ping would say that the member leaves, but the program is switched off before it.',

@@ -40,7 +40,7 @@ const variants: readonly Variant[] = [
   {
     name: 'random-targets',
     what: 'Whom to ping is drawn each time, not taken in turn.',
-    edit: [member('return this.#round.pop();', 'return shuffled(there)[0];')],
+    edit: [member('return this.#round.pop();', 'return shuffled(live)[0];')],
   },
   {
     name: 'quick-suspicion',

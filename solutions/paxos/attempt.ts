@@ -54,7 +54,7 @@ export class Attempt {
     return highest;
   }
 
-  /** Phase 2. True if the value is chosen; after false it may be, or not. */
+  /** Phase 2. True if the value is chosen; false leaves open whether it is. */
   async accept(slot: Slot, value: Value): Promise<boolean> {
     const args = { ballot: this.ballot, slot, value };
     const oks = await this.#quorum((to) => this.#node.call(to, 'accept', args, CALL));

@@ -8,7 +8,7 @@ import type { NodeId, WireMessage } from 'faultlab';
 export interface CausalEvent {
   readonly node: NodeId;
   readonly atMs: number;
-  readonly past: ReadonlyMap<NodeId, number>;
+  readonly vectorClock: ReadonlyMap<NodeId, number>;
 }
 
 type Vector = ReadonlyMap<NodeId, number>;
@@ -22,50 +22,49 @@ const isEnvelope = (message: WireMessage) =>
 
 export class Causality {
   readonly #clocks = new Map<NodeId, Vector>();
-  readonly #sent = new WeakMap<WireMessage, Vector>();
+  readonly #clocksAtSend = new WeakMap<WireMessage, Vector>();
   /** The sender's vector clock when each envelope was first sent. */
-  readonly #envelopes = new Map<string, Vector>();
+  readonly #envelopeClocks = new Map<string, Vector>();
   readonly #arrived = new Set<string>();
   readonly #lastInOrder = new Map<string, number>();
   /** For each node, the vector clock of the stamped message that is being delivered to it. */
-  readonly #arriving = new Map<NodeId, Vector>();
+  readonly #incomingClocks = new Map<NodeId, Vector>();
 
-  /** Whether a happened before b (Lamport 1978); never true of one and the same event. */
+  /** Whether `a` happened before `b` (Lamport 1978). No event happened before itself. */
   isBefore(a: CausalEvent, b: CausalEvent): boolean {
-    return a !== b && countOf(a.past, a.node) <= countOf(b.past, a.node);
+    return a !== b && countOf(a.vectorClock, a.node) <= countOf(b.vectorClock, a.node);
   }
 
-  /**
-   * Records an event. With `receives`, it is the receipt of the message that is being delivered.
-   */
+  /** Records an event. With `receives`, the event is the receipt of the current message. */
   record(node: NodeId, atMs: number, { receives = false, count = 1 } = {}): CausalEvent {
-    if (receives) this.#merge(node, this.#arriving.get(node) ?? EMPTY);
-    const past = new Map(this.#clocks.get(node) ?? EMPTY);
-    past.set(node, countOf(past, node) + count);
-    this.#clocks.set(node, past);
-    return { node, atMs, past };
+    if (receives) this.#merge(node, this.#incomingClocks.get(node) ?? EMPTY);
+    const vectorClock = new Map(this.#clocks.get(node) ?? EMPTY);
+    vectorClock.set(node, countOf(vectorClock, node) + count);
+    this.#clocks.set(node, vectorClock);
+    return { node, atMs, vectorClock };
   }
 
   onSend(message: WireMessage): void {
     const clock = this.#clocks.get(message.from) ?? EMPTY;
-    if (isStamped(message)) this.#sent.set(message, clock);
+    if (isStamped(message)) this.#clocksAtSend.set(message, clock);
     if (!isEnvelope(message)) return;
     const key = envelopeKey(message);
-    if (!this.#envelopes.has(key)) this.#envelopes.set(key, clock);
+    if (!this.#envelopeClocks.has(key)) this.#envelopeClocks.set(key, clock);
   }
 
   onDeliver(message: WireMessage): void {
-    if (isStamped(message)) this.#arriving.set(message.to, this.#sent.get(message) ?? EMPTY);
-    if (isEnvelope(message)) this.#arriveInOrder(message);
+    if (isStamped(message))
+      this.#incomingClocks.set(message.to, this.#clocksAtSend.get(message) ?? EMPTY);
+    if (isEnvelope(message)) this.#deliverInOrder(message);
   }
 
-  /** Mirrors a link: it passes on each message once, after all that were sent before it. */
-  #arriveInOrder(message: WireMessage): void {
+  /** Mirrors `ReliableLink`, which delivers each message once, in the order of sending. */
+  #deliverInOrder(message: WireMessage): void {
     const link = `${message.from} ${message.to}`;
     this.#arrived.add(envelopeKey(message));
     let next = (this.#lastInOrder.get(link) ?? 0) + 1;
     for (; this.#arrived.has(`${link} ${next}`); next++) {
-      this.#merge(message.to, this.#envelopes.get(`${link} ${next}`) ?? EMPTY);
+      this.#merge(message.to, this.#envelopeClocks.get(`${link} ${next}`) ?? EMPTY);
       this.#lastInOrder.set(link, next);
     }
   }

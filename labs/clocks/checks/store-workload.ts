@@ -11,7 +11,7 @@ import type { ClocksCluster } from './types.ts';
 /** The key that lives on a node: `k2` on `t2`. */
 export const keyOn = (node: NodeId) => node.replace(/^t/, 'k');
 
-/** How much longer a wait may take than the interval of the clock is wide. */
+/** The time by which a commit wait may exceed the width of the clock's uncertainty interval. */
 export const SLACK_MS = 10;
 
 interface ClockState {
@@ -25,10 +25,10 @@ export class StoreWorkload {
   readonly #cluster: Cluster;
   readonly #clocks = new Map<NodeId, ClockState>();
   readonly #pending = new Map<string, number>();
-  #values = 0;
-  #calls = 0;
-  /** Calls that have been answered. */
-  answered = 0;
+  #valueCount = 0;
+  #callCount = 0;
+  /** The number of calls that have been answered. */
+  answeredCount = 0;
 
   constructor(cluster: ClocksCluster) {
     this.#cluster = cluster;
@@ -43,7 +43,7 @@ export class StoreWorkload {
     return offsetMs + (rate - 1) * (this.#cluster.nowMs - sinceMs);
   }
 
-  /** The clock runs at this speed from now on: at most 200 ppm off. */
+  /** Sets the rate of a node's clock. The rate must be within 200 ppm of 1. */
   drift(node: NodeId, rate: number): void {
     const offsetMs = this.#offset(node);
     this.#clocks.set(node, { offsetMs, sinceMs: this.#cluster.nowMs, rate });
@@ -64,9 +64,13 @@ export class StoreWorkload {
 
   /** Sets the clocks as far apart as allowed: one ahead, one behind, one exact. */
   spreadClocks(uncertaintyMs: number): void {
-    const share = this.#cluster.draw.shuffle([1, -1, 0]);
+    const directions = this.#cluster.draw.shuffle([1, -1, 0]);
     this.#cluster.nodes.forEach((node, i) => {
-      this.synchronise(node, uncertaintyMs * (share[i % share.length] ?? 0), uncertaintyMs);
+      this.synchronise(
+        node,
+        uncertaintyMs * (directions[i % directions.length] ?? 0),
+        uncertaintyMs,
+      );
     });
   }
 
@@ -74,14 +78,14 @@ export class StoreWorkload {
     return this.#cluster.invoke(node, 'now') as Interval;
   }
 
-  /** Commits a new value; `then` runs at the very instant of the answer. */
-  commit(node: NodeId, key: string, then: (at: number) => void = () => {}): void {
-    const value = `v${++this.#values}`;
-    this.#call(node, 'commit', [key, value], (at) => then(at as number));
+  /** Commits a new value. `onDone` runs at the simulated time at which the commit resolves. */
+  commit(node: NodeId, key: string, onDone: (at: number) => void = () => {}): void {
+    const value = `v${++this.#valueCount}`;
+    this.#call(node, 'commit', [key, value], (at) => onDone(at as number));
   }
 
-  read(node: NodeId, key: string, then: (version: Version | null) => void = () => {}): void {
-    this.#call(node, 'read', [key], (version) => then(version as Version | null));
+  read(node: NodeId, key: string, onDone: (version: Version | null) => void = () => {}): void {
+    this.#call(node, 'read', [key], (version) => onDone(version as Version | null));
   }
 
   readAt(node: NodeId, key: string, at: number): void {
@@ -92,13 +96,13 @@ export class StoreWorkload {
     node: NodeId,
     method: string,
     args: readonly unknown[],
-    then: (value: unknown) => void,
+    onDone: (value: unknown) => void,
   ): void {
     if (this.#cluster.isPaused(node)) {
-      this.#cluster.after(20, () => this.#call(node, method, args, then));
+      this.#cluster.after(20, () => this.#call(node, method, args, onDone));
       return;
     }
-    const call = `call ${++this.#calls}, ${method} ${args.join(' ')} on ${node}`;
+    const call = `call ${++this.#callCount}, ${method} ${args.join(' ')} on ${node}`;
     this.#pending.set(call, this.#cluster.nowMs);
     this.#cluster.request(node, method, args, (outcome) => {
       if (!outcome.ok) {
@@ -111,44 +115,44 @@ export class StoreWorkload {
       }
       this.#cluster.after(0, () => {
         this.#pending.delete(call);
-        this.answered++;
-        then(outcome.value);
+        this.answeredCount++;
+        onDone(outcome.value);
       });
     });
   }
 
   /**
-   * One commit after another, each on a random node, begun when the last one was answered; with
-   * `reads`, each is read before the next one begins.
+   * Makes `length` commits in sequence, each on a random node. With `reads`, each value is read
+   * back before the next commit begins.
    */
-  chain(length: number, { reads = false } = {}): void {
-    const next = (left: number) => {
-      if (left === 0) return;
+  commitSequentially(length: number, { reads = false } = {}): void {
+    const next = (remaining: number) => {
+      if (remaining === 0) return;
       const node = this.#cluster.draw.pick(this.#cluster.nodes);
-      const then = () => next(left - 1);
-      this.commit(node, keyOn(node), reads ? () => this.read(node, keyOn(node), then) : then);
+      const onDone = () => next(remaining - 1);
+      this.commit(node, keyOn(node), reads ? () => this.read(node, keyOn(node), onDone) : onDone);
     };
     next(length);
   }
 
-  /** All open calls are answered within this time. */
-  expectAnswers(withinMs: number, why: string): void {
+  /** Fails the run unless all pending calls are answered within `withinMs`. */
+  expectAnswers(withinMs: number, reason: string): void {
     if (this.#cluster.runUntil(() => this.#pending.size === 0, withinMs)) return;
     const [[call, sinceMs] = ['', 0]] = this.#pending;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'needless-wait',
       rule: 'A call waits as long as it must, and no longer (handout, The contract)',
-      evidence: `${call}, made at ${formatSeconds(sinceMs)}, was not answered by ${formatSeconds(this.#cluster.nowMs)}: ${why}`,
+      evidence: `${call}, made at ${formatSeconds(sinceMs)}, was not answered by ${formatSeconds(this.#cluster.nowMs)}: ${reason}`,
       lookAt: 'for which reading of which clock does this call wait?',
     });
   }
 
-  /** Commits that are made now, all at once, take as long as the interval of the clock is wide. */
+  /** Starts `count` concurrent commits, which must finish in about one uncertainty interval. */
   expectQuickCommits(node: NodeId, count: number): void {
     const { earliestMs, latestMs } = this.now(node);
     const widthMs = latestMs - earliestMs;
-    // Two keys of one node: their commits share its clock, and no timestamp.
+    // Commits to two keys of one node share a clock, but must still get distinct timestamps.
     const keys = [keyOn(node), `${keyOn(node)}b`];
     for (let i = 0; i < count; i++) this.commit(node, keys[i % 2] as string);
     const others = count === 1 ? '' : `, and 1 ms more for each of ${count} commits at once`;

@@ -9,8 +9,7 @@ import type { StampedEvent } from '../contract.ts';
 import { messagesCarrying, recentMessagesOf } from '../feedback/link-messages.ts';
 import type { ClocksCluster } from './types.ts';
 
-// ── Clock programs
-// ────────────────────────────────────────────────────────────────────────────────
+// ── Clock programs ───────────────────────────────────────────────────────────────────────────────
 
 /** The events that the programs have reported, without those that were refused. */
 export function eventsOf(cluster: ClocksCluster): StampedEvent<unknown>[] {
@@ -44,7 +43,7 @@ export const eventActions = {
     void cluster.invoke(from, 'send', to),
 } satisfies Actions;
 
-/** What nodes do in a random plan: a local event, or a message to another node. */
+/** Draws the steps of a random plan. Each is a local event or a message to another node. */
 export function drawEvents(draw: Draw, nodes: readonly NodeId[], count: number) {
   let atMs = 10;
   return Array.from({ length: count }, (): StepOf<typeof eventActions> => {
@@ -62,7 +61,7 @@ export function drainMessages(cluster: ClocksCluster): void {
   cluster.sometimes('a message has arrived', hasArrived);
 }
 
-/** A network that loses, copies, and delays so that messages overtake each other. */
+/** Draws a network profile that drops, duplicates and reorders messages. */
 export const drawNetwork = (draw: Draw): StepOf => ({
   atMs: 0,
   do: 'network',
@@ -75,12 +74,12 @@ export const drawNetwork = (draw: Draw): StepOf => ({
 });
 
 /** A plan action that pauses a node for `ms`. */
-export function silence(cluster: ClocksCluster, { node, ms }: { node: NodeId; ms: number }): void {
+export function pauseFor(cluster: ClocksCluster, { node, ms }: { node: NodeId; ms: number }): void {
   cluster.pause(node);
   cluster.after(ms, () => cluster.resume(node));
 }
 
-/** From now on every message on this link takes just that long. */
+/** Gives a link a fixed latency of `ms`. */
 export function slowLink(cluster: ClocksCluster, from: NodeId, to: NodeId, ms: number): void {
   cluster.network({ minMs: ms, typicalMs: ms, tailChance: 0 }, { from, to });
 }
@@ -90,8 +89,7 @@ export function restoreLink(cluster: ClocksCluster, from: NodeId, to: NodeId): v
   cluster.network({ minMs: 1, typicalMs: 3 }, { from, to });
 }
 
-// ── The mutex
-// ─────────────────────────────────────────────────────────────────────────────────────
+// ── The mutex ────────────────────────────────────────────────────────────────────────────────────
 
 const CONTENDED_HOLD_MS = 10;
 
@@ -110,7 +108,7 @@ export class MutexWorkload {
     });
   }
 
-  get total(): number {
+  get totalTurns(): number {
     return [...this.turns.values()].reduce((a, b) => a + b, 0);
   }
 
@@ -121,7 +119,7 @@ export class MutexWorkload {
   }
 
   /** Does nothing if the node is paused, or already waits for the mutex or holds it. */
-  acquire(node: NodeId, then: () => void = () => {}): void {
+  acquire(node: NodeId, onDone: () => void = () => {}): void {
     if (this.#cluster.isPaused(node)) return;
     if (this.#waiting.has(node) || this.holder === node) return;
     this.#cluster.request(node, 'acquire', [], (outcome) => {
@@ -131,7 +129,7 @@ export class MutexWorkload {
         rule: 'acquire resolves; it never rejects (contract, MutexLike)',
         evidence: `acquire of ${node} was rejected with ${outcome.ok ? '' : `${outcome.error}${outcome.where}`}`,
       });
-      this.#cluster.after(0, then);
+      this.#cluster.after(0, onDone);
     });
   }
 
@@ -141,11 +139,11 @@ export class MutexWorkload {
   }
 
   /** Requests the mutex now, and releases it `holdMs` after it is granted. */
-  takeTurn(node: NodeId, holdMs: number, then: () => void = () => {}): void {
+  takeTurn(node: NodeId, holdMs: number, onDone: () => void = () => {}): void {
     this.acquire(node, () => {
       this.#cluster.after(holdMs, () => {
         this.release(node);
-        this.#cluster.after(0, then);
+        this.#cluster.after(0, onDone);
       });
     });
   }
@@ -165,20 +163,23 @@ export class MutexWorkload {
     this.expectAllGranted(5000);
   }
 
-  /** Runs until everybody who waits has had a turn, and nobody holds. */
+  /** Runs until every waiting node has had its turn and the mutex is free. */
   expectAllGranted(withinMs: number): void {
     const { nowMs } = this.#cluster;
-    const isQuiet = () => this.#waiting.size === 0 && this.holder === undefined;
-    this.#cluster.sometimes('a node has had a turn or waits', this.total + this.#waiting.size > 0);
-    if (this.#cluster.runUntil(isQuiet, withinMs)) return;
-    const open = [...this.#waiting].map(
+    const isIdle = () => this.#waiting.size === 0 && this.holder === undefined;
+    this.#cluster.sometimes(
+      'a node has had a turn or waits',
+      this.totalTurns + this.#waiting.size > 0,
+    );
+    if (this.#cluster.runUntil(isIdle, withinMs)) return;
+    const waiters = [...this.#waiting].map(
       ([node, sinceMs]) => `${node} since ${formatSeconds(sinceMs)}`,
     );
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'mutex-stuck',
       rule: 'If every holder releases it, every request is granted (Lamport 1978, condition III)',
-      evidence: `waiting at ${formatSeconds(nowMs + withinMs)}: ${open.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
+      evidence: `waiting at ${formatSeconds(nowMs + withinMs)}: ${waiters.join(', ') || 'none'}; holder: ${this.holder ?? 'none'}`,
       lookAt: 'what is this node waiting for, who has to send it, and when does that node do so?',
       picture: recentMessagesOf(this.#cluster, [...this.#waiting.keys()][0]),
     });
@@ -189,12 +190,11 @@ export function mutexWorkload(cluster: ClocksCluster): MutexWorkload {
   return cluster.state('contenders', () => new MutexWorkload(cluster));
 }
 
-// ── Broadcasts
-// ────────────────────────────────────────────────────────────────────────────────────
+// ── Broadcasts ───────────────────────────────────────────────────────────────────────────────────
 
 export class BroadcastWorkload {
   readonly #cluster: ClocksCluster;
-  /** By node, in the order of delivery. */
+  /** The messages that each node has delivered, in the order of delivery. */
   readonly #delivered = new Map<NodeId, string[]>();
   readonly #sent: { readonly text: string; readonly node: NodeId; readonly atMs: number }[] = [];
   /** What a node broadcasts once it has delivered a message, keyed by node and message. */
@@ -222,7 +222,7 @@ export class BroadcastWorkload {
   broadcast(node: NodeId, text: string): void {
     if (this.#cluster.isPaused(node)) return;
     this.#cluster.invoke(node, 'broadcast', text);
-    this.#cluster.expect(this.has(node, text), {
+    this.#cluster.expect(this.hasDelivered(node, text), {
       kind: 'contract',
       ruleId: 'not-delivered-here',
       rule: 'A broadcast is delivered here before it returns (contract, CausalBroadcastLike)',
@@ -232,24 +232,29 @@ export class BroadcastWorkload {
   }
 
   /** As soon as `node` has delivered `text`, it broadcasts `answer`. */
-  answer(node: NodeId, text: string, answer: string): void {
+  answerOnDelivery(node: NodeId, text: string, answer: string): void {
     this.#answers.set(`${node} ${text}`, answer);
   }
 
-  has(node: NodeId, text: string): boolean {
+  hasDelivered(node: NodeId, text: string): boolean {
     return this.#delivered.get(node)?.includes(text) ?? false;
   }
 
   /** These nodes must deliver `text` in time, even though other messages are still in flight. */
-  expectSoon(text: string, nodes: readonly NodeId[], withinMs: number, why: string): void {
-    const isThere = () => nodes.every((node) => this.has(node, text));
-    if (this.#cluster.runUntil(isThere, withinMs)) return;
-    const missing = nodes.filter((node) => !this.has(node, text));
+  expectDeliveredWithin(
+    text: string,
+    nodes: readonly NodeId[],
+    withinMs: number,
+    reason: string,
+  ): void {
+    const isDelivered = () => nodes.every((node) => this.hasDelivered(node, text));
+    if (this.#cluster.runUntil(isDelivered, withinMs)) return;
+    const missing = nodes.filter((node) => !this.hasDelivered(node, text));
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'needless-wait',
       rule: 'A message waits for nothing but what it depends on (contract, CausalBroadcastLike)',
-      evidence: `"${text}" was not delivered by ${missing.join(', ')} within ${withinMs} ms; ${why}`,
+      evidence: `"${text}" was not delivered by ${missing.join(', ')} within ${withinMs} ms; ${reason}`,
       lookAt: 'for which messages does this one wait, and had its sender delivered them?',
       picture: messagesCarrying(this.#cluster, missing[0] as NodeId, text),
     });
@@ -257,12 +262,13 @@ export class BroadcastWorkload {
 
   /** Every node must deliver every broadcast in time. */
   expectAllDelivered(withinMs: number): void {
-    const isMissing = (node: NodeId) => this.#sent.find(({ text }) => !this.has(node, text));
+    const firstUndelivered = (node: NodeId) =>
+      this.#sent.find(({ text }) => !this.hasDelivered(node, text));
     const isDone = () =>
-      this.#answers.size === 0 && this.#cluster.nodes.every((node) => !isMissing(node));
+      this.#answers.size === 0 && this.#cluster.nodes.every((node) => !firstUndelivered(node));
     if (this.#cluster.runUntil(isDone, withinMs)) return;
-    const node = this.#cluster.nodes.find(isMissing) as NodeId;
-    const message = isMissing(node);
+    const node = this.#cluster.nodes.find(firstUndelivered) as NodeId;
+    const message = firstUndelivered(node);
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'not-delivered',

@@ -11,20 +11,23 @@ const formatPayload = ({ args }: Exchange) => formatValue((args as { message: un
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (!['mutual-exclusion', 'request-order'].includes(finding.ruleId)) return undefined;
   const [rival, node] = about.nodes as [NodeId, NodeId];
-  const requestedMs = (who: NodeId) =>
-    trace.findLast((item) => item.node === who && item.facts.emitted?.name === 'wants')?.atMs ?? 0;
+  const requestedMs = (requester: NodeId) =>
+    trace.findLast((item) => item.node === requester && item.facts.emitted?.name === 'wants')
+      ?.atMs ?? 0;
   const links = firstCopies(exchangesOf(trace, (method) => method === 'link'));
-  const requestsOf = (who: NodeId) =>
-    links.filter(({ from, atMs }) => from === who && atMs === requestedMs(who));
-  const isSince = between(requestedMs(node));
-  const heard = links.filter(({ to, arrivedMs }) => to === node && arrivedMs !== undefined);
-  const lastOfEach = new Map(heard.map((item) => [item.from, item]));
+  const requestsOf = (requester: NodeId) =>
+    links.filter(({ from, atMs }) => from === requester && atMs === requestedMs(requester));
+  const isSinceRequest = between(requestedMs(node));
+  const received = links.filter(({ to, arrivedMs }) => to === node && arrivedMs !== undefined);
+  const lastOfEach = new Map(received.map((item) => [item.from, item]));
   const peers = [...new Set(trace.flatMap((item) => item.node ?? []))].filter(
     (item) => item !== node,
   );
-  const silent = peers.filter((peer) => !heard.some((item) => item.from === peer && isSince(item)));
+  const silentPeers = peers.filter(
+    (peer) => !received.some((item) => item.from === peer && isSinceRequest(item)),
+  );
   const arrivals = [
-    ...heard.filter((item) => item.from === rival).slice(-3),
+    ...received.filter((item) => item.from === rival).slice(-3),
     ...lastOfEach.values(),
   ];
   return {
@@ -35,26 +38,26 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
       ...[...new Set(arrivals)].map(describeArrival),
     ],
     lookAt:
-      silent.length > 0
-        ? `${node} has heard nothing from ${silent.join(', ')} that was sent since it asked: from whom must it have heard before it enters, and what?`
+      silentPeers.length > 0
+        ? `${node} has heard nothing from ${silentPeers.join(', ')} that was sent since it asked: from whom must it have heard before it enters, and what?`
         : `${node} has heard from all: which times do the two requests have, where do these come from, and how does each node order them?`,
   };
 }
 
 /** Keeps one copy of each retransmitted envelope, with its earliest arrival. */
 function firstCopies(exchanges: readonly Exchange[]): Exchange[] {
-  const firsts = new Map<string, Exchange>();
+  const firstCopyByKey = new Map<string, Exchange>();
   for (const item of exchanges) {
     const key = `${item.from} ${item.to} ${(item.args as { number: number }).number}`;
-    const first = firsts.get(key) ?? { ...item };
+    const first = firstCopyByKey.get(key) ?? { ...item };
     if ((item.arrivedMs ?? Infinity) < (first.arrivedMs ?? Infinity))
       first.arrivedMs = item.arrivedMs as number;
-    firsts.set(key, first);
+    firstCopyByKey.set(key, first);
   }
-  return [...firsts.values()];
+  return [...firstCopyByKey.values()];
 }
 
-/** The same message to several nodes is one row. */
+/** Describes sent messages, with one row for a message that went to several nodes. */
 function describeSends(sent: readonly Exchange[]): TimelineEntry[] {
   return [...new Set(sent.map(formatPayload))].map((text) => {
     const same = sent.filter((item) => formatPayload(item) === text);

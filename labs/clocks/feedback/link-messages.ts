@@ -3,11 +3,11 @@ import type { InvariantContext, NodeId } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
 
 const messageIn = (envelope: unknown) => (envelope as { message: unknown }).message;
-const ON_LINKS = { gist: messageIn, isOneWay: true };
+const LINK_CALL_OPTIONS = { gist: messageIn, isOneWay: true };
 
 export const recentMessagesOf = (run: InvariantContext, node: NodeId | undefined): string[] =>
   lastCalls(run, {
-    ...ON_LINKS,
+    ...LINK_CALL_OPTIONS,
     title: `from and to ${node ?? 'those who wait'}, as they were sent`,
     pick: ({ from, to }) => from === node || to === node,
     rowsMax: 8,
@@ -20,7 +20,7 @@ export const messagesCarrying = (
   text: string | undefined,
 ): string[] =>
   lastCalls(run, {
-    ...ON_LINKS,
+    ...LINK_CALL_OPTIONS,
     title: `to ${node} with this text`,
     pick: ({ to, args }) => to === node && JSON.stringify(args).includes(`"${text}"`),
     rowsMax: 2,

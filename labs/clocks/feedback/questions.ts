@@ -25,14 +25,14 @@ const stampedEventOf = <Stamp>(event: RunEvent) => valueIn<StampedEvent<Stamp>>(
 /** Asks the student to compare two vector stamps, without looking at any message. */
 const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
   const events = run.events.filter(isEmitted('happened'));
-  const found = events.flatMap((target) => {
+  const candidates = events.flatMap((target) => {
     const others = events.filter((e) => e.node !== target.node);
     const concurrent = others.filter((e) => run.order(e, target) === 'concurrent');
     const before = others.filter((e) => run.order(e, target) === 'before');
     const early = concurrent.filter(({ number }) => number < (before.at(-1)?.number ?? 0));
     return early.length === 0 || before.length < 3 ? [] : [{ target, before, early }];
   });
-  const last = found.at(-1);
+  const last = candidates.at(-1);
   if (last === undefined) return undefined;
   const { target, before, early } = last;
   const concurrent = early.at(-1) as RunEvent;
@@ -48,32 +48,32 @@ const concurrentQuestion: QuestionMaker = question('concurrent', (run) => {
   };
 });
 
-/** A message that came too early: how long did it wait? */
+/** Asks how long a message that arrived before its dependencies was held back. */
 const holdBackQuestion: QuestionMaker = question('waited', (run) => {
-  const found = run.events.filter(isEmitted('delivers')).flatMap((delivers) => {
-    const { text, from } = valueIn<{ text: string; from: string }>(delivers);
-    const arrives = run.all('deliver', delivers.node).find(({ facts: { wire } }) => {
+  const candidates = run.events.filter(isEmitted('delivers')).flatMap((delivery) => {
+    const { text, from } = valueIn<{ text: string; from: string }>(delivery);
+    const arrival = run.all('deliver', delivery.node).find(({ facts: { wire } }) => {
       const isRequest = wire?.kind === 'request' && wire.from === from;
       return isRequest && JSON.stringify(wire.body).includes(JSON.stringify(text));
     });
-    const waitedMs = delivers.atMs - (arrives?.atMs ?? delivers.atMs);
-    return arrives === undefined || waitedMs < 50 ? [] : [{ delivers, arrives, waitedMs }];
+    const waitedMs = delivery.atMs - (arrival?.atMs ?? delivery.atMs);
+    return arrival === undefined || waitedMs < 50 ? [] : [{ delivery, arrival, waitedMs }];
   });
-  if (found.length < 2) return undefined;
-  const { delivers, arrives, waitedMs } = run.draw('waited').pick(found);
-  const cause = run.causeOf(delivers);
+  if (candidates.length < 2) return undefined;
+  const { delivery, arrival, waitedMs } = run.draw('waited').pick(candidates);
+  const cause = run.causeOf(delivery);
   return {
-    text: `${citeEvent(delivers)}. For how many milliseconds had this message been on ${delivers.node} by then?`,
-    fact: `It came with #${arrives.number} (${seconds(arrives.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${citeEvent(cause)}`}.`,
-    about: [arrives, delivers],
+    text: `${citeEvent(delivery)}. For how many milliseconds had this message been on ${delivery.node} by then?`,
+    fact: `It came with #${arrival.number} (${seconds(arrival.atMs)}), and waited ${waitedMs.toFixed(0)} ms${cause === undefined ? '' : `, until ${citeEvent(cause)}`}.`,
+    about: [arrival, delivery],
     answer: { number: Math.round(waitedMs), tolerance: 3, unit: 'ms' },
   };
 });
 
-/** The wall clock that a hybrid stamp shows is often that of another node. */
+/** Asks whose wall clock a hybrid stamp shows. It is often that of another node. */
 const clockSourceQuestion: QuestionMaker = question('whose-clock', (run) => {
   const events = run.events.filter(isEmitted('happened'));
-  const found = events.flatMap((event) => {
+  const candidates = events.flatMap((event) => {
     const { stamp, wallMs } = stampedEventOf<HlcTimestamp>(event);
     if (stamp.wallMs === wallMs) return [];
     const source = events.find(
@@ -81,7 +81,7 @@ const clockSourceQuestion: QuestionMaker = question('whose-clock', (run) => {
     );
     return source === undefined || source.node === event.node ? [] : [{ event, source }];
   });
-  const last = found.at(-1);
+  const last = candidates.at(-1);
   if (last === undefined) return undefined;
   const { event, source } = last;
   const { id, stamp, wallMs } = stampedEventOf<HlcTimestamp>(event);
@@ -116,13 +116,13 @@ interface Commit {
   readonly value: string;
 }
 
-/** The wait allows for the worst that two clocks can be; it is seldom needed in full. */
+/** Asks how much of a commit wait was unnecessary. The wait assumes the worst clock skew. */
 const spareWaitQuestion: QuestionMaker = question('spare', (run) => {
   const rows = commitsInARow(run).flatMap(({ first, second }) => {
     const waitMs = first.done.atMs - first.begins.atMs;
     const spareMs = second.at - first.at;
-    // An answer cannot come before its commit began: where all of the wait was spare, nothing is
-    // asked.
+    // Commits whose whole wait was unnecessary are skipped, because an answer cannot come before
+    // its commit began.
     return spareMs >= 5 && spareMs <= waitMs - 5 ? [{ first, second, waitMs, spareMs }] : [];
   });
   if (rows.length === 0) return undefined;

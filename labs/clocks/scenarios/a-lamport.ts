@@ -9,7 +9,7 @@ import {
   type StepOf,
 } from 'faultlab';
 import type { ClockEvent } from '../checks/invariants/clock-events.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -18,9 +18,9 @@ import {
   eventActions,
   eventsOf,
   mutexWorkload,
+  pauseFor,
   restoreLink,
   send,
-  silence,
   slowLink,
   tick,
   tickAll,
@@ -38,7 +38,7 @@ const drawJumps = (draw: Draw, nodes: readonly NodeId[]): StepOf[] =>
 const actions = {
   turn: (cluster, { node, holdMs }: { node: NodeId; holdMs: number }) =>
     mutexWorkload(cluster).takeTurn(node, holdMs),
-  silence,
+  silence: pauseFor,
 } satisfies Actions;
 
 export const lamport: readonly Scenario<ClocksContract>[] = [
@@ -47,17 +47,17 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'what happened before has the smaller time, on one node and over messages',
     points: 4,
     nodes: { l: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a node do with its clock at an event, and with the stamp of a message?',
     run(cluster) {
       const events = eventsOf(cluster);
       const { l1, l2, l3 } = cluster.ids;
       tick(cluster, l1, 3);
-      send(cluster, l1, l2); // l2 is behind, and learns
+      send(cluster, l1, l2); // l2 is behind, and must catch up
       tick(cluster, l2);
       send(cluster, l2, l3);
       tick(cluster, l3, 10);
-      send(cluster, l1, l3); // l3 is ahead, and stays so
+      send(cluster, l1, l3); // l3 is ahead, and must not go back
       tick(cluster, l3);
       send(cluster, l3, l1);
       tick(cluster, l1);
@@ -105,11 +105,11 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'nodes take turns, one at a time, with three messages per turn to each other node',
     points: 4,
     nodes: { m: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must a node have heard, from whom, before it enters?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
-      // A node that has had many turns is far ahead of those that only listened.
+      // After many turns, a node's clock is far ahead of those of nodes that only replied.
       const { m1 } = cluster.ids;
       for (const node of [m1, m1, m1, m1, ...cluster.nodes]) {
         mutex.contend([node], { withinMs: 1000 });
@@ -118,11 +118,11 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
         mutex.contend(cluster.nodes, { withinMs: 1000 });
       }
       const others = cluster.nodes.length - 1;
-      const perTurn = cluster.count('requests', 'link') / mutex.total / others;
+      const perTurn = cluster.count('requests', 'link') / mutex.totalTurns / others;
       cluster.expect(perTurn <= 4, {
         ruleId: 'too-many-messages',
         rule: 'A turn costs at most four messages to each other node, on average (handout, The contract)',
-        evidence: `${cluster.count('requests', 'link')} messages were sent for ${mutex.total} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
+        evidence: `${cluster.count('requests', 'link')} messages were sent for ${mutex.totalTurns} turns of ${cluster.nodes.length} nodes: ${perTurn.toFixed(1)} per turn to each other node`,
         lookAt: 'which of these messages does anybody wait for?',
       });
       cluster.reportMetric(`${perTurn.toFixed(1)} messages per turn to each other node`);
@@ -134,7 +134,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       'a node that knows of an earlier request is granted its own after it, whatever the wall clocks say',
     points: 4,
     nodes: { m: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a node that gets two requests know which was made first?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
@@ -147,7 +147,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       cluster.jumpClock(second, -60_000);
       mutex.acquire(third);
       cluster.runUntil(() => mutex.holder === third, 1000);
-      // What first sends to third takes long; second hears of the request at once, and then asks.
+      // The request of `first` reaches `third` late. `second` gets it at once, and then requests.
       slowLink(cluster, first, third, 300);
       mutex.takeTurn(first, 20);
       cluster.run(60);
@@ -155,7 +155,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       cluster.run(60);
       mutex.release(third);
       mutex.expectAllGranted(5000);
-      cluster.sometimes('all three have had a turn', mutex.total === 3);
+      cluster.sometimes('all three have had a turn', mutex.totalTurns === 3);
     },
   },
   {
@@ -183,7 +183,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
           restoreLink(cluster, from, to);
         }
       }
-      cluster.sometimes('all have had their turns', mutex.total === 24);
+      cluster.sometimes('all have had their turns', mutex.totalTurns === 24);
     },
   },
   {
@@ -191,7 +191,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'when requests are made at the same instant, all nodes agree which comes first',
     points: 2,
     nodes: { m: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what decides between two requests with the same time?',
     run(cluster) {
       cluster.network({ minMs: 5, typicalMs: 5, tailChance: 0 });
@@ -207,7 +207,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
     title: 'a silent node has not agreed; when it is back, every node gets a turn',
     points: 2,
     nodes: { m: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what may a node conclude when another one says nothing?',
     run(cluster) {
       const mutex = mutexWorkload(cluster);
@@ -215,7 +215,7 @@ export const lamport: readonly Scenario<ClocksContract>[] = [
       mutex.takeTurn(silent, 100);
       cluster.runUntil(() => mutex.holder === silent, 1000);
       mutex.contendDuringPause(silent, others, 8000);
-      // Once more, with a silent node that wants nothing itself.
+      // Repeat this with a paused node that has no request of its own.
       mutex.contendDuringPause(silent, others, 3000);
       cluster.sometimes('everybody has had a turn', mutex.turns.size === 4);
     },

@@ -8,7 +8,7 @@ import {
   type Scenario,
   type StepOf,
 } from 'faultlab';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   broadcastWorkload,
@@ -17,9 +17,9 @@ import {
   drawNetwork,
   eventActions,
   eventsOf,
+  pauseFor,
   restoreLink,
   send,
-  silence,
   slowLink,
   tick,
   tickAll,
@@ -54,7 +54,7 @@ function delayQuestions(cluster: ClocksCluster) {
 const actions = {
   say: (cluster, { node, text }: { node: NodeId; text: string }) =>
     broadcastWorkload(cluster).broadcast(node, text),
-  silence,
+  silence: pauseFor,
 } satisfies Actions;
 
 export const vector: readonly Scenario<ClocksContract>[] = [
@@ -63,7 +63,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'before, after or concurrent: every pair is classified, and a stamp never changes',
     points: 4,
     nodes: { v: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which events of which nodes does a stamp know of?',
     run(cluster) {
       const events = eventsOf(cluster);
@@ -119,7 +119,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'every node gets each message once, even a silent node when it is back',
     points: 3,
     nodes: { b: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what happens to a message that arrives and does not fit yet?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
@@ -139,19 +139,19 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'nobody sees an answer before the question',
     points: 4,
     nodes: { b: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what had the sender seen, and how does this node know?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
       const { asker, responder } = delayQuestions(cluster);
       // The words do not reveal which of them is the answer.
       const [question, answer, thanks] = randomTexts(cluster, 3) as [string, string, string];
-      broadcasts.answer(responder, question, answer);
-      broadcasts.answer(asker, answer, thanks);
+      broadcasts.answerOnDelivery(responder, question, answer);
+      broadcasts.answerOnDelivery(asker, answer, thanks);
       cluster.note(`${asker} asks "${question}", ${responder} answers "${answer}"`);
       broadcasts.broadcast(asker, question);
       broadcasts.expectAllDelivered(5000);
-      cluster.sometimes('the answer was broadcast', broadcasts.has(responder, thanks));
+      cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(responder, thanks));
     },
   },
   {
@@ -159,7 +159,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'a message does not wait for a late one on which it does not depend',
     points: 4,
     nodes: { b: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'for which messages does this one wait, and had its sender delivered them?',
     run: runIndependentMessages,
   },
@@ -168,7 +168,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'a chain of answers that arrives backwards is delivered forwards',
     points: 2,
     nodes: { b: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'when a message is delivered, which others may be ready now?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
@@ -178,12 +178,15 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       chain.forEach((node, i) => {
         const ms = 1000 - 240 * i;
         slowLink(cluster, node, last, ms);
-        if (i > 0) broadcasts.answer(node, words[i - 1] as string, words[i] as string);
+        if (i > 0) broadcasts.answerOnDelivery(node, words[i - 1] as string, words[i] as string);
       });
       cluster.note(`each node answers the one before: ${words.join(', ')}`);
       broadcasts.broadcast(chain[0] as NodeId, words[0] as string);
       broadcasts.expectAllDelivered(5000);
-      cluster.sometimes('the chain is complete', broadcasts.has(last, words.at(-1) as string));
+      cluster.sometimes(
+        'the chain is complete',
+        broadcasts.hasDelivered(last, words.at(-1) as string),
+      );
     },
   },
   {
@@ -216,7 +219,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
     title: 'an answer that is given while the question is being delivered comes after it',
     points: 1,
     nodes: { b: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what has this node delivered while its `deliver` is running?',
     run(cluster) {
       const broadcasts = broadcastWorkload(cluster);
@@ -225,7 +228,7 @@ export const vector: readonly Scenario<ClocksContract>[] = [
       cluster.invoke(responder, 'answerAtOnce', question, answer);
       broadcasts.broadcast(asker, question);
       broadcasts.expectAllDelivered(5000);
-      cluster.sometimes('the answer was broadcast', broadcasts.has(observer, answer));
+      cluster.sometimes('the answer was broadcast', broadcasts.hasDelivered(observer, answer));
     },
   },
 ];
@@ -256,7 +259,7 @@ function runIndependentMessages(cluster: ClocksCluster): void {
   broadcasts.broadcast(n1, late);
   cluster.run(50);
   broadcasts.broadcast(n2, unrelated);
-  broadcasts.expectSoon(
+  broadcasts.expectDeliveredWithin(
     unrelated,
     cluster.nodes,
     200,
@@ -266,7 +269,7 @@ function runIndependentMessages(cluster: ClocksCluster): void {
   broadcasts.broadcast(n4, answer);
   cluster.run(50);
   broadcasts.broadcast(n2, other);
-  const why = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
-  broadcasts.expectSoon(other, cluster.nodes, 200, why);
+  const reason = `its sender, ${n2}, had received "${answer}" from ${n4}, but not delivered it`;
+  broadcasts.expectDeliveredWithin(other, cluster.nodes, 200, reason);
   broadcasts.expectAllDelivered(8000);
 }

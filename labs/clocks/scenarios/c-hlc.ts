@@ -4,7 +4,7 @@
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { MAX_OFFSET_MS } from '../checks/invariants/hlc.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
 import {
   drainMessages,
@@ -35,7 +35,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'a stamp shows the highest wall clock that it knows of, and no more',
     points: 4,
     nodes: { h: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which wall-clock readings does this node know of?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
@@ -43,10 +43,10 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
       cluster.jumpClock(h3, -120);
       for (let round = 0; round < 3; round++) {
         tickAll(cluster);
-        send(cluster, h1, h2); // from one that is ahead
+        send(cluster, h1, h2); // the sender's clock is ahead
         send(cluster, h2, h3); // what h3 learns of h1 comes through h2
         tick(cluster, h3);
-        send(cluster, h3, h1); // from one that is behind
+        send(cluster, h3, h1); // the sender's clock is behind
         cluster.run(400);
       }
       cluster.sometimes('nine messages have arrived', eventsOf(cluster).length === 3 * 10);
@@ -57,7 +57,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'stamps do not go back when a wall clock is set back',
     points: 4,
     nodes: { h: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is the next stamp when the wall clock has gone back?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
@@ -78,11 +78,11 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'the logical part is as small as it can be, and 0 again when time has moved on',
     points: 4,
     nodes: { h: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'whose logical part goes on, and when does it restart at 0?',
     run(cluster) {
       const { h1, h2, h3 } = cluster.ids;
-      tick(cluster, h2, 6); // six in one millisecond
+      tick(cluster, h2, 6); // six events in one millisecond
       cluster.run(5);
       tick(cluster, h2);
       // h1 gives out a stamp, and then its wall clock falls behind it.
@@ -90,11 +90,11 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
       tick(cluster, h1);
       cluster.jumpClock(h1, -150);
       tick(cluster, h2, 9);
-      send(cluster, h2, h1); // from the past, with a high logical part
+      send(cluster, h2, h1); // the stamp is older, but has a high logical part
       tick(cluster, h1, 4);
-      send(cluster, h1, h3); // from the future: its logical part goes on
+      send(cluster, h1, h3); // the stamp is ahead, so h3 continues its logical part
       tick(cluster, h3, 3);
-      send(cluster, h1, h3); // as far in the future, and behind what h3 has counted since
+      send(cluster, h1, h3); // the same wallMs, but h3 has counted further
       cluster.run(400);
       tick(cluster, h3);
       send(cluster, h3, h2);
@@ -110,7 +110,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     lookAt: 'what comes after the highest logical part?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
-      // h2 is behind, so that its own wall clock does not help it.
+      // h2 is behind, so its own wall clock cannot reset the logical counter.
       cluster.jumpClock(h2, -300);
       tick(cluster, h1);
       cluster.invoke(h1, 'burst', LOGICAL_MAX - 1);
@@ -128,7 +128,7 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
     title: 'a clock that is far ahead moves no other; one within the offset is accepted',
     points: 4,
     nodes: { h: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what would one node with a broken clock do to all others?',
     run(cluster) {
       const refused = refusals(cluster);
@@ -136,18 +136,18 @@ export const hlc: readonly Scenario<ClocksContract>[] = [
       cluster.jumpClock(h2, MAX_OFFSET_MS - 40);
       cluster.jumpClock(h3, 2500);
       tickAll(cluster);
-      send(cluster, h2, h1); // far ahead, but to be believed
+      send(cluster, h2, h1); // h2 is far ahead, but within the offset
       tick(cluster, h1);
       send(cluster, h3, h1);
-      tick(cluster, h1); // has learnt nothing from it
-      send(cluster, h1, h3); // from the past: no harm in it
+      tick(cluster, h1); // the refused stamp must not have moved the clock
+      send(cluster, h1, h3); // an old stamp is always accepted
       cluster.sometimes(`${h1} has refused the message of ${h3}`, refused.count === 1);
-      // h3 is put right. Its stamps are still ahead, and do not go back.
+      // The wall clock of h3 is corrected. Its stamps stay ahead, because they never decrease.
       cluster.jumpClock(h3, -2500);
       tick(cluster, h3);
       send(cluster, h3, h2);
       cluster.sometimes(`${h3} is still refused`, refused.count === 2);
-      // Its own stamps do not count: h3's wall clock is behind again, and h2 too far ahead of it.
+      // The offset is measured from h3's wall clock, not its stamps, so h2 is now too far ahead.
       cluster.jumpClock(h2, 600);
       send(cluster, h2, h3);
       cluster.sometimes(`${h3} has refused the message of ${h2}`, refused.count === 3);

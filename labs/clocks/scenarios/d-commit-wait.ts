@@ -11,7 +11,7 @@ import {
 import { COMMIT_WAIT, RANDOM } from '../checks/seeds.ts';
 import { keyOn, SLACK_MS, storeWorkload } from '../checks/store-workload.ts';
 import type { ClocksCluster, ClocksContract } from '../checks/types.ts';
-import { silence } from '../checks/workload.ts';
+import { pauseFor } from '../checks/workload.ts';
 
 /** The clock faults and client calls of random plans. */
 const actions = {
@@ -22,7 +22,7 @@ const actions = {
     { node, offsetMs, uncertaintyMs }: { node: NodeId; offsetMs: number; uncertaintyMs: number },
   ) => storeWorkload(cluster).synchronise(node, offsetMs, uncertaintyMs),
   chain: (cluster, { length }: { length: number }) =>
-    storeWorkload(cluster).chain(length, { reads: true }),
+    storeWorkload(cluster).commitSequentially(length, { reads: true }),
   read: (cluster, { node }: { node: NodeId }) => storeWorkload(cluster).read(node, keyOn(node)),
   snapshot(cluster, { ms }: { ms: number }) {
     const { latestMs } = (storeWorkload(cluster).now(cluster.ids.t1) ?? {}) as {
@@ -32,7 +32,7 @@ const actions = {
     for (const node of cluster.nodes)
       storeWorkload(cluster).readAt(node, keyOn(node), Math.round(latestMs) + ms);
   },
-  silence,
+  silence: pauseFor,
 } satisfies Actions;
 
 type PlanStep = StepOf<typeof actions>;
@@ -49,10 +49,10 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       const store = storeWorkload(cluster);
       for (const uncertaintyMs of [4, 25, 60]) {
         store.spreadClocks(uncertaintyMs);
-        store.chain(12);
+        store.commitSequentially(12);
         store.expectAnswers(12 * (2 * uncertaintyMs + SLACK_MS + 1), 'twelve commits in a row');
       }
-      cluster.sometimes('all were answered', store.answered === 36);
+      cluster.sometimes('all were answered', store.answeredCount === 36);
     },
   },
   {
@@ -99,8 +99,8 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
         }
         store.expectAnswers(2 * 40 + SLACK_MS + 1, 'the last commit was made before that');
       }
-      expectPromptRead(cluster, writer);
-      // The clock is set back as far as it can be. What was seen stays seen.
+      expectImmediateRead(cluster, writer);
+      // The clock is set back as far as allowed. A version that was visible must stay visible.
       store.commit(writer, 'x');
       store.expectAnswers(2 * 40 + SLACK_MS, 'no other call is open');
       store.synchronise(writer, -40, 40);
@@ -134,7 +134,7 @@ export const commitWait: readonly Scenario<ClocksContract>[] = [
       });
       store.expectQuickCommits(cluster.ids.t1, 1);
       cluster.run(90_000); // the clocks are off by up to 17 ms then, and say so
-      store.chain(12);
+      store.commitSequentially(12);
       store.expectAnswers(12 * (2 * 19 + SLACK_MS + 1), 'twelve commits in a row');
       for (const node of cluster.nodes) store.expectQuickCommits(node, 1);
       for (const node of cluster.nodes) store.synchronise(node, 0, 1);
@@ -168,7 +168,7 @@ function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
   const atMs = draw.int(1, 2500);
   const node = draw.pick(nodes);
   const uncertaintyMs = draw.pick([2, 10, 40]);
-  // Mostly at the edge, where it matters.
+  // Most offsets are at the limit of the uncertainty, where bugs show.
   const offsetMs = uncertaintyMs * draw.pick([-1, 1, -1, 1, 0, 0.5]);
   return draw.pick<PlanStep>([
     { atMs, do: 'synchronise', node, offsetMs, uncertaintyMs },
@@ -181,14 +181,14 @@ function drawStep(draw: Draw, nodes: readonly NodeId[]): PlanStep {
   ]);
 }
 
-function expectPromptRead(cluster: ClocksCluster, node: NodeId): void {
+function expectImmediateRead(cluster: ClocksCluster, node: NodeId): void {
   const store = storeWorkload(cluster);
   store.commit(node, 'x');
   cluster.run(2);
-  const before = store.answered;
+  const before = store.answeredCount;
   store.read(node, 'x');
-  cluster.runUntil(() => store.answered > before, SLACK_MS);
-  cluster.expect(store.answered > before, {
+  cluster.runUntil(() => store.answeredCount > before, SLACK_MS);
+  cluster.expect(store.answeredCount > before, {
     ruleId: 'read-waits',
     rule: 'read resolves at once, even while commits wait (contract, StoreLike.read)',
     evidence: `a read of x on ${node} was not answered within ${SLACK_MS} ms, while a commit of x was waiting`,
@@ -207,16 +207,16 @@ function runSnapshotReads(cluster: ClocksCluster): void {
   for (let round = 0; round < 6; round++) {
     for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
     cluster.run(cluster.draw.int(0, 8));
-    // While these two wait, snapshots are asked for: some include them, some do not.
+    // Snapshots are requested while these commits wait. Only some of them include the commits.
     const { earliestMs, latestMs } = store.now(cluster.ids.t1);
     for (const at of [earliestMs - 20, latestMs - 10, latestMs, latestMs + 15]) readAllAt(at);
     cluster.run(cluster.draw.int(0, 8));
-    // Commits that come after the question, and perhaps before the answer.
+    // These commits begin after the snapshot requests, and possibly before their answers.
     for (const node of cluster.nodes) store.commit(node, keyOn(node), (at) => stamps.push(at));
     store.expectAnswers(2 * 30 + 2 * 30 + 15 + SLACK_MS + 3, 'all timestamps are past by then');
   }
   cluster.run(150);
-  // What is long past is answered at once, and exactly.
+  // Snapshots at timestamps that are long past must be answered at once, and exactly.
   for (const at of [...stamps, ...stamps.map((at) => at - 0.5)]) readAllAt(at);
   store.expectAnswers(SLACK_MS, 'these timestamps are long past');
 }

@@ -17,8 +17,8 @@ export const LONG_SILENCE_INTERVALS = 40;
 const WARM_UP_HEARTBEATS = 10;
 /** It must have adapted to a changed interval after this many heartbeats. */
 const ADAPTATION_HEARTBEATS = 60;
-/** The interval that a detector may assume until then. */
-const ASSUMED_MS = 1000;
+/** The interval that a detector may assume until it has learnt the real one. */
+const ASSUMED_INTERVAL_MS = 1000;
 
 const SAMPLE_MS = 200;
 
@@ -26,8 +26,8 @@ interface Sender {
   everyMs: number;
   beats: number;
   /** The number of heartbeats after which the detector must know the interval. */
-  knownAfter: number;
-  heardMs: number;
+  heartbeatsToLearn: number;
+  lastHeartbeatMs: number;
   suspicion: number;
 }
 
@@ -43,7 +43,7 @@ export class DetectorChecker {
       if (name !== 'heard') return;
       const sender = this.#senderOf(value.from);
       sender.beats++;
-      sender.heardMs = cluster.nowMs;
+      sender.lastHeartbeatMs = cluster.nowMs;
       sender.suspicion = 0;
     });
     cluster.onBoot((node) => {
@@ -59,13 +59,19 @@ export class DetectorChecker {
   /** Sets the heartbeat interval of a sender. It also applies after a restart. */
   setHeartbeatInterval(node: NodeId, everyMs: number): void {
     const before = this.#senders.get(node);
-    const knownAfter = before
+    const heartbeatsToLearn = before
       ? ADAPTATION_HEARTBEATS
-      : everyMs === ASSUMED_MS
+      : everyMs === ASSUMED_INTERVAL_MS
         ? 0
         : WARM_UP_HEARTBEATS;
-    const { heardMs, suspicion } = before ?? { heardMs: 0, suspicion: 0 };
-    this.#senders.set(node, { everyMs, beats: 0, knownAfter, heardMs, suspicion });
+    const { lastHeartbeatMs, suspicion } = before ?? { lastHeartbeatMs: 0, suspicion: 0 };
+    this.#senders.set(node, {
+      everyMs,
+      beats: 0,
+      heartbeatsToLearn,
+      lastHeartbeatMs,
+      suspicion,
+    });
     this.#startHeartbeats(node);
   }
 
@@ -86,15 +92,18 @@ export class DetectorChecker {
   }
 
   silentMs(node: NodeId): number {
-    return this.#cluster.nowMs - this.#senderOf(node).heardMs;
+    return this.#cluster.nowMs - this.#senderOf(node).lastHeartbeatMs;
   }
 
   /** Runs until `beats` more heartbeats have arrived. */
   awaitHeartbeats(node: NodeId, beats: number): void {
     const sender = this.#senderOf(node);
     const goal = sender.beats + beats;
-    const isHeard = this.#cluster.runUntil(() => sender.beats >= goal, 3 * beats * sender.everyMs);
-    this.#cluster.sometimes(`${beats} heartbeats of a heart arrived`, isHeard);
+    const haveArrived = this.#cluster.runUntil(
+      () => sender.beats >= goal,
+      3 * beats * sender.everyMs,
+    );
+    this.#cluster.sometimes(`${beats} heartbeats of a heart arrived`, haveArrived);
   }
 
   /**
@@ -108,12 +117,10 @@ export class DetectorChecker {
     this.#cluster.runUntil(isDead, longestMs + 2 * SAMPLE_MS);
   }
 
-  /**
-   * The interval that a detector may go by: at least the assumed one, until it has enough samples.
-   */
+  /** The interval that a detector may use: at least the assumed one until it has enough samples. */
   #expectedIntervalMs(node: NodeId): number {
-    const { everyMs, beats, knownAfter } = this.#senderOf(node);
-    return beats >= knownAfter ? everyMs : Math.max(everyMs, ASSUMED_MS);
+    const { everyMs, beats, heartbeatsToLearn } = this.#senderOf(node);
+    return beats >= heartbeatsToLearn ? everyMs : Math.max(everyMs, ASSUMED_INTERVAL_MS);
   }
 
   #sample(): void {
@@ -136,9 +143,9 @@ export class DetectorChecker {
   }
 
   #checkSuspicion(node: NodeId, sender: Sender, suspicion: number): void {
-    const { everyMs, beats, knownAfter } = sender;
+    const { everyMs, beats, heartbeatsToLearn } = sender;
     const silentMs = this.silentMs(node);
-    const isKnown = beats >= knownAfter;
+    const isIntervalLearnt = beats >= heartbeatsToLearn;
     const summary = `${node} beats every ${everyMs} ms, and was silent for ${formatSeconds(silentMs)}; its suspicion was ${formatLevel(suspicion)}`;
     const at = `at ${formatSeconds(this.#cluster.nowMs)}`;
     this.#cluster.expect(suspicion >= sender.suspicion * (1 - 1e-6), {
@@ -148,7 +155,7 @@ export class DetectorChecker {
       evidence: `${summary} ${at}, and ${formatLevel(sender.suspicion)} before; no heartbeat came in between`,
       lookAt: 'what but a heartbeat makes a suspicion smaller here?',
     });
-    const isShort = isKnown && silentMs < SHORT_SILENCE_INTERVALS * everyMs;
+    const isShort = isIntervalLearnt && silentMs < SHORT_SILENCE_INTERVALS * everyMs;
     this.#cluster.expect(!isShort || suspicion < DEAD_AT, {
       kind: 'safety',
       ruleId: 'false-alarm',

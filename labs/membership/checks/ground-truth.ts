@@ -10,18 +10,18 @@ import { AGREE_MS, LEAVE_MS, PATIENCE_MS } from '../contract.ts';
 import { formatBound } from '../feedback/format.ts';
 import type { MembershipCluster } from './types.ts';
 
-/** Two pauses with less than this between them would be one long pause. */
+/** The minimum gap between two pauses. Closer ones would act as a single long pause. */
 const PAUSE_GAP_MS = 1500;
 
 const NEVER = Number.POSITIVE_INFINITY;
 
 export class GroundTruth {
   protected readonly cluster: MembershipCluster;
-  /** Something has changed since the members were last compared. */
+  /** Set if a view or the ground truth has changed since the views were last checked. */
   protected hasChanged = true;
   /** Since when a member has been down or paused; 0 before its first boot. */
   readonly #silentSinceMs = new Map<NodeId, number>();
-  /** When a member last booted or continued. */
+  /** When each member last booted or resumed. */
   readonly #upSinceMs = new Map<NodeId, number>();
   /** For members that were away for long: until when others may still declare them dead. */
   readonly #graceUntilMs = new Map<NodeId, number>();
@@ -39,8 +39,7 @@ export class GroundTruth {
     cluster.onBoot((node) => this.#markRunning(node));
   }
 
-  // ── Faults
-  // ──────────────────────────────────────────────────────────────────────────────────────
+  // ── Faults ─────────────────────────────────────────────────────────────────────────────────────
 
   crash(node: NodeId): void {
     if (!this.cluster.isUp(node)) return;
@@ -48,7 +47,7 @@ export class GroundTruth {
     this.#markSilent(node);
   }
 
-  /** A newcomer joins this way, too. */
+  /** Starts a member that is down. This is also how a newcomer first boots. */
   restart(node: NodeId): void {
     this.cluster.restart(node);
   }
@@ -110,12 +109,12 @@ export class GroundTruth {
   leave(node: NodeId, lingerMs = 0): void {
     if (!this.cluster.isUp(node) || this.cluster.isPaused(node)) return;
     const fromMs = this.cluster.nowMs;
-    let isOver = false;
+    let hasResolved = false;
     this.#leaving = node;
     this.cluster.request(node, 'leave', [], () => {
-      isOver = true;
+      hasResolved = true;
     });
-    const isInTime = this.cluster.runUntil(() => isOver, LEAVE_MS);
+    const isInTime = this.cluster.runUntil(() => hasResolved, LEAVE_MS);
     this.cluster.expect(isInTime, {
       ruleId: 'leave-hangs',
       rule: `After ${formatBound(LEAVE_MS)}, leave has resolved (contract, LEAVE_MS)`,
@@ -130,7 +129,7 @@ export class GroundTruth {
     this.#markSilent(node);
   }
 
-  /** From now on no earlier change excuses a wrong view. */
+  /** Ends all grace periods, so that earlier faults no longer excuse a wrong view. */
   protected endGracePeriods(): void {
     for (const node of this.#graceUntilMs.keys()) this.#graceUntilMs.set(node, 0);
     this.#partitionGraceUntilMs = 0;
@@ -152,8 +151,7 @@ export class GroundTruth {
     this.hasChanged = true;
   }
 
-  // ── What is true
-  // ────────────────────────────────────────────────────────────────────────────────
+  // ── What is true ───────────────────────────────────────────────────────────────────────────────
 
   protected isRunning(node: NodeId): boolean {
     return !this.#silentSinceMs.has(node) && !this.#leftAtMs.has(node);
@@ -176,10 +174,10 @@ export class GroundTruth {
     return this.#leftAtMs.has(node) || this.#leaving === node;
   }
 
-  /** Whether `observer` can have received nothing from `of` for this long. */
-  protected isAway(observer: NodeId, of: NodeId, forMs: number): boolean {
-    const partedAt = this.isConnected(observer, of) ? NEVER : this.#partitionedAtMs;
-    const sinceMs = Math.min(this.#silentSinceMs.get(of) ?? NEVER, partedAt);
+  /** Whether `subject` has been silent, or cut off from `observer`, for at least `forMs`. */
+  protected isUnreachableFor(observer: NodeId, subject: NodeId, forMs: number): boolean {
+    const partitionedAtMs = this.isConnected(observer, subject) ? NEVER : this.#partitionedAtMs;
+    const sinceMs = Math.min(this.#silentSinceMs.get(subject) ?? NEVER, partitionedAtMs);
     return this.cluster.nowMs - sinceMs >= forMs;
   }
 
@@ -197,29 +195,29 @@ export class GroundTruth {
     return this.cluster.nowMs - this.#runningSinceMs(node) < AGREE_MS;
   }
 
-  /** Whether a stale update can explain why `observer` regards `of` as gone. */
-  protected isInGracePeriod(observer: NodeId, of: NodeId): boolean {
-    const untilMs = Math.max(this.#graceUntilMs.get(of) ?? 0, this.#partitionGraceUntilMs);
-    const isNewHere = this.hasJustStarted(observer) && this.#graceUntilMs.has(of);
-    return this.cluster.nowMs < untilMs || isNewHere;
+  /** Whether a stale update can explain why `observer` regards `subject` as gone. */
+  protected isInGracePeriod(observer: NodeId, subject: NodeId): boolean {
+    const untilMs = Math.max(this.#graceUntilMs.get(subject) ?? 0, this.#partitionGraceUntilMs);
+    const isObserverNew = this.hasJustStarted(observer) && this.#graceUntilMs.has(subject);
+    return this.cluster.nowMs < untilMs || isObserverNew;
   }
 
-  /** Whether `observer` was running when `of` left. */
-  protected sawLeaving(observer: NodeId, of: NodeId): boolean {
-    const leftAt = this.#leaving === of ? this.cluster.nowMs : this.#leftAtMs.get(of);
+  /** Whether `observer` was running when `subject` left. */
+  protected witnessedLeave(observer: NodeId, subject: NodeId): boolean {
+    const leftAt = this.#leaving === subject ? this.cluster.nowMs : this.#leftAtMs.get(subject);
     return leftAt !== undefined && this.#runningSinceMs(observer) < leftAt;
   }
 
-  /** For evidence: `n3 has been silent since 1.204 s`. */
+  /** Describes a member for the evidence, such as `n3 has been silent since 1.204 s`. */
   protected describeMember(node: NodeId): string {
     const leftAt = this.#leftAtMs.get(node);
     const since = this.#silentSinceMs.get(node);
-    const backAt = this.#runningSinceMs(node);
+    const runningSinceMs = this.#runningSinceMs(node);
     if (this.#leaving === node) return `${node} is just leaving`;
     if (leftAt !== undefined) return `${node} left at ${formatSeconds(leftAt)}`;
     if (since !== undefined) return `${node} has been silent since ${formatSeconds(since)}`;
-    return backAt > 0
-      ? `${node} has been running since ${formatSeconds(backAt)}`
+    return runningSinceMs > 0
+      ? `${node} has been running since ${formatSeconds(runningSinceMs)}`
       : `${node} is running`;
   }
 

@@ -17,7 +17,7 @@ const isAlive = (state: MemberState | undefined) => state === 'alive' || state =
 // Students choose their message formats, so a member can only be found in them by its name.
 const mentions = (value: unknown, member: NodeId) =>
   JSON.stringify(value ?? null).includes(`"${member}"`);
-const partsAbout =
+const filterToMember =
   (member: NodeId) =>
   (value: unknown): unknown =>
     JSON.parse(JSON.stringify(value ?? null), (_field, part) =>
@@ -26,10 +26,10 @@ const partsAbout =
         : part,
     );
 
-/** `observer` is wrong about `of`. */
+/** A pair of members in which `observer` has a wrong view of `subject`. */
 interface Disagreement {
   readonly observer: NodeId;
-  readonly of: NodeId;
+  readonly subject: NodeId;
 }
 
 export class GroupChecker extends GroundTruth {
@@ -43,7 +43,7 @@ export class GroupChecker extends GroundTruth {
   /** How often each member has suspected one that was running. */
   readonly falseSuspicions = new Map<NodeId, number>();
   /** The longest time that the members took to agree. */
-  worstMs = 0;
+  slowestAgreementMs = 0;
 
   constructor(cluster: MembershipCluster) {
     super(cluster);
@@ -53,13 +53,12 @@ export class GroupChecker extends GroundTruth {
     });
   }
 
-  // ── Each report
-  // ─────────────────────────────────────────────────────────────────────────────────
+  // ── Each report ────────────────────────────────────────────────────────────────────────────────
 
   #onView(node: NodeId, value: unknown): void {
     const { of, state } = (value ?? {}) as { of: NodeId; state: MemberState };
-    const isKnown = this.cluster.nodes.includes(of) && STATES.includes(state);
-    this.cluster.expect(isKnown, {
+    const isValid = this.cluster.nodes.includes(of) && STATES.includes(state);
+    this.cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'no-view',
       rule: 'A view has the name of a member and one of four states (contract, MemberOutputs)',
@@ -68,12 +67,12 @@ export class GroupChecker extends GroundTruth {
     });
     if (of === node) return;
     const summary = `${node} ${formatView({ of, state })} at ${formatSeconds(this.cluster.nowMs)}`;
-    this.#checkView[state](node, of, summary);
+    this.#viewChecks[state](node, of, summary);
     this.#views.get(node)?.set(of, state);
     this.hasChanged = true;
   }
 
-  readonly #checkView: Record<MemberState, (node: NodeId, of: NodeId, summary: string) => void> = {
+  readonly #viewChecks: Record<MemberState, (node: NodeId, of: NodeId, summary: string) => void> = {
     alive: (node, of, summary) => {
       const isStale = this.isLongGone(of) && !this.hasJustStarted(node);
       this.cluster.expect(!isStale || this.isInGracePeriod(node, of), {
@@ -85,7 +84,7 @@ export class GroupChecker extends GroundTruth {
       });
     },
     suspect: (node, of, summary) => {
-      if (this.isAway(node, of, 0)) return;
+      if (this.isUnreachableFor(node, of, 0)) return;
       this.falseSuspicions.set(node, (this.falseSuspicions.get(node) ?? 0) + 1);
       if (this.isNetworkReliable)
         this.cluster.fail({
@@ -97,15 +96,16 @@ export class GroupChecker extends GroundTruth {
           picture: lastCalls(this.cluster, {
             title: `of ${node} to or about ${of}`,
             pick: ({ from, to, args }) => from === node && (to === of || mentions(args, of)),
-            gist: partsAbout(of),
+            gist: filterToMember(of),
             rowsMax: 3,
           }),
         });
     },
     dead: (node, of, summary) => {
       const hasLeft = this.isLeaving(of);
-      const mayBeDead = this.isInGracePeriod(node, of) || this.isAway(node, of, PATIENCE_MS);
-      if (!mayBeDead || this.sawLeaving(node, of))
+      const mayBeDead =
+        this.isInGracePeriod(node, of) || this.isUnreachableFor(node, of, PATIENCE_MS);
+      if (!mayBeDead || this.witnessedLeave(node, of))
         this.cluster.fail({
           kind: 'safety',
           ruleId: hasLeft ? 'leaver-dead' : 'false-death',
@@ -127,23 +127,25 @@ export class GroupChecker extends GroundTruth {
     },
   };
 
-  // ── Whether they agree
-  // ──────────────────────────────────────────────────────────────────────────
+  // ── Whether they agree ─────────────────────────────────────────────────────────────────────────
 
-  /** All members that run, and can hear each other, agree in time on which members are alive. */
+  /** Fails the run unless all running, connected members agree in time on who is alive. */
   expectAgreement(withinMs = this.isPartitioned ? AGREE_APART_MS : AGREE_MS): void {
     const fromMs = this.cluster.nowMs;
-    let wrong = this.#disagreement();
+    let disagreement = this.#findDisagreement();
     this.hasChanged = false;
     this.cluster.runUntil(() => {
       // Usually the same pair still disagrees, which saves comparing all others.
-      if (this.hasChanged && !(wrong && this.#isWrong(wrong.observer, wrong.of)))
-        wrong = this.#disagreement();
+      if (
+        this.hasChanged &&
+        !(disagreement && this.#hasWrongView(disagreement.observer, disagreement.subject))
+      )
+        disagreement = this.#findDisagreement();
       this.hasChanged = false;
-      return wrong === undefined;
+      return disagreement === undefined;
     }, withinMs);
-    if (wrong !== undefined) this.#failFor(wrong);
-    this.worstMs = Math.max(this.worstMs, this.cluster.nowMs - fromMs);
+    if (disagreement !== undefined) this.#failOnDisagreement(disagreement);
+    this.slowestAgreementMs = Math.max(this.slowestAgreementMs, this.cluster.nowMs - fromMs);
   }
 
   /** All members must agree, and must still agree once no stale update can be in flight. */
@@ -165,9 +167,9 @@ export class GroupChecker extends GroundTruth {
       nodes.some((node) => this.isRunning(node) && this.stateOf(node, of) === 'suspect');
     this.hasChanged = true;
     const isSettled = this.cluster.runUntil(() => {
-      const isOver = this.hasChanged && !nodes.some(isSuspected);
+      const hasNoSuspicions = this.hasChanged && !nodes.some(isSuspected);
       this.hasChanged = false;
-      return isOver;
+      return hasNoSuspicions;
     }, AGREE_MS);
     if (isSettled) this.endGracePeriods();
   }
@@ -185,35 +187,35 @@ export class GroupChecker extends GroundTruth {
     return this.#views.get(observer)?.get(of) ?? (of.startsWith('n') ? 'alive' : undefined);
   }
 
-  #disagreement(): Disagreement | undefined {
+  #findDisagreement(): Disagreement | undefined {
     const { nodes } = this.cluster;
     for (const observer of nodes) {
-      const of = nodes.find((other) => this.#isWrong(observer, other));
-      if (of !== undefined) return { observer, of };
+      const of = nodes.find((other) => this.#hasWrongView(observer, other));
+      if (of !== undefined) return { observer, subject: of };
     }
     return undefined;
   }
 
-  #isWrong(observer: NodeId, of: NodeId): boolean {
+  #hasWrongView(observer: NodeId, of: NodeId): boolean {
     if (of === observer || !this.isRunning(observer)) return false;
-    const isThere = this.isRunning(of) && this.isConnected(observer, of);
-    return isAlive(this.stateOf(observer, of)) !== isThere;
+    const isReachable = this.isRunning(of) && this.isConnected(observer, of);
+    return isAlive(this.stateOf(observer, of)) !== isReachable;
   }
 
-  #failFor({ observer, of }: Disagreement): never {
+  #failOnDisagreement({ observer, subject: of }: Disagreement): never {
     const state = this.stateOf(observer, of);
     const others = this.cluster.nodes.filter(
       (node) => node !== observer && node !== of && this.isRunning(node),
     );
-    const right = others.filter((node) => !this.#isWrong(node, of)).length;
+    const correctCount = others.filter((node) => !this.#hasWrongView(node, of)).length;
     const viewText =
       state === undefined
         ? `has not heard of ${of}`
         : formatView({ of, state }).replace('declares', 'has declared');
     const othersText =
-      right === 0
+      correctCount === 0
         ? 'no other member knows better'
-        : `${right} of ${others.length} others know better`;
+        : `${correctCount} of ${others.length} others know better`;
     const facts = this.isConnected(observer, of)
       ? this.describeMember(of)
       : `${of} is cut off from it`;
@@ -232,7 +234,7 @@ export class GroupChecker extends GroundTruth {
     return lastCalls(this.cluster, {
       title: `between ${observer} and ${of} (of lists, what is about ${of})`,
       pick: ({ from, to }) => both.includes(from) && both.includes(to),
-      gist: partsAbout(of),
+      gist: filterToMember(of),
       rowsMax: 4,
     });
   }
@@ -270,17 +272,19 @@ export class GroupChecker extends GroundTruth {
   }
 }
 
-/** Long enough to be declared dead. */
-const SLEEP_MS = 5000;
+/** The length of a pause after which a member may be declared dead. */
+const LONG_PAUSE_MS = 5000;
 
 /** The actions of random plans. Each tolerates a member in any state. */
 export const actions = {
-  crash: (cluster, { node }: { node: NodeId }) => group(cluster).crash(node),
-  restart: (cluster, { node }: { node: NodeId }) => group(cluster).restart(node),
-  leave: (cluster, { node }: { node: NodeId }) => group(cluster).leave(node),
-  nap: (cluster, { node }: { node: NodeId }) => group(cluster).schedulePause(node, PATIENCE_MS),
-  sleep: (cluster, { node }: { node: NodeId }) => group(cluster).schedulePause(node, SLEEP_MS),
+  crash: (cluster, { node }: { node: NodeId }) => groupChecker(cluster).crash(node),
+  restart: (cluster, { node }: { node: NodeId }) => groupChecker(cluster).restart(node),
+  leave: (cluster, { node }: { node: NodeId }) => groupChecker(cluster).leave(node),
+  nap: (cluster, { node }: { node: NodeId }) =>
+    groupChecker(cluster).schedulePause(node, PATIENCE_MS),
+  sleep: (cluster, { node }: { node: NodeId }) =>
+    groupChecker(cluster).schedulePause(node, LONG_PAUSE_MS),
 } satisfies Actions;
 
-export const group = (cluster: MembershipCluster): GroupChecker =>
+export const groupChecker = (cluster: MembershipCluster): GroupChecker =>
   cluster.state('group', () => new GroupChecker(cluster));

@@ -14,17 +14,17 @@ export function expectMessageRate(cluster: Cluster, forMs: number): void {
   const before = new Map(members.map((node) => [node, cluster.boundaryCount(node, 'send')]));
   const sentBy = (node: NodeId) => cluster.boundaryCount(node, 'send') - (before.get(node) ?? 0);
   const budget = (MESSAGES_MAX * forMs) / 1000;
-  for (let passedMs = 0; passedMs < forMs; passedMs += SAMPLE_MS) {
+  for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += SAMPLE_MS) {
     cluster.run(SAMPLE_MS);
     const offender = members.find((node) => sentBy(node) > budget);
     if (offender === undefined) continue;
     const mean = members.reduce((sum, node) => sum + sentBy(node), 0) / members.length;
-    const inMs = formatSeconds(passedMs + SAMPLE_MS);
+    const elapsed = formatSeconds(elapsedMs + SAMPLE_MS);
     cluster.fail({
       kind: 'contract',
       ruleId: 'chatty',
       rule: `A member sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
-      evidence: `in a calm group of ${members.length}, ${offender} sent ${sentBy(offender)} messages in ${inMs}, requests and replies; the mean was ${Math.round(mean)}`,
+      evidence: `in a calm group of ${members.length}, ${offender} sent ${sentBy(offender)} messages in ${elapsed}, requests and replies; the mean was ${Math.round(mean)}`,
     });
   }
 }
@@ -36,9 +36,9 @@ export function chartMessageRates(cluster: Cluster, everyMs: number): void {
     let before = 0;
     return () => {
       const now = cluster.count(what);
-      const since = now - before;
+      const delta = now - before;
       before = now;
-      return since / members() / (everyMs / 1000);
+      return delta / members() / (everyMs / 1000);
     };
   };
   cluster.chart(everyMs, [

@@ -21,23 +21,23 @@ import type { MemberOutputs } from '../contract.ts';
 
 type View = MemberOutputs['view'];
 
-const viewIn = (event: RunEvent) =>
+const viewOf = (event: RunEvent) =>
   event.facts.emitted?.name === 'view' ? (event.facts.emitted.value as View) : undefined;
 
-const reports = (state: View['state']) => (event: RunEvent) => viewIn(event)?.state === state;
+const reports = (state: View['state']) => (event: RunEvent) => viewOf(event)?.state === state;
 
-/** Whether a member found it out itself, or was told, and by whom. */
+/** Asks whether a member detected a death itself, or which member told it. */
 const informantQuestion = question('told-by', (run) => {
   const deaths = run.events.filter(reports('dead')).flatMap((event) => {
     const cause = run.causeOf(event);
     const from = cause?.kind === 'deliver' ? cause.facts.wire?.from : undefined;
     return cause && from !== undefined ? [{ event, cause, from }] : [];
   });
-  // The later it was told, the more members could have been the ones.
+  // The last such report is used, because it has the most plausible informants.
   const last = deaths.at(-1);
   if (last === undefined) return undefined;
   const { event, cause, from } = last;
-  const of = viewIn(event)?.of;
+  const of = viewOf(event)?.of;
   const others = run.nodes.filter((node) => node !== event.node && node !== of && node !== from);
   return {
     text: `${citeEvent(event)}. How did ${event.node} come to that?`,
@@ -56,14 +56,14 @@ const informantQuestion = question('told-by', (run) => {
   };
 });
 
-/** How many members suspected one that was paused for a moment. */
-const whoSuspected = question('who-doubted', (run) => {
+/** Asks how many members suspected one that was briefly paused. */
+const suspicionCountQuestion = question('who-doubted', (run) => {
   const pauses = run.all('pause').flatMap((pause) => {
     const resume = run.all('resume', pause.node).find(({ number }) => number > pause.number);
     if (resume === undefined) return [];
     const suspicions = run.events
       .filter(reports('suspect'))
-      .filter((event) => viewIn(event)?.of === pause.node)
+      .filter((event) => viewOf(event)?.of === pause.node)
       .filter(({ number }) => number > pause.number && number < resume.number);
     const suspecters = run.nodes.filter((node) => suspicions.some((event) => event.node === node));
     return [{ pause, resume, suspecters }];
@@ -92,16 +92,16 @@ function detectionTimes(run: RunRecord): Measurement[] {
   return run.all('crash').flatMap((crash) => {
     const deaths = run.events
       .filter(reports('dead'))
-      .filter((event) => viewIn(event)?.of === crash.node && event.number > crash.number);
+      .filter((event) => viewOf(event)?.of === crash.node && event.number > crash.number);
     const last = deaths.at(-1);
     return last ? [{ value: last.atMs - crash.atMs, about: [crash, last] }] : [];
   });
 }
 
-/** In the first second nobody is away. */
+/** No fault happens during this first part of the run. */
 const CALM_MS = 1000;
 
-/** Messages of one member in ten calm seconds. */
+/** The number of messages that one member sends in ten seconds without faults. */
 function messageCounts(run: RunRecord): Measurement[] {
   const sends = run.all('send').filter(({ atMs }) => atMs <= CALM_MS);
   const [first] = sends;
@@ -145,7 +145,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B3',
     questions: [
-      whoSuspected,
+      suspicionCountQuestion,
       whatHappenedBefore({ pick: (event) => reports('alive')(event) || reports('dead')(event) }),
       whichLine(),
     ],

@@ -2,7 +2,7 @@
 
 import type { Scenario } from 'faultlab';
 import { detectorChecker, SHORT_SILENCE_INTERVALS } from '../checks/detector.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { DEAD_AT } from '../contract.ts';
 
@@ -12,7 +12,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'a silent node is suspected more and more, until a heartbeat arrives',
     points: 3,
     nodes: { w: 1, h: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a heartbeat change, and what does time change?',
     run(cluster) {
       const { h1 } = cluster.ids;
@@ -33,7 +33,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'one threshold suits a heart that beats often and one that beats rarely',
     points: 3,
     nodes: { w: 1, h: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how long is a silence, in intervals that are usual on this link?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
@@ -61,7 +61,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'two lost heartbeats are no death, however regular the heart was',
     points: 3,
     nodes: { w: 1, h: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a formula say when all intervals were the same?',
     run(cluster) {
       const checker = detectorChecker(cluster);
@@ -88,7 +88,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'the death of a heart is found out, also after few heartbeats or none',
     points: 3,
     nodes: { w: 1, h: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is known of a heart that has not beaten twice?',
     run(cluster) {
       const checker = detectorChecker(cluster);
@@ -106,7 +106,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'after one long pause, a death is found out as soon as before',
     points: 3,
     nodes: { w: 1, h: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the pause itself do to what is usual?',
     run(cluster) {
       const { h1 } = cluster.ids;
@@ -126,12 +126,12 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'a heart that has changed its rhythm is judged by the new one',
     points: 3,
     nodes: { w: 1, h: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'for how long does an old interval count, and does a new one get in?',
     run(cluster) {
       const { h1, h2 } = cluster.ids;
       const checker = detectorChecker(cluster);
-      // One becomes quicker, and the other slower.
+      // h1 switches to a shorter interval, and h2 to a longer one.
       checker.setHeartbeatInterval(h1, 1000);
       checker.setHeartbeatInterval(h2, 100);
       checker.awaitHeartbeats(h1, 25);
@@ -150,7 +150,7 @@ export const detector: readonly Scenario<MembershipContract>[] = [
     title: 'setting the wall clock neither kills nor revives a node',
     points: 3,
     nodes: { w: 1, h: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which clock tells how long a silence is: the one that people can set?',
     run(cluster) {
       const { w1, h1, h2 } = cluster.ids;

@@ -4,9 +4,9 @@
  */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
-import { actions, group } from '../checks/group.ts';
+import { actions, groupChecker } from '../checks/group.ts';
 import { expectMessageRate } from '../checks/message-rate.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { MESSAGES_MAX, PATIENCE_MS } from '../contract.ts';
 
@@ -16,18 +16,18 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that crashes is dead for all others, and no other member is',
     points: 5,
     nodes: 10,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who told it so, and what had that member seen?',
     run(cluster) {
       const { n3, n9 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
-      members.crash(n3);
-      members.expectAgreement();
-      members.crash(n9);
-      members.expectAgreement();
+      checker.crash(n3);
+      checker.expectAgreement();
+      checker.crash(n9);
+      checker.expectAgreement();
       cluster.run(1000);
-      members.expectAgreement(0);
+      checker.expectAgreement(0);
       reportMetrics(cluster);
     },
   },
@@ -36,19 +36,19 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that others can reach is not suspected when links are cut',
     points: 5,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'whom can a member ask that does not get an answer itself, and how many of them?',
     run(cluster) {
       const { n1, n2, n3, n4, n5 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.network({ tailChance: 0 });
-      members.isNetworkReliable = true;
+      checker.isNetworkReliable = true;
       cluster.run(1000);
       // n1 and n3 cannot reach n2, which hears them; n4, n5 and n6 can. And n4 cannot hear n5.
       cluster.cut([n1, n3], n2);
       cluster.cut(n5, n4);
       cluster.run(10_000);
-      members.expectCrashDetected(n2);
+      checker.expectCrashDetected(n2);
     },
   },
   {
@@ -56,17 +56,17 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that is silent for a second is not declared dead',
     points: 4,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a member refute that it is suspected, and how long does it have?',
     run(cluster) {
       const { n2, n5, n7 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
       for (const node of [n2, n5]) {
-        members.pauseFor(node, PATIENCE_MS);
+        checker.pauseFor(node, PATIENCE_MS);
         cluster.run(4500);
       }
-      members.expectCrashDetected(n7);
+      checker.expectCrashDetected(n7);
     },
   },
   {
@@ -74,13 +74,13 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'while every tenth message is lost, only a member that crashes is declared dead',
     points: 4,
     nodes: 10,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which single message, when it is lost, makes a member dead here?',
     run(cluster) {
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.network({ dropChance: 0.1, duplicateChance: 0.05 });
       cluster.run(12_000);
-      members.expectCrashDetected(cluster.ids.n4);
+      checker.expectCrashDetected(cluster.ids.n4);
       reportMetrics(cluster);
     },
   },
@@ -89,27 +89,27 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that restarts is alive again for all others, and stays so',
     points: 4,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'of two pieces of news about one member, which is newer, and which member decides that?',
     run(cluster) {
       const { n4, n6 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
       for (let round = 1; round <= 2; round++) {
-        members.crash(n4);
-        members.expectAgreement();
-        // Machines come back with the wrong time.
+        checker.crash(n4);
+        checker.expectAgreement();
+        // In the second round, the member restarts with its wall clock set back.
         if (round === 2) cluster.jumpClock(n4, -60_000);
-        members.restart(n4);
-        members.expectAgreement();
-        members.awaitNoSuspicions();
+        checker.restart(n4);
+        checker.expectAgreement();
+        checker.awaitNoSuspicions();
       }
-      // Gone and back before anybody has noticed.
-      members.crash(n6);
-      members.restart(n6);
+      // n6 restarts before any member has noticed the crash.
+      checker.crash(n6);
+      checker.restart(n6);
       cluster.run(6000);
-      members.expectAgreement(0);
+      checker.expectAgreement(0);
     },
   },
   {
@@ -117,19 +117,19 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'two halves of a cut network declare each other dead, and find each other again',
     points: 5,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which member sends the first message to one that it regards as dead?',
     run(cluster) {
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
-      members.partition(cluster.nodes.slice(0, 3), cluster.nodes.slice(3));
-      members.expectAgreement();
+      checker.partition(cluster.nodes.slice(0, 3), cluster.nodes.slice(3));
+      checker.expectAgreement();
       cluster.run(2000);
-      members.heal();
-      members.expectAgreement();
-      members.awaitNoSuspicions();
+      checker.heal();
+      checker.expectAgreement();
+      checker.awaitNoSuspicions();
       cluster.run(5000);
-      members.expectAgreement(0);
+      checker.expectAgreement(0);
     },
   },
   {
@@ -137,22 +137,22 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     title: 'a member that was paused does not declare the others dead',
     points: 4,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what has a member received while it was paused, and which of its timers fire then?',
     run(cluster) {
       const { n3, n5 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
-      // It already suspects some of the others when it is paused.
+      // n3 is isolated first, so that it already suspects some members when it is paused.
       cluster.isolate(n3);
       cluster.run(1000);
-      members.pause(n3);
+      checker.pause(n3);
       cluster.heal();
       cluster.run(6000);
-      members.resume(n3);
-      members.expectAgreement();
+      checker.resume(n3);
+      checker.expectAgreement();
       cluster.run(4000);
-      members.expectCrashDetected(n5);
+      checker.expectCrashDetected(n5);
     },
   },
   {
@@ -164,7 +164,7 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     lookAt: 'how many others does a member talk to in a second, and does that grow with the group?',
     run(cluster) {
       expectMessageRate(cluster, 2000);
-      group(cluster).expectCrashDetected(cluster.ids.n7);
+      groupChecker(cluster).expectCrashDetected(cluster.ids.n7);
       reportMetrics(cluster);
     },
   },
@@ -177,13 +177,13 @@ export const swim: readonly Scenario<MembershipContract>[] = [
     lookAt: 'which suspicion does this timer belong to, and what has been said since?',
     run(cluster) {
       const { n4, n6 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
       for (let i = 0; i < 8; i++) {
-        members.pauseFor(n4, PATIENCE_MS);
+        checker.pauseFor(n4, PATIENCE_MS);
         cluster.run(cluster.draw.int(1000, 3000));
       }
-      members.expectCrashDetected(n6);
+      checker.expectCrashDetected(n6);
     },
   },
   {
@@ -204,21 +204,21 @@ export const swim: readonly Scenario<MembershipContract>[] = [
       }),
     ]),
     run(cluster) {
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.network({ dropChance: 0 });
-      members.recoverAll();
-      members.expectStableAgreement();
-      const up = cluster.nodes.filter((node) => cluster.isUp(node));
-      members.expectCrashDetected(up.at(-1) ?? cluster.ids.n1);
+      checker.recoverAll();
+      checker.expectStableAgreement();
+      const runningNodes = cluster.nodes.filter((node) => cluster.isUp(node));
+      checker.expectCrashDetected(runningNodes.at(-1) ?? cluster.ids.n1);
     },
   },
 ];
 
 /** Reports the time to agree and the message rate, which are shown even when a run passes. */
 function reportMetrics(cluster: MembershipCluster): void {
-  const { worstMs } = group(cluster);
+  const { slowestAgreementMs } = groupChecker(cluster);
   const perMember = cluster.count('messages') / cluster.nodes.length / (cluster.nowMs / 1000);
   cluster.reportMetric(
-    `all agreed after ${(worstMs / 1000).toFixed(1)} s at worst; ${perMember.toFixed(1)} messages per member and second (at most ${MESSAGES_MAX})`,
+    `all agreed after ${(slowestAgreementMs / 1000).toFixed(1)} s at worst; ${perMember.toFixed(1)} messages per member and second (at most ${MESSAGES_MAX})`,
   );
 }

@@ -2,9 +2,9 @@
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { actions, group } from '../checks/group.ts';
+import { actions, groupChecker } from '../checks/group.ts';
 import { chartMessageRates, expectMessageRate } from '../checks/message-rate.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MembershipCluster, MembershipContract } from '../checks/types.ts';
 import { AGREE_MS, PATIENCE_MS } from '../contract.ts';
 
@@ -28,20 +28,20 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a newcomer knows all and is known to all, and its crash is found out',
     points: 4,
     nodes: { n: 7, j: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a newcomer need to know, and who needs to know of it?',
     run(cluster) {
       const { n2, j1, j2 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       holdBackNewcomers(cluster);
       cluster.run(1000);
-      members.crash(n2); // one that a newcomer may ask first
-      members.expectAgreement();
-      members.restart(j1);
-      members.expectAgreement();
-      members.restart(j2);
-      members.expectAgreement();
-      members.expectCrashDetected(j1);
+      checker.crash(n2); // A newcomer may contact n2 first.
+      checker.expectAgreement();
+      checker.restart(j1);
+      checker.expectAgreement();
+      checker.restart(j2);
+      checker.expectAgreement();
+      checker.expectCrashDetected(j1);
     },
   },
   {
@@ -49,26 +49,26 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that leaves is gone for all others, and is not declared dead',
     points: 4,
     nodes: { n: 8, j: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which members knew that it leaves when it was switched off?',
     run(cluster) {
       const { n2, n4, n5, n6, j1 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       holdBackNewcomers(cluster);
       cluster.run(1000);
-      // One of those to be told has just crashed, and nobody knows.
-      members.crash(n4);
-      members.leave(n2);
-      members.expectAgreement();
-      members.restart(j1);
-      members.expectAgreement();
-      members.leave(j1);
-      members.expectAgreement();
-      // This one was silent, and may be suspected when it leaves. It runs on for a while.
-      members.pauseFor(n6, PATIENCE_MS);
-      members.leave(n6, 3000);
-      members.expectAgreement();
-      members.expectCrashDetected(n5);
+      // n4 crashes unnoticed just before n2 leaves, so n2 may try to notify it.
+      checker.crash(n4);
+      checker.leave(n2);
+      checker.expectAgreement();
+      checker.restart(j1);
+      checker.expectAgreement();
+      checker.leave(j1);
+      checker.expectAgreement();
+      // n6 was paused, so it may be suspected when it leaves. It keeps running for 3 s after that.
+      checker.pauseFor(n6, PATIENCE_MS);
+      checker.leave(n6, 3000);
+      checker.expectAgreement();
+      checker.expectCrashDetected(n5);
     },
   },
   {
@@ -76,26 +76,26 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that has left may join again, and leave again',
     points: 4,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what do the others still know of its earlier lives, and what does it know itself?',
     run(cluster) {
       const { n3 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       cluster.run(1000);
       for (let round = 1; round <= 2; round++) {
-        members.leave(n3);
-        members.expectAgreement();
-        members.restart(n3);
-        members.expectAgreement();
-        members.awaitNoSuspicions();
+        checker.leave(n3);
+        checker.expectAgreement();
+        checker.restart(n3);
+        checker.expectAgreement();
+        checker.awaitNoSuspicions();
         cluster.run(1000);
       }
-      // It restarts at once, and leaves soon after: nobody has missed it in between.
-      members.crash(n3);
-      members.restart(n3);
+      // n3 restarts before anyone notices the crash, and leaves soon afterwards.
+      checker.crash(n3);
+      checker.restart(n3);
       cluster.run(1500);
-      members.leave(n3);
-      members.expectAgreement();
+      checker.leave(n3);
+      checker.expectAgreement();
     },
   },
   {
@@ -103,28 +103,28 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a member that has left is not brought back by old news',
     points: 4,
     nodes: { n: 8, j: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how old is this news, and what did this member still know of the one it is about?',
     run(cluster) {
       const { n4, n5, j1 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       holdBackNewcomers(cluster);
       cluster.run(1000);
-      members.restart(j1);
-      // Two have just heard of the newcomer, and may be about to pass that on.
+      checker.restart(j1);
+      // n4 and n5 are paused just after they learn of the newcomer, so their gossip goes stale.
       for (const node of [n4, n5]) {
-        cluster.runUntil(() => members.stateOf(node, j1) === 'alive', AGREE_MS);
-        members.pause(node);
+        cluster.runUntil(() => checker.stateOf(node, j1) === 'alive', AGREE_MS);
+        checker.pause(node);
       }
-      members.expectAgreement();
-      members.leave(j1);
-      members.expectAgreement();
+      checker.expectAgreement();
+      checker.leave(j1);
+      checker.expectAgreement();
       cluster.run(AGREE_MS);
-      members.resume(n4);
-      members.resume(n5);
-      members.expectAgreement();
+      checker.resume(n4);
+      checker.resume(n5);
+      checker.expectAgreement();
       cluster.run(3000);
-      members.expectAgreement(0);
+      checker.expectAgreement(0);
     },
   },
   {
@@ -132,23 +132,23 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a newcomer that reaches nobody at first joins later',
     points: 4,
     nodes: { n: 7, j: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a newcomer do when nobody answers?',
     run(cluster) {
       const { j1, j2 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       holdBackNewcomers(cluster);
       cluster.run(1000);
-      members.restart(j1);
-      members.expectAgreement();
-      members.partition(
+      checker.restart(j1);
+      checker.expectAgreement();
+      checker.partition(
         cluster.nodes.filter((node) => node !== j2),
         [j2],
       );
-      members.restart(j2);
+      checker.restart(j2);
       cluster.run(AGREE_MS);
-      members.heal();
-      members.expectAgreement();
+      checker.heal();
+      checker.expectAgreement();
     },
   },
   {
@@ -156,11 +156,11 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     title: 'a slow member does not suspect all others',
     points: 4,
     nodes: 9,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'when nobody answers in time, who is slow?',
     run(cluster) {
       const { n2, n4 } = cluster.ids;
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       for (const other of cluster.nodes) {
         if (other === n2) continue;
         const slow = { minMs: 300, typicalMs: 350, tailChance: 0 };
@@ -168,7 +168,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
         cluster.network(slow, { from: other, to: n2 });
       }
       cluster.markChart(`each message from or to ${n2} takes 0.3 s`);
-      const countSuspicions = () => members.falseSuspicions.get(n2) ?? 0;
+      const countSuspicions = () => checker.falseSuspicions.get(n2) ?? 0;
       cluster.runUntil(() => countSuspicions() > FALSE_SUSPICIONS_MAX, 20_000);
       const suspicions = countSuspicions();
       cluster.reportMetric(`${n2}, which is slow, suspected others ${suspicions} times`);
@@ -178,7 +178,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
         rule: `A member whose messages take 0.3 s each way suspects others at most ${FALSE_SUSPICIONS_MAX} times in 20 s (handout, The contract)`,
         evidence: `${n2} has suspected others ${suspicions} times by ${formatSeconds(cluster.nowMs)}; all of them were there, and quick`,
       });
-      members.expectCrashDetected(n4);
+      checker.expectCrashDetected(n4);
     },
   },
   {
@@ -189,7 +189,7 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
     seeds: { test: 1, grade: 5 },
     lookAt: 'what does one more member cost each of the others?',
     run(cluster) {
-      const members = group(cluster);
+      const checker = groupChecker(cluster);
       holdBackNewcomers(cluster);
       chartMessageRates(cluster, 500);
       cluster.run(1000);
@@ -197,12 +197,12 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       for (const size of [8, 16, 32, 64]) {
         const joining = size - (cluster.nodes.length - waiting.length);
         for (const node of waiting.slice(0, joining)) {
-          members.restart(node);
+          checker.restart(node);
           cluster.run(50);
         }
         waiting = waiting.slice(joining);
         cluster.markChart(`${size} members`);
-        members.expectAgreement();
+        checker.expectAgreement();
         expectMessageRate(cluster, 2000);
       }
     },
@@ -234,10 +234,10 @@ export const joinAndLeave: readonly Scenario<MembershipContract>[] = [
       }),
     ]),
     run(cluster) {
-      const members = group(cluster);
-      members.recoverAll();
-      members.expectStableAgreement();
-      members.expectCrashDetected(cluster.nodes.at(-1) ?? cluster.ids.n1);
+      const checker = groupChecker(cluster);
+      checker.recoverAll();
+      checker.expectStableAgreement();
+      checker.expectCrashDetected(cluster.nodes.at(-1) ?? cluster.ids.n1);
     },
   },
 ];

@@ -26,9 +26,9 @@ type OkReply = Timed<{ readonly ballot: Ballot; readonly method: string }>;
 class AcceptorChecker {
   readonly #id: NodeId;
   readonly #context: InvariantContext;
-  crashedMs = -1;
-  #forgotten: Slot = 0;
-  #highest: OkReply | undefined;
+  lastCrashMs = -1;
+  #forgottenBelow: Slot = 0;
+  #highestOk: OkReply | undefined;
   /** For each request, keyed by its arguments: the highest ok that was sent before it arrived. */
   readonly #highestAtArrival = new WeakMap<object, OkReply | undefined>();
   readonly #ballots = new Set<string>();
@@ -43,10 +43,10 @@ class AcceptorChecker {
 
   onRequest(m: PaxosMessage): void {
     if (m.method === 'forget') {
-      this.#forgotten = Math.max(this.#forgotten, m.args.below);
+      this.#forgottenBelow = Math.max(this.#forgottenBelow, m.args.below);
       return;
     }
-    if (!this.#highestAtArrival.has(m.args)) this.#highestAtArrival.set(m.args, this.#highest);
+    if (!this.#highestAtArrival.has(m.args)) this.#highestAtArrival.set(m.args, this.#highestOk);
     this.#ballots.add(formatBallot(m.args.ballot));
     if (m.method === 'accept') this.#proposals.set(keyOf(m.args), m.args.value);
   }
@@ -55,12 +55,13 @@ class AcceptorChecker {
     const { method, args, body: reply } = m;
     const { ballot } = args;
     if (!reply.ok) {
-      this.#expectReason(method, ballot, reply);
+      this.#expectJustifiedRefusal(method, ballot, reply);
       return;
     }
     const ok = { ballot, method, atMs: this.#context.nowMs };
     this.#expectPromiseKept(this.#highestAtArrival.get(args), ok);
-    if (this.#highest === undefined || isBelow(this.#highest.ballot, ballot)) this.#highest = ok;
+    if (this.#highestOk === undefined || isBelow(this.#highestOk.ballot, ballot))
+      this.#highestOk = ok;
     if (method === 'accept') {
       this.#recordAccepted(args);
       return;
@@ -79,7 +80,7 @@ class AcceptorChecker {
     ledgerOf(this.#context).recordAccept(this.#id, timed, timed.atMs);
   }
 
-  #expectReason(method: string, ballot: Ballot, { promised }: Refusal): void {
+  #expectJustifiedRefusal(method: string, ballot: Ballot, { promised }: Refusal): void {
     const isHigher = isBelow(ballot, promised);
     if (isHigher && this.#ballots.has(formatBallot(promised))) return;
     this.#context.fail({
@@ -129,12 +130,13 @@ class AcceptorChecker {
   }
 
   /**
-   * Whichever came first: the promise had to report the proposal, or the proposal had to be
-   * refused.
+   * A promise must report each accepted proposal of a lower ballot. If the promise came first, the
+   * proposal had to be refused, so their order does not matter.
    */
   #expectReported(promise: Timed<Prepare & Promised>, proposal: Timed<Proposal>): void {
     const { slot, ballot } = proposal;
-    if (slot < promise.from || slot < this.#forgotten || !isBelow(ballot, promise.ballot)) return;
+    if (slot < promise.from || slot < this.#forgottenBelow || !isBelow(ballot, promise.ballot))
+      return;
     const reported = promise.accepted.filter((other) => other.slot === slot);
     if (reported.some((other) => !isBelow(other.ballot, ballot))) return;
     const report = reported.map(formatProposal).join(', ') || 'nothing for that slot';
@@ -151,14 +153,14 @@ class AcceptorChecker {
     });
   }
 
-  /** A crash between two replies that contradict each other is the likely cause. */
+  /** Blames a crash if there was one between two replies that contradict each other. */
   #failIfCrashedSince(sinceMs: number, evidence: string): void {
-    if (this.crashedMs < sinceMs) return;
+    if (this.lastCrashMs < sinceMs) return;
     this.#context.fail({
       kind: 'safety',
       ruleId: 'lost-in-crash',
       rule: 'An acceptor stands by its replies after a crash (Paxos Made Simple §2.5)',
-      evidence: `${evidence}; it crashed at ${formatSeconds(this.crashedMs)}`,
+      evidence: `${evidence}; it crashed at ${formatSeconds(this.lastCrashMs)}`,
       lookAt: 'was all that the earlier reply told on the disk when it left, and is it read again?',
     });
   }
@@ -174,7 +176,7 @@ export function acceptorInvariant(): Invariant<PaxosContract> {
     },
     onCrash(node, context) {
       const checker = checkers.get(node);
-      if (checker) checker.crashedMs = context.nowMs;
+      if (checker) checker.lastCrashMs = context.nowMs;
     },
     onDeliver: (m) => checkers.get(m.to)?.onRequest(m),
     onSend(m) {

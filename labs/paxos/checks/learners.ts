@@ -19,14 +19,14 @@ export function expectChosen(
   const ledger = ledgerOf(context);
   const choice = ledger.chosen.get(slot);
   if (choice !== undefined && choice.value === value) return;
-  const truth = choice
-    ? `${choice.by} have chosen ${formatValue(choice.value)}`
+  const explanation = choice
+    ? `${choice.acceptors} have chosen ${formatValue(choice.value)}`
     : `of ${ledger.acceptors.length} acceptors, it was accepted by ${ledger.describeAcceptances(slot, value)}`;
   context.fail({
     kind: 'safety',
     ruleId: 'not-chosen',
     rule: 'Only a value that a majority has accepted in one ballot is learnt (Paxos Made Simple §2.3)',
-    evidence: `${node} took ${formatValue(value)} for the value of slot ${slot}; ${truth}`,
+    evidence: `${node} took ${formatValue(value)} for the value of slot ${slot}; ${explanation}`,
     lookAt: `which replies or messages made ${node} believe that this value is chosen for this slot?`,
     picture: lastCalls(context, {
       title: `from and to ${node}`,
@@ -61,16 +61,16 @@ export const learnerInvariant: Invariant<PaxosContract> = {
     if (m.kind !== 'request' || m.method !== 'forget' || !concernsAcceptor(m)) return;
     const { below } = m.body;
     const ledger = ledgerOf(context);
-    ledger.forgotten = Math.max(ledger.forgotten, below);
-    const reached = (replica: NodeId) => ledger.maxApplied.get(replica) ?? 0;
-    const behind = ledger.replicas.find((replica) => reached(replica) < below);
-    if (behind === undefined) return;
+    ledger.forgottenBelow = Math.max(ledger.forgottenBelow, below);
+    const maxAppliedBy = (replica: NodeId) => ledger.maxApplied.get(replica) ?? 0;
+    const laggingReplica = ledger.replicas.find((replica) => maxAppliedBy(replica) < below);
+    if (laggingReplica === undefined) return;
     context.fail({
       kind: 'safety',
       ruleId: 'forgotten-too-soon',
       rule: 'Acceptors forget only what every replica has (contract, AcceptorRpcs.forget)',
-      evidence: `${m.from} told ${m.to} to forget the slots below ${below}; ${behind} has never applied slot ${reached(behind)}`,
-      lookAt: `if ${behind} is the only replica left, where does it get this slot from?`,
+      evidence: `${m.from} told ${m.to} to forget the slots below ${below}; ${laggingReplica} has never applied slot ${maxAppliedBy(laggingReplica)}`,
+      lookAt: `if ${laggingReplica} is the only replica left, where does it get this slot from?`,
     });
   },
 };

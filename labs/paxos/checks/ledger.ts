@@ -14,7 +14,7 @@ import {
 import { formatBallot } from '../feedback/format.ts';
 
 export interface Choice extends Proposal {
-  readonly by: readonly NodeId[];
+  readonly acceptors: readonly NodeId[];
   readonly atMs: number;
 }
 
@@ -33,7 +33,7 @@ class Ledger {
   /** The largest number of slots that each replica has applied in any incarnation. */
   readonly maxApplied = new Map<NodeId, number>();
   /** Acceptors were told to forget the slots below this one. */
-  forgotten: Slot = 0;
+  forgottenBelow: Slot = 0;
   readonly #votes = new Map<string, { proposal: Proposal; by: Set<NodeId> }>();
 
   constructor(nodes: readonly NodeId[]) {
@@ -49,7 +49,7 @@ class Ledger {
     if (votes.by.add(acceptor).size < this.majority) return;
     const known = this.chosen.get(proposal.slot);
     if (known === undefined || isBelow(proposal.ballot, known.ballot))
-      this.chosen.set(proposal.slot, { ...proposal, by: [...votes.by], atMs });
+      this.chosen.set(proposal.slot, { ...proposal, acceptors: [...votes.by], atMs });
   }
 
   /** `a1 in ballot 2.p1; a4 in ballot 3.p2`: who has accepted this value. */

@@ -95,8 +95,7 @@ function drawPlan(
     { atMs: 0, do: 'disk', node: draw.pick(nodes), profile: { fsyncMs: draw.pick([1, 20]) } },
   ];
   if (operations.includes('decide')) steps.push({ atMs: 0, do: 'loseAccepts' });
-  const drawFractionMs = (least: number, most: number) =>
-    Math.ceil(durationMs * draw.real(least, most));
+  const drawFractionMs = (min: number, max: number) => Math.ceil(durationMs * draw.real(min, max));
   for (let atMs = 5; atMs < durationMs; atMs += drawFractionMs(0.005, 0.03))
     steps.push({ atMs, do: draw.pick(operations) });
   for (let atMs = drawFractionMs(0, 0.1); atMs < durationMs; atMs += drawFractionMs(0.04, 0.2)) {

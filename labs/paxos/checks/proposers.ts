@@ -30,7 +30,7 @@ const sendersOf = (reports: readonly Report[]) => [
   ...new Set(reports.map(({ acceptor }) => acceptor)),
 ];
 
-/** Any majority will do: a proposer need not look at promises that come later. */
+/** Whether some majority of the reports allows `value`. A proposer may ignore later promises. */
 function isJustified(value: Value, reports: readonly Report[], majority: number): boolean {
   const isHighest = (ballot: Ballot) =>
     sendersOf(reports.filter(({ proposal }) => !proposal || !isBelow(ballot, proposal.ballot)))
@@ -93,7 +93,7 @@ function expectSafe(
       kind: 'safety',
       ruleId: 'choice-overruled',
       rule: 'Once a value is chosen, every higher proposal has that value (Paxos Made Simple §2.2, P2b)',
-      evidence: `${summary}; ${choice.by} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
+      evidence: `${summary}; ${choice.acceptors} had chosen ${formatValue(choice.value)} there at ${formatSeconds(choice.atMs)}, and were told to forget it${describeForget(context, slot)}; ${ballot.node} has applied ${applied} slots in this life`,
       lookAt:
         applied > slot
           ? `${ballot.node} has this slot: did it look at its log again after phase 1?`
@@ -111,7 +111,7 @@ function expectSafe(
 }
 
 export function proposerInvariant(): Invariant<PaxosContract> {
-  /** By ballot. */
+  /** The promises that proposers have received, keyed by ballot. */
   const promises = new Map<string, (Prepare & Promised & { acceptor: NodeId })[]>();
   const proposals = new Map<string, { value: Value; atMs: number }>();
   const reportsFor = ({ ballot, slot }: Proposal): Report[] =>

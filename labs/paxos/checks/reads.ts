@@ -5,7 +5,7 @@ import { lastCalls } from '../../kit/calls.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { ledgerOf } from './ledger.ts';
 import type { PaxosCluster } from './types.ts';
-import { callAsync, describeReplicas, WITHIN_MS } from './workload.ts';
+import { callAsync, describeReplicas, PROGRESS_TIMEOUT_MS } from './workload.ts';
 
 interface PendingRead {
   readonly node: NodeId;
@@ -14,7 +14,10 @@ interface PendingRead {
 
 export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
   const ledger = ledgerOf(cluster);
-  const [ahead, before] = [...ledger.maxApplied].reduce((a, b) => (b[1] > a[1] ? b : a), [node, 0]);
+  const [furthestReplica, appliedBefore] = [...ledger.maxApplied].reduce(
+    (a, b) => (b[1] > a[1] ? b : a),
+    [node, 0],
+  );
   const calledMs = cluster.nowMs;
   const pending: PendingRead = { node };
   callAsync(cluster, node, ['read'], (answer) => {
@@ -29,12 +32,12 @@ export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
       evidence: `${summary}; it has applied ${applied}`,
       lookAt: 'can a slot that is only proposed still get another value?',
     });
-    if ((answer as number) >= before) return;
+    if ((answer as number) >= appliedBefore) return;
     cluster.fail({
       kind: 'safety',
       ruleId: 'stale-read',
       rule: 'A read covers all that any replica had applied before it (contract, ReplicaLike.read)',
-      evidence: `${summary}; before the call, ${ahead} had applied ${before} slots`,
+      evidence: `${summary}; before the call, ${furthestReplica} had applied ${appliedBefore} slots`,
       picture: lastCalls(cluster, {
         title: `of ${node} in phase 1 or 2 since the read`,
         pick: ({ from, method, atMs }) =>
@@ -49,10 +52,10 @@ export function read(cluster: PaxosCluster, node: NodeId): PendingRead {
 export function expectAnswer(
   cluster: PaxosCluster,
   pending: PendingRead,
-  wanted: 'a number' | 'anything',
+  expected: 'a number' | 'anything',
 ): void {
-  cluster.runUntil(() => 'answer' in pending, WITHIN_MS);
-  cluster.expect('answer' in pending && (wanted === 'anything' || pending.answer !== null), {
+  cluster.runUntil(() => 'answer' in pending, PROGRESS_TIMEOUT_MS);
+  cluster.expect('answer' in pending && (expected === 'anything' || pending.answer !== null), {
     ruleId: 'read-unanswered',
     rule: 'A read is answered within 5 s, by a leader with a number (handout, The contract)',
     evidence: `${pending.node} ${'answer' in pending ? 'answered null' : 'did not answer'}; ${describeReplicas(cluster)}`,

@@ -19,8 +19,8 @@ import { ledgerOf } from './ledger.ts';
 import type { AcceptorRequest, PaxosCluster } from './types.ts';
 
 /** The time limit for a decision, an election, a commit or a read, given a reachable majority. */
-export const WITHIN_MS = 5000;
-/** A node has read its memory by then. */
+export const PROGRESS_TIMEOUT_MS = 5000;
+/** The time after which a booting node has read its state from the disk. */
 export const BOOT_MS = 5;
 
 /** A fresh value that a submission cannot predict. */
@@ -51,7 +51,7 @@ export function callAsync(
   });
 }
 
-/** Until the next filter, these requests of `node` are lost. */
+/** Drops the requests of `node` with this method, until the next filter is set. */
 export function dropRequests(
   cluster: PaxosCluster,
   node: NodeId,
@@ -138,7 +138,7 @@ export function expectDecided(cluster: PaxosCluster, ...nodes: readonly NodeId[]
   for (const node of nodes) decide(cluster, node);
   const { nowMs } = cluster;
   const open = () => nodes.filter((node) => !decisionsOf(cluster).get(node));
-  if (cluster.runUntil(() => open().length === 0, WITHIN_MS)) return;
+  if (cluster.runUntil(() => open().length === 0, PROGRESS_TIMEOUT_MS)) return;
   cluster.fail({
     kind: 'liveness',
     ruleId: 'no-decision',
@@ -182,7 +182,7 @@ export function describeReplicas(cluster: PaxosCluster, among = runningReplicas(
 
 export function elect(cluster: PaxosCluster, among = runningReplicas(cluster)): NodeId {
   const { nowMs } = cluster;
-  cluster.runUntil(() => leaders(cluster, among).length > 0, WITHIN_MS);
+  cluster.runUntil(() => leaders(cluster, among).length > 0, PROGRESS_TIMEOUT_MS);
   return (
     leaders(cluster, among)[0] ??
     cluster.fail({
@@ -208,11 +208,11 @@ const replicasWithout = (cluster: PaxosCluster, command: string, among: readonly
 export function expectApplied(
   cluster: PaxosCluster,
   command: string,
-  { among = runningReplicas(cluster), withinMs = WITHIN_MS } = {},
+  { among = runningReplicas(cluster), withinMs = PROGRESS_TIMEOUT_MS } = {},
 ): void {
   if (cluster.runUntil(() => replicasWithout(cluster, command, among).length === 0, withinMs))
     return;
-  const [behind] = replicasWithout(cluster, command, among);
+  const [laggingReplica] = replicasWithout(cluster, command, among);
   const [stage, lookAt, open] = progressOf(cluster, command);
   cluster.fail({
     kind: 'liveness',
@@ -221,10 +221,10 @@ export function expectApplied(
     evidence: `${formatValue(command)} is not applied by ${replicasWithout(cluster, command, among)}; ${stage}; ${describeReplicas(cluster, among)}`,
     lookAt,
     picture: lastCalls(cluster, {
-      title: open === undefined ? `from and to ${behind}` : 'of replicas for the open slot',
+      title: open === undefined ? `from and to ${laggingReplica}` : 'of replicas for the open slot',
       pick: ({ from, to, method, args }) =>
         open === undefined
-          ? from === behind || to === behind
+          ? from === laggingReplica || to === laggingReplica
           : method === 'accept' && from.startsWith('r') && open(args as Proposal),
       rowsMax: 3,
     }),
@@ -244,34 +244,35 @@ function progressOf(
       'what does a leader do when its accept is lost, and what when it is refused?',
       ({ value }) => value === command,
     ];
-  let hole = 0;
-  while (chosen.has(hole)) hole++;
-  return hole < slot
+  let firstGap = 0;
+  while (chosen.has(firstGap)) firstGap++;
+  return firstGap < slot
     ? [
-        `it is chosen for slot ${slot}, but nothing is for slot ${hole}`,
+        `it is chosen for slot ${slot}, but nothing is for slot ${firstGap}`,
         'who proposes for an open slot: a new leader, or the old one again?',
-        (proposal) => proposal.slot === hole,
+        (proposal) => proposal.slot === firstGap,
       ]
     : [`it is chosen for slot ${slot}`, 'how does a replica learn the slots that it lacks?'];
 }
 
 /**
- * Gets a command applied by all of `among`. A leader that is deposed may lose one, so the next
- * leader gets another.
+ * Gets a command applied by all of `among`. If the leader is deposed first, the command may be
+ * lost, so a new one is proposed to the next leader.
  */
 export function commit(cluster: PaxosCluster, among = runningReplicas(cluster)) {
   elect(cluster, among);
-  const endMs = cluster.nowMs + 2 * WITHIN_MS;
+  const endMs = cluster.nowMs + 2 * PROGRESS_TIMEOUT_MS;
   for (;;) {
     const leader = elect(cluster, among);
     const command = propose(cluster, leader);
     const isDone = () => replicasWithout(cluster, command, among).length === 0;
-    const isOver = cluster.runUntil(
+    const hasEnded = cluster.runUntil(
       () => isDone() || leaders(cluster, among)[0] !== leader,
-      WITHIN_MS,
+      PROGRESS_TIMEOUT_MS,
     );
     if (isDone()) return { leader, command };
-    if (!isOver || cluster.nowMs >= endMs) expectApplied(cluster, command, { among, withinMs: 0 });
+    if (!hasEnded || cluster.nowMs >= endMs)
+      expectApplied(cluster, command, { among, withinMs: 0 });
     cluster.run(1);
   }
 }

@@ -29,20 +29,20 @@ const acceptancesOf = (run: RunRecord, kind: 'send' | 'deliver') =>
 function decidingAcceptance(run: RunRecord, kind: 'send' | 'deliver', slot: number) {
   const votes = new Map<string, Set<string>>();
   return acceptancesOf(run, kind).find(({ acceptor, proposal }) => {
-    const by = (votes.get(keyOf(proposal)) ?? new Set()).add(acceptor);
-    votes.set(keyOf(proposal), by);
-    return proposal.slot === slot && 2 * by.size > acceptorsIn(run.nodes).length;
+    const voters = (votes.get(keyOf(proposal)) ?? new Set()).add(acceptor);
+    votes.set(keyOf(proposal), voters);
+    return proposal.slot === slot && 2 * voters.size > acceptorsIn(run.nodes).length;
   });
 }
 
-const whenChosen = question('when-chosen', (run) => {
-  const [chosen, heard] = [
+const whenChosenQuestion = question('when-chosen', (run) => {
+  const [chosen, learnt] = [
     decidingAcceptance(run, 'send', 0),
     decidingAcceptance(run, 'deliver', 0),
   ];
   const [first] = acceptancesOf(run, 'send');
   const last = run.all('return').at(-1);
-  if (!chosen || !heard || !first || !last) return undefined;
+  if (!chosen || !learnt || !first || !last) return undefined;
   const proposed = run
     .all('send')
     .filter(({ facts }) => facts.method === 'accept')
@@ -50,36 +50,36 @@ const whenChosen = question('when-chosen', (run) => {
   const format = ({ number }: { number: number }) => `#${number}`;
   return {
     text: 'Which of these events is the first that proves to you, who see the whole run, that a value is chosen?',
-    fact: `With the ok of ${chosen.acceptor} at ${seconds(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${seconds(heard.event.atMs)}.`,
-    about: [chosen.event, heard.event],
+    fact: `With the ok of ${chosen.acceptor} at ${seconds(chosen.event.atMs)}, a majority had accepted ${formatProposal(chosen.proposal)}. Its proposer heard of that only at ${seconds(learnt.event.atMs)}.`,
+    about: [chosen.event, learnt.event],
     answer: {
       choice: format(chosen.event),
-      wrong: [first.event, heard.event, ...proposed, last].map(format),
+      wrong: [first.event, learnt.event, ...proposed, last].map(format),
     },
   };
 });
 
-const chosenBefore = question('chosen-before', (run) => {
+const chosenBeforeQuestion = question('chosen-before', (run) => {
   const slots = [
     ...new Set(outputs<Outputs['apply']>(run, 'apply').map(({ value }) => value.slot)),
   ];
-  const early = slots
+  const earlyChoices = slots
     .flatMap((slot) => decidingAcceptance(run, 'send', slot) ?? [])
     .filter(({ proposal }) => proposal.ballot.node === 't1');
-  if (early.length === 0) return undefined;
+  if (earlyChoices.length === 0) return undefined;
   const format = (slotList: readonly number[]) =>
     `slots ${[...new Set(slotList)].sort((a, b) => a - b).join(', ')}`;
   const leftoverSlots = acceptancesOf(run, 'send').flatMap(({ proposal }) =>
     proposal.ballot.node === 't1' ? proposal.slot : [],
   );
-  const twice = leftoverSlots.filter((slot, i) => leftoverSlots.indexOf(slot) < i);
+  const repeatedSlots = leftoverSlots.filter((slot, i) => leftoverSlots.indexOf(slot) < i);
   return {
     text: 't1 plays the earlier leaders. In which slots was a value chosen before any of your replicas had started?',
-    fact: `Chosen were ${early.map(({ proposal }) => formatProposal(proposal)).join(', and ')}. With one acceptor down, your leader could not tell these from the slots that were still open.`,
-    about: early.map(({ event }) => event),
+    fact: `Chosen were ${earlyChoices.map(({ proposal }) => formatProposal(proposal)).join(', and ')}. With one acceptor down, your leader could not tell these from the slots that were still open.`,
+    about: earlyChoices.map(({ event }) => event),
     answer: {
-      choice: format(early.map(({ proposal }) => proposal.slot)),
-      wrong: ['in none', format(leftoverSlots), format(twice)],
+      choice: format(earlyChoices.map(({ proposal }) => proposal.slot)),
+      wrong: ['in none', format(leftoverSlots), format(repeatedSlots)],
     },
   };
 });
@@ -91,7 +91,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B1',
     questions: [
-      whenChosen,
+      whenChosenQuestion,
       whatHappenedBefore({ pick: isDecision }),
       whatIfLost({ pick: isDecision }),
     ],
@@ -99,7 +99,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'C3',
     questions: [
-      chosenBefore,
+      chosenBeforeQuestion,
       whatHappenedBefore({ pick: isApplied }),
       whatIfLost({ pick: isApplied }),
     ],

@@ -3,7 +3,7 @@
  */
 
 import { planned, type Scenario, type StepOf } from 'faultlab';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import type { AcceptorRequest, PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
   accept,
@@ -42,7 +42,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor promises a ballot, and then refuses the lower ones only',
     points: 4,
     nodes: ONE_ACCEPTOR,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how are two ballots compared?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -70,7 +70,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'a promise reports the highest proposal accepted in each slot',
     points: 4,
     nodes: ONE_ACCEPTOR,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a promise tell its proposer?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -92,7 +92,7 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'to accept a ballot is to promise it, even without its prepare',
     points: 4,
     nodes: ONE_ACCEPTOR,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'may a lower proposal replace a higher one?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -113,14 +113,14 @@ export const acceptor: readonly Scenario<PaxosContract>[] = [
     title: 'what an acceptor has said ok to survives a crash',
     points: 4,
     nodes: ONE_ACCEPTOR,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is on the disk when a reply leaves?',
     run(cluster) {
       const { a1 } = cluster.ids;
       const round = cluster.draw.int(2, 40);
       cluster.disk(a1, { fsyncMs: 20 });
-      // Each request once, and then twice at a time: the second one finds its work done, but not
-      // yet durable.
+      // Each request is sent once, and then as two concurrent copies. The second copy finds the
+      // state already changed, but not yet durable.
       for (const times of [1, 2]) {
         const next = round + 3 * times;
         crashAtReply(cluster, ...Array<AcceptorRequest>(times).fill(prepare(ballot(next))));

@@ -5,7 +5,7 @@ import { crashAll, powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
   accept,
@@ -13,21 +13,21 @@ import {
   decide,
   expectDecided,
   newValue,
+  PROGRESS_TIMEOUT_MS,
   prepare,
   sendAndWait,
-  WITHIN_MS,
 } from '../checks/workload.ts';
 
 const awaitAccept = (cluster: PaxosCluster) =>
-  cluster.runUntil(() => cluster.count('requests', 'accept') > 0, WITHIN_MS);
+  cluster.runUntil(() => cluster.count('requests', 'accept') > 0, PROGRESS_TIMEOUT_MS);
 
-export const oneValue: readonly Scenario<PaxosContract>[] = [
+export const singleDecree: readonly Scenario<PaxosContract>[] = [
   {
     id: 'B1',
     title: 'a proposer gets a value chosen, and a later one learns the same',
     points: 4,
     nodes: { a: 3, p: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what are the two phases, and when is each over?',
     run(cluster) {
       const { p1, p2 } = cluster.ids;
@@ -40,14 +40,17 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
     title: 'half of the acceptors decide nothing; one more is enough',
     points: 3,
     nodes: { a: 4, p: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'for how many replies does a phase wait, and who is asked again?',
     run(cluster) {
-      const [back, crashed] = cluster.draw.shuffle(ledgerOf(cluster).acceptors) as [NodeId, NodeId];
-      crashAll(cluster, [back, crashed]);
+      const [restarted, crashed] = cluster.draw.shuffle(ledgerOf(cluster).acceptors) as [
+        NodeId,
+        NodeId,
+      ];
+      crashAll(cluster, [restarted, crashed]);
       decide(cluster, cluster.ids.p1);
       cluster.run(2500);
-      cluster.restart(back);
+      cluster.restart(restarted);
       expectDecided(cluster, cluster.ids.p1);
     },
   },
@@ -56,14 +59,14 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer takes the value of the highest ballot, not the most frequent',
     points: 4,
     nodes: { a: 5, p: 1, t: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which of the reported values may be chosen already?',
     run(cluster) {
       const [first, second, third, ...crashed] = cluster.draw.shuffle(
         ledgerOf(cluster).acceptors,
       ) as [NodeId, NodeId, NodeId];
       const [older, newer] = [newValue(cluster), newValue(cluster)];
-      // The rounds are equal, so the names decide.
+      // The rounds are equal, so the node names order the two ballots.
       for (const node of [first, second])
         sendAndWait(cluster, node, accept(ballot(2, 't0'), 0, older));
       for (const node of [third, ...crashed])
@@ -72,7 +75,7 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
         `${first},${second} have accepted ${older} in ballot 2.t0, the others ${newer} in 2.t1`,
       );
       crashAll(cluster, crashed);
-      // The reply that matters is neither the first nor the last.
+      // The reply with the highest ballot arrives neither first nor last.
       cluster.filter(({ from }) => 1 + 12 * Math.max(0, [first, third, second].indexOf(from)));
       expectDecided(cluster, cluster.ids.p1);
     },
@@ -82,7 +85,7 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer that is overtaken between its phases begins again, above the other',
     points: 3,
     nodes: { a: 3, p: 1, t: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a refusal tell about the next round to try?',
     run(cluster) {
       const { p1, a1, a2, a3 } = cluster.ids;
@@ -106,7 +109,7 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
     title: 'a proposer that restarts uses no ballot again',
     points: 3,
     nodes: { a: 3, p: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must a proposer remember?',
     run(cluster) {
       const { p1, a1 } = cluster.ids;
@@ -126,7 +129,7 @@ export const oneValue: readonly Scenario<PaxosContract>[] = [
     title: 'five proposers that begin together all decide',
     points: 3,
     nodes: { a: 3, p: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'if all try again at once, who ever gets through phase 2? (§2.4)',
     run(cluster) {
       cluster.filter(({ kind, method }) => (kind === 'request' && method === 'accept' ? 30 : 5));

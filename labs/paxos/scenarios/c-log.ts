@@ -5,7 +5,7 @@ import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import type { PaxosContract } from '../checks/types.ts';
 import {
   accept,
@@ -16,15 +16,15 @@ import {
   elect,
   expectApplied,
   newValue,
+  PROGRESS_TIMEOUT_MS,
   prepare,
   propose,
   sendAndWait,
   stableLeader,
   stopDropping,
-  WITHIN_MS,
 } from '../checks/workload.ts';
 
-const BURST = 20;
+const BURST_SIZE = 20;
 const BURST_MS = 500;
 
 export const log: readonly Scenario<PaxosContract>[] = [
@@ -33,7 +33,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'all replicas apply the commands of a leader, in the same slots',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who tells the other replicas what is chosen?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -45,13 +45,13 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a leader stays, and needs only phase 2, for many slots at once',
     points: 4,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does one phase 1 cover?',
     run(cluster) {
       const leader = stableLeader(cluster);
       cluster.network({ minMs: 20, typicalMs: 20, tailChance: 0 });
       const before = cluster.count('requests', 'prepare');
-      const commands = Array.from({ length: BURST }, () => propose(cluster, leader));
+      const commands = Array.from({ length: BURST_SIZE }, () => propose(cluster, leader));
       cluster.run(BURST_MS);
       const applied = commands.filter((command) =>
         ledgerOf(cluster).logOf(leader).includes(command),
@@ -65,9 +65,9 @@ export const log: readonly Scenario<PaxosContract>[] = [
         lookAt:
           'for which slots does a promise hold, and how do the others know that their leader lives?',
       });
-      cluster.expect(applied.length === BURST, {
+      cluster.expect(applied.length === BURST_SIZE, {
         ruleId: 'one-at-a-time',
-        rule: `A leader applies ${BURST} commands within ${BURST_MS} ms when a message takes 20 ms (handout, The contract)`,
+        rule: `A leader applies ${BURST_SIZE} commands within ${BURST_MS} ms when a message takes 20 ms (handout, The contract)`,
         evidence: `${leader} applied ${applied.length} of them in that time`,
         lookAt: 'does a slot have to wait for the one before it to be chosen? (§3)',
       });
@@ -78,7 +78,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a new leader completes open slots, and fills the gaps between them',
     points: 4,
     nodes: { a: 3, r: 2, t: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a new leader owe the slots before its first command?',
     run(cluster) {
       const { replicas } = ledgerOf(cluster);
@@ -96,7 +96,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
         a2,
         accept(ballot(1), 3, newValue(cluster)),
         accept(ballot(2), 2, newValue(cluster)),
-        // All have promised the same, so that a patient replica is refused only once.
+        // All acceptors promise the same ballot, so a replica with long timeouts is refused once.
         prepare(ballot(3)),
       );
       for (const node of [a1, a3])
@@ -114,7 +114,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a slot that is chosen early waits for the one before it',
     points: 2,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'in which order are slots chosen?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -133,14 +133,17 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'any replica can take over, even the last one',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'whose majority does a leader need?',
     run(cluster) {
       for (let crashes = 0; crashes < 2; crashes++) {
         const leader = stableLeader(cluster);
         const { length } = ledgerOf(cluster).logOf(leader);
         propose(cluster, leader);
-        cluster.runUntil(() => ledgerOf(cluster).logOf(leader).length > length, WITHIN_MS);
+        cluster.runUntil(
+          () => ledgerOf(cluster).logOf(leader).length > length,
+          PROGRESS_TIMEOUT_MS,
+        );
         cluster.isolate(leader);
         cluster.crash(leader);
       }
@@ -152,7 +155,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a leader that is refused gives way, and its slot gets the chosen value',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a refusal tell a leader?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -170,7 +173,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a leader that restarts uses no ballot again',
     points: 2,
     nodes: { a: 3, r: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must a replica remember, even before part D?',
     run(cluster) {
       const { r1, a1, a2, a3 } = cluster.ids;
@@ -191,7 +194,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
     title: 'a replica that leads again brings no old proposal into its new ballot',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which ballot does a repeated accept carry?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -200,7 +203,7 @@ export const log: readonly Scenario<PaxosContract>[] = [
       propose(cluster, leader);
       cluster.isolate(leader);
       commit(cluster, others);
-      // It hears of its successor, and campaigns again, while its old accept is still unanswered.
+      // The old leader learns of its successor and campaigns again, with its accept unanswered.
       cluster.heal();
       cluster.run(1000);
       crashAll(cluster, others);

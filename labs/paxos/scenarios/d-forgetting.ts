@@ -5,7 +5,7 @@ import { crashAll, powerFailure, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
   accept,
@@ -15,12 +15,12 @@ import {
   elect,
   expectApplied,
   newValue,
+  PROGRESS_TIMEOUT_MS,
   prepare,
   propose,
   sendAndWait,
   stableLeader,
   stopDropping,
-  WITHIN_MS,
 } from '../checks/workload.ts';
 
 const DISK_BYTES_MAX = 2000;
@@ -35,14 +35,14 @@ function commitLargeCommands(cluster: PaxosCluster, leader: NodeId): string {
 function expectForgotten(cluster: PaxosCluster): void {
   const oversized = () =>
     ledgerOf(cluster).acceptors.filter((node) => cluster.diskBytes(node) > DISK_BYTES_MAX);
-  if (cluster.runUntil(() => oversized().length === 0, WITHIN_MS)) return;
+  if (cluster.runUntil(() => oversized().length === 0, PROGRESS_TIMEOUT_MS)) return;
   const sizes = oversized().map((node) => `${node} has ${cluster.diskBytes(node)} bytes`);
-  const { forgotten } = ledgerOf(cluster);
+  const { forgottenBelow } = ledgerOf(cluster);
   cluster.fail({
     kind: 'liveness',
     ruleId: 'not-forgotten',
     rule: `5 s after all replicas have everything, an acceptor has at most ${DISK_BYTES_MAX} bytes (handout, The contract)`,
-    evidence: `${sizes.join(', ')}; ${forgotten === 0 ? 'no forget was sent' : `forget was sent for the slots below ${forgotten}`}`,
+    evidence: `${sizes.join(', ')}; ${forgottenBelow === 0 ? 'no forget was sent' : `forget was sent for the slots below ${forgottenBelow}`}`,
     lookAt: 'does a forget reach each acceptor in the end, and does it reach its disk?',
   });
 }
@@ -53,7 +53,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'an acceptor forgets the slots that it is told to, and nothing else',
     points: 2,
     nodes: { a: 1, t: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what may an acceptor forget?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -75,7 +75,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'what all replicas have is forgotten, also by an acceptor that was away',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who knows what all replicas have?',
     run(cluster) {
       const { a1 } = cluster.ids;
@@ -92,14 +92,14 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'nothing is forgotten while a replica is away, and it catches up unasked',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the leader know of a replica that is silent?',
     run(cluster) {
-      const away = stableLeader(cluster);
-      cluster.crash(away);
+      const crashed = stableLeader(cluster);
+      cluster.crash(crashed);
       const last = commitLargeCommands(cluster, stableLeader(cluster));
       cluster.run(1500);
-      cluster.restart(away);
+      cluster.restart(crashed);
       expectApplied(cluster, last);
       expectForgotten(cluster);
     },
@@ -109,7 +109,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'what acceptors forget is on the disk of every replica',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a replica have: what it has applied, or what is durable?',
     run(cluster) {
       for (const role of ['follower', 'leader']) {
@@ -121,7 +121,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
         cluster.onCrash(slow, 'lose');
         const { length } = ledger.logOf(leader);
         propose(cluster, leader, DISK_BYTES_MAX);
-        cluster.runUntil(() => ledger.forgotten > length, 2 * WITHIN_MS);
+        cluster.runUntil(() => ledger.forgottenBelow > length, 2 * PROGRESS_TIMEOUT_MS);
         crashAll(cluster, ledger.replicas);
         cluster.disk(slow, { fsyncMs: 1 });
         cluster.restart(slow);
@@ -137,7 +137,7 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
     title: 'a slot that is forgotten during a campaign is not taken for a gap',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what can a candidate learn while it waits for promises?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -146,12 +146,12 @@ export const forgetting: readonly Scenario<PaxosContract>[] = [
       const prepares = cluster.count('requests', 'prepare');
       dropRequests(cluster, rival, 'prepare');
       cluster.isolate(rival);
-      cluster.runUntil(() => cluster.count('requests', 'prepare') > prepares, WITHIN_MS);
+      cluster.runUntil(() => cluster.count('requests', 'prepare') > prepares, PROGRESS_TIMEOUT_MS);
       cluster.heal();
-      // Nothing is demanded here: a candidate need not listen to a lower ballot.
+      // This command need not be applied, because a candidate may ignore a lower ballot.
       const { length } = ledger.logOf(leader);
       propose(cluster, leader);
-      cluster.runUntil(() => ledger.forgotten > length, WITHIN_MS);
+      cluster.runUntil(() => ledger.forgottenBelow > length, PROGRESS_TIMEOUT_MS);
       cluster.run(100);
       cluster.crash(leader);
       stopDropping(cluster);

@@ -6,32 +6,32 @@ import { without } from '../../kit/nodes.ts';
 import { ledgerOf } from '../checks/ledger.ts';
 import { randomPlan, recover } from '../checks/plans.ts';
 import { expectAnswer, read } from '../checks/reads.ts';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import type { PaxosCluster, PaxosContract } from '../checks/types.ts';
 import {
   commit,
   dropRequests,
   elect,
+  PROGRESS_TIMEOUT_MS,
   propose,
   stableLeader,
   stopDropping,
-  WITHIN_MS,
 } from '../checks/workload.ts';
 
 const fsyncsOf = (cluster: PaxosCluster) =>
   cluster.nodes.reduce((sum, node) => sum + cluster.boundaryCount(node, 'fsync'), 0);
 
-export const reading: readonly Scenario<PaxosContract>[] = [
+export const reads: readonly Scenario<PaxosContract>[] = [
   {
     id: 'E1',
     title: 'a leader answers reads, and nobody writes for them',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a leader have to find out for a read?',
     run(cluster) {
       const leader = stableLeader(cluster);
-      cluster.run(WITHIN_MS);
+      cluster.run(PROGRESS_TIMEOUT_MS);
       const before = fsyncsOf(cluster);
       for (let i = 0; i < 10; i++) expectAnswer(cluster, read(cluster, leader), 'a number');
       const fsyncs = fsyncsOf(cluster) - before;
@@ -49,17 +49,17 @@ export const reading: readonly Scenario<PaxosContract>[] = [
     title: 'a leader that was replaced unawares gives no old answer',
     points: 3,
     nodes: { a: 3, r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a leader know, without a clock, that it still leads?',
     run(cluster) {
       const leader = stableLeader(cluster);
       expectAnswer(cluster, read(cluster, leader), 'a number');
-      // Paused, so that it sets no timer that the slow clock would stretch.
+      // The leader is paused, so that it sets no timer that the slow clock would stretch.
       cluster.pause(leader);
       cluster.clockRate(leader, 0.01);
-      // One acceptor stays with it, and goes on saying ok.
-      const behind = [leader, cluster.ids.a1];
-      cluster.partition(behind, without(cluster.nodes, ...behind));
+      // One acceptor stays connected to the old leader, and keeps accepting its ballot.
+      const minority = [leader, cluster.ids.a1];
+      cluster.partition(minority, without(cluster.nodes, ...minority));
       commit(cluster, without(ledgerOf(cluster).replicas, leader));
       cluster.clockRate(leader, 1);
       cluster.resume(leader);
@@ -76,7 +76,7 @@ export const reading: readonly Scenario<PaxosContract>[] = [
     title: 'a new leader answers only when it has what the old one had applied',
     points: 3,
     nodes: { a: 3, r: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which slots may be chosen although the new leader has not applied them?',
     run(cluster) {
       const leader = stableLeader(cluster);
@@ -94,24 +94,24 @@ export const reading: readonly Scenario<PaxosContract>[] = [
     title: 'a read is not confirmed by replies that left before it',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'may a read share a confirmation that is under way?',
     run(cluster) {
       const leader = stableLeader(cluster);
       expectAnswer(cluster, read(cluster, leader), 'a number');
-      // With this clock, none of its calls times out.
+      // The leader's clock is slowed, so that none of its calls times out.
       cluster.clockRate(leader, 0.01);
       const untilMs = cluster.nowMs + 50;
       cluster.filter(({ from, to }) => {
         if (from !== leader && to !== leader) return undefined;
         if (cluster.nowMs > untilMs) return 'drop';
-        return to === leader ? WITHIN_MS : 1;
+        return to === leader ? PROGRESS_TIMEOUT_MS : 1;
       });
       cluster.note(`${leader} gets a read; the replies take 5 s, and its later messages are lost`);
       read(cluster, leader);
       commit(cluster, without(ledgerOf(cluster).replicas, leader));
       read(cluster, leader);
-      cluster.run(WITHIN_MS);
+      cluster.run(PROGRESS_TIMEOUT_MS);
     },
   },
   {
@@ -119,13 +119,13 @@ export const reading: readonly Scenario<PaxosContract>[] = [
     title: 'a read that waits for open slots ends when its leader is deposed',
     points: 2,
     nodes: { a: 3, r: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who ends the wait of a read?',
     run(cluster) {
       const leader = stableLeader(cluster);
       expectAnswer(cluster, read(cluster, leader), 'a number');
       dropRequests(cluster, leader, 'accept');
-      // More slots than its successor will fill.
+      // The leader opens more slots than its successor will fill.
       for (let i = 0; i < 5; i++) propose(cluster, leader);
       const pending = read(cluster, leader);
       cluster.run(100);

@@ -15,7 +15,7 @@ export const conformance: Conformance = {
   stepsOf,
 };
 
-/** A field is not what the contract says. */
+/** Thrown for a field that does not have the type that the contract requires. */
 class MalformedFieldError extends Error {}
 
 /** The steps up to the first event that cannot be read. All other events are stuttering steps. */
@@ -38,7 +38,7 @@ function stepsOf(trace: readonly TraceRecord[]) {
   return { steps, malformed: undefined };
 }
 
-/** One node, from a boot to the next crash. */
+/** Translates the events of one node between a boot and the next crash. */
 class Incarnation {
   readonly #node: string;
   /** Unanswered requests, oldest first. Ids are reused, so that heartbeats become equal steps. */
@@ -54,7 +54,7 @@ class Incarnation {
   stepOf(event: TraceRecord): ConformanceStep | undefined {
     const { wire } = event.facts;
     if (wire !== undefined && !METHODS.has(wire.method)) return undefined;
-    if (event.kind === 'send' && wire?.kind === 'reply') return this.#reply(event, wire);
+    if (event.kind === 'send' && wire?.kind === 'reply') return this.#onReply(event, wire);
     const call = this.#callOf(event);
     return (
       call && { call, event, request: call[0] === 'Cut' ? this.#lastLeaderRequest : undefined }
@@ -71,7 +71,7 @@ class Incarnation {
       case 'deliver':
         return facts.wire.kind === 'reply'
           ? actionOfReply(facts.wire)
-          : this.#request(event, facts.wire);
+          : this.#onRequest(event, facts.wire);
       case 'emit': {
         const { name, value } = facts.emitted;
         if (name !== 'apply' && name !== 'restore') return undefined;
@@ -87,7 +87,7 @@ class Incarnation {
     }
   }
 
-  #request(arrival: TraceRecord, { from, method, body }: WireMessage): ActionCall {
+  #onRequest(arrival: TraceRecord, { from, method, body }: WireMessage): ActionCall {
     const request = requestIn(method, body);
     const used = new Set(this.#unanswered.map(({ id }) => id));
     let id = 1;
@@ -103,15 +103,17 @@ class Incarnation {
    * Matches a reply to its request. Among equal requests it picks the one that is most favourable
    * to the node: the oldest for an acceptance, the newest for a refusal in a later term.
    */
-  #reply(event: TraceRecord, wire: WireMessage): ConformanceStep | undefined {
+  #onReply(event: TraceRecord, wire: WireMessage): ConformanceStep | undefined {
     const requested = requestIn(wire.method, wire.args);
     const key = JSON.stringify([wire.to, wire.method, requested]);
     const term = numberIn(wire.body, 'term');
-    const isLater = !isAccepted(wire) && term > requested.term;
-    const open = this.#unanswered.filter((other) => other.key === key).at(isLater ? -1 : 0);
-    if (open === undefined) return undefined;
-    this.#unanswered.splice(this.#unanswered.indexOf(open), 1);
-    const { id, arrival: request } = open;
+    const isLaterTermRefusal = !isAccepted(wire) && term > requested.term;
+    const pending = this.#unanswered
+      .filter((other) => other.key === key)
+      .at(isLaterTermRefusal ? -1 : 0);
+    if (pending === undefined) return undefined;
+    this.#unanswered.splice(this.#unanswered.indexOf(pending), 1);
+    const { id, arrival: request } = pending;
     if (!isAccepted(wire)) return { call: ['Refuse', this.#node, id, term], event, request };
     this.#hasPromised = true;
     return {
@@ -165,7 +167,7 @@ function requestIn(method: string, body: unknown) {
       term: numberIn(entry, 'term'),
     })),
   ];
-  // The first and the last entry of a term stand for those between.
+  // Only the first and the last entry of each term are kept; they imply those in between.
   const entries = all.filter(
     (other, i) => all[i - 1]?.term !== other.term || all[i + 1]?.term !== other.term,
   );

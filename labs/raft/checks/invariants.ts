@@ -95,7 +95,7 @@ function statesMatchMessages(): Invariant<RaftContract> {
       const previous = lastSent.get(m.from);
       if (previous !== undefined && previous.term > term) return;
       const before = previous?.term === term ? previous.end : 0;
-      const end = Math.max(confirmedBy(m), before);
+      const end = Math.max(confirmedIndexOf(m), before);
       if (previous?.term === term && end === before) return;
       lastSent.set(m.from, { term, end, to: m.to, atMs: context.nowMs });
     },
@@ -126,7 +126,7 @@ function statesMatchMessages(): Invariant<RaftContract> {
 }
 
 /** The index up to which a reply shows that the follower has the log of its leader; else 0. */
-function confirmedBy(m: RaftMessage): number {
+function confirmedIndexOf(m: RaftMessage): number {
   if (m.kind !== 'reply' || m.method !== 'appendEntries') return 0;
   const { term, success } = m.body;
   const { term: requestTerm, prevLogIndex, entries } = m.args;
@@ -144,8 +144,10 @@ function oneVotePerTerm(): Invariant<RaftContract> {
    */
   const candidacies = new Map<NodeId, { term: number; atMs: number }>();
   const earlierVote = (node: NodeId, term: number) => {
-    const own = candidacies.get(node);
-    return own?.term === term ? { candidate: node, atMs: own.atMs } : votes.get(`${node} ${term}`);
+    const candidacy = candidacies.get(node);
+    return candidacy?.term === term
+      ? { candidate: node, atMs: candidacy.atMs }
+      : votes.get(`${node} ${term}`);
   };
   return {
     name: 'one vote per term',
@@ -181,26 +183,27 @@ function oneVotePerTerm(): Invariant<RaftContract> {
  * a reply that depends on a request needs an fsync that began after the request arrived.
  */
 function durableBeforeReply(): Invariant<RaftContract> {
-  /** Per node: when each pending fsync began, and when the last successful one began. */
+  /** The sequence numbers at which each node's pending fsyncs and last successful fsync began. */
   const pendingFsyncs = new Map<NodeId, number[]>();
-  const lastSynced = new Map<NodeId, number>();
+  const syncedSequence = new Map<NodeId, number>();
   /**
-   * Per node, by term: when the request of a candidate, or the entry at an index, first reached it.
+   * The sequence number at which a vote request or an entry first reached each node, keyed by term
+   * and by candidate or index.
    */
-  const arrived = new Map<NodeId, Table<number, NodeId | number, number>>();
-  /** When each node last crashed. Whatever survived the crash is durable. */
-  const crashed = new Map<NodeId, number>();
+  const arrivals = new Map<NodeId, Table<number, NodeId | number, number>>();
+  /** The sequence number at each node's last crash. Whatever survived the crash is durable. */
+  const crashSequence = new Map<NodeId, number>();
   /** Snapshots that reached a node; one that is durable covers the entries up to its index. */
   const snapshots = new Map<NodeId, { index: number; since: number }[]>();
   /** A failed fsync stays in `pendingFsyncs`, so retrying it makes nothing newer durable. */
   const failedAtMs = new Map<NodeId, number>();
-  let order = 0;
+  let sequence = 0;
   const arrivalsOf = (node: NodeId) => {
-    const table = arrived.get(node) ?? new Table();
-    arrived.set(node, table);
+    const table = arrivals.get(node) ?? new Table();
+    arrivals.set(node, table);
     return table;
   };
-  /** @param since 0 for entries that the node already had */
+  /** Records the arrival of entries. `since` is 0 for entries that the node already had. */
   const recordEntries = (node: NodeId, args: AppendEntriesArgs, since: number) => {
     const table = arrivalsOf(node);
     let index = args.prevLogIndex;
@@ -208,7 +211,7 @@ function durableBeforeReply(): Invariant<RaftContract> {
       if (table.get(term, ++index) === undefined) table.set(term, index, since);
   };
   const isDurable = (node: NodeId, since = 0) =>
-    since <= Math.max(crashed.get(node) ?? 0, lastSynced.get(node) ?? 0);
+    since <= Math.max(crashSequence.get(node) ?? 0, syncedSequence.get(node) ?? 0);
   const fail = (node: NodeId, what: string, context: InvariantContext) => {
     const failedMs = failedAtMs.get(node);
     const why =
@@ -229,33 +232,34 @@ function durableBeforeReply(): Invariant<RaftContract> {
     onFsync(node, phase) {
       const queue = pendingFsyncs.get(node) ?? [];
       pendingFsyncs.set(node, queue);
-      if (phase === 'begin') queue.push(++order);
-      else lastSynced.set(node, queue.shift() ?? 0);
+      if (phase === 'begin') queue.push(++sequence);
+      else syncedSequence.set(node, queue.shift() ?? 0);
     },
     onFsyncFailed: (node, context) => void failedAtMs.set(node, context.nowMs),
     onCrash(node) {
       pendingFsyncs.set(node, []);
       failedAtMs.delete(node);
-      crashed.set(node, order);
+      crashSequence.set(node, sequence);
     },
     onDeliver(m) {
       if (m.kind !== 'request') return;
       if (m.method === 'requestVote') {
         const { term, candidateId } = m.body;
         const table = arrivalsOf(m.to);
-        table.set(term, candidateId, table.get(term, candidateId) ?? ++order);
+        table.set(term, candidateId, table.get(term, candidateId) ?? ++sequence);
       } else if (m.method === 'appendEntries') {
-        recordEntries(m.to, m.body, ++order);
+        recordEntries(m.to, m.body, ++sequence);
       } else if (m.method === 'installSnapshot') {
         const { lastIncludedIndex } = m.body;
         const list = snapshots.get(m.to) ?? [];
         snapshots.set(m.to, list);
-        list.push({ index: lastIncludedIndex, since: ++order });
+        list.push({ index: lastIncludedIndex, since: ++sequence });
       }
     },
     onSend(m, context) {
       if (m.kind === 'request') {
-        // The sender had the entry before; whether durably matters for its commit, not here.
+        // The leader already had these entries. Their durability matters for its commit, and is not
+        // checked here.
         if (m.method === 'appendEntries') recordEntries(m.from, m.body, 0);
         return;
       }
@@ -278,27 +282,27 @@ function durableBeforeReply(): Invariant<RaftContract> {
 }
 
 /**
- * §5.1: a crash must not make a node forget a term that it has answered or led in. Within one
- * incarnation an older term may still go out, in a reply that waited for the disk; that is
- * harmless. So is a crash of a candidate that asks for votes while its own is still being written.
+ * §5.1: a crash must not make a node forget a term in which it has replied or led. Two cases are
+ * harmless: a reply that waited for the disk may carry an older term, and a candidate may crash
+ * after it has requested votes but before its term is durable.
  */
 function termsSurviveCrashes(): Invariant<RaftContract> {
-  const currentIncarnation = new Map<NodeId, number>();
-  const earlierIncarnations = new Map<NodeId, number>();
+  const termSinceBoot = new Map<NodeId, number>();
+  const termBeforeCrash = new Map<NodeId, number>();
   return {
     name: 'terms survive crashes',
     onCrash(node) {
-      earlierIncarnations.set(
+      termBeforeCrash.set(
         node,
-        Math.max(earlierIncarnations.get(node) ?? 0, currentIncarnation.get(node) ?? 0),
+        Math.max(termBeforeCrash.get(node) ?? 0, termSinceBoot.get(node) ?? 0),
       );
-      currentIncarnation.set(node, 0);
+      termSinceBoot.set(node, 0);
     },
     onSend(m, context) {
       const isPreVote = m.method === 'preVote';
       if (isPreVote && m.kind === 'request') return;
       const { term } = m.body;
-      const before = earlierIncarnations.get(m.from) ?? 0;
+      const before = termBeforeCrash.get(m.from) ?? 0;
       if (term < before) {
         context.fail({
           kind: 'safety',
@@ -310,13 +314,13 @@ function termsSurviveCrashes(): Invariant<RaftContract> {
       }
       // A vote request or a pre-vote reply may leave before its term is durable.
       if (isPreVote || (m.kind === 'request' && m.method === 'requestVote')) return;
-      currentIncarnation.set(m.from, Math.max(currentIncarnation.get(m.from) ?? 0, term));
+      termSinceBoot.set(m.from, Math.max(termSinceBoot.get(m.from) ?? 0, term));
     },
   };
 }
 
 /** §5.3: log matching and leader append-only, as far as the wire shows them. */
-function logMatching(byLeader: MessageHistory['sent']): Invariant<RaftContract> {
+function logMatching(sentByLeaders: MessageHistory['sentEntries']): Invariant<RaftContract> {
   const entries = new Table<
     number,
     number,
@@ -345,8 +349,8 @@ function logMatching(byLeader: MessageHistory['sent']): Invariant<RaftContract> 
                 : 'did a follower accept entries without having the one before them?',
           });
         }
-        const sent = byLeader.get(args.term, index);
-        if (sent === undefined) byLeader.set(args.term, index, { entry, atMs: context.nowMs });
+        const sent = sentByLeaders.get(args.term, index);
+        if (sent === undefined) sentByLeaders.set(args.term, index, { entry, atMs: context.nowMs });
         else if (sent.entry.term !== entry.term) {
           context.fail({
             kind: 'safety',
@@ -362,9 +366,9 @@ function logMatching(byLeader: MessageHistory['sent']): Invariant<RaftContract> 
 }
 
 /** §5.4: what was applied is in the log of every later leader, and is never applied differently. */
-function committedForever(history: MessageHistory): Invariant<RaftContract> {
+function committedEntriesPersist(history: MessageHistory): Invariant<RaftContract> {
   const applied = new Map<number, FirstApply & { readonly command: string | null }>();
-  const next = new Map<NodeId, number>();
+  const nextToApply = new Map<NodeId, number>();
   let highestTerm = 0;
   const expectCompleteness = (
     m: RaftMessage,
@@ -393,7 +397,7 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
   return {
     name: 'committed forever',
     onBoot(node) {
-      next.set(node, 1);
+      nextToApply.set(node, 1);
     },
     onSend(m, context) {
       if (!isLeaderMessage(m)) return;
@@ -410,25 +414,25 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
     },
     onEmit(node, name, value, context) {
       if (name === 'restore') {
-        next.set(node, value.index + 1);
+        nextToApply.set(node, value.index + 1);
         return;
       }
       if (name !== 'apply') return;
       const { index, term, command } = value;
-      const due = next.get(node) ?? 1;
-      if (index !== due) {
+      const expectedIndex = nextToApply.get(node) ?? 1;
+      if (index !== expectedIndex) {
         context.fail({
           kind: 'contract',
           ruleId: 'apply-in-order',
           rule: 'Each index is applied once per life, in order and without gaps (contract, RaftOutputs.apply)',
-          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}; index ${due} was due`,
+          evidence: `${node} applied index ${index} at ${formatSeconds(context.nowMs)}; index ${expectedIndex} was due`,
           lookAt:
-            due === 1
+            expectedIndex === 1
               ? 'where does applying begin after a start, and who reports the snapshot first?'
               : 'is there one place that applies, and does it await anything in between?',
         });
       }
-      next.set(node, index + 1);
+      nextToApply.set(node, index + 1);
       const previous = applied.get(index);
       if (previous === undefined) {
         applied.set(index, {
@@ -455,7 +459,7 @@ function committedForever(history: MessageHistory): Invariant<RaftContract> {
   };
 }
 
-/** Messages carry what Figure 2 says they carry. */
+/** Checks that the numeric fields of Figure 2 are present in each message, and are integers. */
 function wellFormed(): Invariant {
   const requests: Record<string, readonly string[]> = {
     requestVote: ['term', 'lastLogIndex', 'lastLogTerm'],
@@ -488,7 +492,7 @@ const DURABLE_PARTS = ['C', 'D', 'H'];
 
 /** Creates the invariants for one run. */
 export function invariants({ id }: Pick<Scenario, 'id'>): Invariant<RaftContract>[] {
-  const isDurable = DURABLE_PARTS.some((part) => id.startsWith(part));
+  const checksDurability = DURABLE_PARTS.some((part) => id.startsWith(part));
   const history = new MessageHistory();
   return [
     history.invariant,
@@ -496,8 +500,8 @@ export function invariants({ id }: Pick<Scenario, 'id'>): Invariant<RaftContract
     electionSafety(),
     statesMatchMessages(),
     oneVotePerTerm(),
-    ...(isDurable ? [durableBeforeReply(), termsSurviveCrashes()] : []),
-    logMatching(history.sent),
-    committedForever(history),
+    ...(checksDurability ? [durableBeforeReply(), termsSurviveCrashes()] : []),
+    logMatching(history.sentEntries),
+    committedEntriesPersist(history),
   ];
 }

@@ -21,13 +21,13 @@ import { Table } from './table.ts';
 import type { RaftContract, RaftMessage } from './types.ts';
 
 /** The last index that an AppendEntries covers. */
-export const endOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
+export const lastCoveredIndexOf = ({ prevLogIndex, entries }: AppendEntriesArgs) =>
   prevLogIndex + entries.length;
 
 /** What a node has received as a follower. */
 interface FollowerRecord {
   /** The AppendEntries that came last. */
-  last?: AppendEntriesArgs;
+  lastAppend?: AppendEntriesArgs;
   /** For each term: the last index that this node has confirmed to the leader, and when. */
   readonly confirmed: Map<Term, { readonly end: LogIndex; readonly atMs: number }>;
   /** The highest index that the messages confirmed by this node prove to be committed. */
@@ -37,7 +37,7 @@ interface FollowerRecord {
 /** The last index that each follower has confirmed to a leader in its term. */
 interface LeaderRecord {
   readonly term: Term;
-  readonly ends: Map<NodeId, LogIndex>;
+  readonly matchIndex: Map<NodeId, LogIndex>;
 }
 
 interface Vote {
@@ -77,13 +77,13 @@ export class MessageHistory {
   readonly #states = new Map<NodeId, Partial<RaftState>>();
   readonly #followers = new Map<NodeId, FollowerRecord>();
   readonly #leaders = new Map<NodeId, LeaderRecord>();
-  readonly #crashes = new Map<NodeId, number>();
+  readonly #lastCrashMs = new Map<NodeId, number>();
   readonly #votes = new Map<string, Vote[]>();
   readonly #unjustifiedApplies = new Map<string, Failure>();
   readonly #answeredAppends = new Table<NodeId, NodeId, AnsweredAppend>();
   readonly campaigns = new Map<NodeId, Campaign>();
   /** The entries that leaders have sent, by leader's term and index. `logMatching` fills it. */
-  readonly sent = new Table<Term, LogIndex, { entry: LogEntry; atMs: number }>();
+  readonly sentEntries = new Table<Term, LogIndex, { entry: LogEntry; atMs: number }>();
 
   /** The history of the run; undefined until a node has booted. */
   static of(run: Pick<InvariantContext, 'state'>): MessageHistory | undefined {
@@ -96,7 +96,7 @@ export class MessageHistory {
       context.state<{ history?: MessageHistory }>(STATE_KEY, () => ({})).history = this;
     },
     onCrash: (node, context) => {
-      this.#crashes.set(node, context.nowMs);
+      this.#lastCrashMs.set(node, context.nowMs);
       this.#leaders.delete(node);
     },
     onState: (node, state) => void this.#states.set(node, state ?? {}),
@@ -122,11 +122,11 @@ export class MessageHistory {
       votes.push({ voter: m.from, atMs, args });
     } else if (m.method === 'appendEntries' && m.body.success) {
       const args = m.args;
-      this.#confirm(m.from, args.term, endOf(args), atMs);
+      this.#confirm(m.from, args.term, lastCoveredIndexOf(args), atMs);
       const follower = this.#follower(m.from);
       follower.provenCommitIndex = Math.max(
         follower.provenCommitIndex,
-        Math.min(args.leaderCommit, endOf(args)),
+        Math.min(args.leaderCommit, lastCoveredIndexOf(args)),
       );
     } else if (m.method === 'installSnapshot') {
       const { term, lastIncludedIndex } = m.args;
@@ -150,7 +150,7 @@ export class MessageHistory {
 
   #onDeliver(m: RaftMessage, atMs: number): void {
     if (m.kind === 'request') {
-      if (m.method === 'appendEntries') this.#follower(m.to).last = m.body;
+      if (m.method === 'appendEntries') this.#follower(m.to).lastAppend = m.body;
       if (m.method !== 'installSnapshot') return;
       const follower = this.#follower(m.to);
       const { lastIncludedIndex } = m.body;
@@ -171,18 +171,22 @@ export class MessageHistory {
   #recordAck(leader: NodeId, follower: NodeId, args: AppendEntriesArgs): void {
     let leaderRecord = this.#leaders.get(leader);
     if (leaderRecord === undefined || leaderRecord.term < args.term) {
-      leaderRecord = { term: args.term, ends: new Map() };
+      leaderRecord = { term: args.term, matchIndex: new Map() };
       this.#leaders.set(leader, leaderRecord);
     }
     if (leaderRecord.term === args.term)
-      leaderRecord.ends.set(follower, Math.max(leaderRecord.ends.get(follower) ?? 0, endOf(args)));
+      leaderRecord.matchIndex.set(
+        follower,
+        Math.max(leaderRecord.matchIndex.get(follower) ?? 0, lastCoveredIndexOf(args)),
+      );
   }
 
   /** Records the apply as unjustified if no message shows that the entry is committed. */
   #onApply(node: NodeId, applied: RaftOutputs['apply'], context: InvariantContext): void {
     const { role, term = 0 } = this.#states.get(node) ?? {};
     // The state is from before this event, which may have deposed the node.
-    const isLeader = role === 'leader' && (this.#followers.get(node)?.last?.term ?? 0) <= term;
+    const isLeader =
+      role === 'leader' && (this.#followers.get(node)?.lastAppend?.term ?? 0) <= term;
     const failure = isLeader
       ? this.#checkLeaderApply(node, applied, context)
       : this.#checkFollowerApply(node, applied, context.nowMs);
@@ -195,7 +199,8 @@ export class MessageHistory {
     context: InvariantContext,
   ): Failure | undefined {
     const holders: NodeId[] = [];
-    for (const [id, end] of this.#leaders.get(node)?.ends ?? []) if (end >= index) holders.push(id);
+    for (const [id, end] of this.#leaders.get(node)?.matchIndex ?? [])
+      if (end >= index) holders.push(id);
     const members = membersOf(context).length;
     if (2 * (holders.length + 1) > members) return undefined;
     const who = holders.length === 0 ? 'nobody' : `only ${holders.join(', ')}`;
@@ -214,10 +219,10 @@ export class MessageHistory {
     { index, term, command }: RaftOutputs['apply'],
     atMs: number,
   ): Failure | undefined {
-    const { last, confirmed, provenCommitIndex } = this.#followers.get(node) ?? {};
+    const { lastAppend: last, confirmed, provenCommitIndex } = this.#followers.get(node) ?? {};
     if (last === undefined || provenCommitIndex === undefined || index <= provenCommitIndex)
       return undefined;
-    const end = Math.max(endOf(last), confirmed?.get(last.term)?.end ?? 0);
+    const end = Math.max(lastCoveredIndexOf(last), confirmed?.get(last.term)?.end ?? 0);
     if (index > Math.min(last.leaderCommit, end)) {
       return {
         kind: 'safety',
@@ -228,14 +233,14 @@ export class MessageHistory {
         lookAt: 'up to which entry has this AppendEntries shown that the logs agree?',
       };
     }
-    const own = this.sent.get(last.term, index)?.entry.term;
-    if (own === undefined || own === term) return undefined;
+    const leaderEntryTerm = this.sentEntries.get(last.term, index)?.entry.term;
+    if (leaderEntryTerm === undefined || leaderEntryTerm === term) return undefined;
     return {
       kind: 'safety',
       ruleId: 'conflict-kept',
       about: { nodes: [node], atMs },
       rule: 'A follower replaces entries that conflict with those of its leader (Raft Figure 2, AppendEntries, 2 and 3)',
-      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${own} there`,
+      evidence: `${node} applied ${command ?? 'a no-op'} (term ${term}) at index ${index} at ${formatSeconds(atMs)}; its leader ${last.leaderId} has an entry of term ${leaderEntryTerm} there`,
       lookAt: 'what does a follower compare before it says success, and what does it then replace?',
     };
   }
@@ -250,9 +255,8 @@ export class MessageHistory {
   }
 
   /**
-   * How `leader` could be elected in `term` without an entry that had been applied: a voter held
-   * it, and voted all the same. Undefined if all votes were right: then the entry should not have
-   * been applied.
+   * Explains how `leader` won `term` without an applied entry, by finding a voter that held the
+   * entry. Returns undefined if all votes were valid; then the entry was applied too early.
    */
   wrongVote(leader: NodeId, term: Term, entry: FirstApply): Failure | undefined {
     for (const { voter, atMs, args } of this.#votes.get(`${term} ${leader}`) ?? []) {
@@ -262,16 +266,16 @@ export class MessageHistory {
       const isOlder =
         lastLogTerm < entry.term || (lastLogTerm === entry.term && lastLogIndex < entry.index);
       if (!isOlder) continue;
-      const had = `${voter} had index ${entry.index} (term ${entry.term}) by ${formatSeconds(heldMs)}`;
-      const voted = `at ${formatSeconds(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
-      const crashedMs = this.#crashes.get(voter) ?? 0;
+      const heldText = `${voter} had index ${entry.index} (term ${entry.term}) by ${formatSeconds(heldMs)}`;
+      const votedText = `at ${formatSeconds(atMs)} it voted for ${leader}, whose log ended at index ${lastLogIndex} (term ${lastLogTerm})`;
+      const crashedMs = this.#lastCrashMs.get(voter) ?? 0;
       if (crashedMs >= heldMs && crashedMs <= atMs) {
         return {
           kind: 'safety',
           ruleId: 'durability',
           about: { nodes: [voter], atMs },
           rule: 'Durability: what was committed is there after any crash (Raft §5.4, Figure 2)',
-          evidence: `${had}, and crashed at ${formatSeconds(crashedMs)}; ${voted}`,
+          evidence: `${heldText}, and crashed at ${formatSeconds(crashedMs)}; ${votedText}`,
           lookAt: `was this entry on the disk of ${voter} when ${voter} was counted among those that hold it?`,
         };
       }
@@ -280,7 +284,7 @@ export class MessageHistory {
         ruleId: 'vote-for-older-log',
         about: { nodes: [voter], atMs },
         rule: 'A node votes only for a candidate whose log is at least as up to date as its own (Raft §5.4.1)',
-        evidence: `${had}; ${voted}`,
+        evidence: `${heldText}; ${votedText}`,
         lookAt: 'which of two logs is more up to date, and is it compared before each vote?',
       };
     }
@@ -308,7 +312,7 @@ export class MessageHistory {
   confirmedBeforeCrashMs(node: NodeId, term: Term, index: LogIndex): number | undefined {
     const confirmed = this.#followers.get(node)?.confirmed.get(term);
     if (confirmed === undefined || confirmed.end < index) return undefined;
-    return (this.#crashes.get(node) ?? 0) >= confirmed.atMs ? confirmed.atMs : undefined;
+    return (this.#lastCrashMs.get(node) ?? 0) >= confirmed.atMs ? confirmed.atMs : undefined;
   }
 
   /** The last AppendEntries of `leader` that `follower` has answered. */

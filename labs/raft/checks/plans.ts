@@ -43,7 +43,7 @@ export const actions = {
   /** Issues a read to every node that claims to be leader. */
   read(cluster) {
     const workload = raft(cluster);
-    const committed = Math.max(0, ...workload.indexOf.values());
+    const committed = Math.max(0, ...workload.indexByCommand.values());
     for (const node of cluster.nodes)
       if (workload.state(node)?.role === 'leader') read(cluster, node, committed);
   },
@@ -82,7 +82,7 @@ export const FAULTS = {
 export interface PlanOptions {
   readonly durationMs: number;
   readonly faults: readonly (keyof typeof FAULTS)[];
-  /** A snapshot every so many entries; none when absent. */
+  /** The number of applied entries between snapshots. If it is absent, none are taken. */
   readonly snapshotEvery?: number;
 }
 

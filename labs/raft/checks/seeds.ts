@@ -1,6 +1,6 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const DIRECTED = { test: 4, grade: 20 };
+export const SCRIPTED = { test: 4, grade: 20 };
 /** A scenario with a random plan. */
 export const RANDOM = { test: 15, grade: 100 };

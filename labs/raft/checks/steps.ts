@@ -15,7 +15,7 @@ export const isCampaign = (m: RaftMessage) =>
 
 /** The clock rate of the other nodes. It is not 0, because their leader lease must still expire. */
 const SLOW_CLOCK_RATE = 0.25;
-const STEER_WITHIN_MS = 8000;
+const MAKE_LEADER_WITHIN_MS = 8000;
 
 /**
  * Makes `node` leader of `among`, the only nodes connected afterwards. The clocks of the others run
@@ -34,13 +34,13 @@ export function makeLeader(
   for (const other of others) cluster.clockRate(other, SLOW_CLOCK_RATE);
   cluster.filter((m) => ((isCampaign(m) && m.from !== node) || drop?.(m) ? 'drop' : undefined));
   // A stale leader, whose term the others have left behind, does not count.
-  const leads = () =>
+  const isLeader = () =>
     workload.leader(among) === node &&
     among.every((id) => workload.termOf(id) <= workload.termOf(node));
   const rival = workload.leader(others);
   cluster.partition(among.filter((id) => id !== rival));
   const { nowMs } = cluster;
-  if (!cluster.runUntil(leads, STEER_WITHIN_MS)) {
+  if (!cluster.runUntil(isLeader, MAKE_LEADER_WITHIN_MS)) {
     const what = `${node}, the only candidate that ${others.join(',')} can hear, is not elected`;
     workload.failWithoutLeader(among, nowMs, what);
   }

@@ -12,12 +12,12 @@ import { membersOf } from './members.ts';
 import { MessageHistory } from './message-history.ts';
 import type { RaftCluster } from './types.ts';
 
-/** Enough for an election with a few split votes. */
+/** The time limit for an election, which allows for a few split votes. */
 export const ELECTION_WITHIN_MS = 3000;
-/** Enough for a commit with one change of leader. */
+/** The time limit for a commit, which allows for one change of leader. */
 export const COMMIT_WITHIN_MS = 4000;
 
-/** On a disk that works, a snapshot is durable after this. */
+/** The time within which a snapshot must be durable on a healthy disk. */
 const SNAPSHOT_WITHIN_MS = 1000;
 
 /** The state machine of one node since its last boot. */
@@ -26,7 +26,7 @@ interface StateMachine {
   index: LogIndex;
   /** The index of the last snapshot that it restored; 0 if there was none. */
   restoredTo: LogIndex;
-  /** What it holds: the names of the commands, see {@link nameOf}. */
+  /** The names of the applied commands; see {@link nameOf}. */
   commands: string[];
 }
 
@@ -42,15 +42,15 @@ export class RaftWorkload {
   /** The latest snapshot that each node was given. */
   readonly #snapshots = new Map<NodeId, LogIndex>();
   /** For each applied command, the nodes that have applied it since their last boot. */
-  readonly #holders = new Map<string, Set<NodeId>>();
+  readonly #appliedBy = new Map<string, Set<NodeId>>();
   /** The index and term that `propose` returned for each command. */
   readonly #proposals = new Map<string, Proposal & { readonly node: NodeId }>();
   /** The index at which each command was first applied. */
-  readonly indexOf = new Map<string, LogIndex>();
-  /** A snapshot after this many applied entries; 0 for none. */
+  readonly indexByCommand = new Map<string, LogIndex>();
+  /** The number of applied entries between snapshots; 0 disables snapshots. */
   snapshotEvery = 0;
-  restores = 0;
-  #proposed = 0;
+  restoreCount = 0;
+  #commandCount = 0;
 
   constructor(cluster: RaftCluster) {
     this.#cluster = cluster;
@@ -64,7 +64,7 @@ export class RaftWorkload {
 
   #reset(node: NodeId): void {
     this.#machines.set(node, { index: 0, restoredTo: 0, commands: [] });
-    for (const holders of this.#holders.values()) holders.delete(node);
+    for (const appliedBy of this.#appliedBy.values()) appliedBy.delete(node);
   }
 
   #machine(node: NodeId): StateMachine {
@@ -80,8 +80,8 @@ export class RaftWorkload {
       const name = nameOf(command);
       machine.commands.push(name);
       this.#markApplied(node, name);
-      if (!this.indexOf.has(name)) {
-        this.indexOf.set(name, index);
+      if (!this.indexByCommand.has(name)) {
+        this.indexByCommand.set(name, index);
         this.#expectProposedIndex(name, { index, term });
       }
     }
@@ -116,7 +116,7 @@ export class RaftWorkload {
   }
 
   #restore(node: NodeId, { index, data }: RaftOutputs['restore']): void {
-    this.restores++;
+    this.restoreCount++;
     const commands = parseSnapshot(data);
     if (commands === undefined) {
       this.#cluster.fail({
@@ -134,8 +134,8 @@ export class RaftWorkload {
   }
 
   #markApplied(node: NodeId, command: string): void {
-    const holders = this.#holders.get(command) ?? new Set();
-    this.#holders.set(command, holders.add(node));
+    const appliedBy = this.#appliedBy.get(command) ?? new Set();
+    this.#appliedBy.set(command, appliedBy.add(node));
   }
 
   state(node: NodeId): RaftState | undefined {
@@ -158,7 +158,7 @@ export class RaftWorkload {
     return this.leader(nodes) ?? this.failWithoutLeader(nodes, nowMs);
   }
 
-  /** Ends the run: `nodes` have had time since `sinceMs` to elect a leader. */
+  /** Fails the run because `nodes` have elected no leader since `sinceMs`. */
   failWithoutLeader(
     nodes: readonly NodeId[],
     sinceMs: number,
@@ -180,8 +180,8 @@ export class RaftWorkload {
 
   /** A fresh command that a submission cannot predict: `lomi1`, `bade2`. */
   newCommand(): string {
-    this.#proposed++;
-    return `${randomName(this.#cluster, `command ${this.#proposed}.`)}${this.#proposed}`;
+    this.#commandCount++;
+    return `${randomName(this.#cluster, `command ${this.#commandCount}.`)}${this.#commandCount}`;
   }
 
   /** Proposes to one node; undefined when it does not lead. */
@@ -196,18 +196,17 @@ export class RaftWorkload {
   }
 
   isApplied(command: string, on: readonly NodeId[] = this.#cluster.nodes): boolean {
-    const holders = this.#holders.get(nameOf(command));
-    return holders !== undefined && on.every((node) => holders.has(node));
+    const appliedBy = this.#appliedBy.get(nameOf(command));
+    return appliedBy !== undefined && on.every((node) => appliedBy.has(node));
   }
 
   isAppliedAnywhere(command: string): boolean {
-    return (this.#holders.get(nameOf(command))?.size ?? 0) > 0;
+    return (this.#appliedBy.get(nameOf(command))?.size ?? 0) > 0;
   }
 
   /**
-   * Gets a command committed by the leader among `nodes` and applied on all of `on`; proposes
-   * another to the new leader if the first one is lost. Says which stage is missing if none gets
-   * there.
+   * Gets a command committed by the leader among `nodes` and applied on all of `on`. If the leader
+   * changes, a new command is proposed. On a timeout, the failure says how far it got.
    */
   commit(options: { nodes?: readonly NodeId[]; on?: readonly NodeId[]; withinMs?: number } = {}): {
     command: string;
@@ -228,22 +227,26 @@ export class RaftWorkload {
       }
       const attempt = { ...proposal, leader, term: this.termOf(leader) };
       lastAttempt = attempt;
-      const lost = () => {
+      const hasLostLeadership = () => {
         const state = this.state(leader);
         return state?.role !== 'leader' || state.term !== attempt.term;
       };
-      const done = () => this.isApplied(attempt.command, on);
-      this.#cluster.runUntil(() => done() || lost(), Math.max(1, endMs - this.#cluster.nowMs));
-      if (done()) return attempt;
+      const isDone = () => this.isApplied(attempt.command, on);
+      this.#cluster.runUntil(
+        () => isDone() || hasLostLeadership(),
+        Math.max(1, endMs - this.#cluster.nowMs),
+      );
+      if (isDone()) return attempt;
     }
     const command = lastAttempt?.command ?? '';
-    const where = on.filter((node) => this.isApplied(command, [node]));
+    const appliedOn = on.filter((node) => this.isApplied(command, [node]));
     const cause =
-      lastAttempt && MessageHistory.of(this.#cluster)?.unjustifiedApply(lastAttempt.index, where);
+      lastAttempt &&
+      MessageHistory.of(this.#cluster)?.unjustifiedApply(lastAttempt.index, appliedOn);
     if (cause !== undefined) this.#cluster.fail(cause);
     const stage = !this.isAppliedAnywhere(command)
       ? 'there is a leader, but nothing is committed'
-      : `committed, but applied only on ${where.join(',') || 'others'}`;
+      : `committed, but applied only on ${appliedOn.join(',') || 'others'}`;
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: this.isAppliedAnywhere(command) ? 'not-applied-everywhere' : 'no-commit',
@@ -256,7 +259,7 @@ export class RaftWorkload {
   }
 
   /** Lets `ms` pass and demands that none of `commands` is applied anywhere. */
-  expectNoProgress(commands: readonly string[], ms: number, because: string): void {
+  expectNoProgress(commands: readonly string[], ms: number, reason: string): void {
     this.#cluster.run(ms);
     const applied = commands.find((command) => this.isAppliedAnywhere(command));
     this.#cluster.expect(applied === undefined, {
@@ -264,7 +267,7 @@ export class RaftWorkload {
       ruleId: 'committed-without-majority',
       about: { keys: [nameOf(applied ?? '')] },
       rule: 'Only what a majority holds is committed (Raft §5.3)',
-      evidence: `${applied} was applied although ${because}; ${this.describe()}`,
+      evidence: `${applied} was applied although ${reason}; ${this.describe()}`,
       lookAt: 'what exactly does the leader count before it moves commitIndex?',
     });
   }

@@ -46,7 +46,7 @@ const lastMatching = (steps: readonly Step[], filter: StepFilter, count: number)
   ...steps.slice(-1),
 ];
 
-/** A suspect step is shown in addition to the steps that broke the rule, and its hint wins. */
+/** Diagnoses a run. A suspect step is added to the steps shown, and its hint takes precedence. */
 export function diagnose(run: FailedRun): Diagnosis | undefined {
   const steps = stepsOf(run.trace);
   const ruleDiagnosis = diagnoseRule(run, steps);
@@ -125,12 +125,12 @@ function diagnoseRule({ finding, about }: FailedRun, all: readonly Step[]): Diag
     case 'stale-read':
     case 'read-not-answered': {
       const reader = stepsOn(about.nodes[0]);
-      const readAt = reader.findLastIndex(
+      const readPosition = reader.findLastIndex(
         ({ cause }) => cause.facts.called?.method === 'readIndex',
       );
-      const since = reader.slice(readAt).filter(isActive);
+      const since = reader.slice(readPosition).filter(isActive);
       return diagnosisOf(`The read on ${about.nodes[0]}`, [
-        ...reader.slice(0, readAt).filter(concernsTerm).slice(-1),
+        ...reader.slice(0, readPosition).filter(concernsTerm).slice(-1),
         ...since.slice(0, 4),
         ...since.filter(concernsTerm).slice(0, 1),
         ...since.filter(concernsLog).slice(-1),
@@ -218,13 +218,13 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
     recovered !== undefined &&
     !hasLostTerm &&
     recovered.lastLogIndex === lastChange('lastLogIndex')?.changes.lastLogIndex;
-  const torn = before.findLastIndex(({ cause }) => cause.facts.lostOperations);
+  const lossyCrashIndex = before.findLastIndex(({ cause }) => cause.facts.lostOperations);
   const steps = [
     ...(hasLostTerm ? before.slice(before.indexOf(newTerm)).filter(concernsDisk).slice(0, 3) : []),
-    ...(torn < 0
+    ...(lossyCrashIndex < 0
       ? []
       : before
-          .slice(torn)
+          .slice(lossyCrashIndex)
           .filter((step) => isInterruption(step) || step.cause.kind === 'disk')
           .slice(0, 4)),
     ...before.filter(concernsDisk).slice(-5),
@@ -253,13 +253,13 @@ function diagnoseCrash(nodeSteps: readonly Step[], lookAt?: string): Diagnosis |
   );
 }
 
-/** `before` holds the steps up to a crash. */
+/** A hint for a file that was replaced unsafely. `before` holds the steps up to the crash. */
 function unsafeWriteHint(before: readonly Step[]): string | undefined {
   const requests = before.flatMap(({ cause }) => cause.facts.request ?? []);
   return unsafeReplacement(requests, before.at(-1)?.cause.facts.undoneNames ?? []);
 }
 
-/** `step` has raised a term that is gone after the crash. */
+/** A hint for a term that `step` raised, and that was lost in the crash. */
 function unsavedTermHint(
   step: Step | false | undefined,
   before: readonly Step[],
@@ -306,17 +306,17 @@ function diagnoseEarlyCommit(
   const term = nodeSteps.slice(nodeSteps.findLastIndex(({ changes }) => changes.role === 'leader'));
   const replies = term.filter((step) => isReply(step) && involvesRpc(step, 'appendEntries'));
   const lastOfEach = new Map(replies.map((step) => [step.cause.facts.wire?.from, step]));
-  const ruleDiagnosis = replies.filter(({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_MS);
-  const hasLed = nodeSteps.filter(({ changes }) => changes.role === 'leader').length > 1;
+  const lateReplies = replies.filter(({ atMs, sentMs = atMs }) => atMs - sentMs > LATE_MS);
+  const hasLedBefore = nodeSteps.filter(({ changes }) => changes.role === 'leader').length > 1;
   return diagnosisOf(
     `What ${commit.node} had heard in this term when it committed`,
     [
       ...term.slice(0, 1),
-      ...ruleDiagnosis.slice(-2),
+      ...lateReplies.slice(-2),
       ...lastOfEach.values(),
       ...lastMatching(term, (step) => isReply(step) || concernsLog(step), 4),
     ],
-    hasLed
+    hasLedBefore
       ? `${commit.node} has led before: what does it count, and is any of that left from its earlier term?`
       : undefined,
   );

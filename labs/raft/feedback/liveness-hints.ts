@@ -3,7 +3,7 @@
 import { formatList, type NodeId } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { membersOf } from '../checks/members.ts';
-import { type Campaign, endOf, MessageHistory } from '../checks/message-history.ts';
+import { type Campaign, lastCoveredIndexOf, MessageHistory } from '../checks/message-history.ts';
 import type { RaftCluster } from '../checks/types.ts';
 import type { LogIndex } from '../contract.ts';
 
@@ -63,17 +63,17 @@ export function notAppliedHint(
   const others = nodes.filter((node) => node !== leader);
   const holders = others.filter((node) => {
     const last = MessageHistory.of(cluster)?.lastAnsweredAppend(leader, node);
-    return last?.reply.success === true && endOf(last.args) >= index;
+    return last?.reply.success === true && lastCoveredIndexOf(last.args) >= index;
   });
   const isCommitted = (stateOf(cluster, leader)?.commitIndex ?? 0) >= index;
   if (!isCommitted && 2 * (holders.length + 1) > membersOf(cluster).length)
     return `a majority has confirmed index ${index}: is ${leader} waiting for its own disk, or for an entry of its own term?`;
-  const behind = others.find((node) =>
+  const laggingFollower = others.find((node) =>
     isCommitted ? (stateOf(cluster, node)?.lastApplied ?? 0) < index : !holders.includes(node),
   );
-  return behind === undefined
+  return laggingFollower === undefined
     ? 'what is the leader waiting for: a reply, its own disk, or an entry of its own term?'
-    : laggingFollowerHint(cluster, { leader, index }, behind);
+    : laggingFollowerHint(cluster, { leader, index }, laggingFollower);
 }
 
 function laggingFollowerHint(
@@ -85,16 +85,16 @@ function laggingFollowerHint(
   if (last === undefined || last.atMs < cluster.nowMs - RECENT_MS)
     return `${node} has answered no AppendEntries of ${leader} for a second: what does ${leader} send to it, and when?`;
   const { args, reply } = last;
-  const forgotMs = MessageHistory.of(cluster)?.confirmedBeforeCrashMs(
+  const confirmedMs = MessageHistory.of(cluster)?.confirmedBeforeCrashMs(
     node,
     args.term,
     args.prevLogIndex,
   );
-  if (!reply.success && forgotMs !== undefined)
-    return `${node} had confirmed index ${args.prevLogIndex} by ${formatSeconds(forgotMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
+  if (!reply.success && confirmedMs !== undefined)
+    return `${node} had confirmed index ${args.prevLogIndex} by ${formatSeconds(confirmedMs)}, and does not have it since its crash: was it on the disk when the reply left?`;
   if (!reply.success)
     return `${node} refuses what comes after index ${args.prevLogIndex}: where does ${leader} go on after a refusal? (§5.3)`;
-  const end = endOf(args);
+  const end = lastCoveredIndexOf(args);
   if (end < index)
     return `${node} confirms its log up to index ${end}, and ${leader} sends nothing after it: up to where does ${leader} believe that ${node} has the log?`;
   if (args.leaderCommit >= index)

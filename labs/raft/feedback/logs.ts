@@ -5,7 +5,7 @@
 import type { NodeId, RunEvent, RunRecord } from 'faultlab';
 import type { AppendEntriesArgs, AppendEntriesReply, LogEntry, LogIndex } from '../contract.ts';
 
-/** A follower confirms an entry where it held another one. */
+/** The replacement of a follower's entry by another one at the same index. */
 export interface Overwrite {
   /** The reply that confirms it. */
   readonly event: RunEvent;
@@ -64,7 +64,7 @@ export class Logs {
     return this.#log(node).get(index);
   }
 
-  /** The last entry that is proved to be there; undefined if none is. */
+  /** The last entry that the messages show the node to hold; undefined if there is none. */
   last(node: NodeId): { index: LogIndex; term: number } | undefined {
     const index = Math.max(0, ...this.#log(node).keys());
     const entry = this.at(node, index);

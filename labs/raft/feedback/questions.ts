@@ -28,12 +28,12 @@ const formatEntry = ({ term, command }: LogEntry) =>
 const stateAt = (run: RunRecord, node: NodeId, event: number) =>
   run.stateAfter(node, event) as Partial<RaftState> | undefined;
 
-/** Why Figure 8 breaks no promise (§5.4.2). */
-const overwritten = question('overwritten', (run) => {
+/** Asks why the overwrite in Figure 8 is safe (§5.4.2). */
+const overwriteQuestion = question('overwritten', (run) => {
   const { overwrites } = new Logs(run);
-  const [most] = [...overwrites].sort((a, b) => b.holders.length - a.holders.length);
-  if (most === undefined) return undefined;
-  const { event, node, leader, index, before, after, holders } = most;
+  const [widestOverwrite] = [...overwrites].sort((a, b) => b.holders.length - a.holders.length);
+  if (widestOverwrite === undefined) return undefined;
+  const { event, node, leader, index, before, after, holders } = widestOverwrite;
   const isMajority = holders.length > run.nodes.length / 2;
   const holdersText = `${formatList(holders)} – ${holders.length} of ${run.nodes.length} –`;
   const correctAnswer = isMajority
@@ -56,8 +56,8 @@ const overwritten = question('overwritten', (run) => {
   };
 });
 
-/** Why a node votes for a candidate that lacks what it has itself (§5.4.1). */
-const voted = question('voted', (run) => {
+/** Asks why a node may vote for a candidate that lacks some of the voter's entries (§5.4.1). */
+const voteQuestion = question('voted', (run) => {
   const granted = run.all('send').flatMap((event) => {
     const { wire } = event.facts;
     const isGranted =
@@ -67,23 +67,25 @@ const voted = question('voted', (run) => {
     if (!isGranted) return [];
     const args = wire.args as RequestVoteArgs;
     const logs = new Logs(run, event.number);
-    const own = logs.last(wire.from);
-    if (own === undefined || logs.at(wire.to, own.index)?.term === own.term) return [];
-    return [{ event, args, own, voter: wire.from, candidate: wire.to }];
+    const voterLast = logs.last(wire.from);
+    if (voterLast === undefined || logs.at(wire.to, voterLast.index)?.term === voterLast.term)
+      return [];
+    return [{ event, args, voterLast, voter: wire.from, candidate: wire.to }];
   });
   // A vote for a log that ends in a newer term, and at most one entry further than the voter's own.
   const vote = granted.find(
-    ({ args, own }) => args.lastLogTerm > own.term && args.lastLogIndex <= own.index + 1,
+    ({ args, voterLast }) =>
+      args.lastLogTerm > voterLast.term && args.lastLogIndex <= voterLast.index + 1,
   );
   if (vote === undefined) return undefined;
-  const { event, args, own, voter, candidate } = vote;
+  const { event, args, voterLast, voter, candidate } = vote;
   const [index, term] = [args.lastLogIndex, args.lastLogTerm];
   return {
     text: `${citeEvent(event)}: ${voter} votes for ${candidate} in term ${args.term}. The log of ${voter} holds entries that ${candidate} lacks. Why may ${voter} vote for it all the same?`,
-    fact: `${candidate} asked with last index ${index} of term ${term}; the last entry of ${voter} was index ${own.index} of term ${own.term}.`,
+    fact: `${candidate} asked with last index ${index} of term ${term}; the last entry of ${voter} was index ${voterLast.index} of term ${voterLast.term}.`,
     about: [event],
     answer: {
-      choice: `the last entry of ${candidate} is of term ${term}, and that of ${voter} is of term ${own.term}: the later term wins`,
+      choice: `the last entry of ${candidate} is of term ${term}, and that of ${voter} is of term ${voterLast.term}: the later term wins`,
       wrong: [
         `${candidate} had led before, in term ${term}, and a node that has led is up to date`,
         `the log of ${candidate} has more committed entries than that of ${voter}`,
@@ -95,8 +97,8 @@ const voted = question('voted', (run) => {
 
 const isElected = ({ facts }: RunEvent) => facts.role === 'leader';
 
-/** Which nodes claim to be leader, at the moment when that is most misleading. */
-const whoLed = question('who-led', (run) => {
+/** Asks which nodes claim to be leader, at a moment when the answer is least obvious. */
+const leadersQuestion = question('who-led', (run) => {
   const firstMs = run.all('state').find(isElected)?.atMs ?? 0;
   const moments = run
     .all('state')
@@ -144,8 +146,8 @@ const whoLed = question('who-led', (run) => {
   };
 });
 
-/** What a power failure takes and what it leaves (Figure 2, persistent and volatile state). */
-const remembers = question('remembers', (run) => {
+/** Asks which state survives a power failure (Figure 2, persistent and volatile state). */
+const restartStateQuestion = question('remembers', (run) => {
   const restarts = run.all('restart').flatMap((event) => {
     const node = event.node as NodeId;
     const crash = run.all('crash', node).findLast(({ number }) => number < event.number);
@@ -154,11 +156,11 @@ const remembers = question('remembers', (run) => {
     const after = next && stateAt(run, node, next.number - 1);
     return before && after && next ? [{ event, node, before, after }] : [];
   });
-  const found = restarts.find(
+  const restart = restarts.find(
     ({ before, after }) => before.role === 'leader' && before.commitIndex !== after.commitIndex,
   );
-  if (found === undefined) return undefined;
-  const { event, node, before, after } = found;
+  if (restart === undefined) return undefined;
+  const { event, node, before, after } = restart;
   const format = ({ role, term, votedFor, commitIndex, lastLogIndex }: Partial<RaftState>) =>
     `${role}, term ${term}, votedFor ${votedFor ?? 'nobody'}, lastLogIndex ${lastLogIndex}, commitIndex ${commitIndex}`;
   const wrong = [
@@ -197,9 +199,9 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B4',
     questions: [
-      overwritten,
-      voted,
-      whoLed,
+      overwriteQuestion,
+      voteQuestion,
+      leadersQuestion,
       whatHappenedBefore({ pick: isElected }),
       whichLine({ method: 'appendEntries' }),
       whatIfLost({ pick: isCommandApplied }),
@@ -208,7 +210,7 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'C2',
     questions: [
-      remembers,
+      restartStateQuestion,
       whatCaused({ pick: isCommandApplied }),
       predict({
         id: 'latency',

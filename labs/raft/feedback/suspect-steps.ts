@@ -21,21 +21,24 @@ type Check = (step: StepWithStates) => string | false | undefined;
 
 /** The term of a message; NaN for a student's own messages that have none. */
 export const termIn = (body: unknown) => (body as { term?: number } | null)?.term ?? Number.NaN;
-const received = ({ cause }: Step, kind: 'request' | 'reply') =>
+const receivedIn = ({ cause }: Step, kind: 'request' | 'reply') =>
   cause.facts.wire?.kind === kind ? cause.facts.wire : undefined;
-const sent = ({ effects }: Step) => effects.flatMap(({ facts }) => facts.wire ?? []);
-const applied = ({ effects }: Step) =>
+const sentIn = ({ effects }: Step) => effects.flatMap(({ facts }) => facts.wire ?? []);
+const appliedIn = ({ effects }: Step) =>
   effects.flatMap(({ facts: { emitted } }) =>
     emitted?.name === 'apply' ? (emitted.value as RaftOutputs['apply']) : [],
   );
 /** The reply to the step's request, if it is sent within the same step. */
 const replyTo = (step: Step) =>
-  sent(step).find(({ kind, args }) => kind === 'reply' && args === received(step, 'request')?.args);
-const commits = ({ before, after }: StepWithStates) => after.commitIndex > before.commitIndex;
+  sentIn(step).find(
+    ({ kind, args }) => kind === 'reply' && args === receivedIn(step, 'request')?.args,
+  );
+const advancesCommitIndex = ({ before, after }: StepWithStates) =>
+  after.commitIndex > before.commitIndex;
 
 const checkRequest: Check = (step) => {
   const { node, before, after } = step;
-  const request = received(step, 'request');
+  const request = receivedIn(step, 'request');
   if (request === undefined) return undefined;
   const { method } = request;
   const term = termIn(request.body);
@@ -50,24 +53,27 @@ const checkRequest: Check = (step) => {
     return `${node} is in term ${before.term}, and takes an appendEntries of term ${term}: what does the handler compare first?`;
   return (
     !success &&
-    commits(step) &&
+    advancesCommitIndex(step) &&
     `${node} refuses this appendEntries, and moves its commitIndex all the same: which comes first in the handler?`
   );
 };
 
 const checkReply: Check = (step) => {
   const { node, before, after } = step;
-  const reply = received(step, 'reply');
+  const reply = receivedIn(step, 'reply');
   if (reply === undefined) return undefined;
-  const isOld = reply.method !== 'preVote' && termIn(reply.args) < before.term;
-  if (isOld && (commits(step) || (after.role === 'leader' && before.role !== 'leader')))
+  const isFromOlderTerm = reply.method !== 'preVote' && termIn(reply.args) < before.term;
+  if (
+    isFromOlderTerm &&
+    (advancesCommitIndex(step) || (after.role === 'leader' && before.role !== 'leader'))
+  )
     return `${node} is in term ${before.term}, and counts a reply to its ${reply.method} of term ${termIn(reply.args)}: what does it check after the await?`;
   return undefined;
 };
 
 const checkSends: Check = (step) => {
   const { node, before, after } = step;
-  const requests = sent(step).filter(({ kind }) => kind === 'request');
+  const requests = sentIn(step).filter(({ kind }) => kind === 'request');
   const append = requests.find(({ method }) => method === 'appendEntries');
   const isFollower = before.role === 'follower' && after.role === 'follower';
   if (append !== undefined && isFollower && termIn(append.body) === after.term)
@@ -86,13 +92,14 @@ const checkState: Check = (step) => {
   const { node, cause, before, after } = step;
   if (cause.facts.called?.method === 'snapshot' && after.lastLogIndex !== before.lastLogIndex)
     return `snapshot() has moved the end of the log from ${before.lastLogIndex} to ${after.lastLogIndex}: which index may it take, and which entries does it cut?`;
-  const last = applied(step).at(-1);
+  const last = appliedIn(step).at(-1);
   if (last === undefined) return undefined;
   if (last.index > after.commitIndex)
     return `${node} applies index ${last.index}, and its commitIndex is ${after.commitIndex}: can the loop that applies run twice at once, or too far?`;
-  const isCounted = before.role === 'leader' && after.role === 'leader' && commits(step);
+  const isLeaderCommit =
+    before.role === 'leader' && after.role === 'leader' && advancesCommitIndex(step);
   return (
-    isCounted &&
+    isLeaderCommit &&
     last.index === after.commitIndex &&
     last.term < after.term &&
     `${node} leads term ${after.term}, and commits up to an entry of term ${last.term}: which entries may a leader commit by counting? (§5.4.2)`

@@ -1,14 +1,14 @@
-/** Part A: a leader, one at a time, as soon as possible (§5.2). */
+/** Part A: leader election. Each term has at most one leader, elected promptly (§5.2). */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { lastIndexIn } from '../checks/steps.ts';
 import type { RaftCluster, RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 
-/** Within half a second of an election all others follow the leader. */
+/** Checks that all other nodes follow the leader within half a second. */
 function expectFollowed(
   cluster: RaftCluster,
   leader: NodeId,
@@ -34,11 +34,11 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'three nodes elect a leader, and agree on its term',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who starts an election, when, and what does a voter answer? (Figure 2, RequestVote)',
     run(cluster) {
       const workload = raft(cluster);
-      // All messages take equally long: only chance in the nodes can break a tie.
+      // All messages have the same latency, so only randomised timeouts can break a tie.
       cluster.network({ minMs: 8, typicalMs: 8, tailChance: 0 });
       const leader = workload.elect();
       const term = workload.termOf(leader);
@@ -50,7 +50,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'on a calm network the leader stays leader, with few messages',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a follower do when a heartbeat arrives, and how often is one sent?',
     run(cluster) {
       const workload = raft(cluster);
@@ -79,13 +79,13 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'when the leader is cut off, the others elect one; the old one follows when it returns',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a leader do when it sees a higher term, in a request or in a reply? (§5.1)',
     run(cluster) {
       const workload = raft(cluster);
-      const old = workload.elect();
-      cluster.isolate(old);
-      const rest = without(cluster.nodes, old);
+      const oldLeader = workload.elect();
+      cluster.isolate(oldLeader);
+      const rest = without(cluster.nodes, oldLeader);
       workload.elect(rest);
       cluster.heal();
       const hasOneLeader = () =>
@@ -102,7 +102,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'no leader is elected without a majority; once it is back, one is',
     points: 2,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how many votes make a majority, and whose are counted?',
     run(cluster) {
       const workload = raft(cluster);
@@ -119,7 +119,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'half of an even cluster is no majority; together the halves elect a leader',
     points: 2,
     nodes: 4,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is a majority of four?',
     run(cluster) {
       const workload = raft(cluster);
@@ -143,9 +143,9 @@ export const election: readonly Scenario<RaftContract>[] = [
       const workload = raft(cluster);
       workload.elect();
       for (let round = 0; round < 6; round++) {
-        const away = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
-        for (const node of away) cluster.isolate(node);
-        workload.elect(without(cluster.nodes, ...away));
+        const isolated = cluster.draw.shuffle(cluster.nodes).slice(0, 3);
+        for (const node of isolated) cluster.isolate(node);
+        workload.elect(without(cluster.nodes, ...isolated));
         cluster.heal();
         cluster.run(150);
       }
@@ -206,7 +206,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'a candidate that is not elected gives no other vote in the same term',
     points: 2,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a candidate forget when it hears of a leader of its own term?',
     run(cluster) {
       const workload = raft(cluster);
@@ -237,21 +237,21 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'an old leader that hears nobody does not prevent the election of a new one',
     points: 1,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which AppendEntries reset the election timer, and does one of an older term?',
     run(cluster) {
       const workload = raft(cluster);
-      const old = workload.elect();
-      const rest = without(cluster.nodes, old);
-      cluster.isolate(old);
-      const next = workload.elect(rest);
-      expectFollowed(cluster, next, workload.termOf(next), rest);
+      const oldLeader = workload.elect();
+      const rest = without(cluster.nodes, oldLeader);
+      cluster.isolate(oldLeader);
+      const newLeader = workload.elect(rest);
+      expectFollowed(cluster, newLeader, workload.termOf(newLeader), rest);
       // All hear the old leader, if it still sends; it hears nobody, and so learns of no new term.
       cluster.heal();
-      cluster.cut(rest, old);
-      cluster.crash(next);
-      cluster.note(`${old} can be heard again, hears nobody, and ${next} has crashed`);
-      workload.elect(without(rest, next));
+      cluster.cut(rest, oldLeader);
+      cluster.crash(newLeader);
+      cluster.note(`${oldLeader} can be heard again, hears nobody, and ${newLeader} has crashed`);
+      workload.elect(without(rest, newLeader));
     },
   },
   {
@@ -259,7 +259,7 @@ export const election: readonly Scenario<RaftContract>[] = [
     title: 'setting a wall clock neither starts an election nor prevents one',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which clock says how long ago a leader was heard: the one that people can set?',
     run(cluster) {
       const workload = raft(cluster);
@@ -270,11 +270,11 @@ export const election: readonly Scenario<RaftContract>[] = [
         cluster.run(cluster.draw.int(50, 150));
         for (const node of cluster.nodes) cluster.jumpClock(node, ms);
         cluster.run(400);
-        const now = workload.termOf(workload.elect());
-        cluster.expect(now === term, {
+        const currentTerm = workload.termOf(workload.elect());
+        cluster.expect(currentTerm === term, {
           ruleId: 'needless-election',
           rule: 'A leader that is heard stays leader (Raft §5.2)',
-          evidence: `term ${term} became ${now} when the wall clocks were set by ${ms / 1000} s; ${workload.describe()}`,
+          evidence: `term ${term} became ${currentTerm} when the wall clocks were set by ${ms / 1000} s; ${workload.describe()}`,
         });
       }
       cluster.isolate(leader);

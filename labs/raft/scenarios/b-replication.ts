@@ -1,9 +1,9 @@
-/** Part B: one log, the same everywhere (§5.3, §5.4). */
+/** Part B: log replication. All nodes apply the same entries in the same order (§5.3, §5.4). */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import {
   dropCampaignsOf,
   dropEntriesTo,
@@ -39,7 +39,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'commands are applied by all nodes, in the order of the log',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'how does an entry come from propose() to the others, and how do they learn of its commit?',
     run(cluster) {
@@ -52,14 +52,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'with one follower away commands are committed; it catches up when it returns',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the leader do with a follower that does not answer? (§5.3)',
     run(cluster) {
       const workload = raft(cluster);
       const { leader } = workload.commit();
-      const away = firstFollowerOf(cluster, leader);
-      cluster.isolate(away);
-      const rest = without(cluster.nodes, away);
+      const isolated = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolated);
+      const rest = without(cluster.nodes, isolated);
       for (let i = 0; i < 4; i++) workload.commit({ nodes: rest });
       cluster.heal();
       workload.commit();
@@ -70,7 +70,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'nothing is committed without a majority; once it is back, all is',
     points: 1,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the leader count before it moves commitIndex? (Figure 2, Rules for Servers)',
     run(cluster) {
       const workload = raft(cluster);
@@ -88,7 +88,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'an entry of an older term is not committed by counting (Figure 8)',
     points: 3,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'may a leader call an entry of an older term committed because a majority has it? (§5.4.2)',
     run(cluster) {
@@ -128,7 +128,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'entries of a cut-off leader are replaced by those that the majority committed',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a follower do with entries that conflict with the leader’s? (§5.3)',
     run(cluster) {
       const workload = raft(cluster);
@@ -148,7 +148,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a log with 60 wrong entries is corrected with few messages',
     points: 1,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'by how much does nextIndex go back when a follower refuses? (end of §5.3)',
     run(cluster) {
       const workload = raft(cluster);
@@ -165,10 +165,10 @@ export const replication: readonly Scenario<RaftContract>[] = [
       proposeMany(workload, next, 60);
       workload.commit({ nodes: rest });
       // The next leader begins with nextIndex after its own 60 entries.
-      const together = without(cluster.nodes, next);
-      cluster.partition(together);
+      const connectedNodes = without(cluster.nodes, next);
+      cluster.partition(connectedNodes);
       const before = cluster.count('requests', 'appendEntries');
-      workload.commit({ nodes: together, withinMs: 3000 });
+      workload.commit({ nodes: connectedNodes, withinMs: 3000 });
       const used = cluster.count('requests', 'appendEntries') - before;
       cluster.expect(used <= 100, {
         kind: 'contract',
@@ -183,7 +183,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a long log of an old term does not win over a short log of a newer one',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which of two logs is more up to date? (§5.4.1, last paragraph)',
     run(cluster) {
       const workload = raft(cluster);
@@ -192,8 +192,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n1);
       proposeMany(workload, n1, 10);
       workload.commit({ nodes: [n2, n3] });
-      // n1 has more entries, the follower has newer ones, and the newest leader is gone: which may
-      // win?
+      // n1 has the longer log and the follower has the newer one, so only the follower may win.
       const leader = workload.elect([n2, n3]);
       const follower = leader === n2 ? n3 : n2;
       cluster.crash(leader);
@@ -212,14 +211,14 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'an AppendEntries that comes late does not cut off what came after it',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'when exactly may a follower delete entries? (Figure 2, AppendEntries, 3)',
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
-      // Heartbeats to n2 are late, and every third of the others, so that newer ones overtake them.
+      // Heartbeats and every third batch of entries to n2 are delayed, so newer ones overtake them.
       let count = 0;
       cluster.filter((m) => {
         if (m.kind !== 'request' || m.method !== 'appendEntries' || m.to !== n2) return undefined;
@@ -231,7 +230,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       }
       cluster.run(400);
       cluster.filter(undefined);
-      // What is committed must be on n2: n1 goes, n2 and n3 carry on.
+      // n1 crashes, so n2 must hold every committed entry.
       cluster.crash(n1);
       cluster.partition([n2, n3]);
       workload.commit({ nodes: [n2, n3] });
@@ -246,7 +245,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'each command goes to each follower about once',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is sent while an earlier AppendEntries has not been answered yet?',
     run(cluster) {
       const workload = raft(cluster);
@@ -255,19 +254,19 @@ export const replication: readonly Scenario<RaftContract>[] = [
       workload.commit();
       const leader = workload.elect();
       const before = cluster.count('bytes', 'appendEntries');
-      const big = 5000;
+      const commandBytes = 5000;
       for (let i = 0; i < 10; i++) {
-        workload.propose(leader, workload.newCommand() + 'x'.repeat(big));
+        workload.propose(leader, workload.newCommand() + 'x'.repeat(commandBytes));
         cluster.run(1);
       }
       workload.commit();
       const used = cluster.count('bytes', 'appendEntries') - before;
-      const allowed = 10 * big * 2 * 3;
+      const allowed = 10 * commandBytes * 2 * 3;
       cluster.expect(used <= allowed, {
         kind: 'contract',
         ruleId: 'too-many-bytes',
         rule: 'A command is sent to each follower about once (handout, The contract)',
-        evidence: `${used} bytes for 10 commands of ${big} to 2 followers; at most ${allowed}`,
+        evidence: `${used} bytes for 10 commands of ${commandBytes} to 2 followers; at most ${allowed}`,
       });
     },
   },
@@ -276,7 +275,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a leader that is elected again counts nothing from its earlier term',
     points: 2,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'which parts of nextIndex and matchIndex may outlive a term? (Figure 2, volatile state on leaders)',
     run(cluster) {
@@ -303,7 +302,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
       cluster.note(
         `${n1} leads; ten entries reach ${n2} only, and one of its replies is long delayed`,
       );
-      // The majority knows nothing of them, and then all follow its leader.
+      // The other three never get these entries. They elect n3, which all nodes then follow.
       makeLeader(cluster, n3, [n3, n4, n5]);
       workload.commit({ nodes: [n3, n4, n5] });
       cluster.heal();
@@ -326,7 +325,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a confirmed heartbeat does not confirm entries that the follower lacks',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does success in a reply say, and about which index?',
     run(cluster) {
       const workload = raft(cluster);
@@ -362,7 +361,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a command is committed within 20 ms on average, whenever it comes',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a new entry wait for before it is sent, and a commit before it is seen?',
     run(cluster) {
       const workload = raft(cluster);
@@ -376,12 +375,12 @@ export const replication: readonly Scenario<RaftContract>[] = [
         cluster.runUntil(() => workload.isApplied(command, [leader]), 1000);
         sumMs += cluster.nowMs - startedMs;
       }
-      const eachMs = sumMs / count;
-      cluster.expect(eachMs <= 20, {
+      const meanMs = sumMs / count;
+      cluster.expect(meanMs <= 20, {
         kind: 'contract',
         ruleId: 'slow-commit',
         rule: 'A command is committed within 20 ms on average on a calm network (handout, The contract)',
-        evidence: `${count} commands, at random moments, took ${eachMs.toFixed(1)} ms each`,
+        evidence: `${count} commands, at random moments, took ${meanMs.toFixed(1)} ms each`,
       });
     },
   },
@@ -390,7 +389,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a node whose log is behind does not keep others from being elected',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which messages reset the election timer, and does one that is refused?',
     run(cluster) {
       const workload = raft(cluster);
@@ -414,21 +413,21 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a follower that missed more than one message can hold is brought back',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how much does one AppendEntries carry at most? (handout, The contract)',
     run(cluster) {
       const workload = raft(cluster);
       const { leader } = workload.commit();
-      const away = firstFollowerOf(cluster, leader);
-      const rest = without(cluster.nodes, away);
-      cluster.isolate(away);
+      const isolated = firstFollowerOf(cluster, leader);
+      const rest = without(cluster.nodes, isolated);
+      cluster.isolate(isolated);
       const large = 'x'.repeat(50_000);
       for (let i = 0; i < 30; i++) {
         workload.propose(leader, `${workload.newCommand()} ${large}`);
         cluster.run(10);
       }
       workload.commit({ nodes: rest });
-      cluster.note(`${away} has missed 1.5 MB of commands`);
+      cluster.note(`${isolated} has missed 1.5 MB of commands`);
       cluster.heal();
       workload.commit();
     },
@@ -438,7 +437,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a node that is alone in its cluster leads, and commits',
     points: 1,
     nodes: 1,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what happens only when a reply arrives, though it could be known before?',
     run(cluster) {
       const workload = raft(cluster);
@@ -450,7 +449,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'a heartbeat commits nothing that a follower has from an earlier leader',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'up to which entry has an AppendEntries shown that the logs agree? (Figure 2, AppendEntries, 5)',
     run(cluster) {
@@ -474,7 +473,7 @@ export const replication: readonly Scenario<RaftContract>[] = [
     title: 'two answers about the same entries confirm them once',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'is matchIndex worked out from what was sent, or from what it was before?',
     run(cluster) {
       const workload = raft(cluster);

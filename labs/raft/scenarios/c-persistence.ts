@@ -1,10 +1,10 @@
-/** Part C: what a node has promised, it remembers (Figure 2, persistent state). */
+/** Part C: persistence. Terms, votes and entries survive crashes (Figure 2, persistent state). */
 
 import { planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import {
   crashWhileProposing,
   disarmAndRestartAll,
@@ -21,7 +21,7 @@ function powerOff(cluster: RaftCluster, mode: 'lose' | 'torn' | 'seeded'): void 
   crashAll(cluster);
 }
 
-/** With n1 as leader: it may count itself for the next entry only once its slow disk has it. */
+/** Checks that the leader, n1, counts its own copy of an entry only once that copy is durable. */
 function expectCountedWhenDurable(cluster: RaftCluster): void {
   const workload = raft(cluster);
   const { n1, n2, n3 } = cluster.ids;
@@ -33,7 +33,7 @@ function expectCountedWhenDurable(cluster: RaftCluster): void {
   cluster.crash(n1);
   cluster.crash(n2);
   cluster.disk(n1, { fsyncMs: 1, writeMs: 0.1 });
-  // n1, without the entry if it was not durable, and n3, which never had it.
+  // Only n1 and n3 are left. n1 has lost the entry unless it was durable, and n3 never had it.
   cluster.partition([n1, n3]);
   cluster.restart(n1);
   workload.commit({ nodes: [n1, n3] });
@@ -48,7 +48,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'committed commands survive when all nodes lose power, again and again',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is on the disk when a command is called committed?',
     run(cluster) {
       const workload = raft(cluster);
@@ -73,7 +73,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a committed entry survives a crash of its leader',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must be durable before a follower may answer AppendEntries? (Figure 2)',
     run(cluster) {
       const workload = raft(cluster);
@@ -84,7 +84,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
         const command = proposal?.command ?? '';
         cluster.runUntil(() => workload.isAppliedAnywhere(command), 2000);
         crashAll(cluster);
-        // Without the leader: the others must know.
+        // The leader stays down, so the followers must have the entry on their disks.
         const rest = without(cluster.nodes, leader);
         for (const node of rest) cluster.restart(node);
         workload.commit({ nodes: rest });
@@ -98,7 +98,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a leader counts itself only when its own disk has the entry',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'is the leader’s own copy durable when it is counted? (thesis §10.2.1)',
     run(cluster) {
       electAndCommit(cluster, cluster.ids.n1);
@@ -113,8 +113,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     seeds: { test: 12, grade: 60 },
     lookAt: 'in which order do the parts of your state reach the disk?',
     run(cluster) {
-      const times = { rounds: 6, commands: 5, everyMs: 60, restMs: 100 };
-      crashWhileProposing(cluster, times, (node) => {
+      const schedule = { rounds: 6, commands: 5, everyMs: 60, restMs: 100 };
+      crashWhileProposing(cluster, schedule, (node) => {
         const boundary = cluster.draw.pick(['fsync', 'write', 'send'] as const);
         cluster.onCrash(node, cluster.draw.pick(['lose', 'keep', 'torn'] as const));
         cluster.crashAt(node, boundary, cluster.draw.int(1, 4));
@@ -245,15 +245,15 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a candidate counts its own vote only when its own disk has it',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
       electAndCommit(cluster, n3);
       cluster.crash(n3);
-      // n1 campaigns on a slow disk, with the vote of n2, and loses power when it leads or after 2
-      // s.
+      // n1 campaigns on a slow disk and gets the vote of n2. It loses power once it leads, or after
+      // two seconds.
       cluster.disk(n1, { fsyncMs: 400, writeMs: 5 });
       cluster.onCrash(n1, 'lose');
       dropCampaignsOf(cluster, n2);
@@ -274,7 +274,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a follower with a slow disk confirms nothing before it is written',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a follower answer when it has the entry already, but its disk does not?',
     run(cluster) {
       const workload = raft(cluster);
@@ -282,7 +282,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       cluster.disk(n2, { fsyncMs: 500 });
-      // Slow enough for n1 to send the same again while n2 is still writing.
+      // The disk is slow enough for n1 to resend entries while n2 is still writing them.
       for (let i = 0; i < 5; i++) {
         workload.propose(n1);
         cluster.run(150);
@@ -297,7 +297,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a candidate whose term is over before its vote is written gives up',
     points: 1,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what may have changed while the candidate waited for its disk?',
     run(cluster) {
       const workload = raft(cluster);
@@ -346,14 +346,14 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a term that came with an AppendEntries survives a crash',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'when does currentTerm reach the disk, if the node does not vote? (Figure 2)',
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
       for (const node of cluster.nodes) cluster.onCrash(node, 'lose');
       electAndCommit(cluster, n1);
-      // One heartbeat of n1 is under way to n3 for very long; then n1 loses power.
+      // One heartbeat from n1 to n3 is delayed by 20 s. Then n1 loses power.
       const lateMs = 20_000;
       let arrivesMs = 0;
       cluster.filter((m) => {
@@ -384,7 +384,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'entries that a leader has replaced do not come back after a crash',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how do the files say that entries are gone?',
     run(cluster) {
       const workload = raft(cluster);
@@ -414,7 +414,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a vote is remembered through two crashes in a row',
     points: 1,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a node write when it boots, and is the vote in it?',
     run(cluster) {
       const workload = raft(cluster);
@@ -422,13 +422,13 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       // n2 asks all for their votes, and only n1 hears it: both are in a term that the others do
       // not know.
       for (const node of [n1, n3, n4, n5]) cluster.clockRate(node, 0.1);
-      let isVoted = false;
+      let hasVoted = false;
       cluster.filter((m) => {
         if (m.method !== 'requestVote') return isCampaign(m) && m.from !== n2 ? 'drop' : undefined;
-        isVoted ||= m.kind === 'reply' && m.from === n1;
+        hasVoted ||= m.kind === 'reply' && m.from === n1;
         return m.kind === 'request' && m.from === n2 && m.to === n1 ? undefined : 'drop';
       });
-      cluster.runUntil(() => isVoted, 2000);
+      cluster.runUntil(() => hasVoted, 2000);
       for (let i = 0; i < 2; i++) {
         cluster.onCrash(n1, 'lose');
         cluster.crash(n1);
@@ -441,8 +441,8 @@ export const persistence: readonly Scenario<RaftContract>[] = [
       // lost.
       cluster.clockRate(n3, 1);
       cluster.filter((m) => {
-        const isWarning = m.method === 'preVote' && (m.from === n1 || m.to === n1);
-        return isWarning || (isCampaign(m) && m.from !== n3) ? 'drop' : undefined;
+        const revealsTerm = m.method === 'preVote' && (m.from === n1 || m.to === n1);
+        return revealsTerm || (isCampaign(m) && m.from !== n3) ? 'drop' : undefined;
       });
       cluster.run(5000);
       cluster.filter(undefined);
@@ -457,7 +457,7 @@ export const persistence: readonly Scenario<RaftContract>[] = [
     title: 'a leader that is elected again counts only what its disk has now',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a node know of its own disk once its log has been replaced?',
     run(cluster) {
       const workload = raft(cluster);

@@ -1,10 +1,10 @@
-/** Part D: the log does not grow forever (§7). */
+/** Part D: snapshots and log compaction (§7). */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import {
   crashWhileProposing,
   dropCampaignsOf,
@@ -23,7 +23,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'entries that a snapshot covers are removed from the disk',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'when is the part of the log that a snapshot replaces cut from the files?',
     run(cluster) {
       const workload = raft(cluster);
@@ -38,11 +38,10 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         }
         cluster.run(80);
       }
-      // The newest snapshot stays: an older one that comes after it changes nothing.
+      // An older snapshot that is offered after a newer one must be ignored.
       for (const node of cluster.nodes) cluster.invoke(node, 'snapshot', 1, '[]');
       workload.commit();
-      // A snapshot holds the first word of each command: nearly all that is left on the disk is
-      // log.
+      // Snapshots omit the padding of commands, so the log accounts for nearly all disk usage.
       const allowed = proposed / 2;
       for (const node of cluster.nodes) {
         const size = cluster.diskBytes(node);
@@ -61,17 +60,17 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a follower that missed more than the log holds is brought back by a snapshot',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the leader send when nextIndex lies before its first entry? (Figure 13)',
     run(cluster) {
       const workload = raft(cluster);
       workload.snapshotEvery = 5;
       const { leader } = workload.commit();
-      const away = firstFollowerOf(cluster, leader);
-      cluster.isolate(away);
-      const rest = without(cluster.nodes, away);
+      const isolated = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolated);
+      const rest = without(cluster.nodes, isolated);
       for (let i = 0; i < 14; i++) workload.commit({ nodes: rest });
-      // A snapshot takes its time: a leader that does not wait for the reply sends it many times.
+      // Snapshots are delayed, so a leader that does not wait for the reply sends many copies.
       cluster.filter((m) =>
         m.kind === 'request' && m.method === 'installSnapshot' ? 400 : undefined,
       );
@@ -123,7 +122,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'an InstallSnapshot that comes late does not roll the state back',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what is a snapshot worth that ends before what has been applied already?',
     run(cluster) {
       const workload = raft(cluster);
@@ -132,7 +131,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
       electAndCommit(cluster, n1);
       cluster.isolate(n3);
       for (let i = 0; i < 12; i++) workload.commit({ nodes: [n1, n2] });
-      // The first snapshot is late: by then another has brought n3 back, and n3 has gone on.
+      // The first snapshot is delayed until n3 has installed another one and moved past it.
       let first = true;
       cluster.filter((m) => {
         if (m.kind !== 'request' || m.method !== 'installSnapshot' || !first) return undefined;
@@ -159,8 +158,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     run(cluster) {
       const workload = raft(cluster);
       workload.snapshotEvery = 4;
-      const times = { rounds: 5, commands: 8, everyMs: 40, restMs: 150 };
-      crashWhileProposing(cluster, times, (node) => {
+      const schedule = { rounds: 5, commands: 8, everyMs: 40, restMs: 150 };
+      crashWhileProposing(cluster, schedule, (node) => {
         cluster.onCrash(node, cluster.draw.pick(['lose', 'torn', 'keep', 'seeded'] as const));
         const boundary = cluster.draw.pick(['fsync', 'write'] as const);
         cluster.crashAt(node, boundary, cluster.draw.int(1, 12));
@@ -193,7 +192,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that conflicts with the log replaces all of it',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how much of a log may stay after a snapshot that contradicts it? (Figure 13, 6–7)',
     run(cluster) {
       const workload = raft(cluster);
@@ -213,8 +212,8 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
         return isSent && m.to === n3 && lastIndexIn(m) > 0 ? 'drop' : undefined;
       });
       cluster.heal();
-      const restores = workload.restores;
-      if (cluster.runUntil(() => workload.restores > restores, 3000)) {
+      const restores = workload.restoreCount;
+      if (cluster.runUntil(() => workload.restoreCount > restores, 3000)) {
         cluster.run(100);
         const ends = [n1, n3].map((node) => workload.state(node)?.lastLogIndex ?? 0);
         const [leaderEnd = 0, end = 0] = ends;
@@ -235,36 +234,39 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that agrees with the log leaves what comes after it in place',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'may acknowledged entries be dropped when a snapshot arrives? (Figure 13, 6)',
     run(cluster) {
       const workload = raft(cluster);
       const { n1, n2, n3 } = cluster.ids;
       makeLeader(cluster, n1);
       const { index } = workload.commit();
-      const [soon, later] = [index + 8, index + 10];
-      const has = (node: NodeId, end: number) => () => workload.state(node)?.lastLogIndex === end;
+      const [shortEnd, longEnd] = [index + 8, index + 10];
+      const logEndsAt = (node: NodeId, end: number) => () =>
+        workload.state(node)?.lastLogIndex === end;
       // n3 takes eight entries, and its reply is slow; n2 takes ten, and its reply is slower.
-      let toN2: 'heartbeats' | 'all' | 'snapshots' = 'heartbeats';
+      let allowedToN2: 'heartbeats' | 'all' | 'snapshots' = 'heartbeats';
       cluster.filter((m) => {
         if (isCampaign(m)) return 'drop';
-        if (m.kind === 'reply') return m.from === n3 ? 600 : toN2 === 'all' ? 900 : undefined;
-        if (m.to === n3) return lastIndexIn(m) > soon ? 'drop' : undefined;
-        const isHeld = toN2 === 'heartbeats' ? lastIndexIn(m) > 0 : toN2 === 'snapshots';
-        return isHeld && m.method === 'appendEntries' ? 'drop' : undefined;
+        if (m.kind === 'reply')
+          return m.from === n3 ? 600 : allowedToN2 === 'all' ? 900 : undefined;
+        if (m.to === n3) return lastIndexIn(m) > shortEnd ? 'drop' : undefined;
+        const isBlocked =
+          allowedToN2 === 'heartbeats' ? lastIndexIn(m) > 0 : allowedToN2 === 'snapshots';
+        return isBlocked && m.method === 'appendEntries' ? 'drop' : undefined;
       });
-      for (let end = index; end < soon; end++) workload.propose(n1);
-      cluster.runUntil(has(n3, soon), 1000);
-      toN2 = 'all';
-      for (let end = soon; end < later; end++) workload.propose(n1);
-      cluster.runUntil(has(n2, later), 1000);
+      for (let end = index; end < shortEnd; end++) workload.propose(n1);
+      cluster.runUntil(logEndsAt(n3, shortEnd), 1000);
+      allowedToN2 = 'all';
+      for (let end = shortEnd; end < longEnd; end++) workload.propose(n1);
+      cluster.runUntil(logEndsAt(n2, longEnd), 1000);
       cluster.run(2);
-      toN2 = 'snapshots';
+      allowedToN2 = 'snapshots';
       cluster.note(
-        `${n2} holds all up to ${later}, ${n3} up to ${soon}, and ${n1} hears of it later`,
+        `${n2} holds all up to ${longEnd}, ${n3} up to ${shortEnd}, and ${n1} hears of it later`,
       );
       // When n1 hears from n3, it commits eight and takes a snapshot, the next thing to reach n2.
-      workload.snapshotEvery = soon;
+      workload.snapshotEvery = shortEnd;
       cluster.run(1500);
       cluster.filter(undefined);
       // What was committed since must be on n2 or on n3.
@@ -280,7 +282,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a node whose whole log is in its snapshot still knows how up to date it is',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what are the last index and term of a log without entries?',
     run(cluster) {
       const workload = raft(cluster);
@@ -305,7 +307,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a snapshot that was confirmed is on the disk',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the leader conclude from the reply to InstallSnapshot?',
     run(cluster) {
       const workload = raft(cluster);
@@ -333,7 +335,7 @@ export const snapshots: readonly Scenario<RaftContract>[] = [
     title: 'a follower whose snapshot goes further than its leader knows takes what comes after it',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'does the log agree at an index that only the snapshot covers? (Figure 2, AppendEntries, 2)',
     run(cluster) {

@@ -4,38 +4,38 @@ import { planned, type Scenario } from 'faultlab';
 import { without } from '../../kit/nodes.ts';
 import { actions, drawPlan } from '../checks/plans.ts';
 import { expectReadServed, read } from '../checks/reads.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { electAndCommit, firstFollowerOf, isCampaign, makeLeader } from '../checks/steps.ts';
 import type { RaftContract } from '../checks/types.ts';
 import { raft } from '../checks/workload.ts';
 import type { RequestVoteArgs } from '../contract.ts';
 
-export const extensions: readonly Scenario<RaftContract>[] = [
+export const stabilityAndReads: readonly Scenario<RaftContract>[] = [
   {
     id: 'E1',
     title: 'a node that comes back after a long absence does not disturb the leader (pre-vote)',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what happens to the term of a node that cannot win? (thesis §9.6)',
     run(cluster) {
       const workload = raft(cluster);
       const { leader } = workload.commit();
       const term = workload.termOf(leader);
-      const away = firstFollowerOf(cluster, leader);
-      cluster.isolate(away);
+      const isolated = firstFollowerOf(cluster, leader);
+      cluster.isolate(isolated);
       for (let i = 0; i < 5; i++) {
-        workload.commit({ nodes: without(cluster.nodes, away) });
+        workload.commit({ nodes: without(cluster.nodes, isolated) });
         cluster.run(500);
       }
       cluster.heal();
       workload.commit();
       cluster.run(1000);
-      const now = workload.termOf(workload.elect());
-      cluster.expect(now === term, {
+      const currentTerm = workload.termOf(workload.elect());
+      cluster.expect(currentTerm === term, {
         ruleId: 'disturbed',
         rule: 'A node that rejoins does not depose a working leader (pre-vote, thesis §9.6)',
-        evidence: `${leader} led term ${term} until ${away} came back; now it is term ${now}`,
+        evidence: `${leader} led term ${term} until ${isolated} came back; now it is term ${currentTerm}`,
       });
     },
   },
@@ -44,15 +44,15 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a leader that can be heard but hears nobody steps down (check-quorum)',
     points: 2,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a leader notice that nobody answers it? (thesis §6.2)',
     run(cluster) {
       const workload = raft(cluster);
       const { leader } = workload.commit();
       const rest = without(cluster.nodes, leader);
       for (const node of rest) cluster.cut(node, leader);
-      const resigned = () => workload.state(leader)?.role !== 'leader';
-      cluster.expect(cluster.runUntil(resigned, 3000), {
+      const hasSteppedDown = () => workload.state(leader)?.role !== 'leader';
+      cluster.expect(cluster.runUntil(hasSteppedDown, 3000), {
         ruleId: 'deaf-leader',
         rule: 'A leader without answers from a majority steps down (check-quorum, thesis §6.2)',
         evidence: `${leader} heard nobody for 3 s: ${workload.describe()}`,
@@ -65,7 +65,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'with one link broken the cluster settles on a leader, and works',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'why should a node that hears the leader help another to depose it? (thesis §4.2.3)',
     run(cluster) {
       const workload = raft(cluster);
@@ -78,8 +78,8 @@ export const extensions: readonly Scenario<RaftContract>[] = [
       for (let i = 0; i < 5; i++) {
         const current = workload.elect();
         const proposal = workload.propose(current);
-        const reached = () => workload.isAppliedAnywhere(proposal?.command ?? '');
-        cluster.expect(proposal !== undefined && cluster.runUntil(reached, 1000), {
+        const isCommitted = () => workload.isAppliedAnywhere(proposal?.command ?? '');
+        cluster.expect(proposal !== undefined && cluster.runUntil(isCommitted, 1000), {
           ruleId: 'no-commit',
           rule: 'One broken link does not stop a cluster of three',
           evidence: `${proposal?.command ?? 'a command'} was not committed by ${current} within 1 s: ${workload.describe()}`,
@@ -99,7 +99,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a leader answers a read with an index that is fresh, and writes nothing for it',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must a leader hear before it may answer? (thesis §6.4)',
     run(cluster) {
       const workload = raft(cluster);
@@ -122,7 +122,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a deposed leader does not answer reads with old data',
     points: 2,
     nodes: 5,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'can a leader be deposed without noticing?',
     run(cluster) {
       const workload = raft(cluster);
@@ -148,7 +148,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a new leader does not answer reads before it knows what is committed',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a new leader know of commitIndex? (§8, thesis §6.4 step 1)',
     run(cluster) {
       const workload = raft(cluster);
@@ -202,7 +202,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a node whose log is behind does not raise the term (pre-vote)',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what exactly would a voter have to check before it says that it would vote?',
     run(cluster) {
       const workload = raft(cluster);
@@ -211,8 +211,8 @@ export const extensions: readonly Scenario<RaftContract>[] = [
       cluster.isolate(n3);
       workload.commit({ nodes: [n1, n2] });
       cluster.crash(n1);
-      // Both forget that there was a leader. Only n3 can be heard to campaign, and n2 must refuse
-      // it.
+      // n2 and n3 are isolated until their leader leases expire. Then only the campaigns of n3 get
+      // through, and n2 must refuse them.
       cluster.partition();
       cluster.run(2000);
       let campaign: RequestVoteArgs | undefined;
@@ -237,7 +237,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a node that is refused learns of the term that it has missed',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a node do with the term in the reply to a pre-vote?',
     run(cluster) {
       const workload = raft(cluster);
@@ -261,7 +261,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a node that is alone in its cluster answers reads',
     points: 1,
     nodes: 1,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a read wait for when there is nobody to ask?',
     run: (cluster) => expectReadServed(cluster),
   },
@@ -270,7 +270,7 @@ export const extensions: readonly Scenario<RaftContract>[] = [
     title: 'a node that gets no heartbeats, but can reach all others, does not depose their leader',
     points: 1,
     nodes: 3,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a leader answer when it is asked whether it would vote for somebody else?',
     run(cluster) {
       const workload = raft(cluster);
@@ -283,8 +283,8 @@ export const extensions: readonly Scenario<RaftContract>[] = [
       );
       cluster.run(3000);
       const rest = without(cluster.nodes, deaf);
-      const now = workload.termOf(workload.elect());
-      cluster.expect(now === term && workload.leader(rest) === leader, {
+      const currentTerm = workload.termOf(workload.elect());
+      cluster.expect(currentTerm === term && workload.leader(rest) === leader, {
         ruleId: 'disturbed',
         rule: 'A node that does not hear a working leader does not depose it (thesis §4.2.3, §9.6)',
         evidence: `${leader} led term ${term}; 3 s after its heartbeats to ${deaf} began to get lost: ${workload.describe()}`,

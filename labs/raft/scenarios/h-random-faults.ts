@@ -7,10 +7,10 @@
 import { type Draw, type Hunt, type NodeId, type NodeIds, planned, type StepOf } from 'faultlab';
 import { drawStep, type StepGenerators } from '../../kit/plans.ts';
 import { actions } from '../checks/hunts/actions.ts';
-import { expectOthersResigned } from '../checks/hunts/check-quorum.ts';
+import { expectOthersSteppedDown } from '../checks/hunts/check-quorum.ts';
 import {
   drawFollowerFaults,
-  expectUndisturbed,
+  expectLeaderUnchanged,
   followerActions,
 } from '../checks/hunts/follower-faults.ts';
 import {
@@ -92,9 +92,9 @@ function drawPlan(
   draw: Draw,
   ids: NodeIds,
   faults = draw.int(2, 12),
-  among = ALL_FAULTS,
+  candidates = ALL_FAULTS,
 ): HuntStep[] {
-  const kinds = draw.shuffle(among).slice(0, draw.int(1, 4));
+  const kinds = draw.shuffle(candidates).slice(0, draw.int(1, 4));
   const steps: HuntStep[] = [];
   const snapshotEvery = draw.pick([0, 0, 1, 3, 10]);
   if (snapshotEvery > 0) steps.push({ atMs: 0, do: 'snapshots', every: snapshotEvery });
@@ -128,8 +128,8 @@ function drawNetwork(draw: Draw) {
 }
 
 /**
- * Messages take as long as an election: several candidates in most terms, and voters that lose
- * power.
+ * Draws a plan in which messages take as long as an election, so that most terms have several
+ * candidates. Voters crash meanwhile.
  */
 function drawElections(draw: Draw, ids: NodeIds): HuntStep[] {
   const typicalMs = draw.pick([20, 60, 120, 200]);
@@ -187,13 +187,13 @@ const baseHunt = {
   run: (cluster) => void recover(cluster),
 } satisfies Partial<Hunt>;
 
-const withPartE = {
+const partEHunt = {
   ...baseHunt,
   needs: [...baseHunt.needs, 'E'],
   run(cluster) {
     const majority = recover(cluster);
     expectReadServed(cluster, majority);
-    expectOthersResigned(cluster, majority);
+    expectOthersSteppedDown(cluster, majority);
   },
 } satisfies Partial<Hunt>;
 
@@ -261,7 +261,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     ...planned(actions, drawCrashesAfterReplies),
   },
   {
-    ...withPartE,
+    ...partEHunt,
     id: 'H8',
     title: 'reads through a few kinds of faults',
     nodes: 3,
@@ -284,7 +284,7 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     run: recoverSkewed,
   },
   {
-    ...withPartE,
+    ...partEHunt,
     id: 'H11',
     title: 'pre-votes between short reigns',
     nodes: 3,
@@ -292,15 +292,15 @@ export const hunts: readonly Hunt<RaftContract>[] = [
     run: recoverSkewed,
   },
   {
-    ...withPartE,
+    ...partEHunt,
     id: 'H12',
     title: 'one follower is in trouble, and the leader stays',
     nodes: 3,
     ...planned(followerActions, drawFollowerFaults),
-    run: expectUndisturbed,
+    run: expectLeaderUnchanged,
   },
   {
-    ...withPartE,
+    ...partEHunt,
     id: 'H13',
     title: 'a node that is alone in its cluster',
     nodes: 1,

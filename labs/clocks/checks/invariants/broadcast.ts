@@ -9,18 +9,18 @@ interface Broadcast {
   readonly text: string;
   readonly from: NodeId;
   readonly atMs: number;
-  /** What the sender had delivered by then. */
-  readonly after: readonly Broadcast[];
+  /** The messages that the sender had delivered before it broadcast this one. */
+  readonly dependencies: readonly Broadcast[];
 }
 
 export function broadcastRules(): Invariant<ClocksContract> {
   const sent = new Map<string, Broadcast>();
   const delivered = new Map<NodeId, Set<Broadcast>>();
-  const arrivedMs = new Map<NodeId, number>();
+  const lastArrivalMs = new Map<NodeId, number>();
   const deliveredBy = (node: NodeId) => {
-    const own = delivered.get(node) ?? new Set();
-    delivered.set(node, own);
-    return own;
+    const messages = delivered.get(node) ?? new Set();
+    delivered.set(node, messages);
+    return messages;
   };
 
   const deliver = (node: NodeId, text: string, from: NodeId, context: InvariantContext) => {
@@ -42,13 +42,13 @@ export function broadcastRules(): Invariant<ClocksContract> {
         lookAt: 'how does a node know that a message is done with?',
       });
     }
-    const missing = message.after.find((earlier) => !deliveredBy(node).has(earlier));
+    const missing = message.dependencies.find((earlier) => !deliveredBy(node).has(earlier));
     if (missing !== undefined) {
       context.fail({
         kind: 'safety',
         ruleId: 'causal-delivery',
         rule: 'Causal delivery (Birman, Schiper and Stephenson 1991): first what it depends on',
-        evidence: `${from} had delivered "${missing.text}" of ${missing.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missing.text}"${arrivedMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
+        evidence: `${from} had delivered "${missing.text}" of ${missing.from} when it broadcast "${text}" at ${formatSeconds(message.atMs)};  ${node} delivers "${text}" at ${formatSeconds(context.nowMs)}, but not yet "${missing.text}"${lastArrivalMs.get(node) === context.nowMs ? '' : '; no message has arrived there in this instant'}`,
         lookAt:
           'does the message say all that its sender had delivered, and if so, what let it through here?',
         picture: messagesCarrying(context, node, text),
@@ -60,12 +60,17 @@ export function broadcastRules(): Invariant<ClocksContract> {
   return {
     name: 'causal broadcast',
     onDeliver({ kind, to }, context) {
-      if (kind === 'request') arrivedMs.set(to, context.nowMs);
+      if (kind === 'request') lastArrivalMs.set(to, context.nowMs);
     },
     onEmit(node, name, value, context) {
       if (name === 'broadcasts') {
         const text = value;
-        sent.set(text, { text, from: node, atMs: context.nowMs, after: [...deliveredBy(node)] });
+        sent.set(text, {
+          text,
+          from: node,
+          atMs: context.nowMs,
+          dependencies: [...deliveredBy(node)],
+        });
       }
       if (name === 'delivers') {
         const { text, from } = value;

@@ -8,10 +8,10 @@ import type { ClocksContract, Outputs } from '../types.ts';
 
 /** A stamped event, with its true position in the happened-before order. */
 export interface ClockEvent<Stamp> extends StampedEvent<Stamp> {
-  readonly moment: CausalEvent;
+  readonly causal: CausalEvent;
 }
 
-/** What a program reports: its clock may have refused a message that arrived. */
+/** An event as a program reports it. The stamp is `'refused'` if the clock rejected a message. */
 type ReportedEvent<Stamp> = Omit<StampedEvent<Stamp>, 'stamp'> & {
   readonly stamp: Stamp | 'refused';
 };
@@ -19,8 +19,12 @@ type ReportedEvent<Stamp> = Omit<StampedEvent<Stamp>, 'stamp'> & {
 const KIND_NAMES = { local: 'an event', send: 'a sending', receive: 'an arrival' };
 
 /** `l2.3 (an arrival at 0.012 s)`. */
-export function nameOf({ id, kind, moment }: Pick<ClockEvent<unknown>, 'id' | 'kind' | 'moment'>) {
-  return `${id} (${KIND_NAMES[kind]} at ${formatSeconds(moment.atMs)})`;
+export function describeEvent({
+  id,
+  kind,
+  causal,
+}: Pick<ClockEvent<unknown>, 'id' | 'kind' | 'causal'>) {
+  return `${id} (${KIND_NAMES[kind]} at ${formatSeconds(causal.atMs)})`;
 }
 
 export class EventLog<Stamp> {
@@ -45,19 +49,19 @@ export class EventLog<Stamp> {
 
   record(node: NodeId, event: StampedEvent<Stamp>, atMs: number, count = 1): ClockEvent<Stamp> {
     const receives = event.kind === 'receive';
-    const moment = this.#causality.record(node, atMs, { receives, count });
-    const happened = { ...event, moment };
-    this.#byId.set(event.id, happened);
-    this.#last.set(node, happened);
-    return happened;
+    const causal = this.#causality.record(node, atMs, { receives, count });
+    const recorded = { ...event, causal };
+    this.#byId.set(event.id, recorded);
+    this.#last.set(node, recorded);
+    return recorded;
   }
 
   isBefore(a: ClockEvent<Stamp>, b: ClockEvent<Stamp>): boolean {
-    return this.#causality.isBefore(a.moment, b.moment);
+    return this.#causality.isBefore(a.causal, b.causal);
   }
 
   /** All events that happened before an event, and the event itself. */
-  past(event: ClockEvent<Stamp>): ClockEvent<Stamp>[] {
+  causalPastOf(event: ClockEvent<Stamp>): ClockEvent<Stamp>[] {
     return [...this.#byId.values()].filter(
       (other) => other === event || this.isBefore(other, event),
     );
@@ -67,10 +71,10 @@ export class EventLog<Stamp> {
 /** The checks for one kind of clock, as hooks for the outputs of its program. */
 export interface ClockRules<Stamp> {
   /** The first letter of the names of its nodes, such as `l`. */
-  readonly kind: string;
+  readonly nodePrefix: string;
   /** Returns what is wrong with the stamp, or '' if it is well-formed. */
   validateStamp(stamp: unknown, node: NodeId): string;
-  /** `last` is the event of this node before it. */
+  /** Checks an event. `last` is the previous event on the same node. */
   onEvent(
     event: ClockEvent<Stamp>,
     last: ClockEvent<Stamp> | undefined,
@@ -87,7 +91,11 @@ export function clockInvariant<Stamp>(
   events: EventLog<Stamp>,
   rules: ClockRules<Stamp>,
 ): Invariant<ClocksContract> {
-  const onHappened = (node: NodeId, reported: ReportedEvent<Stamp>, context: InvariantContext) => {
+  const onReportedEvent = (
+    node: NodeId,
+    reported: ReportedEvent<Stamp>,
+    context: InvariantContext,
+  ) => {
     if (reported.stamp === 'refused' && rules.onRefusal !== undefined) {
       rules.onRefusal(reported as StampedEvent<'refused'>, node, context);
       return;
@@ -109,8 +117,8 @@ export function clockInvariant<Stamp>(
     name,
     onEmit(...args) {
       const [node, output, value, context] = args;
-      if (!node.startsWith(rules.kind)) return;
-      if (output === 'happened') onHappened(node, value as ReportedEvent<Stamp>, context);
+      if (!node.startsWith(rules.nodePrefix)) return;
+      if (output === 'happened') onReportedEvent(node, value as ReportedEvent<Stamp>, context);
       else if (output === 'remembered') expectUnchanged(events, value, context);
       else rules.onEmit?.(...args);
     },
@@ -129,7 +137,7 @@ function expectUnchanged<Stamp>(
     kind: 'safety',
     ruleId: 'stamp-changed',
     rule: 'A stamp does not change once it has been given out (contract, VectorClockLike)',
-    evidence: `${nameOf(original)} was given ${before}; at ${formatSeconds(context.nowMs)} that stamp is ${now}`,
+    evidence: `${describeEvent(original)} was given ${before}; at ${formatSeconds(context.nowMs)} that stamp is ${now}`,
     lookAt: 'who else holds the object that this clock works on?',
   });
 }

@@ -1,4 +1,4 @@
-/** Part D: timestamps are in the order of real time, and a snapshot holds all that it should. */
+/** Part D: timestamps follow real time, and a snapshot at t holds every commit up to t. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
@@ -16,7 +16,7 @@ interface Commit {
   /**
    * The version with the highest timestamp that any client had observed before this commit began.
    */
-  readonly after: Observation | undefined;
+  readonly observedBefore: Observation | undefined;
   at?: number;
 }
 
@@ -25,9 +25,9 @@ interface Observation {
   readonly value: string;
   readonly at: number;
   readonly atMs: number;
-  readonly how: string;
-  /** The method that showed it. */
-  readonly by: 'commit' | 'read' | 'readAt';
+  readonly description: string;
+  /** The method that made the version visible to a client. */
+  readonly method: 'commit' | 'read' | 'readAt';
 }
 
 interface ReadCall {
@@ -35,8 +35,8 @@ interface ReadCall {
   readonly key: string;
   readonly at: number | undefined;
   readonly beganMs: number;
-  /** The newest version of this key that had been seen before. */
-  readonly after: Observation | undefined;
+  /** The newest version of this key that any client had observed before the read began. */
+  readonly observedBefore: Observation | undefined;
 }
 
 /** `00:00:01.204`, or `00:00:01.204375` with a fraction. */
@@ -50,14 +50,15 @@ export function externalConsistency(): Invariant<ClocksContract> {
   const byValue = new Map<string, Commit>();
   const reads = new Map<string, ReadCall>();
   const snapshots: { readonly read: ReadCall; readonly version: Version | null }[] = [];
-  const newest = new Map<string, Observation>();
-  let highest: Observation | undefined;
+  const newestByKey = new Map<string, Observation>();
+  let highestObserved: Observation | undefined;
 
   const observe = (observation: Observation) => {
-    if (observation.at > (highest?.at ?? Number.NEGATIVE_INFINITY)) highest = observation;
-    const known = newest.get(observation.key);
+    if (observation.at > (highestObserved?.at ?? Number.NEGATIVE_INFINITY))
+      highestObserved = observation;
+    const known = newestByKey.get(observation.key);
     if (observation.at > (known?.at ?? Number.NEGATIVE_INFINITY))
-      newest.set(observation.key, observation);
+      newestByKey.set(observation.key, observation);
   };
 
   const onCommit = (id: string, at: number, context: InvariantContext) => {
@@ -68,7 +69,14 @@ export function externalConsistency(): Invariant<ClocksContract> {
     commit.at = at;
     for (const { read, version } of snapshots) expectNotMissed(commit, read, version, context);
     const { key, value, node } = commit;
-    observe({ key, value, at, atMs: context.nowMs, how: `was answered by ${node}`, by: 'commit' });
+    observe({
+      key,
+      value,
+      at,
+      atMs: context.nowMs,
+      description: `was answered by ${node}`,
+      method: 'commit',
+    });
   };
 
   const onReadResult = (id: string, version: Version | null, context: InvariantContext) => {
@@ -76,18 +84,18 @@ export function externalConsistency(): Invariant<ClocksContract> {
     if (version !== null) expectWritten(read, version, byValue.get(version?.value), context);
     if (read.at === undefined) expectFresh(read, version, context);
     else {
-      expectUpTo(read, version, context);
+      expectNotAfterSnapshot(read, version, context);
       for (const commit of commits.values()) expectNotMissed(commit, read, version, context);
       snapshots.push({ read, version });
     }
     if (version === null) return;
-    const how = `was read on ${read.node}`;
+    const description = `was read on ${read.node}`;
     observe({
       key: read.key,
       ...version,
       atMs: context.nowMs,
-      how,
-      by: read.at === undefined ? 'read' : 'readAt',
+      description,
+      method: read.at === undefined ? 'read' : 'readAt',
     });
   };
 
@@ -102,14 +110,14 @@ export function externalConsistency(): Invariant<ClocksContract> {
           value: value.value,
           beganMs,
           latestMs: value.latestMs,
-          after: highest,
+          observedBefore: highestObserved,
         };
         commits.set(value.id, commit);
         byValue.set(value.value, commit);
       }
       if (name === 'reads') {
-        const after = newest.get(value.key);
-        reads.set(value.id, { node, key: value.key, at: value.at, beganMs, after });
+        const observedBefore = newestByKey.get(value.key);
+        reads.set(value.id, { node, key: value.key, at: value.at, beganMs, observedBefore });
       }
       if (name === 'commits') onCommit(value.id, value.at, context);
       if (name === 'sees') {
@@ -152,19 +160,21 @@ function expectUnique(
 }
 
 function expectLater(commit: Commit, at: number, context: InvariantContext): void {
-  const { after } = commit;
-  if (after === undefined || at > after.at) return;
+  const { observedBefore } = commit;
+  if (observedBefore === undefined || at > observedBefore.at) return;
   const difference =
-    at === after.at ? 'which is the same' : `${(after.at - at).toFixed(1)} ms less`;
+    at === observedBefore.at
+      ? 'which is the same'
+      : `${(observedBefore.at - at).toFixed(1)} ms less`;
   context.fail({
     kind: 'safety',
     ruleId: 'external-consistency',
     rule: 'External consistency (Spanner §4.1.2): what begins after a commit was seen gets a later timestamp',
-    evidence: `${formatWrite(after)} has ${formatTimestamp(after.at)}, and ${after.how} at ${formatSeconds(after.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
+    evidence: `${formatWrite(observedBefore)} has ${formatTimestamp(observedBefore.at)}, and ${observedBefore.description} at ${formatSeconds(observedBefore.atMs)};  then ${formatWrite(commit)} began on ${commit.node}, at ${formatSeconds(commit.beganMs)}, and has ${formatTimestamp(at)}: ${difference}; by its clock it could have been ${formatTimestamp(commit.latestMs)} when it began`,
     lookAt:
-      commit.latestMs > after.at
+      commit.latestMs > observedBefore.at
         ? 'the second timestamp may be before the time at which its commit began: how is it chosen?'
-        : `the first timestamp was not past yet when ${after.by} showed it: how does ${after.by} know that it is?`,
+        : `the first timestamp was not past yet when ${observedBefore.method} showed it: how does ${observedBefore.method} know that it is?`,
   });
 }
 
@@ -195,7 +205,7 @@ function expectWritten(
   context: InvariantContext,
 ): void {
   if (commit?.key === read.key && (commit.at === undefined || commit.at === version.at)) return;
-  const truth =
+  const explanation =
     commit?.key === read.key
       ? `its commit has ${formatTimestamp(commit.at ?? 0)}`
       : `nobody wrote that to ${read.key}`;
@@ -203,23 +213,27 @@ function expectWritten(
     kind: 'safety',
     ruleId: 'read-unwritten',
     rule: 'A read returns a version that was written, with its timestamp (contract, Version)',
-    evidence: `a read of ${read.key} on ${read.node} returned ${JSON.stringify(version)}; ${truth}`,
+    evidence: `a read of ${read.key} on ${read.node} returned ${JSON.stringify(version)}; ${explanation}`,
   });
 }
 
 function expectFresh(read: ReadCall, version: Version | null, context: InvariantContext): void {
-  const { after } = read;
-  if (after === undefined || (version !== null && version.at >= after.at)) return;
+  const { observedBefore } = read;
+  if (observedBefore === undefined || (version !== null && version.at >= observedBefore.at)) return;
   context.fail({
     kind: 'safety',
     ruleId: 'stale-read',
     rule: 'A read returns the newest version that may be seen (contract, StoreLike.read)',
-    evidence: `${formatWrite(after)} ${after.how} at ${formatSeconds(after.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
+    evidence: `${formatWrite(observedBefore)} ${observedBefore.description} at ${formatSeconds(observedBefore.atMs)};  a read of ${read.key} that began at ${formatSeconds(read.beganMs)} returned ${version === null ? 'nothing' : version.value}`,
     lookAt: 'when may a version first be seen, and when must it be?',
   });
 }
 
-function expectUpTo(read: ReadCall, version: Version | null, context: InvariantContext): void {
+function expectNotAfterSnapshot(
+  read: ReadCall,
+  version: Version | null,
+  context: InvariantContext,
+): void {
   if (version === null || version.at <= (read.at as number)) return;
   context.fail({
     kind: 'safety',

@@ -6,7 +6,7 @@ import { type HlcTimestamp, LOGICAL_MAX } from '../../contract.ts';
 import { timeOfDay as at } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
 import type { ClocksContract, Outputs } from '../types.ts';
-import { type ClockEvent, clockInvariant, EventLog, nameOf } from './clock-events.ts';
+import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
 
 /** The same value as in skeleton/main.ts. */
 export const MAX_OFFSET_MS = 500;
@@ -19,19 +19,19 @@ export const formatHlc = ({ wallMs, logical }: HlcTimestamp) => `${at(wallMs)}+$
 
 export function hlcRules(causality: Causality): Invariant<ClocksContract> {
   const events = new EventLog<HlcTimestamp>(causality);
-  /** How many events of a burst were not reported one by one, by the id of its last. */
-  const bursts = new Map<string, number>();
+  /** The number of unreported events in each burst, keyed by the id of the burst's last event. */
+  const unreportedCounts = new Map<string, number>();
 
   const check = (event: Event, last: Event | undefined, context: InvariantContext) => {
     expectAfter(event, last, context);
     expectWithinOffset(event, context);
-    const past = events.past(event);
-    expectWall(event, past, bursts, context);
-    expectLogical(event, past, bursts, context);
+    const past = events.causalPastOf(event);
+    expectWallPart(event, past, unreportedCounts, context);
+    expectLogicalPart(event, past, unreportedCounts, context);
   };
 
   return clockInvariant('HlcLike', events, {
-    kind: 'h',
+    nodePrefix: 'h',
     validateStamp(stamp) {
       const { wallMs, logical } = (stamp ?? {}) as HlcTimestamp;
       if (!Number.isSafeInteger(wallMs)) return 'wallMs must be a whole number';
@@ -40,13 +40,13 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
     },
     onEvent: check,
     onRefusal({ id, sent, wallMs }, _node, context) {
-      const ahead = (sent as unknown as HlcTimestamp | undefined)?.wallMs ?? 0;
-      if (ahead > wallMs + MAX_OFFSET_MS) return;
+      const sentWallMs = (sent as unknown as HlcTimestamp | undefined)?.wallMs ?? 0;
+      if (sentWallMs > wallMs + MAX_OFFSET_MS) return;
       context.fail({
         kind: 'liveness',
         ruleId: 'refused-needlessly',
         rule: 'Only a stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
-        evidence: `${id}: a message with ${at(ahead)} arrived when the wall clock said ${at(wallMs)}; it was ${Math.abs(ahead - wallMs)} ms ${ahead > wallMs ? 'ahead' : 'behind'}, and was refused; ${MAX_OFFSET_MS} ms ahead are allowed`,
+        evidence: `${id}: a message with ${at(sentWallMs)} arrived when the wall clock said ${at(wallMs)}; it was ${Math.abs(sentWallMs - wallMs)} ms ${sentWallMs > wallMs ? 'ahead' : 'behind'}, and was refused; ${MAX_OFFSET_MS} ms ahead are allowed`,
         lookAt: 'what exactly is compared with the offset?',
       });
     },
@@ -56,14 +56,14 @@ export function hlcRules(causality: Causality): Invariant<ClocksContract> {
       const { count, stamp, wallMs } = value;
       const last = events.last(node);
       const id = `${node}.burst at ${formatSeconds(context.nowMs)}`;
-      bursts.set(id, count - 1);
+      unreportedCounts.set(id, count - 1);
       const event = events.record(node, { id, kind: 'local', stamp, wallMs }, context.nowMs, count);
       check(event, last, context);
     },
   });
 }
 
-/** Theorem 1, for the two events that are directly before this one. */
+/** Checks Theorem 1 against the previous event on the node and, for a receipt, the send. */
 function expectAfter(event: Event, last: Event | undefined, context: InvariantContext): void {
   const { sent, stamp } = event;
   const isAfterLast = last === undefined || compare(last.stamp, stamp) < 0;
@@ -75,7 +75,7 @@ function expectAfter(event: Event, last: Event | undefined, context: InvariantCo
     kind: 'safety',
     ruleId: 'hlc-monotone',
     rule: 'If e happened before f, the stamp of e is smaller (Kulkarni et al. 2014, Theorem 1)',
-    evidence: `${nameOf(event)} has ${formatHlc(stamp)};  ${before}`,
+    evidence: `${describeEvent(event)} has ${formatHlc(stamp)};  ${before}`,
     lookAt: 'what must a stamp be above, besides the wall clock?',
   });
 }
@@ -87,29 +87,32 @@ function expectWithinOffset(event: Event, context: InvariantContext): void {
     kind: 'safety',
     ruleId: 'offset',
     rule: 'A stamp that is more than the offset ahead is refused (contract, HlcLike.receive)',
-    evidence: `${nameOf(event)}: the message has ${formatHlc(sent)}, the wall clock here says ${at(wallMs)}, so it is ${sent.wallMs - wallMs} ms ahead, with ${MAX_OFFSET_MS} allowed; it was given ${formatHlc(stamp)}`,
+    evidence: `${describeEvent(event)}: the message has ${formatHlc(sent)}, the wall clock here says ${at(wallMs)}, so it is ${sent.wallMs - wallMs} ms ahead, with ${MAX_OFFSET_MS} allowed; it was given ${formatHlc(stamp)}`,
     lookAt: 'what would one node with a broken clock do to all others?',
   });
 }
 
-/** Theorems 2 and 3: the highest wall clock known; more than that only by full logical parts. */
-function expectWall(
+/**
+ * Checks Theorems 2 and 3: `wallMs` is the highest wall-clock reading in the causal past. It may be
+ * higher only by carries from a logical counter that overflowed.
+ */
+function expectWallPart(
   event: Event,
   past: readonly Event[],
-  bursts: ReadonlyMap<string, number>,
+  unreportedCounts: ReadonlyMap<string, number>,
   context: InvariantContext,
 ): void {
   const highest = past.reduce((a, b) => (b.wallMs > a.wallMs ? b : a));
-  const events = past.reduce((sum, { id }) => sum + 1 + (bursts.get(id) ?? 0), 0);
+  const events = past.reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), 0);
   const carriesMax = Math.floor(events / (LOGICAL_MAX + 1));
   const aheadMs = event.stamp.wallMs - highest.wallMs;
   if (aheadMs >= 0 && aheadMs <= carriesMax) return;
-  const whose = highest === event ? 'its own wall clock' : `the wall clock of ${highest.id}`;
+  const source = highest === event ? 'its own wall clock' : `the wall clock of ${highest.id}`;
   context.fail({
     kind: 'safety',
     ruleId: aheadMs < 0 ? 'hlc-behind' : 'hlc-ahead',
     rule: 'wallMs is the highest wall-clock reading known (Kulkarni et al. 2014, Theorems 2, 3)',
-    evidence: `${nameOf(event)} has ${formatHlc(event.stamp)}; the highest it knows of is ${at(highest.wallMs)}, ${whose}: ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? 'more' : 'less'}`,
+    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; the highest it knows of is ${at(highest.wallMs)}, ${source}: ${Math.abs(aheadMs)} ms ${aheadMs < 0 ? 'more' : 'less'}`,
     lookAt:
       aheadMs < 0
         ? 'which wall-clock readings does this node know of?'
@@ -117,23 +120,23 @@ function expectWall(
   });
 }
 
-/** Corollary 2: c counts events that happened before with the same l. */
-function expectLogical(
+/** Checks Corollary 2: `logical` is at most the number of earlier events with this `wallMs`. */
+function expectLogicalPart(
   event: Event,
   past: readonly Event[],
-  bursts: ReadonlyMap<string, number>,
+  unreportedCounts: ReadonlyMap<string, number>,
   context: InvariantContext,
 ): void {
   const { wallMs, logical } = event.stamp;
-  const same = past
+  const earlierCount = past
     .filter((other) => other.stamp.wallMs === wallMs)
-    .reduce((sum, { id }) => sum + 1 + (bursts.get(id) ?? 0), -1);
-  if (logical <= same) return;
+    .reduce((sum, { id }) => sum + 1 + (unreportedCounts.get(id) ?? 0), -1);
+  if (logical <= earlierCount) return;
   context.fail({
     kind: 'safety',
     ruleId: 'logical-bound',
     rule: 'logical is at most the number of earlier events with this wallMs (Kulkarni, Corollary 2)',
-    evidence: `${nameOf(event)} has ${formatHlc(event.stamp)}; ${same} ${same === 1 ? 'event' : 'events'} with ${at(wallMs)} happened before it`,
+    evidence: `${describeEvent(event)} has ${formatHlc(event.stamp)}; ${earlierCount} ${earlierCount === 1 ? 'event' : 'events'} with ${at(wallMs)} happened before it`,
     lookAt: 'whose logical part goes on here, and when does it restart at 0?',
   });
 }

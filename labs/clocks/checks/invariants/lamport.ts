@@ -1,11 +1,11 @@
-/** Part A: the clock condition, and one total order that keeps it. */
+/** Part A: checks the clock condition, and that all nodes agree on a causal total order. */
 
 import type { Invariant, InvariantContext, NodeId } from 'faultlab';
 import { formatSeconds } from '../../../kit/format.ts';
 import type { LamportStamp } from '../../contract.ts';
 import type { Causality } from '../causality.ts';
 import type { ClocksContract } from '../types.ts';
-import { type ClockEvent, clockInvariant, EventLog, nameOf } from './clock-events.ts';
+import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
 
 type Event = ClockEvent<LamportStamp>;
 
@@ -13,10 +13,10 @@ const RULE = 'Clock condition (Lamport 1978): if a happened before b, then C(a) 
 
 export function lamportRules(causality: Causality): Invariant<ClocksContract> {
   const events = new EventLog<LamportStamp>(causality);
-  let sorted: { readonly node: NodeId; readonly ids: readonly string[] } | undefined;
+  let firstOrder: { readonly node: NodeId; readonly ids: readonly string[] } | undefined;
 
   return clockInvariant('LamportClockLike', events, {
-    kind: 'l',
+    nodePrefix: 'l',
     validateStamp(stamp, node) {
       const { time, node: owner } = (stamp ?? {}) as LamportStamp;
       if (!Number.isSafeInteger(time) || time < 0) return 'time must be a whole number, 0 or more';
@@ -29,14 +29,14 @@ export function lamportRules(causality: Causality): Invariant<ClocksContract> {
     onEmit(node, name, value, context) {
       if (name !== 'sorted') return;
       const ids = value;
-      expectOrder(
+      expectCausalOrder(
         ids.map((id) => events.get(id)),
         node,
         events,
         context,
       );
-      if (sorted !== undefined) expectSame(sorted, { node, ids }, context);
-      sorted ??= { node, ids };
+      if (firstOrder !== undefined) expectSameOrder(firstOrder, { node, ids }, context);
+      firstOrder ??= { node, ids };
     },
   });
 }
@@ -47,7 +47,7 @@ function expectAfterLast(event: Event, last: Event | undefined, context: Invaria
     kind: 'safety',
     ruleId: 'clock-condition-node',
     rule: RULE,
-    evidence: `${nameOf(last)} has time ${last.stamp.time};  after it, on the same node, ${nameOf(event)} has time ${event.stamp.time}`,
+    evidence: `${describeEvent(last)} has time ${last.stamp.time};  after it, on the same node, ${describeEvent(event)} has time ${event.stamp.time}`,
     lookAt: 'what does the clock do between two events of one node? (IR1)',
   });
 }
@@ -58,12 +58,12 @@ function expectAfterSending({ sent, ...event }: Event, context: InvariantContext
     kind: 'safety',
     ruleId: 'clock-condition-message',
     rule: RULE,
-    evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.moment.atMs)}, has time ${event.stamp.time}`,
+    evidence: `${sent.node} sent a message with time ${sent.time};  its arrival, ${event.id} at ${formatSeconds(event.causal.atMs)}, has time ${event.stamp.time}`,
     lookAt: 'what does a node learn from the stamp that a message carries? (IR2)',
   });
 }
 
-function expectOrder(
+function expectCausalOrder(
   order: readonly Event[],
   node: NodeId,
   events: EventLog<LamportStamp>,
@@ -76,25 +76,25 @@ function expectOrder(
       kind: 'safety',
       ruleId: 'order-against-causality',
       rule: 'The total order keeps happened-before (Lamport 1978, the relation ⇒)',
-      evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${formatSeconds(later.moment.atMs)} and ${formatSeconds(earlier.moment.atMs)}`,
+      evidence: `${node} puts ${formatEvent(earlier)} before ${formatEvent(later)}, but ${later.id} happened before ${earlier.id}, at ${formatSeconds(later.causal.atMs)} and ${formatSeconds(earlier.causal.atMs)}`,
       lookAt:
         'what does compareLamport return for these two stamps, and which part of them decides?',
     });
   }
 }
 
-function expectSame(
+function expectSameOrder(
   first: { readonly node: NodeId; readonly ids: readonly string[] },
   other: { readonly node: NodeId; readonly ids: readonly string[] },
   context: InvariantContext,
 ): void {
-  const at = first.ids.findIndex((id, i) => id !== other.ids[i]);
-  if (at === -1) return;
+  const firstDifference = first.ids.findIndex((id, i) => id !== other.ids[i]);
+  if (firstDifference === -1) return;
   context.fail({
     kind: 'safety',
     ruleId: 'two-orders',
     rule: 'All nodes put all events in the same order (Lamport 1978, the relation ⇒)',
-    evidence: `of ${first.ids.length} events, number ${at + 1} is ${first.ids[at]} for ${first.node} and ${other.ids[at]} for ${other.node}`,
+    evidence: `of ${first.ids.length} events, number ${firstDifference + 1} is ${first.ids[firstDifference]} for ${first.node} and ${other.ids[firstDifference]} for ${other.node}`,
     lookAt: 'what decides between two events with the same time?',
   });
 }

@@ -19,14 +19,14 @@ export function mutexRules(causality: Causality): Invariant<ClocksContract> {
         lookAt: 'which requests may exist that this node has not heard of yet?',
       });
     }
-    const own = waiting.get(node) as CausalEvent;
+    const ownRequest = waiting.get(node) as CausalEvent;
     for (const [other, request] of waiting) {
-      if (!causality.isBefore(request, own)) continue;
+      if (!causality.isBefore(request, ownRequest)) continue;
       context.fail({
         kind: 'safety',
         ruleId: 'request-order',
         rule: 'Requests are granted in the order in which they were made (Lamport 1978, condition II)',
-        evidence: `${other} asked at ${formatSeconds(request.atMs)}, and ${node} had heard from it when it asked at ${formatSeconds(own.atMs)}; at ${formatSeconds(context.nowMs)} ${node} enters while ${other} still waits`,
+        evidence: `${other} asked at ${formatSeconds(request.atMs)}, and ${node} had heard from it when it asked at ${formatSeconds(ownRequest.atMs)}; at ${formatSeconds(context.nowMs)} ${node} enters while ${other} still waits`,
         lookAt: 'how does a node that gets two requests know which was made first?',
       });
     }

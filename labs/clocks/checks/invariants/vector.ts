@@ -5,7 +5,7 @@ import type { CausalRelation, VectorStamp } from '../../contract.ts';
 import { formatVector } from '../../feedback/format.ts';
 import type { Causality } from '../causality.ts';
 import type { ClocksContract } from '../types.ts';
-import { type ClockEvent, clockInvariant, EventLog, nameOf } from './clock-events.ts';
+import { type ClockEvent, clockInvariant, describeEvent, EventLog } from './clock-events.ts';
 
 type Event = ClockEvent<VectorStamp>;
 
@@ -21,7 +21,7 @@ export function vectorRules(causality: Causality): Invariant<ClocksContract> {
   };
 
   return clockInvariant('VectorClockLike', events, {
-    kind: 'v',
+    nodePrefix: 'v',
     validateStamp(stamp) {
       const isVector = typeof stamp === 'object' && stamp !== null;
       return isVector && Object.values(stamp).every(isCount)
@@ -29,7 +29,7 @@ export function vectorRules(causality: Causality): Invariant<ClocksContract> {
         : 'it must hold whole numbers, by node';
     },
     onEvent(event, last) {
-      if (irregular === undefined && !isMerged(event, last)) irregular = { event, last };
+      if (irregular === undefined && !followsMergeRule(event, last)) irregular = { event, last };
     },
     onEmit(node, name, value, context) {
       if (name !== 'compared') return;
@@ -59,12 +59,12 @@ interface IrregularStamp {
   readonly last: Event | undefined;
 }
 
-function isMerged({ stamp, sent = {}, moment }: Event, last: Event | undefined): boolean {
+function followsMergeRule({ stamp, sent = {}, causal }: Event, last: Event | undefined): boolean {
   const before = last?.stamp ?? {};
-  return Object.keys({ ...before, ...sent, ...stamp, [moment.node]: 0 }).every((node) => {
+  return Object.keys({ ...before, ...sent, ...stamp, [causal.node]: 0 }).every((node) => {
     const known = Math.max(before[node] ?? 0, sent[node] ?? 0);
     const count = stamp[node] ?? 0;
-    return node === moment.node ? count > known : count === known;
+    return node === causal.node ? count > known : count === known;
   });
 }
 
@@ -113,8 +113,8 @@ function failWrongComparison(
   const answerText = JSON.stringify(answer) ?? String(answer);
   const evidence =
     expected === 'same'
-      ? `${nameOf(a)} has ${formatVector(a.stamp)}; compared with itself on ${node}, it is ${answerText}`
-      : `${nameOf(a)} has ${formatVector(a.stamp)}, ${nameOf(b)} has ${formatVector(b.stamp)}; ${node} calls the first ${answerText}, and in truth it is ${expected}`;
+      ? `${describeEvent(a)} has ${formatVector(a.stamp)}; compared with itself on ${node}, it is ${answerText}`
+      : `${describeEvent(a)} has ${formatVector(a.stamp)}, ${describeEvent(b)} has ${formatVector(b.stamp)}; ${node} calls the first ${answerText}, and in truth it is ${expected}`;
   return context.fail({
     kind: 'safety',
     ...RULE_IDS[expected],

@@ -11,7 +11,7 @@ interface NodeArgs {
   readonly node: NodeId;
 }
 
-/** Crashes and restarts a node at once: its memory is gone while the others still count on it. */
+/** Crashes a node and restarts it at once, before the others can notice that it was down. */
 export function bounce(cluster: RaftCluster, { node }: NodeArgs): void {
   cluster.crash(node);
   cluster.restart(node);
@@ -37,12 +37,12 @@ export const actions = {
    */
   replaceLeader(cluster, { node }: NodeArgs) {
     const leader = raft(cluster).leader();
-    const up = cluster.nodes.filter((id) => cluster.isUp(id));
+    const runningNodes = cluster.nodes.filter((id) => cluster.isUp(id));
     const quorum = Math.floor(cluster.nodes.length / 2) + 1;
     if (leader !== undefined) cluster.crash(leader);
-    if (up.length > quorum) return;
-    const down = cluster.nodes.filter((id) => id !== leader && !cluster.isUp(id));
-    cluster.restart(down.find((id) => id === node) ?? down[0] ?? node);
+    if (runningNodes.length > quorum) return;
+    const crashedNodes = cluster.nodes.filter((id) => id !== leader && !cluster.isUp(id));
+    cluster.restart(crashedNodes.find((id) => id === node) ?? crashedNodes[0] ?? node);
   },
   /** Reads right after the repair, before a resumed node has received any message. */
   repairAndRead(cluster) {

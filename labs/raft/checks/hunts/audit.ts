@@ -19,7 +19,7 @@ import { raft } from '../workload.ts';
 
 type AppliedEntry = RaftOutputs['apply'];
 
-interface TermMessage {
+interface SentInTerm {
   readonly term: Term;
   readonly to: NodeId;
   readonly atMs: number;
@@ -27,8 +27,8 @@ interface TermMessage {
 
 /** What the leader of a term has sent: the highest index, and the highest leaderCommit. */
 interface LeaderProgress {
-  end: LogIndex;
-  committed: LogIndex;
+  lastIndex: LogIndex;
+  commitIndex: LogIndex;
 }
 
 export const auditOf = (cluster: RaftCluster) =>
@@ -40,11 +40,11 @@ class Audit {
   readonly #recovered = new Set<NodeId>();
   /** The last entry that each node has applied since it booted. */
   readonly #applied = new Map<NodeId, AppliedEntry>();
-  readonly #votes = new Map<NodeId, TermMessage>();
-  readonly #led = new Map<NodeId, TermMessage>();
+  readonly #votes = new Map<NodeId, SentInTerm>();
+  readonly #lastLeaderMessages = new Map<NodeId, SentInTerm>();
   /** True if the audit began before the first message was sent. */
-  readonly #isCompleteRecord: boolean;
-  /** Stays empty unless `#isCompleteRecord` holds. */
+  readonly #hasFullHistory: boolean;
+  /** The progress of each term's leader. It stays empty unless `#hasFullHistory` is true. */
   readonly #progressByTerm = new Map<Term, LeaderProgress>();
   /**
    * The last term in which each node, since it booted, has confirmed an entry of that same term.
@@ -55,11 +55,11 @@ class Audit {
    * clears the values.
    */
   readonly #appliedAtPreVote = new Map<NodeId, Map<string, AppliedEntry | undefined>>();
-  #committed: (AppliedEntry & { readonly node: NodeId; readonly atMs: number }) | undefined;
+  #highestCommitted: (AppliedEntry & { readonly node: NodeId; readonly atMs: number }) | undefined;
 
   constructor(cluster: RaftCluster) {
     this.#cluster = cluster;
-    this.#isCompleteRecord = cluster.count('messages') === 0;
+    this.#hasFullHistory = cluster.count('messages') === 0;
     cluster.onBoot((node) => {
       this.#recovered.delete(node);
       this.#applied.delete(node);
@@ -71,8 +71,8 @@ class Audit {
       if (name !== 'apply') return;
       const entry = value;
       this.#applied.set(node, entry);
-      if (entry.index <= (this.#committed?.index ?? 0)) return;
-      this.#committed = { ...entry, node, atMs: cluster.nowMs };
+      if (entry.index <= (this.#highestCommitted?.index ?? 0)) return;
+      this.#highestCommitted = { ...entry, node, atMs: cluster.nowMs };
       cluster.after(0, () => {
         this.#expectOnMajority();
         this.#expectCommitOfOwnTerm();
@@ -88,17 +88,17 @@ class Audit {
     const record = { term, to, atMs: this.#cluster.nowMs };
     if (kind === 'request') {
       this.#markRecovered(from);
-      if (method === 'requestVote' && this.#isCompleteRecord && !this.#progressByTerm.has(term))
-        this.#progressByTerm.set(term, { end: 0, committed: 0 });
-      if (method === 'appendEntries') this.#led.set(from, record);
+      if (method === 'requestVote' && this.#hasFullHistory && !this.#progressByTerm.has(term))
+        this.#progressByTerm.set(term, { lastIndex: 0, commitIndex: 0 });
+      if (method === 'appendEntries') this.#lastLeaderMessages.set(from, record);
       this.#recordProgress(m, this.#progressByTerm.get(term));
     } else if (method === 'requestVote' && m.body.voteGranted) {
       this.#votes.set(from, record);
     } else if (method === 'appendEntries' && m.body.success) {
       this.#markRecovered(from);
       const { prevLogTerm, entries } = m.args;
-      const isOfTerm = (entries.at(-1)?.term ?? prevLogTerm) === term;
-      if (!isOfTerm || this.#followedTerm.get(from) === term) return;
+      const endsInCurrentTerm = (entries.at(-1)?.term ?? prevLogTerm) === term;
+      if (!endsInCurrentTerm || this.#followedTerm.get(from) === term) return;
       this.#followedTerm.set(from, term);
       this.#cluster.after(0, () => this.#expectNoStaleSuffix(from, term));
     }
@@ -108,9 +108,10 @@ class Audit {
     if (progress === undefined || (method !== 'appendEntries' && method !== 'installSnapshot'))
       return;
     const args = body as Partial<AppendEntriesArgs & InstallSnapshotArgs>;
-    const end = args.lastIncludedIndex ?? (args.prevLogIndex ?? 0) + (args.entries?.length ?? 0);
-    progress.end = Math.max(progress.end, end);
-    progress.committed = Math.max(progress.committed, args.leaderCommit ?? end);
+    const lastIndex =
+      args.lastIncludedIndex ?? (args.prevLogIndex ?? 0) + (args.entries?.length ?? 0);
+    progress.lastIndex = Math.max(progress.lastIndex, lastIndex);
+    progress.commitIndex = Math.max(progress.commitIndex, args.leaderCommit ?? lastIndex);
   }
 
   /** Like `observe`, for part E: a pre-vote may be granted only to a log that could get a vote. */
@@ -156,14 +157,14 @@ class Audit {
   #expectTermAndVoteKept(node: NodeId): void {
     const state = this.#stateOf(node);
     if (state === undefined) return;
-    const [led, vote] = [this.#led.get(node), this.#votes.get(node)];
+    const [leaderMessage, vote] = [this.#lastLeaderMessages.get(node), this.#votes.get(node)];
     const now = `at ${formatSeconds(this.#cluster.nowMs)}, after a crash, it is in term ${state.term}`;
-    if (led !== undefined && state.term < led.term)
+    if (leaderMessage !== undefined && state.term < leaderMessage.term)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'term-monotonic',
         rule: 'Terms only grow (Raft §5.1): currentTerm increases monotonically, on stable storage',
-        evidence: `${node} led term ${led.term} at ${formatSeconds(led.atMs)}; ${now}`,
+        evidence: `${node} led term ${leaderMessage.term} at ${formatSeconds(leaderMessage.atMs)}; ${now}`,
         lookAt: 'a vote for oneself is a vote: where is it when it is counted?',
       });
     if (vote?.term === state.term && state.votedFor === null)
@@ -179,13 +180,13 @@ class Audit {
   /** Terms never decrease along a log, so no old entries may follow those of the current leader. */
   #expectNoStaleSuffix(node: NodeId, term: Term): void {
     const [state, progress] = [this.#stateOf(node), this.#progressByTerm.get(term)];
-    if (state?.term !== term || progress === undefined || state.lastLogIndex <= progress.end)
+    if (state?.term !== term || progress === undefined || state.lastLogIndex <= progress.lastIndex)
       return;
     this.#cluster.fail({
       kind: 'safety',
       ruleId: 'replaced-entries-kept',
       rule: 'An entry that conflicts is deleted with all that follow it (Raft Figure 2, AppendEntries, 3; Figure 13, 7)',
-      evidence: `${node} has confirmed an entry of term ${term}, whose leader has sent none beyond index ${progress.end}; at ${formatSeconds(this.#cluster.nowMs)} its log ends at ${state.lastLogIndex}`,
+      evidence: `${node} has confirmed an entry of term ${term}, whose leader has sent none beyond index ${progress.lastIndex}; at ${formatSeconds(this.#cluster.nowMs)} its log ends at ${state.lastLogIndex}`,
       lookAt:
         'where are the entries at the end of this log from: before a snapshot, or from its files?',
     });
@@ -193,12 +194,12 @@ class Audit {
 
   /** Checks Figure 8. Committing an older entry is safe only if every node holds it (§5.4.2). */
   #expectCommitOfOwnTerm(): void {
-    if (this.#committed === undefined || !this.#isCompleteRecord) return;
-    const { index, term, node, atMs } = this.#committed;
+    if (this.#highestCommitted === undefined || !this.#hasFullHistory) return;
+    const { index, term, node, atMs } = this.#highestCommitted;
     const state = this.#stateOf(node);
     if (state?.role !== 'leader' || state.term <= term || state.commitIndex !== index) return;
     const wasCommittedEarlier = [...this.#progressByTerm].some(
-      ([earlierTerm, progress]) => earlierTerm < state.term && progress.committed >= index,
+      ([earlierTerm, progress]) => earlierTerm < state.term && progress.commitIndex >= index,
     );
     if (wasCommittedEarlier || this.#nodesWithout(index).length === 0) return;
     this.#cluster.fail({
@@ -216,8 +217,8 @@ class Audit {
   }
 
   #expectOnMajority(): void {
-    if (this.#committed === undefined) return;
-    const { index, node, atMs } = this.#committed;
+    if (this.#highestCommitted === undefined) return;
+    const { index, node, atMs } = this.#highestCommitted;
     const { nodes, nowMs } = this.#cluster;
     const lacking = this.#nodesWithout(index);
     if (2 * lacking.length < nodes.length) return;

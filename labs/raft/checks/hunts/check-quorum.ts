@@ -7,10 +7,10 @@ import { read } from '../reads.ts';
 import type { RaftCluster } from '../types.ts';
 import { raft } from '../workload.ts';
 
-const RESIGNS_WITHIN_MS = 3000;
-const REFUSES_WITHIN_MS = 1500;
+const STEP_DOWN_WITHIN_MS = 3000;
+const REFUSE_READS_WITHIN_MS = 1500;
 
-/** A submission without pre-votes is the Raft of Figure 2: correct, but without stable leaders. */
+/** Whether the submission implements part E. Without pre-votes, leaders need not be stable. */
 export const usesPreVote = (cluster: RaftCluster) => cluster.count('requests', 'preVote') > 0;
 
 interface IssuedRead {
@@ -30,7 +30,7 @@ export const readActions = {
   /** Issues a read to every running node that claims to be leader. */
   read(cluster) {
     const [workload, issued] = [raft(cluster), issuedReadsOf(cluster)];
-    const committed = Math.max(0, ...workload.indexOf.values());
+    const committed = Math.max(0, ...workload.indexByCommand.values());
     for (const node of cluster.nodes) {
       if (cluster.isPaused(node) || workload.state(node)?.role !== 'leader') continue;
       const result = read(cluster, node, committed);
@@ -39,22 +39,25 @@ export const readActions = {
   },
 } satisfies Actions;
 
-/** Call this after only `majority` has been connected for a while. */
-export function expectOthersResigned(cluster: RaftCluster, majority: readonly NodeId[]): void {
+/**
+ * Checks that leaders outside `majority` step down and answer their pending reads. Call it after
+ * only `majority` has been connected for a while.
+ */
+export function expectOthersSteppedDown(cluster: RaftCluster, majority: readonly NodeId[]): void {
   if (!usesPreVote(cluster)) return;
   const workload = raft(cluster);
   const rest = without(cluster.nodes, ...majority);
-  const hasResigned = cluster.runUntil(() => !workload.leader(rest), RESIGNS_WITHIN_MS);
-  cluster.expect(hasResigned, {
+  const hasSteppedDown = cluster.runUntil(() => !workload.leader(rest), STEP_DOWN_WITHIN_MS);
+  cluster.expect(hasSteppedDown, {
     ruleId: 'deaf-leader',
     rule: 'A leader without answers from a majority steps down (check-quorum, thesis §6.2)',
-    evidence: `${workload.leader(rest)} heard nobody for ${formatSeconds(RESIGNS_WITHIN_MS)}: ${workload.describe()}`,
+    evidence: `${workload.leader(rest)} heard nobody for ${formatSeconds(STEP_DOWN_WITHIN_MS)}: ${workload.describe()}`,
     lookAt: 'how does a leader notice that nobody answers it?',
   });
   for (const [node, issued] of issuedReadsOf(cluster)) {
     if (!cluster.isUp(node) || workload.state(node)?.role === 'leader') continue;
     const unanswered = () => issued.find(({ result }) => result.answer === undefined);
-    if (cluster.runUntil(() => unanswered() === undefined, REFUSES_WITHIN_MS)) continue;
+    if (cluster.runUntil(() => unanswered() === undefined, REFUSE_READS_WITHIN_MS)) continue;
     cluster.fail({
       kind: 'liveness',
       ruleId: 'read-not-answered',

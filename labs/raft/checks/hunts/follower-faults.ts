@@ -77,14 +77,14 @@ export const followerActions = {
 
 type FollowerStep = StepOf<typeof followerActions>;
 
-/** Three bursts of ten such commands exceed the size limit of a message. */
+/** The size of a large command. Three bursts of ten exceed the size limit of a message. */
 const LARGE_COMMAND_CHARACTERS = 40_000;
 
 export function drawFollowerFaults(draw: Draw): FollowerStep[] {
   const steps: FollowerStep[] = [{ atMs: 0, do: 'snapshots', every: draw.pick([0, 3, 3, 10]) }];
-  let largeLeft = draw.chance(0.2) ? 4 : 0;
+  let largeBurstsLeft = draw.chance(0.2) ? 4 : 0;
   let atMs = ELECTION_WITHIN_MS;
-  // A follower that misses nothing could win an election.
+  // Some plans have no bursts, so that the follower stays up to date and could win an election.
   const burstsMax = draw.pick([0, 4, 4]);
   if (draw.chance(0.3))
     steps.push({ atMs, do: 'hinder', messages: 'snapshots', every: 2, lateMs: draw.int(300, 900) });
@@ -104,7 +104,7 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
     );
     for (let bursts = draw.int(0, burstsMax); bursts > 0; bursts--) {
       atMs += draw.int(10, 150);
-      const isLarge = largeLeft-- > 0;
+      const isLarge = largeBurstsLeft-- > 0;
       const commands = isLarge ? 10 : draw.pick([1, 3, 8]);
       steps.push({
         atMs,
@@ -120,8 +120,8 @@ export function drawFollowerFaults(draw: Draw): FollowerStep[] {
   return steps;
 }
 
-/** The follower catches up, and the leader is still the same. */
-export function expectUndisturbed(cluster: RaftCluster): void {
+/** Ends all faults, and checks that the follower catches up and the term has not changed. */
+export function expectLeaderUnchanged(cluster: RaftCluster): void {
   const roles = rolesOf(cluster);
   const workload = raft(cluster);
   for (const node of cluster.nodes) cluster.disarm(node);

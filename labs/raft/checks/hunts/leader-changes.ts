@@ -30,10 +30,11 @@ export const leadershipActions = ({ withPreVotes }: { withPreVotes: boolean }) =
     ...scenarioActions,
     reign(cluster: RaftCluster, { node, voters, reached, awayRate, lateMs }: Leadership) {
       const audit = auditOf(cluster);
-      const together = [node, ...voters];
+      const connectedNodes = [node, ...voters];
       restartAll(cluster);
-      cluster.partition(together);
-      for (const id of cluster.nodes) cluster.clockRate(id, together.includes(id) ? 1 : awayRate);
+      cluster.partition(connectedNodes);
+      for (const id of cluster.nodes)
+        cluster.clockRate(id, connectedNodes.includes(id) ? 1 : awayRate);
       let confirmations = 0;
       cluster.filter((m) => {
         audit.observe(m);
@@ -93,14 +94,14 @@ export function drawLeaderChanges(draw: Draw, ids: NodeIds): LeadershipStep[] {
 
 /** Draws a crash right after the election, or around the burst of commands. */
 function drawCrash(draw: Draw, node: NodeId, startMs: number, burstMs: number): LeadershipStep[] {
-  const bounced = (atMs: number) => ({ atMs, do: 'bounce', node }) as const;
+  const bounceAt = (atMs: number) => ({ atMs, do: 'bounce', node }) as const;
   const method = 'appendEntries';
   return [
     { atMs: startMs, do: 'slowDisk', node, fsyncMs: draw.pick([1, 30, 60]) },
     ...draw.pick<LeadershipStep[]>([
       [{ atMs: startMs, do: 'crashAt', node, boundary: 'send', after: draw.int(1, 3), method }],
-      [bounced(burstMs + draw.int(5, 50))],
-      [bounced(burstMs - draw.int(20, 80)), bounced(burstMs + draw.int(5, 50))],
+      [bounceAt(burstMs + draw.int(5, 50))],
+      [bounceAt(burstMs - draw.int(20, 80)), bounceAt(burstMs + draw.int(5, 50))],
       [{ atMs: burstMs - 1, do: 'failingDisk', node, forMs: draw.int(20, 60) }],
     ]),
   ];

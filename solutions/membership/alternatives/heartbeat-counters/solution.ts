@@ -8,12 +8,12 @@ import { type NodeId, sleep } from 'faultlab/node';
 import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../../contract.ts';
 
 const WINDOW = 60;
-const KNOWN_FROM = 5;
+const SAMPLES_MIN = 5;
 const DEVIATION_MS_MIN = 100;
 /** The tolerated pause, in mean intervals. */
 const PAUSE_ALLOWED = 2.2;
 /** An interval above this multiple of the mean is an outlier, unless the previous one was too. */
-const PAUSE = 10;
+const OUTLIER_FACTOR = 10;
 
 interface Arrivals {
   heardMs: number;
@@ -34,7 +34,7 @@ export class NormalDetector implements DetectorLike {
     const arrivals = this.#arrivals.get(from) as Arrivals;
     const intervalMs = performance.now() - arrivals.heardMs;
     arrivals.heardMs += intervalMs;
-    const isPause = intervalMs > PAUSE * statisticsOf(arrivals).meanMs;
+    const isPause = intervalMs > OUTLIER_FACTOR * statisticsOf(arrivals).meanMs;
     if (!arrivals.isFirst && (!isPause || arrivals.wasPause)) arrivals.intervalsMs.push(intervalMs);
     arrivals.isFirst = false;
     arrivals.wasPause = isPause;
@@ -54,7 +54,7 @@ export class NormalDetector implements DetectorLike {
 
 function statisticsOf({ intervalsMs }: Arrivals): { meanMs: number; deviationMs: number } {
   const count = intervalsMs.length;
-  if (count < KNOWN_FROM) return { meanMs: 1000, deviationMs: 250 };
+  if (count < SAMPLES_MIN) return { meanMs: 1000, deviationMs: 250 };
   const meanMs = intervalsMs.reduce((sum, ms) => sum + ms, 0) / count;
   const variance = intervalsMs.reduce((sum, ms) => sum + (ms - meanMs) ** 2, 0) / count;
   return { meanMs, deviationMs: Math.max(Math.sqrt(variance), DEVIATION_MS_MIN) };
@@ -104,8 +104,8 @@ export class CountingMember implements MemberLike {
       this.#own = { ...this.#own, beats: this.#own.beats + 1 };
       for (const [of, other] of this.#others) {
         other.movedMs += sleptMs;
-        const isStill = now - other.movedMs > STALL_MS;
-        if (isStill && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
+        const hasStalled = now - other.movedMs > STALL_MS;
+        if (hasStalled && other.state === 'alive') this.#set(of, { ...other, state: 'dead' });
       }
       for (const member of this.#pickRandom(FANOUT, 'alive', 'dead')) void this.#gossipTo(member);
     }
@@ -115,8 +115,8 @@ export class CountingMember implements MemberLike {
     this.#own = { beats: this.#own.beats + 1, hasLeft: true };
     const all = this.#pickRandom(Number.POSITIVE_INFINITY, 'alive');
     while (all.length > 0) {
-      const told = await Promise.all(all.splice(0, 3).map((member) => this.#gossipTo(member)));
-      if (told.filter(Boolean).length > 1) return;
+      const acks = await Promise.all(all.splice(0, 3).map((member) => this.#gossipTo(member)));
+      if (acks.filter(Boolean).length > 1) return;
     }
   }
 
@@ -151,10 +151,10 @@ export class CountingMember implements MemberLike {
     });
     const all = { ...Object.fromEntries(counts), [this.#node.id]: this.#own };
     try {
-      const reached = await this.#node.call(member, 'counts', all, { timeoutMs: 800 });
+      const knownBeats = await this.#node.call(member, 'counts', all, { timeoutMs: 800 });
       // After a restart, the others have counted further than this incarnation has.
-      if (reached >= this.#own.beats) this.#own = { ...this.#own, beats: reached + 1 };
-      return reached < beats;
+      if (knownBeats >= this.#own.beats) this.#own = { ...this.#own, beats: knownBeats + 1 };
+      return knownBeats < beats;
     } catch {
       return false;
     }

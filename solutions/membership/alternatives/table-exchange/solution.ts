@@ -8,7 +8,7 @@ import type { NodeId } from 'faultlab/node';
 import type { DetectorLike, MemberContext, MemberLike, MemberState } from '../../contract.ts';
 
 const WINDOW = 31;
-const KNOWN_FROM = 9;
+const SAMPLES_MIN = 9;
 const ASSUMED_MS = 1000;
 
 /** Suspicion is half of the silence, in medians: pauses and duplicates hardly change a median. */
@@ -33,7 +33,7 @@ export class MedianDetector implements DetectorLike {
     const silentMs = performance.now() - (this.#heardMs.get(of) ?? performance.now());
     const sorted = [...(this.#intervalsMs.get(of) ?? [])].sort((a, b) => a - b);
     const median = sorted[Math.floor(sorted.length / 2)] ?? ASSUMED_MS;
-    return silentMs / (2 * (sorted.length < KNOWN_FROM ? ASSUMED_MS : median));
+    return silentMs / (2 * (sorted.length < SAMPLES_MIN ? ASSUMED_MS : median));
   }
 }
 
@@ -85,8 +85,8 @@ export class MergingMember implements MemberLike {
     const [version] = this.#table.get(this.#node.id) ?? [0];
     this.#table.set(this.#node.id, [version, LEFT]);
     // Some of these may be down: more are told than have to hear it.
-    const told = this.#others((rank) => rank < DEAD).slice(0, 2 * HELPERS);
-    await Promise.all(told.map((member) => this.#exchange(member)));
+    const recipients = this.#others((rank) => rank < DEAD).slice(0, 2 * HELPERS);
+    await Promise.all(recipients.map((member) => this.#exchange(member)));
   }
 
   inspect() {
@@ -150,14 +150,14 @@ export class MergingMember implements MemberLike {
   }
 
   /** In random order. */
-  #others(which: (rank: number, member: NodeId) => boolean): NodeId[] {
+  #others(matches: (rank: number, member: NodeId) => boolean): NodeId[] {
     return [...this.#table]
-      .filter(([member, [, rank]]) => member !== this.#node.id && which(rank, member))
+      .filter(([member, [, rank]]) => member !== this.#node.id && matches(rank, member))
       .map(([member]) => ({ member, at: Math.random() }))
       .sort((a, b) => a.at - b.at)
       .map(({ member }) => member);
   }
 }
 
-const isAbove = ([version, rank]: Entry, [than, thanRank]: Entry) =>
-  version > than || (version === than && rank > thanRank);
+const isAbove = ([version, rank]: Entry, [otherVersion, otherRank]: Entry) =>
+  version > otherVersion || (version === otherVersion && rank > otherRank);

@@ -144,7 +144,7 @@ export class Proposer implements ProposerLike {
         // What a majority reports in one ballot is chosen, and needs no phase 2.
         const votes = reports.filter((report) => !isBelow(report.ballot, top.ballot)).length;
         if (2 * votes > acceptorsIn(node.peers).length) return top.value;
-        // A ballot is spent only when it gets a value.
+        // The round must be durable only before a value is proposed in it.
         await memory.save(ballot.round);
         if (await phases.accept({ ballot, slot: 0, value: top.value })) return top.value;
       }

@@ -26,7 +26,7 @@ import {
 
 const CALL = { timeoutMs: 250 };
 const BEAT_MS = 100;
-const lost = () => undefined;
+const ignore = () => undefined;
 
 export class Acceptor {
   constructor(node: Context, memory: Memory<{ promised: Ballot; accepted: Proposal[] }>) {
@@ -62,15 +62,15 @@ function majority<Ok extends { ok: true }>(
 ): Promise<{ ok: true; replies: Ok[] } | Refusal> {
   const acceptors = acceptorsIn(peers);
   const replies: Ok[] = [];
-  let over = false;
+  let isDone = false;
   return new Promise((resolve) => {
     acceptors.forEach(async (acceptor) => {
       let reply: Ok | Refusal | undefined;
-      while (!over && !reply) reply = await ask(acceptor).catch(lost);
-      if (over || !reply) return;
+      while (!isDone && !reply) reply = await ask(acceptor).catch(ignore);
+      if (isDone || !reply) return;
       if (reply.ok) replies.push(reply);
-      over = !reply.ok || replies.length > acceptors.length / 2;
-      if (over) resolve(reply.ok ? { ok: true, replies } : reply);
+      isDone = !reply.ok || replies.length > acceptors.length / 2;
+      if (isDone) resolve(reply.ok ? { ok: true, replies } : reply);
     });
   });
 }
@@ -131,21 +131,21 @@ export class Replica implements ReplicaLike {
   readonly #durable = new Map<NodeId, number>();
   #role: ReplicaState['role'] = 'follower';
   #ballot = NO_BALLOT;
-  #seen: Ballot;
+  #highestBallot: Ballot;
   #next = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(node: NodeContext<Rpcs, Outputs>, memory: Memory<Saved>) {
     this.#node = node;
     this.#memory = memory;
-    this.#seen = { round: memory.found?.round ?? 0, node: '' };
+    this.#highestBallot = { round: memory.found?.round ?? 0, node: '' };
     this.#learn(0, memory.found?.log ?? []);
     node.serve('beat', ({ ballot, from, values }) => {
       this.#follow(ballot);
       this.#learn(from, values);
       return { durable: this.#durableAt(node.id) };
     });
-    this.#follow(this.#seen);
+    this.#follow(this.#highestBallot);
     setInterval(() => this.#beat(), BEAT_MS);
   }
 
@@ -161,15 +161,15 @@ export class Replica implements ReplicaLike {
     const slots = this.#next;
     const result = await this.#prepare(ballot, slots);
     if (!result.ok) this.#follow(result.promised);
-    while (this.#is('leader', ballot) && this.#log.length < slots) await sleep(20);
-    return this.#is('leader', ballot) ? slots : null;
+    while (this.#hasRole('leader', ballot) && this.#log.length < slots) await sleep(20);
+    return this.#hasRole('leader', ballot) ? slots : null;
   }
 
   inspect(): ReplicaState {
     return { role: this.#role, ballot: this.#ballot };
   }
 
-  #is = (role: ReplicaState['role'], ballot: Ballot) =>
+  #hasRole = (role: ReplicaState['role'], ballot: Ballot) =>
     this.#role === role && this.#ballot === ballot;
   #durableAt = (replica: NodeId) => this.#durable.get(replica) ?? 0;
 
@@ -180,27 +180,27 @@ export class Replica implements ReplicaLike {
   }
 
   #follow(ballot: Ballot): void {
-    if (isBelow(ballot, this.#seen) || ballot.node === this.#node.id) return;
-    this.#seen = ballot;
+    if (isBelow(ballot, this.#highestBallot) || ballot.node === this.#node.id) return;
+    this.#highestBallot = ballot;
     this.#role = 'follower';
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#campaign(), 400 + 400 * Math.random());
   }
 
   async #campaign(): Promise<void> {
-    const ballot = { round: this.#seen.round + 1, node: this.#node.id };
-    this.#seen = ballot;
+    const ballot = { round: this.#highestBallot.round + 1, node: this.#node.id };
+    this.#highestBallot = ballot;
     this.#ballot = ballot;
     this.#role = 'candidate';
     await this.#save();
     const from = this.#log.length;
     const result = await this.#prepare(ballot, from);
     if (!result.ok) return this.#follow(result.promised);
-    if (!this.#is('candidate', ballot)) return;
+    if (!this.#hasRole('candidate', ballot)) return;
     this.#role = 'leader';
     const reports = highest(result.replies);
     const last = Math.max(-1, ...reports.keys());
-    // Not `from`: what was learnt meanwhile may be forgotten already.
+    // Start after the log, not at `from`: acceptors may have forgotten slots learnt since then.
     for (this.#next = this.#log.length; this.#next <= last; this.#next++)
       void this.#choose(this.#next, reports.get(this.#next)?.value ?? null);
     this.#beat();
@@ -228,7 +228,7 @@ export class Replica implements ReplicaLike {
 
   async #save(): Promise<void> {
     const slots = this.#log.length;
-    await this.#memory.save({ round: this.#seen.round, log: this.#log });
+    await this.#memory.save({ round: this.#highestBallot.round, log: this.#log });
     this.#durable.set(this.#node.id, slots);
   }
 
@@ -240,9 +240,9 @@ export class Replica implements ReplicaLike {
       const from = this.#durableAt(other);
       node
         .call(other, 'beat', { ballot: this.#ballot, from, values: this.#log.slice(from) })
-        .then(({ durable }) => this.#durable.set(other, durable), lost);
+        .then(({ durable }) => this.#durable.set(other, durable), ignore);
     }
     const below = Math.min(...[node.id, ...others].map(this.#durableAt));
-    for (const to of acceptorsIn(node.peers)) node.call(to, 'forget', { below }).catch(lost);
+    for (const to of acceptorsIn(node.peers)) node.call(to, 'forget', { below }).catch(ignore);
   }
 }
