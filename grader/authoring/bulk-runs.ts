@@ -1,7 +1,7 @@
 /**
  * Runs submissions × scenarios × seeds on all cores, for the kill matrix (every mutant must fail)
- * and the soundness check (no variant may). Only for the course's own code: each worker process
- * runs many submissions, without the isolation of a grading.
+ * and the soundness check (no variant may). Use it only for trusted code: each worker process
+ * runs many submissions, without the isolation that grading provides.
  */
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
@@ -29,7 +29,7 @@ export interface ScenarioOutcome {
 
 export interface BulkTask {
   readonly lab: string;
-  /** Edits of the solution of that lab. */
+  /** The edits to apply to the lab's reference solution. */
   readonly edit: Mutant['edit'];
   /** The scenarios to run, each with its number of seeds. `firstSeed` defaults to 1. */
   readonly scenarios: readonly {
@@ -51,9 +51,9 @@ export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
     const scenario = findScenario(lab, id);
     if (scenario === undefined) throw new Error(`${slug} has no scenario ${id}`);
     const failures: BadSeed[] = [];
-    let run = 0;
-    for (; run < seeds && !(stopAtFailure && failures.length > 0); run++) {
-      const seed = firstSeed + run;
+    let seedsRun = 0;
+    for (; seedsRun < seeds && !(stopAtFailure && failures.length > 0); seedsRun++) {
+      const seed = firstSeed + seedsRun;
       const { result } = await session.run(scenario, seed);
       // Yields to the event loop, so that the process notices if its parent has gone.
       await setImmediate();
@@ -61,7 +61,7 @@ export async function runTask(task: BulkTask): Promise<ScenarioOutcome[]> {
       const { ruleId = 'undecided', evidence = result.undecided ?? '' } = result.finding ?? {};
       failures.push({ seed, verdict: result.verdict, ruleId, evidence });
     }
-    outcomes.push({ scenario: id, seeds: run, failures });
+    outcomes.push({ scenario: id, seeds: seedsRun, failures });
   }
   session.close();
   return outcomes;
@@ -77,7 +77,7 @@ function lostOutcomes({ scenarios }: BulkTask, cause: string): ScenarioOutcome[]
 }
 
 /**
- * One child process per core; each takes the next task when it is free.
+ * Runs tasks in one child process per core. Each takes the next task when it is free.
  * @throws {Error} when an edited solution does not build
  */
 export async function runTasks<T extends BulkTask>(

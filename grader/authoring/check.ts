@@ -27,7 +27,7 @@ export interface CheckOptions {
 /** A requirement on a lab, with the problems that violate it. */
 export interface Requirement {
   readonly claim: string;
-  /** Empty when it holds. */
+  /** Empty if the lab meets the requirement. */
   readonly problems: readonly string[];
 }
 
@@ -94,7 +94,7 @@ const usesOf = ({ uses = [] }: Lab) =>
   Object.fromEntries(uses.map((slug) => [slug, solutionFolder(slug)]));
 
 function checkFiles({ lab, mutants }: CheckOptions): string[] {
-  const wanted = [
+  const requiredFiles = [
     join(labFolder(lab.slug), 'README.md'),
     join(labFolder(lab.slug), 'hints.md'),
     join(skeleton(lab), lab.entry),
@@ -102,17 +102,19 @@ function checkFiles({ lab, mutants }: CheckOptions): string[] {
     // An installed package has the mutants of the built-in labs only in compiled form.
     ...(mutants.length > 0 ? [] : [join(solution(lab), 'mutants.ts')]),
   ];
-  return wanted
+  return requiredFiles
     .filter((path) => !existsSync(path))
     .map((path) => `there is no ${relative(baseFolderOf(lab.slug), path)}`);
 }
 
 function checkPoints({ lab }: CheckOptions): string[] {
-  const all = scenariosOf(lab);
+  const scenarios = scenariosOf(lab);
   const sum = lab.parts.reduce((total, part) => total + pointsOfPart(part), 0);
-  const ids = all.map(({ id }) => id);
+  const ids = scenarios.map(({ id }) => id);
   return [
-    ...all.filter((s) => !Number.isInteger(s.points)).map((s) => `${s.id} has ${s.points} points`),
+    ...scenarios
+      .filter((s) => !Number.isInteger(s.points))
+      .map((s) => `${s.id} has ${s.points} points`),
     ...(sum === 100 ? [] : [`they sum to ${sum}`]),
     ...ids.filter((id, i) => ids.indexOf(id) < i).map((id) => `there are two scenarios ${id}`),
   ];
@@ -149,7 +151,7 @@ function checkHandout({ lab }: CheckOptions): string[] {
 
 async function checkSolutionPasses({ lab, seeds }: CheckOptions): Promise<string[]> {
   const report = await gradeUnblocked(lab, solution(lab), { count: seeds });
-  return notPassed(report).map(describeResult);
+  return unpassedScenariosOf(report).map(describeResult);
 }
 
 async function checkSkeletonFails({ lab }: CheckOptions): Promise<string[]> {
@@ -198,9 +200,9 @@ async function checkMutantsKilled({ lab, mutants }: CheckOptions): Promise<strin
 
 /** A scenario that no mutant names is tried against all mutants, as it may kill some anyway. */
 async function checkScenariosKill({ lab, mutants }: CheckOptions): Promise<string[]> {
-  const named = new Set(mutants.map(({ killedBy }) => killedBy));
-  const unnamed = scenariosOf(lab).filter(({ id }) => !named.has(id));
-  return collectInParallel(unnamed, async ({ id, title }) => {
+  const targetedIds = new Set(mutants.map(({ killedBy }) => killedBy));
+  const untargeted = scenariosOf(lab).filter(({ id }) => !targetedIds.has(id));
+  return collectInParallel(untargeted, async ({ id, title }) => {
     for (const { edit, equivalent } of mutants) {
       if (equivalent !== undefined) continue;
       const options = { only: [id], edits: edit, jobs: 1 };
@@ -230,7 +232,7 @@ function gradeUnblocked(
   });
 }
 
-const notPassed = (report: Report) =>
+const unpassedScenariosOf = (report: Report) =>
   report.parts.flatMap((part) => part.scenarios).filter(({ verdict }) => verdict !== 'passed');
 
 function describeResult({ id, verdict, firstBad, seedsPassed, seedsRun }: ScenarioResult): string {

@@ -17,7 +17,7 @@ export interface ExportOptions {
   readonly references: readonly string[];
 }
 
-/** Path below the new folder → contents. */
+/** Returns the contents of each exported file, by its path relative to the new folder. */
 export function studentFiles({ labs, references }: ExportOptions): ReadonlyMap<string, Buffer> {
   const files = new Map<string, Buffer>();
   const put = (name: string, text: string) => files.set(name, Buffer.from(text));

@@ -13,11 +13,11 @@ export interface GradescopeOptions {
   /** The used labs whose reference solution is included. Students submit the others. */
   readonly references: readonly string[];
   readonly detail: string;
-  /** Text of a seed set, or none for the public seeds. */
+  /** The contents of a seed set file. If omitted, the public seeds are used. */
   readonly seedSet?: string;
 }
 
-/** Path in the zip → contents. */
+/** Returns the contents of each file, by its path in the zip archive. */
 export function gradescopeFiles(options: GradescopeOptions): ReadonlyMap<string, Buffer> {
   const { lab, uses, references, detail, seedSet } = options;
   const template = (name: string) => readFileSync(join(ROOT, 'docs', 'templates', name));

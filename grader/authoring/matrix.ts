@@ -11,7 +11,7 @@ import { runTasks, type ScenarioOutcome } from './bulk-runs.ts';
 /** A mutant, with its result in each scenario that was tried. */
 export interface MatrixRow {
   readonly name: string;
-  /** The scenario that was written for it. */
+  /** The scenario that is meant to kill the mutant. */
   readonly killedBy: string;
   /** The first seed that killed the mutant, by scenario: 0 if none did, undefined if undecided. */
   readonly foundAt: ReadonlyMap<string, number | undefined>;
@@ -32,7 +32,7 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
   const { lab, mutants, mode = 'test', onRow } = options;
   const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
   const rows = new Map<Mutant, MatrixRow>();
-  const add = (mutant: Mutant, foundAt: MatrixRow['foundAt']) => {
+  const addRow = (mutant: Mutant, foundAt: MatrixRow['foundAt']) => {
     const row = { name: mutant.name, killedBy: mutant.killedBy, foundAt };
     rows.set(mutant, row);
     onRow?.(row);
@@ -44,23 +44,24 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
     const tasks = killable.map((mutant) => {
       return { lab: lab.slug, edit: mutant.edit, scenarios, stopAtFailure: true, mutant };
     });
-    await runTasks(tasks, ({ mutant }, outcomes) => add(mutant, foundIn(outcomes)));
+    await runTasks(tasks, ({ mutant }, outcomes) => addRow(mutant, firstKillingSeedsOf(outcomes)));
   } else {
     // Mutants run sequentially here, because a grading on real servers takes the whole machine.
-    for (const mutant of killable) add(mutant, await foundByGrading(lab, mutant, mode));
+    for (const mutant of killable)
+      addRow(mutant, await firstKillingSeedsByGrading(lab, mutant, mode));
   }
   return killable.map((mutant) => rows.get(mutant) as MatrixRow);
 }
 
-function foundIn(outcomes: readonly ScenarioOutcome[]): MatrixRow['foundAt'] {
-  const found = outcomes.map(({ scenario, failures: [first] }) => {
+function firstKillingSeedsOf(outcomes: readonly ScenarioOutcome[]): MatrixRow['foundAt'] {
+  const entries = outcomes.map(({ scenario, failures: [first] }) => {
     if (first === undefined) return [scenario, 0] as const;
     return [scenario, first.verdict === 'failed' ? first.seed : undefined] as const;
   });
-  return new Map(found);
+  return new Map(entries);
 }
 
-async function foundByGrading(
+async function firstKillingSeedsByGrading(
   lab: Lab,
   { edit }: Mutant,
   mode: 'test' | 'grade',
@@ -76,11 +77,11 @@ async function foundByGrading(
     evenIfBlocked: true,
   });
   const all = report.parts.flatMap((part) => part.scenarios);
-  const found = all.map(({ id, verdict, firstBad }) => {
+  const entries = all.map(({ id, verdict, firstBad }) => {
     if (verdict === 'passed') return [id, 0] as const;
     return [id, verdict === 'failed' ? firstBad?.seed : undefined] as const;
   });
-  return new Map(found);
+  return new Map(entries);
 }
 
 const COLUMNS = 80;
@@ -99,11 +100,11 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     return `${' '.repeat(name + 2)}${scenarios.map((id) => id[i] ?? ' ').join('')}`.trimEnd();
   });
   const lines = rows.map((row) => {
-    const isFound = (row.foundAt.get(row.killedBy) ?? 0) > 0;
-    return `${truncate(row.name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isFound ? '' : ' !'}`;
+    const isKilledByItsScenario = (row.foundAt.get(row.killedBy) ?? 0) > 0;
+    return `${truncate(row.name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
   const total = `${'bugs found'.padEnd(name)}  `;
-  const soleKillers = scenarios.filter((id) => rows.some((row) => soleKillerOf(row) === id));
+  const soleKillerIds = scenarios.filter((id) => rows.some((row) => soleKillerOf(row) === id));
   const withoutKills = scenarios.filter((id) =>
     rows.every((row) => (row.foundAt.get(id) ?? 0) === 0),
   );
@@ -111,8 +112,8 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     ...headerLines,
     ...lines,
     `${total}${rows.filter((row) => isFoundByAny(row)).length} of ${rows.length}`,
-    ...summary('the only one to find some bug', soleKillers),
-    ...summary('finds none of these bugs', withoutKills),
+    ...summaryLines('the only one to find some bug', soleKillerIds),
+    ...summaryLines('finds none of these bugs', withoutKills),
   ];
 }
 
@@ -138,9 +139,9 @@ function soleKillerOf({ foundAt }: MatrixRow): string | undefined {
   return killers.length === 1 ? killers[0]?.[0] : undefined;
 }
 
-function summary(what: string, ids: readonly string[]): string[] {
+function summaryLines(label: string, ids: readonly string[]): string[] {
   if (ids.length === 0) return [];
-  const lines = [`${what}:`];
+  const lines = [`${label}:`];
   for (const id of ids) {
     const last = lines.at(-1) as string;
     if (last.length + id.length + 1 <= COLUMNS) lines[lines.length - 1] = `${last} ${id}`;

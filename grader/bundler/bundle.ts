@@ -115,8 +115,8 @@ function missingFileError(name: string) {
 
 /** Resolves an import from another lab, such as `../raft/raft.ts`, if `uses` allows that lab. */
 function resolveInUsedLab({ uses = {} }: LoadOptions, name: string): string | undefined {
-  const [up, slug = '', ...rest] = name.split(sep).join('/').split('/');
-  const used = up === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
+  const [firstSegment, slug = '', ...rest] = name.split(sep).join('/').split('/');
+  const used = firstSegment === '..' && Object.hasOwn(uses, slug) ? uses[slug] : undefined;
   const file = rest.join('/');
   if (used === undefined || file.startsWith('..')) return undefined;
   return used.given[file] ?? join(used.folder, file);

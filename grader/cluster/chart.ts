@@ -26,7 +26,7 @@ export class ChartRecorder {
     this.#series = series;
     this.#values = series.map(() => []);
     this.#lastCounts = series.map(() => 0);
-    this.#tick();
+    this.#scheduleSample();
   }
 
   mark(text: string): void {
@@ -44,12 +44,12 @@ export class ChartRecorder {
     };
   }
 
-  #tick(): void {
+  #scheduleSample(): void {
     this.#simulation.schedule(this.#everyMs * 1000, () => {
       this.#series.forEach((source, i) => {
         this.#values[i]?.push(round(this.#read(source, i)));
       });
-      this.#tick();
+      this.#scheduleSample();
     });
   }
 

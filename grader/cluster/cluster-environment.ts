@@ -98,55 +98,55 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     this.#options.recorder.recordUnhashed(event, process);
   }
 
-  emitted(from: SimProcess, name: string, value: unknown): void {
+  onEmit(from: SimProcess, name: string, value: unknown): void {
     const { recorder, hooks } = this.#options;
-    recorder.emitted(from, name, value, from.realm.api.meter.hash);
-    hooks.emitted(from.id, name, value);
+    recorder.recordEmit(from, name, value, from.realm.api.meter.hash);
+    hooks.notifyEmit(from.id, name, value);
   }
 
-  usedDisk(
+  onDiskOperation(
     process: SimProcess,
     request: DiskRequest,
     error: string,
     cause: number | undefined,
   ): void {
-    this.#options.recorder.usedDisk(process, request, error, cause);
+    this.#options.recorder.recordDiskOperation(process, request, error, cause);
   }
 
-  fsync({ id }: SimProcess, phase: 'begin' | 'done' | 'failed'): void {
+  onFsync({ id }: SimProcess, phase: 'begin' | 'done' | 'failed'): void {
     this.#options.hooks.notify((invariant, context) => {
       if (phase === 'failed') invariant.onFsyncFailed?.(id, context);
       else invariant.onFsync?.(id, phase, context);
     });
   }
 
-  crashed({ id }: SimProcess): void {
+  onCrash({ id }: SimProcess): void {
     const { recorder, hooks } = this.#options;
     recorder.countFault('crash');
     hooks.notify((invariant, context) => invariant.onCrash?.(id, context));
   }
 
-  booted(process: SimProcess): void {
+  onBoot(process: SimProcess): void {
     const { recorder, hooks } = this.#options;
-    recorder.booted(process);
+    recorder.resetState(process);
     hooks.notify((invariant, context) => invariant.onBoot?.(process.id, context));
     hooks.runDeferringErrors(() => {
       for (const listener of hooks.bootListeners) listener(process.id);
     });
   }
 
-  stepped(process: SimProcess): void {
+  afterStep(process: SimProcess): void {
     const { recorder, hooks } = this.#options;
-    const isObserved = process.up && this.#isObserved[process.index] === true;
+    const isObserved = process.isUp && this.#isObserved[process.index] === true;
     // The trace should show what the event that ended the run has done to its node.
-    if (hooks.pending && isObserved && this.keepsTrace)
-      recorder.changes(process, this.#inspect(process));
+    if (hooks.pendingFinding && isObserved && this.keepsTrace)
+      recorder.recordChanges(process, this.#inspect(process));
     hooks.throwIfFailed();
     if (!isObserved) return;
     const state = this.#inspect(process);
     hooks.throwIfFailed();
-    recorder.state(process, state);
-    hooks.state(process.id, state);
+    recorder.recordState(process, state);
+    hooks.notifyState(process.id, state);
     hooks.throwIfFailed();
   }
 
@@ -158,7 +158,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
     return state;
   }
 
-  programFailed(
+  onProgramFailure(
     process: SimProcess,
     kind: 'crash' | 'contract',
     activity: string,
@@ -177,7 +177,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
         ruleId: kind === 'crash' ? 'node-threw' : 'contract',
         rule,
         evidence: `${process.id}, in ${activity}: ${text}${this.formatLocation(stack)}`,
-        ...hintFor(text),
+        ...hintForError(text),
       }),
     );
   }
@@ -192,7 +192,7 @@ export class ClusterEnvironment implements ProcessEnvironment<SimProcess> {
  * Chooses the hint for an uncaught error. The scenario's own hint rarely helps with an RPC timeout
  * or a built-in error, but may help with an error that the program throws on purpose.
  */
-function hintFor(error: string): { lookAt?: string } {
+function hintForError(error: string): { lookAt?: string } {
   if (error.startsWith('RpcError'))
     return { lookAt: 'any call may time out: what catches the rejection?' };
   return /^(Type|Reference|Range)Error\b/.test(error)

@@ -45,7 +45,7 @@ export interface ClusterOptions {
   readonly seed: number;
   readonly eventsMax: number;
   readonly names: readonly NodeId[];
-  /** The same ids by position. */
+  /** The ids in `names`, keyed by position. */
   readonly ids: NodeIds;
   readonly realms: readonly NodeRealm[];
   readonly lab: NodeRules;
@@ -138,7 +138,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
       const startMs = this.epochMs + skewMs(id) * keyed(seed, ChoiceKind.wallClock, i, 1, 0);
       return new SimProcess(id, i, options.realms[i] as NodeRealm, this.#environment, startMs);
     });
-    for (const process of this.#processes) process.diskQueue.factor = options.diskFactor ?? 1;
+    for (const process of this.#processes)
+      process.diskQueue.latencyFactor = options.diskFactor ?? 1;
     this.#byId = new Map(this.#processes.map((p) => [p.id, p]));
     this.#faultTarget = {
       processes: this.#processes,
@@ -207,20 +208,20 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
   }
 
   isUp(node: NodeId): boolean {
-    return this.#bootedProcess(node).up;
+    return this.#bootedProcess(node).isUp;
   }
 
   isPaused(node: NodeId): boolean {
-    return this.#bootedProcess(node).paused;
+    return this.#bootedProcess(node).isPaused;
   }
 
   describeSilence(...nodes: readonly NodeId[]): string {
     const groups = new Map<string, NodeId[]>();
     for (const node of nodes) {
-      const { up, paused, bootedMs, sentMs } = this.#process(node);
-      if (!up || paused || this.nowMs - (sentMs ?? bootedMs) < SILENT_MS) continue;
+      const { isUp, isPaused, bootedMs, lastSentMs } = this.#process(node);
+      if (!isUp || isPaused || this.nowMs - (lastSentMs ?? bootedMs) < SILENT_MS) continue;
       const started = bootedMs === 0 ? 'the start' : `a start at ${seconds(bootedMs)}`;
-      const since = sentMs === undefined ? started : seconds(sentMs);
+      const since = lastSentMs === undefined ? started : seconds(lastSentMs);
       groups.set(since, [...(groups.get(since) ?? []), node]);
     }
     return [...groups].map(([since, ids]) => `; ${ids.join(',')} silent since ${since}`).join('');
@@ -263,8 +264,8 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     process.disk.failsFsyncs = false;
   }
 
-  filter(fate: ((message: WireMessage) => FilterDecision) | undefined): void {
-    this.#network.filter = fate;
+  filter(decide: ((message: WireMessage) => FilterDecision) | undefined): void {
+    this.#network.filter = decide;
   }
 
   /** The choices that the scheduler of {@link reorder} has made. */
@@ -340,7 +341,7 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
    * A finding that was raised while the submission's code was on the stack, and is not yet thrown.
    */
   get pendingFinding(): Finding | undefined {
-    return this.#hooks.pending;
+    return this.#hooks.pendingFinding;
   }
 
   /** Whether a node was ever called while another one was running. */

@@ -93,7 +93,7 @@ export class Delivery {
     const problem = this.#transmit(from, target, call, args);
     if (problem !== '') {
       // Record the refusal, because the program may swallow the error.
-      this.#recorder.refused(from, `cannot call ${to}: ${problem}`);
+      this.#recorder.recordRefusedRpc(from, `cannot call ${to}: ${problem}`);
       return problem;
     }
     from.startTimeout(call, timeoutMs);
@@ -118,16 +118,24 @@ export class Delivery {
     }
     const hash = api.meter.hash;
     this.#recorder.countMessage(kind, method, sizeBytes);
-    let wire: WireMessage | undefined;
+    let wireMessage: WireMessage | undefined;
     if (this.#hooks.observesMessages || this.#network.filter || this.#recorder.trace.isRecording) {
       const snapshot = snapshotOf(body);
       if (kind === 'request') call.args = snapshot;
-      wire = { kind, from: from.id, to: to.id, method, body: snapshot, args: call.args, sizeBytes };
+      wireMessage = {
+        kind,
+        from: from.id,
+        to: to.id,
+        method,
+        body: snapshot,
+        args: call.args,
+        sizeBytes,
+      };
     }
     const message = {
       number: ++this.#messageCount,
       hash,
-      wire,
+      wire: wireMessage,
       from,
       to,
       call,
@@ -135,11 +143,11 @@ export class Delivery {
       body,
       isCopy: false,
     };
-    from.sentMs = this.#simulation.nowMs;
-    this.#recorder.sent(from, message);
-    if (wire) this.#hooks.message('send', wire);
-    const whyLost = this.#route(message);
-    if (whyLost !== undefined) this.#recorder.lost(to, message, whyLost);
+    from.lastSentMs = this.#simulation.nowMs;
+    this.#recorder.recordSend(from, message);
+    if (wireMessage) this.#hooks.notifyMessage('send', wireMessage);
+    const lossReason = this.#route(message);
+    if (lossReason !== undefined) this.#recorder.recordLoss(to, message, lossReason);
     return '';
   }
 
@@ -149,19 +157,19 @@ export class Delivery {
     const from = message.from.index;
     const to = message.to.index;
     const ordinal = network.nextOrdinal(from, to);
-    const fate = message.wire && network.filter?.(message.wire);
+    const decision = message.wire && network.filter?.(message.wire);
     if (network.isCut(from, to)) return 'cut';
     if (this.#dropped?.has(message.number)) return 'what if';
-    if (fate === 'drop') return 'filtered';
-    if (fate === undefined && network.isDropped(from, to, ordinal)) return 'dropped';
+    if (decision === 'drop') return 'filtered';
+    if (decision === undefined && network.isDropped(from, to, ordinal)) return 'dropped';
     const latencyMs =
       this.#latencyFactor *
-      (typeof fate === 'number' ? fate : network.latencyMs(from, to, ordinal));
+      (typeof decision === 'number' ? decision : network.latencyMs(from, to, ordinal));
     this.#scheduleArrival(message, latencyMs);
     if (latencyMs > 100) this.#recorder.countFault('late');
-    if (typeof fate === 'number') return undefined;
+    if (typeof decision === 'number') return undefined;
     const duplicateDelayMs =
-      fate === 'duplicate'
+      decision === 'duplicate'
         ? network.extraCopyMs(from, to, ordinal)
         : network.duplicateMs(from, to, ordinal);
     if (duplicateDelayMs === undefined) return undefined;
@@ -181,16 +189,16 @@ export class Delivery {
 
   readonly #arrive = (message: InFlightMessage): void => {
     const { from, to, call } = message;
-    // A request goes to the receiver's current incarnation; a reply only to the one it was sent to.
+    // A request reaches the receiver's current incarnation. A reply is dropped after a restart.
     const incarnation = from === call.caller ? to.incarnation : message.incarnation;
-    if (this.#network.isCut(from.index, to.index)) this.#recorder.lost(to, message, 'cut');
+    if (this.#network.isCut(from.index, to.index)) this.#recorder.recordLoss(to, message, 'cut');
     else to.deliver(incarnation, this.#deliver, message);
   };
 
   readonly #deliver = (message: InFlightMessage): void => {
     const { from, to, call, wire, body, isCopy } = message;
-    this.#recorder.delivered(to, message, isCopy);
-    if (wire) this.#hooks.message('deliver', wire);
+    this.#recorder.recordDelivery(to, message, isCopy);
+    if (wire) this.#hooks.notifyMessage('deliver', wire);
     if (to === call.caller) {
       if (to.incarnation !== call.callerIncarnation) return;
       call.timeout?.cancel();
@@ -199,7 +207,7 @@ export class Delivery {
     }
     const { method } = call;
     const token = to.addInboundCall(call);
-    to.serving = method;
+    to.servingMethod = method;
     if (to.realm.api.deliver(from.id, method, body, token)) return;
     to.inboundCalls.take(token);
     this.#recorder.countFault('unserved');

@@ -13,7 +13,7 @@ interface DiskOwner {
   readonly realm: NodeRealm;
   readonly disk: SimDisk;
   readonly diskQueue: DiskQueue;
-  readonly up: boolean;
+  readonly isUp: boolean;
   readonly incarnation: number;
   cause: number | undefined;
   passBoundary(boundary: CrashPoint['boundary']): boolean;
@@ -42,7 +42,7 @@ export class DiskCalls<P extends DiskOwner> {
   }
 
   begin(request: DiskRequest): void {
-    if (isSync(request)) this.#environment.fsync(this.#process, 'begin');
+    if (isSync(request)) this.#environment.onFsync(this.#process, 'begin');
     const { incarnation, cause, diskQueue } = this.#process;
     const call = { request, incarnation, cause, error: '', data: undefined };
     this.#environment.simulation.schedule(
@@ -56,22 +56,22 @@ export class DiskCalls<P extends DiskOwner> {
     const process = this.#process;
     const environment = this.#environment;
     const { request, incarnation, cause } = call;
-    if (!process.up || process.incarnation !== incarnation) return;
+    if (!process.isUp || process.incarnation !== incarnation) return;
     process.diskQueue.end();
     const { error, data } = perform(process.disk, request);
     call.error = error;
     call.data = data;
     call.cause = environment.traceLength;
-    environment.usedDisk(process, request, error, cause);
-    if (isSync(request)) environment.fsync(process, error === '' ? 'done' : 'failed');
+    environment.onDiskOperation(process, request, error, cause);
+    if (isSync(request)) environment.onFsync(process, error === '' ? 'done' : 'failed');
     const boundary = isSync(request) ? 'fsync' : 'write';
     if (request.kind !== 'read' && request.kind !== 'list' && process.passBoundary(boundary)) {
       process.crash();
-      environment.stepped(process);
-    } else process.deliver(incarnation, this.#answer, call);
+      environment.afterStep(process);
+    } else process.deliver(incarnation, this.#deliverResult, call);
   };
 
-  readonly #answer = ({ request, cause, error, data }: DiskCall): void => {
+  readonly #deliverResult = ({ request, cause, error, data }: DiskCall): void => {
     this.#process.cause = cause;
     this.#process.realm.api.diskDone(request.operation, error, data);
   };

@@ -115,8 +115,8 @@ const FAULTS = {
     });
     for (const a of processes)
       for (const b of processes) {
-        const together = groupOf.has(a.id) && groupOf.get(a.id) === groupOf.get(b.id);
-        network.setCut(a.index, b.index, !together && a !== b);
+        const areInSameGroup = groupOf.has(a.id) && groupOf.get(a.id) === groupOf.get(b.id);
+        network.setCut(a.index, b.index, !areInSameGroup && a !== b);
       }
     target.recorder.countFault('partition');
     const sides = groups.map((group) => `{${group.join(',')}}`).join(' | ');
@@ -200,8 +200,8 @@ const FAULTS = {
   jumpClock: fault({ node, ms: anyNumber }, ({ process, recorder, announce }, args) => {
     process(args.node).clock.jump(args.ms);
     recorder.countFault('clock');
-    const by = Number(args.ms.toFixed(3));
-    announce(`the wall clock of ${args.node} jumps by ${by} ms`, {
+    const jumpMs = Number(args.ms.toFixed(3));
+    announce(`the wall clock of ${args.node} jumps by ${jumpMs} ms`, {
       clock: { node: args.node, jumpMs: args.ms },
     });
   }),
@@ -228,11 +228,11 @@ const FAULTS = {
 
   /** Keeps a node down at the start. `restart` lets it join. */
   absent: fault({ node }, ({ process, announce }, args) => {
-    const absentee = process(args.node);
-    if (absentee.incarnation > 0)
-      throw new Error(`absent: ${absentee.id} has been there; say so before time passes`);
-    absentee.isAbsent = true;
-    announce(`${absentee.id} is not there yet`);
+    const absentProcess = process(args.node);
+    if (absentProcess.incarnation > 0)
+      throw new Error(`absent: ${absentProcess.id} has been there; say so before time passes`);
+    absentProcess.isAbsent = true;
+    announce(`${absentProcess.id} is not there yet`);
   }),
   /** Used by shrinking: the node never boots. */
   off: fault({ node }, ({ process, recorder }, args) => {

@@ -44,14 +44,19 @@ export interface ProcessEnvironment<Process> {
     timeoutMs: number,
   ): string;
   sendReply(from: Process, call: RpcCall<Process>, value: unknown): string;
-  emitted(from: Process, name: string, value: unknown): void;
-  usedDisk(process: Process, request: DiskRequest, error: string, cause: number | undefined): void;
-  fsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
+  onEmit(from: Process, name: string, value: unknown): void;
+  onDiskOperation(
+    process: Process,
+    request: DiskRequest,
+    error: string,
+    cause: number | undefined,
+  ): void;
+  onFsync(process: Process, phase: 'begin' | 'done' | 'failed'): void;
   /** Called each time the submission's code has run and its microtasks are done. */
-  stepped(process: Process): void;
+  afterStep(process: Process): void;
   /** The source location of a stack, as a suffix for an error: ` at raft.ts:41:7`, or ''. */
   formatLocation(stack: string): string;
-  programFailed(
+  onProgramFailure(
     process: Process,
     kind: 'crash' | 'contract',
     activity: string,
@@ -68,8 +73,8 @@ export interface ProcessEnvironment<Process> {
   readonly keepsStacks: boolean;
   /** The length of the trace, which is the index of the next event. */
   readonly traceLength: number;
-  crashed(process: Process): void;
-  booted(process: Process): void;
+  onCrash(process: Process): void;
+  onBoot(process: Process): void;
 }
 
 export interface CrashPoint {

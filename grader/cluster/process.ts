@@ -8,7 +8,7 @@
 import type { NodeId } from '../node.ts';
 import { TIMERS_MAX } from '../realm/globals.ts';
 import type { HostFunctions } from '../realm/protocol.ts';
-import type { NodeRealm, Tenant } from '../realm/realm.ts';
+import type { HostedNode, NodeRealm } from '../realm/realm.ts';
 import { NodeClock } from '../sim/clock.ts';
 import { CpuQueue } from '../sim/cpu.ts';
 import { type CrashMode, SimDisk } from '../sim/disk.ts';
@@ -27,7 +27,7 @@ interface PendingRequest {
   readonly done: (outcome: RequestOutcome) => void;
 }
 
-interface Work {
+interface CpuJob {
   readonly operation: number;
   readonly costMs: number;
 }
@@ -37,7 +37,7 @@ const TIMER = { kind: 'timer' } as const;
 export const LOG_LINES_MAX = 20_000;
 const UPTIME_MS_MAX = 24 * 3600 * 1000;
 
-export class SimProcess implements HostFunctions, Tenant {
+export class SimProcess implements HostFunctions, HostedNode {
   readonly id: NodeId;
   readonly index: number;
   readonly realm: NodeRealm;
@@ -45,16 +45,16 @@ export class SimProcess implements HostFunctions, Tenant {
   readonly clock: NodeClock;
   /** The number of boots so far. Events of an earlier incarnation are ignored. */
   incarnation = 0;
-  up = false;
+  isUp = false;
   /** The time of the last boot. */
   bootedMs = Number.NaN;
   /** The time of the last send in this incarnation. */
-  sentMs: number | undefined;
+  lastSentMs: number | undefined;
   /** The node never boots in this run. */
   isDisabled = false;
   /** The node does not boot with the others. */
   isAbsent = false;
-  paused = false;
+  isPaused = false;
   readonly diskQueue: DiskQueue;
   crashMode: CrashMode = 'seeded';
   crashPoint: CrashPoint | undefined;
@@ -75,7 +75,7 @@ export class SimProcess implements HostFunctions, Tenant {
   #logLines = 0;
   #isRunning = false;
   /** The method whose handler is running. */
-  serving: string | undefined;
+  servingMethod: string | undefined;
   /** The call stack of the request that is being sent, if stacks are recorded. */
   sendStack: { readonly stack?: string } | undefined;
   /** The trace index of the event that the node is handling. Meaningful only with a trace. */
@@ -114,21 +114,21 @@ export class SimProcess implements HostFunctions, Tenant {
   /** Describes the submission's code that is running now, if any. */
   get running(): string | undefined {
     if (!this.#isRunning) return undefined;
-    return this.serving === undefined ? 'an event' : `its handler of ${this.serving}`;
+    return this.servingMethod === undefined ? 'an event' : `its handler of ${this.servingMethod}`;
   }
 
   boot(): void {
-    if (this.up || this.isDisabled) return;
-    this.up = true;
-    this.paused = false;
+    if (this.isUp || this.isDisabled) return;
+    this.isUp = true;
+    this.isPaused = false;
     this.incarnation++;
     const { simulation } = this.#environment;
     this.bootedMs = simulation.nowMs;
-    this.sentMs = undefined;
+    this.lastSentMs = undefined;
     const isFirst = this.incarnation === 1;
     this.cause = this.#environment.traceLength;
     this.#environment.record({ kind: isFirst ? 'boot' : 'restart' }, this, this.incarnation);
-    this.#environment.booted(this);
+    this.#environment.onBoot(this);
     if (this.#environment.randomizesUptime) {
       this.clock.uptimeMs =
         UPTIME_MS_MAX * keyed(simulation.seed, ChoiceKind.uptime, this.index, this.incarnation, 0);
@@ -147,10 +147,10 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   crash(): void {
-    if (!this.up) return;
+    if (!this.isUp) return;
     const { simulation } = this.#environment;
-    this.up = false;
-    this.paused = false;
+    this.isUp = false;
+    this.isPaused = false;
     this.#isPastCrashPoint = false;
     this.crashPoint = undefined;
     this.#timerGroup.isCancelled = true;
@@ -172,7 +172,7 @@ export class SimProcess implements HostFunctions, Tenant {
       this,
       lost,
     );
-    this.#environment.crashed(this);
+    this.#environment.onCrash(this);
   }
 
   /** Crashes the node and gives it an empty disk for its next boot. */
@@ -182,14 +182,14 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   pause(): void {
-    if (!this.up || this.paused) return;
-    this.paused = true;
+    if (!this.isUp || this.isPaused) return;
+    this.isPaused = true;
     this.#environment.record({ kind: 'pause' }, this, 0);
   }
 
   resume(): void {
-    if (!this.paused) return;
-    this.paused = false;
+    if (!this.isPaused) return;
+    this.isPaused = false;
     const queued = this.#queuedWhilePaused;
     this.#environment.record({ kind: 'resume', waited: queued.length }, this, queued.length);
     this.#queuedWhilePaused = [];
@@ -198,8 +198,8 @@ export class SimProcess implements HostFunctions, Tenant {
 
   /** Runs `event` if that incarnation is still up. A paused process runs it when it resumes. */
   deliver<T>(incarnation: number, event: (subject: T) => void, subject: T): void {
-    if (!this.up || this.incarnation !== incarnation) return;
-    if (this.paused) {
+    if (!this.isUp || this.incarnation !== incarnation) return;
+    if (this.isPaused) {
       this.#queueUntilResumed(incarnation, event, subject);
       return;
     }
@@ -214,7 +214,7 @@ export class SimProcess implements HostFunctions, Tenant {
 
   /** Calls a method of the node now. Returns undefined if the node is down or paused. */
   invoke(method: string, args: readonly unknown[]): unknown {
-    if (!this.up || this.paused) return undefined;
+    if (!this.isUp || this.isPaused) return undefined;
     // Calls without arguments are not traced: scenarios use them to poll after every event.
     if (args.length > 0) this.#traceCall(method, args);
     const previous = this.#enter();
@@ -224,7 +224,7 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   request(method: string, args: readonly unknown[], done: (outcome: RequestOutcome) => void): void {
-    if (!this.up || this.paused) return;
+    if (!this.isUp || this.isPaused) return;
     const token = this.#nextToken++;
     this.#requests.set(token, { method, done });
     this.#traceCall(method, args, token);
@@ -240,7 +240,7 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   inspect(mayReuseCopy = false): unknown {
-    if (!this.up) return undefined;
+    if (!this.isUp) return undefined;
     const { nodeCalls } = this.#environment;
     const previous = this.realm.attach(this);
     const state = this.realm.api.inspect(mayReuseCopy);
@@ -264,13 +264,13 @@ export class SimProcess implements HostFunctions, Tenant {
     const delayUs = this.clock.toSimulationUs(timeoutMs);
     call.timeout = this.#environment.simulation.schedule(
       delayUs,
-      this.#callIsDue,
+      this.#onCallTimeoutDue,
       call,
       this.#timerGroup,
     );
   }
 
-  readonly #callIsDue = (call: RpcCall<SimProcess>) =>
+  readonly #onCallTimeoutDue = (call: RpcCall<SimProcess>) =>
     this.deliver(this.incarnation, this.#timeOut, call);
 
   readonly #timeOut = ({ callId, method, callee }: RpcCall<SimProcess>): void => {
@@ -284,8 +284,8 @@ export class SimProcess implements HostFunctions, Tenant {
     this.realm.api.timeOut(callId);
   };
 
-  /** Prepares to run code of the submission. Returns the previous tenant, for `#leave`. */
-  #enter(): Tenant | undefined {
+  /** Prepares to run code of the submission. Returns the previously attached node, for `#leave`. */
+  #enter(): HostedNode | undefined {
     if (this.#isRunning) throw new Error(`${this.id} was entered while it ran ${this.running}`);
     this.#isRunning = true;
     const { nodeCalls } = this.#environment;
@@ -294,14 +294,14 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   /** Runs the microtasks that the submission's code has left, and ends the step. */
-  #leave(previous: Tenant | undefined): void {
+  #leave(previous: HostedNode | undefined): void {
     this.realm.drain();
     if (--this.#environment.nodeCalls.depth > 0 && previous !== undefined)
       this.realm.attach(previous);
     this.#isRunning = false;
-    this.serving = undefined;
+    this.servingMethod = undefined;
     if (this.#isPastCrashPoint) this.crash();
-    this.#environment.stepped(this);
+    this.#environment.afterStep(this);
   }
 
   /** Counts a boundary, and returns true if it is the armed crash point. */
@@ -346,7 +346,7 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   emit(name: string, value: unknown): void {
-    if (!this.#isPastCrashPoint) this.#environment.emitted(this, name, value);
+    if (!this.#isPastCrashPoint) this.#environment.onEmit(this, name, value);
   }
 
   answer(token: number, ok: boolean, value: unknown, stack: string): void {
@@ -368,17 +368,18 @@ export class SimProcess implements HostFunctions, Tenant {
   }
 
   failed(kind: 'crash' | 'contract', activity: string, text: string, stack: string): void {
-    if (!this.#isPastCrashPoint) this.#environment.programFailed(this, kind, activity, text, stack);
+    if (!this.#isPastCrashPoint)
+      this.#environment.onProgramFailure(this, kind, activity, text, stack);
   }
 
   work(operation: number, costMs: number): void {
     if (!this.#isPastCrashPoint)
-      this.cpu.offer(costMs * 1000, this.#workIsDone, { operation, costMs });
+      this.cpu.offer(costMs * 1000, this.#onWorkDone, { operation, costMs });
   }
 
-  readonly #workIsDone = (job: Work) => this.deliver(this.incarnation, this.#finishWork, job);
+  readonly #onWorkDone = (job: CpuJob) => this.deliver(this.incarnation, this.#finishWork, job);
 
-  readonly #finishWork = ({ operation, costMs }: Work): void => {
+  readonly #finishWork = ({ operation, costMs }: CpuJob): void => {
     this.#environment.record({ kind: 'work', costMs }, this, operation);
     this.realm.api.workDone(operation);
   };
@@ -386,19 +387,19 @@ export class SimProcess implements HostFunctions, Tenant {
   setTimer(id: number, delayMs: number): void {
     if (this.#timers.size >= TIMERS_MAX) {
       const text = `more than ${TIMERS_MAX} timers are waiting`;
-      this.#environment.programFailed(this, 'contract', 'setTimeout', text, '');
+      this.#environment.onProgramFailure(this, 'contract', 'setTimeout', text, '');
       return;
     }
     const { simulation } = this.#environment;
     const delayUs = this.clock.toSimulationUs(delayMs);
-    this.#timers.add(id, simulation.schedule(delayUs, this.#timerIsDue, id, this.#timerGroup));
+    this.#timers.add(id, simulation.schedule(delayUs, this.#onTimerDue, id, this.#timerGroup));
   }
 
   clearTimer(id: number): void {
     this.#timers.take(id)?.cancel();
   }
 
-  readonly #timerIsDue = (id: number) => this.deliver(this.incarnation, this.#fireTimer, id);
+  readonly #onTimerDue = (id: number) => this.deliver(this.incarnation, this.#fireTimer, id);
 
   readonly #fireTimer = (id: number): void => {
     this.#timers.take(id);

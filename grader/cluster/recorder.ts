@@ -68,7 +68,7 @@ export class Recorder {
   }
 
   /** Counts an RPC that could not be sent. Only the first of each node is traced. */
-  refused(process: SimProcess, text: string): void {
+  recordRefusedRpc(process: SimProcess, text: string): void {
     this.countFault('refused');
     this.countFault(`refused ${process.id}`);
     if (this.faultCount(`refused ${process.id}`) === 1)
@@ -94,7 +94,7 @@ export class Recorder {
     this.trace.storeParts(this.#simulation.nowUs, id, build, a, b, c);
   }
 
-  usedDisk(
+  recordDiskOperation(
     process: SimProcess,
     request: DiskRequest,
     error: string,
@@ -105,14 +105,14 @@ export class Recorder {
     if (this.trace.isRecording) this.#storeParts(process, diskEvent, request, error, cause);
   }
 
-  emitted(from: SimProcess, name: string, value: unknown, hash: number): void {
+  recordEmit(from: SimProcess, name: string, value: unknown, hash: number): void {
     this.trace.addToHash(EVENT_CODES.emit, this.#simulation.nowUs, from.index, hash);
     if (!this.trace.isRecording) return;
     const build = Object.hasOwn(this.#outputFormatters, name) ? formattedEmitEvent : emitEvent;
     this.#storeParts(from, build, name, value, from.cause);
   }
 
-  sent(from: SimProcess, { hash, number, wire }: RecordedMessage): void {
+  recordSend(from: SimProcess, { hash, number, wire }: RecordedMessage): void {
     this.trace.addToHash(EVENT_CODES.send, this.#simulation.nowUs, from.index, hash);
     if (!this.trace.isRecording || wire === undefined) return;
     const { cause, sendStack: stack } = from;
@@ -124,35 +124,38 @@ export class Recorder {
       );
   }
 
-  delivered(to: SimProcess, { hash, number, wire }: RecordedMessage, isCopy: boolean): void {
+  recordDelivery(to: SimProcess, { hash, number, wire }: RecordedMessage, isCopy: boolean): void {
     this.trace.addToHash(EVENT_CODES.deliver, this.#simulation.nowUs, to.index, hash);
     if (!this.trace.isRecording || wire === undefined) return;
     to.cause = this.trace.length;
     this.#storeParts(to, deliverEvent, number, wire, isCopy);
   }
 
-  lost(to: SimProcess, { hash, number, wire }: RecordedMessage, why: string): void {
-    this.countFault(why);
+  recordLoss(to: SimProcess, { hash, number, wire }: RecordedMessage, reason: string): void {
+    this.countFault(reason);
     this.trace.addToHash(EVENT_CODES.drop, this.#simulation.nowUs, to.index, hash);
     if (!this.trace.isRecording || wire === undefined) return;
-    this.recordUnhashed({ kind: 'drop', message: number, method: wire.method, wire, why }, to);
+    this.recordUnhashed(
+      { kind: 'drop', message: number, method: wire.method, wire, why: reason },
+      to,
+    );
   }
 
   /** Records the state of a node after an event, if a trace is kept. */
-  state(process: SimProcess, state: unknown): void {
+  recordState(process: SimProcess, state: unknown): void {
     if (!this.trace.isRecording || (state && state === this.#lastState[process.index])) return;
-    this.#noteRole(process, state);
-    this.changes(process, state);
+    this.#recordRoleChange(process, state);
+    this.recordChanges(process, state);
   }
 
-  booted(process: SimProcess): void {
+  resetState(process: SimProcess): void {
     this.#lastState[process.index] = undefined;
   }
 
   /**
    * Records a change of role, which stories of replicated systems are built on. It is not hashed.
    */
-  #noteRole(process: SimProcess, state: unknown): void {
+  #recordRoleChange(process: SimProcess, state: unknown): void {
     const { role, term, epoch } = (state ?? {}) as Record<string, unknown>;
     if (typeof role !== 'string' || this.#lastRole[process.index] === role) return;
     this.#lastRole[process.index] = role;
@@ -162,7 +165,7 @@ export class Recorder {
   /**
    * Records the fields that have changed. They are not hashed, as tracing must not change a run.
    */
-  changes(process: SimProcess, state: unknown): void {
+  recordChanges(process: SimProcess, state: unknown): void {
     const now = (state ?? {}) as StateFields;
     const before = this.#lastState[process.index] ?? {};
     if (!hasChanged(before, now)) return;

@@ -30,7 +30,7 @@ export class RunHooks {
   /** Whether any invariant observes states. If so, calling `inspect` is part of the run. */
   readonly observesStates: boolean;
   readonly #invariants: readonly Invariant[];
-  /** The hooks for the most frequent events, each of which has a loop of its own below. */
+  /** The hooks for the most frequent events are collected in advance, for speed. */
   readonly #onSend: readonly Hook<'onSend'>[];
   readonly #onDeliver: readonly Hook<'onDeliver'>[];
   readonly #onState: readonly Hook<'onState'>[];
@@ -50,7 +50,7 @@ export class RunHooks {
     this.observesStates = this.#onState.length > 0;
   }
 
-  message(kind: 'send' | 'deliver', wire: WireMessage): void {
+  notifyMessage(kind: 'send' | 'deliver', wire: WireMessage): void {
     if (this.#deferredError !== undefined) return;
     try {
       for (const hook of kind === 'send' ? this.#onSend : this.#onDeliver)
@@ -60,7 +60,7 @@ export class RunHooks {
     }
   }
 
-  state(node: NodeId, state: unknown): void {
+  notifyState(node: NodeId, state: unknown): void {
     try {
       for (const hook of this.#onState) hook(node, state, this.#context);
     } catch (error) {
@@ -68,7 +68,7 @@ export class RunHooks {
     }
   }
 
-  emitted(node: NodeId, name: string, value: unknown): void {
+  notifyEmit(node: NodeId, name: string, value: unknown): void {
     try {
       if (this.#deferredError === undefined)
         for (const hook of this.#onEmit) hook(node, name, value, this.#context);
@@ -106,7 +106,7 @@ export class RunHooks {
   }
 
   /** The finding that has been deferred, if there is one. */
-  get pending(): Finding | undefined {
+  get pendingFinding(): Finding | undefined {
     return this.#deferredError instanceof RunEnded ? this.#deferredError.finding : undefined;
   }
 }

@@ -29,13 +29,14 @@ test.each<[string, string, string[], unknown[]]>([
 });
 
 test('an invariant that mutates a state does not affect the next one', async () => {
-  const seen: number[] = [];
-  const onState: Invariant['onState'] = (_, state) => void seen.push((state as { a: number }).a++);
+  const observedValues: number[] = [];
+  const onState: Invariant['onState'] = (_, state) =>
+    void observedValues.push((state as { a: number }).a++);
   await runOnce({
     ...steppingNode('{ a: 1 }', ['', '']),
     invariants: [{ name: 'careless', onState }],
   });
-  expect(seen).toEqual([1, 1, 1]);
+  expect(observedValues).toEqual([1, 1, 1]);
 });
 
 test('a context can be spread, which captures the current time', async () => {

@@ -133,7 +133,7 @@ describe('a batch', () => {
    */
   async function batchOf(
     isolation: 'home' | 'course' | 'official',
-    trouble?: () => GradingFailure,
+    getFailure?: () => GradingFailure,
   ) {
     mkdirSync(join(base, 'ada'), { recursive: true });
     if (!existsSync(join(base, 'ada', 'server.ts'))) {
@@ -143,7 +143,7 @@ describe('a batch', () => {
     const reused: boolean[] = [];
     const results = await gradeBatch({
       students: rosterOf('student\nada\n'),
-      submissionsOf: async ({ folder }) => trouble?.() ?? [{ lab, folder, references: {} }],
+      submissionsOf: async ({ folder }) => getFailure?.() ?? [{ lab, folder, references: {} }],
       out: base,
       seeds: { mode: 'grade' },
       conditions: { grader: '1', seeds: 'grade' },
@@ -202,8 +202,8 @@ test('grades, scenarios, pages and an index, with the columns of the roster', ()
   const students = rosterOf('student,section,submitted_at\nada,=1,2026-12-02T13:00:00Z\nbob,2,\n');
   const results = [lineOf('ada', report(10)), lineOf('bob')];
   const late = { due: '2026-12-01T12:00:00Z', graceHours: 0, percentPerDay: 10, percentMax: 50 };
-  const facts = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
-  const grades = exportBatch({ out: base, students, results, late, ...facts });
+  const exportOptions = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
+  const grades = exportBatch({ out: base, students, results, late, ...exportOptions });
   expect(readFileSync(grades, 'utf8')).toMatchInlineSnapshot(`
     "student,section,submitted_at,lab,earned,points,verdict,days_late,percent_taken,final,files,trouble
     ada,'=1,2026-12-02T13:00:00Z,raft,10,10,passed,2,20,8,f00,
@@ -218,22 +218,26 @@ test('grades, scenarios, pages and an index, with the columns of the roster', ()
 });
 
 test('a table has a byte-order mark for Excel only if it is not pure ASCII', () => {
-  const opened = (name: string) => {
+  const exportedCsv = (name: string) => {
     const students = rosterOf(`student,full\nada,${name}\n`);
-    const facts = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
-    const grades = exportBatch({ out: base, students, results: [lineOf('ada')], ...facts });
+    const exportOptions = { detail: 'full', command: 'lab', version: '0.1.0' } as const;
+    const grades = exportBatch({ out: base, students, results: [lineOf('ada')], ...exportOptions });
     return readFileSync(grades);
   };
-  expect(opened('Müller').subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
-  expect(opened('Miller').subarray(0, 7).toString()).toBe('student');
-  const [row] = parseCsv(opened('Müller'), { bom: true, columns: true }) as unknown[];
+  expect(exportedCsv('Müller').subarray(0, 3)).toEqual(Buffer.from([0xef, 0xbb, 0xbf]));
+  expect(exportedCsv('Miller').subarray(0, 7).toString()).toBe('student');
+  const [row] = parseCsv(exportedCsv('Müller'), { bom: true, columns: true }) as unknown[];
   expect(row).toMatchObject({ student: 'ada', full: 'Müller' });
 });
 
 test('what changed between two gradings, and whether somebody lost', () => {
-  const of = (...lines: ResultLine[]) => new Map(lines.map((line) => [line.student, line]));
-  const before = of(lineOf('ada', report(10)), lineOf('bob', report(10)), lineOf('cat'));
-  const after = of(lineOf('ada', report(10)), lineOf('bob', report(0, 'failed')), lineOf('cat'));
+  const byStudent = (...lines: ResultLine[]) => new Map(lines.map((line) => [line.student, line]));
+  const before = byStudent(lineOf('ada', report(10)), lineOf('bob', report(10)), lineOf('cat'));
+  const after = byStudent(
+    lineOf('ada', report(10)),
+    lineOf('bob', report(0, 'failed')),
+    lineOf('cat'),
+  );
   const changes = compareResults(before, after);
   expect(changes).toEqual([
     { student: 'bob', lab: 'raft', before: 10, after: 0, scenarios: ['B1 passed → failed'] },

@@ -69,7 +69,7 @@ export async function gradeBatch(options: BatchOptions): Promise<readonly Result
   const { students, jobs = availableParallelism() } = options;
   const batch = new Batch(options);
   const waiting = [...students];
-  const work = async () => {
+  const drainQueue = async () => {
     for (;;) {
       const student = waiting.shift();
       if (student === undefined || options.signal?.aborted) return;
@@ -77,7 +77,7 @@ export async function gradeBatch(options: BatchOptions): Promise<readonly Result
     }
   };
   try {
-    await Promise.all(Array.from({ length: Math.max(1, jobs) }, work));
+    await Promise.all(Array.from({ length: Math.max(1, jobs) }, drainQueue));
   } finally {
     batch.close();
   }
@@ -124,9 +124,9 @@ class Batch {
     try {
       await withSubmissionCopy(lab, folder, references, async (copy) => {
         const { folder: submission, uses, problems, hash: files } = copy;
-        const old = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
-        if (old !== undefined && this.#canReuse(old, files)) {
-          this.#publish(old, true);
+        const previous = this.#previous.get(keyOf({ student: student.name, lab: lab.slug }));
+        if (previous !== undefined && this.#canReuse(previous, files)) {
+          this.#publish(previous, true);
           return;
         }
         const report =
@@ -151,19 +151,19 @@ class Batch {
     }
   }
 
-  #canReuse(old: ResultLine, files: string): boolean {
+  #canReuse(previous: ResultLine, files: string): boolean {
     const { conditions, redo } = this.#options;
-    const { report } = old;
-    if (report === undefined || redo.students.includes(old.student)) return false;
+    const { report } = previous;
+    if (report === undefined || redo.students.includes(previous.student)) return false;
     if (redo.failed && report.earned < report.points) return false;
     if (redo.undecided && report.verdict === 'undecided') return false;
     const { grader, seeds } = conditions;
-    const oldConditions = old.conditions;
+    const oldConditions = previous.conditions;
     // A result from a stricter isolation level is valid under this one.
     const levelOf = (isolation: Conditions['isolation'] = 'home') => ISOLATIONS.indexOf(isolation);
-    const isStrict = levelOf(oldConditions.isolation) >= levelOf(this.#options.isolation);
+    const isStrictEnough = levelOf(oldConditions.isolation) >= levelOf(this.#options.isolation);
     return (
-      isStrict &&
+      isStrictEnough &&
       oldConditions.files === files &&
       oldConditions.grader === grader &&
       oldConditions.seeds === seeds

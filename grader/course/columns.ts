@@ -82,9 +82,9 @@ function normalizeHeader(header: string): string {
 const ASSIGNMENT_TIME = /^(.+) submission time$/;
 
 export function meaningOf(header: string): ColumnMeaning | undefined {
-  const words = normalizeHeader(header);
-  if (ASSIGNMENT_TIME.test(words)) return { role: 'submittedAt', identifiesStudent: false };
-  return MEANINGS.get(words);
+  const normalized = normalizeHeader(header);
+  if (ASSIGNMENT_TIME.test(normalized)) return { role: 'submittedAt', identifiesStudent: false };
+  return MEANINGS.get(normalized);
 }
 
 /** The normalised name of the assignment that a column is about; undefined for a general column. */
@@ -95,9 +95,11 @@ export const CANVAS = 'a Canvas gradebook';
 
 /** Names the platform that exported the file, judging by columns that only it writes. */
 export function platformOf(header: readonly string[]): string | undefined {
-  const words = new Set(header.map(normalizeHeader));
-  const has = (...all: string[]) => all.every((word) => words.has(word));
-  const isCanvas = ['sis login id', 'sis user id', 'current score'].some((word) => words.has(word));
+  const normalized = new Set(header.map(normalizeHeader));
+  const has = (...names: string[]) => names.every((word) => normalized.has(word));
+  const isCanvas = ['sis login id', 'sis user id', 'current score'].some((word) =>
+    normalized.has(word),
+  );
   if (isCanvas && has('student', 'id')) return CANVAS;
   if (has('sid', 'email')) return 'a Gradescope export';
   if (has('identifier', 'last modified submission')) return 'a Moodle grading worksheet';

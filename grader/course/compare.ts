@@ -32,8 +32,8 @@ export const hasLosses = (changes: readonly PointsDifference[]) =>
 function changedScenarios(before: Report | undefined, after: Report | undefined): string[] {
   const [old, now] = [verdictsOf(before), verdictsOf(after)];
   return [...new Set([...old.keys(), ...now.keys()])].flatMap((id) => {
-    const [was, is] = [old.get(id) ?? 'not run', now.get(id) ?? 'not run'];
-    return was === is ? [] : [`${id} ${was} → ${is}`];
+    const [oldVerdict, newVerdict] = [old.get(id) ?? 'not run', now.get(id) ?? 'not run'];
+    return oldVerdict === newVerdict ? [] : [`${id} ${oldVerdict} → ${newVerdict}`];
   });
 }
 

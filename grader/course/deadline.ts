@@ -23,7 +23,7 @@ export interface TimeOptions {
   readonly dateOrder?: DateOrder | undefined;
 }
 
-/** When work is due. */
+/** The deadline of an assignment. */
 export interface Deadline {
   readonly cell: TimeCell;
   readonly times: TimeColumn;
@@ -62,7 +62,7 @@ export function parseTimeCell(where: string, text: string): TimeCell {
   );
 }
 
-/** The times of one column. If one cell proves the order of day and month, that holds for all. */
+/** The times of one column. If one cell shows the day/month order, it applies to all cells. */
 export class TimeColumn {
   readonly #interpretations: readonly Interpretation[];
   readonly #sample: TimeCell | undefined;
@@ -74,9 +74,11 @@ export class TimeColumn {
       cells.find(({ parsed }) => parsed.provenOrder === order);
     const [dayFirst, monthFirst] = [provenOrder('day-first'), provenOrder('month-first')];
     if (dayFirst && monthFirst) {
-      const seen = [dayFirst, monthFirst].map((cell) => `${cell.where} is "${cell.parsed.text}"`);
+      const conflictingCells = [dayFirst, monthFirst].map(
+        (cell) => `${cell.where} is "${cell.parsed.text}"`,
+      );
       throw new RosterError(
-        `the day comes first in one date and the month in another: ${seen.join(', ')}`,
+        `the day comes first in one date and the month in another: ${conflictingCells.join(', ')}`,
         'write all dates as 2026-12-01',
       );
     }
@@ -100,7 +102,7 @@ export class TimeColumn {
     return results[0] === true;
   }
 
-  /** Milliseconds since 1970, in the first interpretation. `check` ensures that any would do. */
+  /** Returns epoch milliseconds in the first interpretation; `check` rejects harmful ambiguity. */
   instantOf(cell: TimeCell): number {
     return instantOf(cell.parsed, this.#interpretations[0] as Interpretation);
   }
@@ -118,7 +120,7 @@ export class TimeColumn {
     }[],
     due: Deadline,
   ): void {
-    const dues = due.times.#interpretations.map((interpretation) =>
+    const dueInstants = due.times.#interpretations.map((interpretation) =>
       instantOf(due.cell.parsed, interpretation),
     );
     for (const { name, time: cell, extensionDays } of submissions) {
@@ -130,14 +132,14 @@ export class TimeColumn {
         daysLate({ submittedMs, dueMs, extensionDays, graceHours: due.graceHours });
       const what = `how late ${name} is`;
       for (const submittedMs of instants) {
-        const results = dues.map((dueMs) => lateness(submittedMs, dueMs));
+        const results = dueInstants.map((dueMs) => lateness(submittedMs, dueMs));
         due.times.#rejectIfAmbiguous(
           due.cell,
           decisiveAmbiguity(due.times.#interpretations, results),
           what,
         );
       }
-      for (const dueMs of dues) {
+      for (const dueMs of dueInstants) {
         const results = instants.map((submittedMs) => lateness(submittedMs, dueMs));
         this.#rejectIfAmbiguous(cell, decisiveAmbiguity(this.#interpretations, results), what);
       }
@@ -180,10 +182,13 @@ export class TimeColumn {
       Interpretation,
       Interpretation,
     ];
-    const [read, other] = [formatDate(parsed, first), formatDate(parsed, last)];
+    const [firstReading, other] = [formatDate(parsed, first), formatDate(parsed, last)];
     const zone = parsed.offset ?? this.#options.timezone;
     const isSerial = parsed.isSerial ? ', as spreadsheets store it' : '';
-    const what = read === other ? read : `${read} or ${other} (nothing depends on which)`;
+    const what =
+      firstReading === other
+        ? firstReading
+        : `${firstReading} or ${other} (nothing depends on which)`;
     const where = zone ? ` (${zone})` : ' (of no known time zone; nothing depends on it)';
     return `${parsed.text} is ${what}${where}${isSerial}`;
   }

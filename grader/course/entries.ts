@@ -65,7 +65,7 @@ export function checkName(name: string, where: string): void {
 /** @throws {RosterError} */
 export function entriesOf(table: Table, lab?: string): RosterEntries {
   const columns = new RosterColumns(table.header, lab);
-  const { rows, leftOut } = studentsIn(table, columns);
+  const { rows, leftOut } = studentRowsIn(table, columns);
   const identifiers = identifyingRolesOf(rows, columns);
   const entries = rows.map((row) => entryOf(row, identifiers, columns));
   return {
@@ -76,11 +76,12 @@ export function entriesOf(table: Table, lab?: string): RosterEntries {
       columns.headersOf(role),
     ),
     ambiguousTimeColumns: columns.ambiguousTimeColumns,
-    possibleTimeColumns: columns.headersOf('submittedAt').length > 0 ? [] : timesIn(table),
+    possibleTimeColumns:
+      columns.headersOf('submittedAt').length > 0 ? [] : timeLikeColumnsIn(table),
   };
 }
 
-function timesIn({ header, rows }: Table): string[] {
+function timeLikeColumnsIn({ header, rows }: Table): string[] {
   return header.filter((name, i) => {
     const cells = rows.flatMap((row) => row.cells[i] || []);
     const areTimes = cells.map(readTime).every((read) => 'time' in read);
@@ -100,12 +101,12 @@ class RosterColumns {
       const role = meaningOf(name)?.role;
       if (role !== undefined) this.#indices.set(role, [...this.#indicesOf(role), i]);
     }
-    // German lists have `Name` and `Vorname`.
+    // In German rosters, `Name` next to `Vorname` means the surname.
     if (this.#indicesOf('first').length > 0 && this.#indicesOf('last').length === 0) {
       this.#indices.set('last', this.#indicesOf('name'));
       this.#indices.delete('name');
     }
-    const times = timesFor(header, this.#indicesOf('submittedAt'), lab);
+    const times = timeColumnsFor(header, this.#indicesOf('submittedAt'), lab);
     this.#indices.set('submittedAt', times.length === 1 ? times : []);
     this.ambiguousTimeColumns = times.length > 1 ? times.map((i) => header[i] ?? '') : [];
   }
@@ -136,10 +137,14 @@ function contentOf(cell = ''): string {
 }
 
 /** Among the time columns, picks the general one, or else the one for this lab. */
-function timesFor(header: readonly string[], indices: readonly number[], lab?: string): number[] {
+function timeColumnsFor(
+  header: readonly string[],
+  indices: readonly number[],
+  lab?: string,
+): number[] {
   const assignment = (i: number) => assignmentOf(header[i] ?? '');
-  const ofAll = indices.filter((i) => assignment(i) === undefined);
-  if (ofAll.length > 0) return ofAll.slice(0, 1);
+  const generalColumns = indices.filter((i) => assignment(i) === undefined);
+  if (generalColumns.length > 0) return generalColumns.slice(0, 1);
   const slug = lab?.replaceAll('-', ' ') ?? '';
   const own = indices.filter((i) => slug !== '' && assignment(i)?.includes(slug));
   return own.length === 1 ? own : [...indices];
@@ -148,7 +153,7 @@ function timesFor(header: readonly string[], indices: readonly number[], lab?: s
 const TOTAL = /^(grand )?(total|sum|summe|gesamt|average|mean|mittelwert)s?:?$/i;
 
 /** Drops rows that are not students: maximum points, a platform's test student, a final total. */
-function studentsIn({ header, rows }: Table, columns: RosterColumns) {
+function studentRowsIn({ header, rows }: Table, columns: RosterColumns) {
   const isCanvas = platformOf(header) === CANVAS;
   const leftOut: { line: number; why: string }[] = [];
   const studentRows = rows.filter((row) => {
@@ -181,24 +186,24 @@ function studentsIn({ header, rows }: Table, columns: RosterColumns) {
  * value in it.
  */
 function identifyingRolesOf(rows: readonly Row[], columns: RosterColumns): readonly Role[] {
-  const filled = IDENTIFYING_ROLES.filter((role) =>
+  const nonEmptyRoles = IDENTIFYING_ROLES.filter((role) =>
     rows.some((row) => columns.get(row, role) !== ''),
   );
   for (const pattern of [LOGIN_PATTERN, NAME_PATTERN]) {
-    const fit = filled.filter((role) => {
+    const usableRoles = nonEmptyRoles.filter((role) => {
       const cells = rows.map((row) => columns.get(row, role)).filter(Boolean);
-      return cells.every((cell) => pattern.test(cell)) && !isShared(rows, role, columns);
+      return cells.every((cell) => pattern.test(cell)) && !hasDuplicates(rows, role, columns);
     });
     // Later columns are fallbacks, such as for a guest without a login.
-    const isEnough = (roles: readonly Role[]) =>
+    const identifyAllRows = (roles: readonly Role[]) =>
       rows.every((row) => columns.all(row, roles).length > 0);
-    const count = fit.findIndex((_, i) => isEnough(fit.slice(0, i + 1)));
-    if (count >= 0) return fit.slice(0, count + 1);
+    const count = usableRoles.findIndex((_, i) => identifyAllRows(usableRoles.slice(0, i + 1)));
+    if (count >= 0) return usableRoles.slice(0, count + 1);
   }
-  return filled;
+  return nonEmptyRoles;
 }
 
-function isShared(rows: readonly Row[], role: Role, columns: RosterColumns): boolean {
+function hasDuplicates(rows: readonly Row[], role: Role, columns: RosterColumns): boolean {
   const others = (['username', 'sid', 'email'] as const).filter((other) => other !== role);
   return others.some((other) => {
     const seen = new Map<string, string>();
@@ -230,13 +235,13 @@ function entryOf(row: Row, identifiers: readonly Role[], columns: RosterColumns)
     );
   }
   const [header = ''] = columns.headersOf('submittedAt');
-  const when = get('submittedAt');
+  const submittedAt = get('submittedAt');
   return {
     line,
     name,
     dir: get('dir'),
     extensionDays: Number(days),
-    ...(when ? { time: parseTimeCell(`line ${line}: ${header}`, when) } : {}),
+    ...(submittedAt ? { time: parseTimeCell(`line ${line}: ${header}`, submittedAt) } : {}),
     keys: studentKeysOf(name, row, columns),
     columns: Object.fromEntries(columns.header.map((key, i) => [key, cells[i] ?? ''])),
   };
@@ -245,7 +250,7 @@ function entryOf(row: Row, identifiers: readonly Role[], columns: RosterColumns)
 function studentKeysOf(name: string, row: Row, columns: RosterColumns): StudentKeys {
   const get = (role: Role) => columns.get(row, role);
   const own = columns.all(row, ['student', 'username', 'id', 'sid', 'email', 'identifier']);
-  const numbered = (kind: 'moodle' | 'canvas' | 'submission', text: string): Id[] => {
+  const platformIds = (kind: 'moodle' | 'canvas' | 'submission', text: string): Id[] => {
     const number = /\d+$/.exec(text)?.[0];
     return number === undefined ? [] : [`${kind}:${number}`];
   };
@@ -253,9 +258,9 @@ function studentKeysOf(name: string, row: Row, columns: RosterColumns): StudentK
     name,
     ids: [
       ...own.map((id): Id => `own:${id}`),
-      ...numbered('moodle', get('identifier')),
-      ...numbered('canvas', get('id')),
-      ...numbered('submission', get('submission')),
+      ...platformIds('moodle', get('identifier')),
+      ...platformIds('canvas', get('id')),
+      ...platformIds('submission', get('submission')),
     ],
     aliases: [
       ...columns.all(row, ['student', 'name']).flatMap(inBothOrders),

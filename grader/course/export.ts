@@ -57,13 +57,13 @@ function writeStudent({ out, detail, command, version }: ExportOptions, result: 
 function gradesCsv({ students, results, late }: ExportOptions): string {
   const columns = [...new Set(students.flatMap(({ columns }) => Object.keys(columns)))];
   const rows = students.flatMap((student) => {
-    const own = results.filter((result) => result.student === student.name);
+    const studentResults = results.filter((result) => result.student === student.name);
     const rosterCells = columns.map((column) => student.columns[column] ?? '');
-    return own.map((result) => {
+    return studentResults.map((result) => {
       const { lab, report, conditions } = result;
       const earned = report?.earned ?? 0;
       const { daysLate, percentTaken, points } = applyLatePenalty(earned, student, late);
-      const facts = [
+      const scoreCells = [
         lab === NO_LAB ? '' : lab,
         earned,
         report?.points ?? 0,
@@ -72,7 +72,7 @@ function gradesCsv({ students, results, late }: ExportOptions): string {
       const files = conditions.files.slice(0, 16);
       return [
         ...rosterCells,
-        ...facts,
+        ...scoreCells,
         daysLate,
         percentTaken,
         points,
@@ -111,9 +111,9 @@ function indexPage({ results }: ExportOptions): string {
     const page = `students/${encodeURIComponent(student)}/${encodeURIComponent(lab)}.html`;
     const name = escapeHtml(student);
     const link = report ? `<a href="${page}">${name}</a>` : name;
-    const what = report ? report.verdict : escapeHtml(describeMissingPoints(result));
+    const status = report ? report.verdict : escapeHtml(describeMissingPoints(result));
     const points = report ? `${report.earned}/${report.points}` : '–';
-    return `<tr><td>${link}</td><td>${lab === NO_LAB ? '' : escapeHtml(lab)}</td><td>${what}</td><td>${points}</td></tr>`;
+    return `<tr><td>${link}</td><td>${lab === NO_LAB ? '' : escapeHtml(lab)}</td><td>${status}</td><td>${points}</td></tr>`;
   });
   const head = '<tr><th>Student</th><th>Lab</th><th>Verdict</th><th>Points</th></tr>';
   return htmlPage('Results', ['<h1>Results</h1>', '<table>', head, ...rows, '</table>']);

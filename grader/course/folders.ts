@@ -24,13 +24,13 @@ export type Id = `${'own' | 'moodle' | 'canvas' | 'submission'}:${string}`;
 export interface FolderMatches {
   /** The folder that contains the students' folders. */
   readonly base: string;
-  /** student name → the absolute path of their folder */
+  /** The absolute path of each student's folder, by student name. */
   readonly folders: ReadonlyMap<string, string>;
-  /** student name → why the match is ambiguous */
+  /** The reason why a match is ambiguous, by student name. */
   readonly unclear: ReadonlyMap<string, string>;
   /** The names of the folders that match no student. */
   readonly unclaimed: readonly string[];
-  /** student name → the submission time that Gradescope recorded */
+  /** The submission time that Gradescope recorded, by student name. */
   readonly times: ReadonlyMap<string, string>;
   /** Set if several folders contain submissions. The user has to choose one. */
   readonly ambiguousBases?: readonly string[];
@@ -38,18 +38,20 @@ export interface FolderMatches {
 
 /** Searches `base`. If no student's folder is there, searches the one subfolder that has some. */
 export function matchFolders(keys: readonly StudentKeys[], base: string): FolderMatches {
-  const here = matchFoldersIn(keys, base);
-  if (here.folders.size + here.unclear.size > 0) return here;
-  const below = foldersIn(base)
+  const direct = matchFoldersIn(keys, base);
+  if (direct.folders.size + direct.unclear.size > 0) return direct;
+  const inSubfolders = foldersIn(base)
     .map((name) => matchFoldersIn(keys, join(base, name)))
     .filter(({ folders, unclear }) => folders.size + unclear.size > 0);
-  const [only] = below;
-  if (only !== undefined && below.length === 1) return only;
-  return below.length === 0 ? here : { ...here, ambiguousBases: below.map((item) => item.base) };
+  const [only] = inSubfolders;
+  if (only !== undefined && inSubfolders.length === 1) return only;
+  return inSubfolders.length === 0
+    ? direct
+    : { ...direct, ambiguousBases: inSubfolders.map((item) => item.base) };
 }
 
 /** A possible match of a student and a folder. A higher weight means a more reliable match. */
-interface Claim {
+interface CandidateMatch {
   readonly student: string;
   readonly entry: FolderKeys;
   readonly weight: number;
@@ -58,8 +60,8 @@ interface Claim {
 function matchFoldersIn(keys: readonly StudentKeys[], base: string): FolderMatches {
   const submitters = readSubmitters(base);
   const entries = foldersIn(base).map((folder) => folderKeysOf(folder, submitters.get(folder)));
-  const claimsOf = claimFinder(entries);
-  const claims = keys.map((student) => ({ name: student.name, own: claimsOf(student) }));
+  const bestMatchesOf = matchFinder(entries);
+  const claims = keys.map((student) => ({ name: student.name, own: bestMatchesOf(student) }));
   const byEntry = groupBy(
     claims.flatMap(({ own }) => own),
     ({ entry }) => [entry],
@@ -71,13 +73,13 @@ function matchFoldersIn(keys: readonly StudentKeys[], base: string): FolderMatch
     const [claim] = own;
     if (claim === undefined) continue;
     const { entry, weight } = claim;
-    const rival = byEntry
+    const competingClaim = byEntry
       .get(entry)
       ?.find((other) => other.student !== name && other.weight >= weight);
     if (own.length > 1) {
       unclear.set(name, `could be ${own.map((item) => item.entry.folder).join(' or ')}`);
-    } else if (rival !== undefined && !entry.isGroup) {
-      unclear.set(name, `${entry.folder} could also be that of ${rival.student}`);
+    } else if (competingClaim !== undefined && !entry.isGroup) {
+      unclear.set(name, `${entry.folder} could also be that of ${competingClaim.student}`);
     } else {
       folders.set(name, resolve(base, entry.folder));
       if (entry.submittedAt) times.set(name, entry.submittedAt);
@@ -88,19 +90,25 @@ function matchFoldersIn(keys: readonly StudentKeys[], base: string): FolderMatch
 }
 
 /** Returns a function that finds a student's best matches: by name, else by id, else by alias. */
-function claimFinder(entries: readonly FolderKeys[]): (student: StudentKeys) => readonly Claim[] {
+function matchFinder(
+  entries: readonly FolderKeys[],
+): (student: StudentKeys) => readonly CandidateMatch[] {
   const byName = groupBy(entries, ({ folder }) => [foldCase(folder)]);
   const byId = groupBy(entries, ({ ids }) => ids.map(foldCase));
   const byAlias = groupBy(entries, ({ aliases }) => aliases.map(lettersOf));
   return ({ name, ids, aliases }) => {
-    const fits = [
+    const matchesByPriority = [
       byName.get(foldCase(name)) ?? [],
       ids.flatMap((id) => byId.get(foldCase(id)) ?? []),
       aliases.flatMap((item) => byAlias.get(lettersOf(item)) ?? []),
     ];
-    const best = fits.findIndex((found) => found.length > 0);
-    const found = new Set(fits[best] ?? []);
-    return [...found].map((entry) => ({ student: name, entry, weight: fits.length - best }));
+    const best = matchesByPriority.findIndex((found) => found.length > 0);
+    const found = new Set(matchesByPriority[best] ?? []);
+    return [...found].map((entry) => ({
+      student: name,
+      entry,
+      weight: matchesByPriority.length - best,
+    }));
   };
 }
 
@@ -146,10 +154,10 @@ const CANVAS = /^([^_]+)(?:_LATE)?_(\d+)_/;
 const GRADESCOPE = /^submission_(\d+)$/;
 
 function folderKeysOf(folder: string, submitted: GradescopeSubmission | undefined): FolderKeys {
-  const [, inMoodle, participant] = MOODLE.exec(folder) ?? [];
-  if (inMoodle) return { folder, ids: [`moodle:${participant}`], aliases: [inMoodle] };
-  const [, inCanvas, user] = CANVAS.exec(folder) ?? [];
-  if (inCanvas) return { folder, ids: [`canvas:${user}`], aliases: [inCanvas] };
+  const [, moodleName, participant] = MOODLE.exec(folder) ?? [];
+  if (moodleName) return { folder, ids: [`moodle:${participant}`], aliases: [moodleName] };
+  const [, canvasName, user] = CANVAS.exec(folder) ?? [];
+  if (canvasName) return { folder, ids: [`canvas:${user}`], aliases: [canvasName] };
   const [, submission] = GRADESCOPE.exec(folder) ?? [];
   if (submission === undefined) return { folder, ids: [`own:${folder}`], aliases: [folder] };
   const ids = submitted?.ids ?? [];
@@ -192,11 +200,15 @@ function readSubmitters(base: string): ReadonlyMap<string, GradescopeSubmission>
   }
   if (!parsed.success) return new Map();
   return new Map(
-    Object.entries(parsed.data).map(([folder, { ':submitters': people, ':created_at': at }]) => {
-      const known = people.flatMap((item) => [item[':sid'], item[':email']]).filter(Boolean);
-      const ids = known.map((id): Id => `own:${id}`);
-      const aliases = people.map((item) => item[':name']);
-      return [folder, { ids, aliases, isGroup: people.length > 1, submittedAt: at }];
-    }),
+    Object.entries(parsed.data).map(
+      ([folder, { ':submitters': submitters, ':created_at': at }]) => {
+        const identifiers = submitters
+          .flatMap((item) => [item[':sid'], item[':email']])
+          .filter(Boolean);
+        const ids = identifiers.map((id): Id => `own:${id}`);
+        const aliases = submitters.map((item) => item[':name']);
+        return [folder, { ids, aliases, isGroup: submitters.length > 1, submittedAt: at }];
+      },
+    ),
   );
 }

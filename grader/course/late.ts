@@ -7,14 +7,14 @@ export interface LatePolicy {
   readonly due: string;
   /** The grace period, within which there is no penalty. */
   readonly graceHours: number;
-  /** The percentage of the earned points that is deducted for each started day. */
+  /** The percentage of the earned points that is deducted for each day or part of a day. */
   readonly percentPerDay: number;
-  /** Never more than this is deducted. */
+  /** The upper limit on the total deduction, in percent. */
   readonly percentMax: number;
 }
 
 export interface Lateness {
-  /** Started days after the extended deadline; 0 if on time or within the grace period. */
+  /** Days past the extended deadline, rounded up; 0 if on time or within the grace period. */
   readonly daysLate: number;
   readonly percentTaken: number;
   readonly points: number;
@@ -37,7 +37,7 @@ export function applyLatePenalty(
   return { daysLate: days, percentTaken, points };
 }
 
-/** Started days after the extended deadline; 0 if on time or within the grace period. */
+/** Days past the extended deadline, rounded up; 0 if on time or within the grace period. */
 export function daysLate(when: {
   readonly submittedMs: number;
   readonly dueMs: number;

@@ -29,10 +29,10 @@ export function flattenUsageMessage(message: string): string {
 /** Describes the first scenario that did not pass, without revealing hidden seeds. */
 function describeFirstFailure(report: Report): string {
   const results = withDetail(report, 'rule').parts.flatMap(({ scenarios }) => scenarios);
-  const wanted = report.verdict === 'undecided' ? 'undecided' : 'failed';
-  const bad = results.find(({ verdict }) => verdict === wanted);
-  if (bad === undefined) return 'nothing was run';
-  if (wanted === 'undecided')
-    return `${bad.id} could not be decided, through no fault of the student`;
-  return `${bad.id} failed: ${bad.withheld?.rule ?? bad.withheld?.kind ?? bad.title}`;
+  const wantedVerdict = report.verdict === 'undecided' ? 'undecided' : 'failed';
+  const firstUnpassed = results.find(({ verdict }) => verdict === wantedVerdict);
+  if (firstUnpassed === undefined) return 'nothing was run';
+  if (wantedVerdict === 'undecided')
+    return `${firstUnpassed.id} could not be decided, through no fault of the student`;
+  return `${firstUnpassed.id} failed: ${firstUnpassed.withheld?.rule ?? firstUnpassed.withheld?.kind ?? firstUnpassed.title}`;
 }

@@ -10,12 +10,12 @@ import { daysLate } from './late.ts';
 import type { Student } from './student.ts';
 import { separatorName, type Table } from './table.ts';
 
-/** `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30; Europe/Berlin']` */
+/** A label and its text, such as `['Times', '02.12.2026 00:30 is 2 December 2026, 00:30']`. */
 export type SummaryLine = readonly [about: string, text: string];
 
 const NAMES_MAX = 6;
 
-/** `a, b and 3 more` */
+/** Joins names, and shortens a long list to `a, b and 3 more`. */
 function abbreviateList(names: readonly string[]): string {
   if (names.length <= NAMES_MAX) return names.join(', ');
   return `${names.slice(0, NAMES_MAX - 1).join(', ')} and ${names.length - NAMES_MAX + 1} more`;
@@ -44,20 +44,20 @@ export function describeFile(
   const guess = ambiguousWord
     ? ` – a guess: if "${ambiguousWord}" is wrong, give the right one with --encoding`
     : '';
-  const what = `${platform ? `${platform}, ` : ''}separated by ${separatorName(table.separator)}`;
+  const dialect = `${platform ? `${platform}, ` : ''}separated by ${separatorName(table.separator)}`;
   const copied = table.header.filter(
     (item) => ![...found.identifiers, ...found.used].includes(item),
   );
   const used = found.used.length > 0 ? `; used: ${quoted(found.used)}` : '';
-  const rest = copied.length > 0 ? `; only copied: ${quoted(copied)}` : '';
+  const copiedText = copied.length > 0 ? `; only copied: ${quoted(copied)}` : '';
   const leftOut = [
     ...table.above.map(({ line, cells }) => `line ${line}: “${cells.find(Boolean)}” is a title`),
     ...found.leftOut.map(({ line, why }) => `line ${line}: ${why}`),
   ];
   return withoutEmpty([
-    ['Roster', `${name}: ${what}, in ${encoding}${guess}`],
+    ['Roster', `${name}: ${dialect}, in ${encoding}${guess}`],
     ['Students', `${students}, called by ${quoted(found.identifiers)}`],
-    ['Columns', `${used}${rest}`.replace(/^; /, '')],
+    ['Columns', `${used}${copiedText}`.replace(/^; /, '')],
     ['Left out', abbreviateList(leftOut)],
   ]);
 }
@@ -69,8 +69,8 @@ export function describeDeadline(
 ): readonly SummaryLine[] {
   if (deadline === undefined) return [];
   const { graceHours, iso } = deadline;
-  const timed = students.filter(({ submittedAt }) => submittedAt !== undefined);
-  const late = timed.filter(({ submittedAt = '', extensionDays }) => {
+  const withSubmissionTime = students.filter(({ submittedAt }) => submittedAt !== undefined);
+  const late = withSubmissionTime.filter(({ submittedAt = '', extensionDays }) => {
     const times = { submittedMs: Date.parse(submittedAt), dueMs: Date.parse(iso) };
     return daysLate({ ...times, extensionDays, graceHours }) > 0;
   });
@@ -78,12 +78,12 @@ export function describeDeadline(
     possibleTimeColumns.length > 0
       ? `. If ${quoted(possibleTimeColumns)} has them, call that column submitted_at`
       : '';
-  const identifiers =
-    timed.length === 0
+  const latenessText =
+    withSubmissionTime.length === 0
       ? `nobody counts as late, as there is no time of any hand-in${hint}`
-      : `${late.length} of ${timed.length} handed in late${late.length > 0 ? `: ${abbreviateList(late.map(({ name }) => name))}` : ''}`;
+      : `${late.length} of ${withSubmissionTime.length} handed in late${late.length > 0 ? `: ${abbreviateList(late.map(({ name }) => name))}` : ''}`;
   const grace = graceHours > 0 ? `, and ${graceHours} hours of grace` : '';
-  return [['Deadline', `${deadline.times.description}${grace}; ${identifiers}`]];
+  return [['Deadline', `${deadline.times.description}${grace}; ${latenessText}`]];
 }
 
 /** Describes where the folders are, which students have none, and which folders match nobody. */
@@ -92,18 +92,22 @@ export function describeFolders(
   matches: FolderMatches,
   from: string,
 ): readonly SummaryLine[] {
-  const searched = students.filter(({ isFolderExplicit }) => !isFolderExplicit);
-  const without = searched.filter(({ name, unclear }) => !matches.folders.has(name) && !unclear);
-  const unclear = searched.flatMap((item) => (item.unclear ? `${item.name}: ${item.unclear}` : []));
+  const withoutExplicitFolder = students.filter(({ isFolderExplicit }) => !isFolderExplicit);
+  const withoutFolder = withoutExplicitFolder.filter(
+    ({ name, unclear }) => !matches.folders.has(name) && !unclear,
+  );
+  const unclear = withoutExplicitFolder.flatMap((item) =>
+    item.unclear ? `${item.name}: ${item.unclear}` : [],
+  );
   const base = relative(from, matches.base) || 'the folder of the roster';
   return withoutEmpty([
     [
       'Folders',
-      searched.length === 0
+      withoutExplicitFolder.length === 0
         ? 'those that the roster names'
-        : `${matches.folders.size} of ${searched.length} found in ${base}`,
+        : `${matches.folders.size} of ${withoutExplicitFolder.length} found in ${base}`,
     ],
-    ['None for', abbreviateList(without.map(({ name }) => name))],
+    ['None for', abbreviateList(withoutFolder.map(({ name }) => name))],
     ['Unclear', abbreviateList(unclear)],
     ['Nobody’s', matches.folders.size > 0 ? abbreviateList(matches.unclaimed) : ''],
   ]);

@@ -94,12 +94,12 @@ function fromCsv(path: string, options: RosterOptions): Roster {
     found.entries.flatMap(({ dir, keys }) => (dir === '' ? keys : [])),
     base,
   );
-  const timed = found.entries.map((entry) => withPlatformTime(entry, matches));
+  const entriesWithTimes = found.entries.map((entry) => withPlatformTime(entry, matches));
   const times = new TimeColumn(
-    timed.flatMap(({ time }) => time ?? []),
+    entriesWithTimes.flatMap(({ time }) => time ?? []),
     options,
   );
-  const { latest, duplicates } = latestOf(timed, times);
+  const { latest, duplicates } = latestOf(entriesWithTimes, times);
   const deadline = deadlineOf(options);
   if (deadline) {
     if (found.ambiguousTimeColumns.length > 0) {
@@ -152,10 +152,10 @@ function latestOf(entries: readonly RosterEntry[], times: TimeColumn) {
     byName.set(key, [...(byName.get(key) ?? []), entry]);
   }
   const duplicates: string[] = [];
-  const latest = [...byName.values()].map((own) => {
-    const latestEntry = own.reduce((a, b) => (isLater(b, a, times) ? b : a));
-    if (own.length > 1) {
-      const lines = own.map(({ line }) => line).join(', ');
+  const latest = [...byName.values()].map((studentEntries) => {
+    const latestEntry = studentEntries.reduce((a, b) => (isLater(b, a, times) ? b : a));
+    if (studentEntries.length > 1) {
+      const lines = studentEntries.map(({ line }) => line).join(', ');
       duplicates.push(
         `${latestEntry.name} on lines ${lines}: the latest counts, line ${latestEntry.line}`,
       );

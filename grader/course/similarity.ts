@@ -1,6 +1,6 @@
 /**
- * Exports a class for Dolos or JPlag: the students' own code, and the skeleton as base code that is
- * no sign of copying. People judge what a similarity means; no points depend on it.
+ * Exports a class for Dolos or JPlag: the students' own code, and the skeleton as base code for
+ * the tool to ignore. Instructors judge the similarities found; no points depend on them.
  */
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -79,9 +79,9 @@ const LAYOUTS: Readonly<Record<Tool, Layout>> = {
     const columns = ['filename', 'full_name', 'id', 'created_at', 'labels', 'ignored'];
     const rows = [['skeleton.ts', 'skeleton', '', '', '', 'true']];
     for (const { student, sources } of included) {
-      const { name, submittedAt = '', columns: known } = student;
+      const { name, submittedAt = '', columns: rosterColumns } = student;
       files.set(`files/${name}.ts`, concatenate(sources));
-      rows.push([`files/${name}.ts`, name, name, submittedAt, known.section ?? '', '']);
+      rows.push([`files/${name}.ts`, name, name, submittedAt, rosterColumns.section ?? '', '']);
     }
     files.set('info.csv', formatCsvWithoutBom([columns, ...rows]));
     return [files, `dolos run -f web -l typescript ${join(base, 'info.csv')}`];

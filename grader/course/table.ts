@@ -30,7 +30,7 @@ const HEADER_SEARCH_ROWS = 20;
 
 /** @throws {RosterError} */
 export function readTable(text: string): Table {
-  // Excel writes and obeys such a first line.
+  // Excel may declare the separator in a first line such as `sep=;`.
   const declared = /^sep=(.)\r?\n?/i.exec(text)?.[1];
   const all = Object.keys(SEPARATORS) as Separator[];
   const candidates = all.filter((separator) => separator === declared);
@@ -112,20 +112,22 @@ const isFilled = ({ cells }: Row) => cells.some((cell) => cell !== '');
 
 function tableOf({ separator, rows, headerIndex }: Candidate): Table {
   const names = rows[headerIndex]?.cells ?? [];
-  const below = rows.slice(headerIndex + 1).filter(isFilled);
-  const wide = below.find(({ cells }) => cells.slice(names.length).some((cell) => cell !== ''));
-  if (wide !== undefined) {
-    const cells = wide.cells.length;
+  const dataRows = rows.slice(headerIndex + 1).filter(isFilled);
+  const tooWideRow = dataRows.find(({ cells }) =>
+    cells.slice(names.length).some((cell) => cell !== ''),
+  );
+  if (tooWideRow !== undefined) {
+    const cells = tooWideRow.cells.length;
     throw new RosterError(
-      `line ${wide.line} has ${cells} cells, and the header only ${names.length}`,
+      `line ${tooWideRow.line} has ${cells} cells, and the header only ${names.length}`,
       `put quotation marks around a value that holds one of the ${separatorName(separator)}`,
     );
   }
-  const used = names.flatMap((name, i) =>
-    name !== '' || below.some(({ cells }) => (cells[i] ?? '') !== '') ? i : [],
+  const nonEmptyColumns = names.flatMap((name, i) =>
+    name !== '' || dataRows.some(({ cells }) => (cells[i] ?? '') !== '') ? i : [],
   );
   const taken = new Set<string>();
-  const header = used.map((i) => {
+  const header = nonEmptyColumns.map((i) => {
     const name = names[i] || `column ${i + 1}`;
     let unique = name;
     for (let n = 2; taken.has(unique); n++) unique = `${name} (${n})`;
@@ -135,7 +137,10 @@ function tableOf({ separator, rows, headerIndex }: Candidate): Table {
   return {
     separator,
     header,
-    rows: below.map(({ line, cells }) => ({ line, cells: used.map((i) => cells[i] ?? '') })),
+    rows: dataRows.map(({ line, cells }) => ({
+      line,
+      cells: nonEmptyColumns.map((i) => cells[i] ?? ''),
+    })),
     above: rows
       .slice(0, headerIndex)
       .filter((row) => isFilled(row) && !row.cells[0]?.startsWith('sep=')),

@@ -37,7 +37,7 @@ export interface ParsedTime {
 }
 
 /** The two extreme UTC offsets. */
-const ANY_ZONE = ['+14:00', '-12:00'];
+const EXTREME_OFFSETS = ['+14:00', '-12:00'];
 
 /** All interpretations that are consistent with the known zone and order. */
 export function interpretationsOf({
@@ -48,7 +48,7 @@ export function interpretationsOf({
   readonly order?: DateOrder | undefined;
 }): readonly Interpretation[] {
   const orders = order ? [order] : (['day-first', 'month-first'] as const);
-  const zones = zone ? [zone] : ANY_ZONE;
+  const zones = zone ? [zone] : EXTREME_OFFSETS;
   return orders.flatMap((order) =>
     zones.flatMap((zone) =>
       (['start', 'end'] as const).flatMap((timeOfDay) =>
@@ -67,7 +67,7 @@ export function interpretationsOf({
 export function instantOf(parsed: ParsedTime, interpretation: Interpretation): number {
   const { time, offset } = parsed;
   const date = dateOf(parsed, interpretation.order);
-  const clock = time ?? (interpretation.timeOfDay === 'start' ? START : END);
+  const clock = time ?? (interpretation.timeOfDay === 'start' ? START_OF_DAY : END_OF_DAY);
   // The end of a day is often written as 24:00.
   const day = clock.hour === 24 ? date.add({ days: 1 }) : date;
   const local = day.toPlainDateTime({ ...clock, hour: clock.hour % 24 });
@@ -75,8 +75,8 @@ export function instantOf(parsed: ParsedTime, interpretation: Interpretation): n
     disambiguation: interpretation.disambiguation,
   }).epochMilliseconds;
 }
-const START = { hour: 0, minute: 0, second: 0 };
-const END = { hour: 23, minute: 59, second: 59 };
+const START_OF_DAY = { hour: 0, minute: 0, second: 0 };
+const END_OF_DAY = { hour: 23, minute: 59, second: 59 };
 
 /** @throws {RangeError} when there is no such day */
 function dateOf({ year, numbers: [a, b], order: writtenOrder }: ParsedTime, order: DateOrder) {
@@ -106,7 +106,7 @@ export function decisiveAmbiguity(
 /** Formats a time unambiguously, as in `2 December 2026, 00:30`. */
 export function formatDate(parsed: ParsedTime, interpretation: Interpretation): string {
   const { day, month, year } = dateOf(parsed, interpretation.order);
-  const date = `${day} ${ENGLISH[month - 1]} ${year}`;
+  const date = `${day} ${ENGLISH_MONTHS[month - 1]} ${year}`;
   if (parsed.time === undefined) return date;
   const { hour, minute } = parsed.time;
   return `${date}, ${[hour, minute].map((n) => String(n).padStart(2, '0')).join(':')}`;
@@ -142,7 +142,7 @@ export function readTime(raw: string): ParsedTime | { readonly problem: string }
   const rest = zone ? ` ${tail}`.replace(zone[0].trim(), ' ') : tail;
   const date = readDate(`${head} ${rest}`.replace(/\s+/g, ' ').trim());
   if ('problem' in date) return date;
-  const clock = time ? clockOf(time) : undefined;
+  const clock = time ? timeOfDayOf(time) : undefined;
   if (clock === null) return { problem: 'there is no such time of day' };
   if (Number(zone?.[2]) > OFFSET_HOURS_MAX || Number(zone?.[3]) > 59)
     return { problem: 'no time zone has this offset' };
@@ -191,38 +191,43 @@ function parseSerialDate(text: string): ParsedTime | { readonly problem: string 
 }
 
 /** Returns null for an invalid time, such as 25:00 or 13 pm. */
-function clockOf([, hours, minutes, seconds = '0', half]: RegExpExecArray) {
+function timeOfDayOf([, hours, minutes, seconds = '0', meridiem]: RegExpExecArray) {
   const [hour, minute, second] = [Number(hours), Number(minutes), Number(seconds)];
-  const isEnd = hour === 24 && minute === 0 && second === 0;
-  if ((hour > 23 && !isEnd) || minute > 59 || second > 59) return null;
-  if (half === undefined) return { hour, minute, second };
+  const isEndOfDay = hour === 24 && minute === 0 && second === 0;
+  if ((hour > 23 && !isEndOfDay) || minute > 59 || second > 59) return null;
+  if (meridiem === undefined) return { hour, minute, second };
   if (hour < 1 || hour > 12) return null;
-  return { hour: (hour % 12) + (half.toLowerCase() === 'p' ? 12 : 0), minute, second };
+  return { hour: (hour % 12) + (meridiem.toLowerCase() === 'p' ? 12 : 0), minute, second };
 }
 
 function offsetOf([, sign, hours, minutes = '00', name = '']: RegExpExecArray): string {
   if (sign) return `${sign}${hours}:${minutes}`;
   const [letter = '', season] = name.toUpperCase();
   if (!(letter in US_ZONE_HOURS) || name.length !== 3) return '+00:00';
-  const behind = US_ZONE_HOURS[letter as keyof typeof US_ZONE_HOURS] - (season === 'D' ? 1 : 0);
-  return `-0${behind}:00`;
+  const hoursBehindUtc =
+    US_ZONE_HOURS[letter as keyof typeof US_ZONE_HOURS] - (season === 'D' ? 1 : 0);
+  return `-0${hoursBehindUtc}:00`;
 }
 
 type DateFields = Pick<ParsedTime, 'year' | 'numbers' | 'order'>;
 
-function readDate(parsed: string): DateFields | { readonly problem: string } {
-  const text = parsed
+function readDate(input: string): DateFields | { readonly problem: string } {
+  const text = input
     .split(' ')
     .filter((word) => !FILLERS.has(word.toLowerCase()))
     .join(' ')
     .replace(/^[, ]+|[, ]+$/g, '');
-  const whole = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/.exec(text);
-  if (whole) {
-    return { year: Number(whole[1]), numbers: pair(whole[3], whole[4]), order: 'month-first' };
+  const yearFirstMatch = /^(\d{4})([-/.])(\d{1,2})\2(\d{1,2})$/.exec(text);
+  if (yearFirstMatch) {
+    return {
+      year: Number(yearFirstMatch[1]),
+      numbers: pair(yearFirstMatch[3], yearFirstMatch[4]),
+      order: 'month-first',
+    };
   }
-  const short = /^(\d{1,2})([-/.]) ?(\d{1,2})\2 ?(\d{4}|\d{2})$/.exec(text);
-  if (short) {
-    const [, a, sign, b, years = ''] = short;
+  const yearLastMatch = /^(\d{1,2})([-/.]) ?(\d{1,2})\2 ?(\d{4}|\d{2})$/.exec(text);
+  if (yearLastMatch) {
+    const [, a, sign, b, years = ''] = yearLastMatch;
     const year = Number(years) + (years.length === 2 ? 2000 : 0);
     // Dots imply day first. Slashes and dashes are used with both orders.
     return { year, numbers: pair(a, b), order: sign === '.' ? 'day-first' : 'open' };
@@ -233,7 +238,7 @@ function readDate(parsed: string): DateFields | { readonly problem: string } {
 const pair = (a?: string, b?: string): [number, number] => [Number(a), Number(b)];
 
 const LANGUAGES = 'en de fr es it pt nl sv da nb pl fi'.split(' ');
-const ENGLISH = monthsIn('en', 'long');
+const ENGLISH_MONTHS = monthsIn('en', 'long');
 /** Filler words that may occur in a date. */
 const FILLERS = new Set('at um uhr a as om kl klo de of the le el den ore'.split(' '));
 
@@ -243,11 +248,13 @@ function readNamedMonth(text: string): DateFields | { readonly problem: string }
   const tokens = normalizeWord(text).split(/[\s,./-]+/);
   const numbers = tokens.flatMap((token) => /^(\d+)(st|nd|rd|th|er|º|ª)?$/.exec(token)?.[1] ?? []);
   const words = tokens.filter((token) => /^\p{L}/u.test(token) && !FILLERS.has(token));
-  const b = words.filter((word) => !weekdays.has(word));
+  const nonWeekdays = words.filter((word) => !weekdays.has(word));
   // `mar` can be Tuesday or March. Next to another month name, it is the weekday.
-  const named = (b.length > 0 ? b : words).map((word) => months.get(word));
-  const [month] = named;
-  if (named.length !== 1 || month === undefined) {
+  const monthNumbers = (nonWeekdays.length > 0 ? nonWeekdays : words).map((word) =>
+    months.get(word),
+  );
+  const [month] = monthNumbers;
+  if (monthNumbers.length !== 1 || month === undefined) {
     return { problem: 'that is no date that could be read' };
   }
   const year = numbers.find((digits) => digits.length === 4);

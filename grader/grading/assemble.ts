@@ -30,10 +30,15 @@ export function partOf(part: Part, scenarios: readonly ScenarioResult[]): PartRe
 /** The result of a part that is blocked because a part that it needs has earned nothing. */
 export function blockedPart(
   { id, title, explain }: Part,
-  { scenarios, asks, by }: { scenarios: readonly AnyScenario[]; asks: boolean; by: string },
+  {
+    scenarios,
+    gradesQuestions,
+    blockerId,
+  }: { scenarios: readonly AnyScenario[]; gradesQuestions: boolean; blockerId: string },
 ): PartResult {
-  const points = sum(scenarios.map((s) => s.points)) + (asks ? (explain?.points ?? 0) : 0);
-  return { id, title, verdict: 'blocked', blockedBy: by, points, earned: 0, scenarios: [] };
+  const points =
+    sum(scenarios.map((s) => s.points)) + (gradesQuestions ? (explain?.points ?? 0) : 0);
+  return { id, title, verdict: 'blocked', blockedBy: blockerId, points, earned: 0, scenarios: [] };
 }
 
 /** The report for a submission that cannot be run. */
@@ -81,11 +86,11 @@ export function withExplanation(
 ): PartResult {
   const points = explain?.points ?? 0;
   const runs = explanation?.runs.filter(({ part }) => part === id) ?? [];
-  const isAsked = runs.length > 0 && runs.every(({ verdict }) => verdict === 'passed');
-  const verdictByPart = (explanation?.questions ?? []).filter((question) =>
+  const wereQuestionsAsked = runs.length > 0 && runs.every(({ verdict }) => verdict === 'passed');
+  const questions = (explanation?.questions ?? []).filter((question) =>
     runs.some(({ scenario }) => question.id.startsWith(`${scenario}.`)),
   );
-  const earned = isAsked ? earnedBy(verdictByPart, points) : 0;
+  const earned = wereQuestionsAsked ? earnedBy(questions, points) : 0;
   return {
     ...result,
     points: result.points + points,

@@ -94,7 +94,7 @@ async function explainFor(
 
 const TEXT_BYTES_MAX = 1024 * 1024;
 
-/** Undefined if the file is missing or implausibly large. */
+/** Reads a text file, or returns undefined if it is missing or implausibly large. */
 function readSmallFile(file: string): string | undefined {
   const stats = statSync(file, { throwIfNoEntry: false });
   return stats?.isFile() && stats.size <= TEXT_BYTES_MAX

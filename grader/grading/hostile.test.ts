@@ -40,14 +40,14 @@ async function gradeHandIn(handIn: SubmissionWriter, isHeavy: boolean): Promise<
   const folder = join(base, String(count++));
   mkdirSync(folder);
   handIn(folder);
-  return withSubmissionCopy(lab, folder, {}, async (taken) => {
-    if (taken.problems.length > 0) return problemReport(lab, taken.problems);
-    const request = { lab: LAB, submission: taken.folder, only: [SCENARIO], jobs: 1 };
+  return withSubmissionCopy(lab, folder, {}, async (copy) => {
+    if (copy.problems.length > 0) return problemReport(lab, copy.problems);
+    const request = { lab: LAB, submission: copy.folder, only: [SCENARIO], jobs: 1 };
     if (isHeavy) {
       const limits = { shrinkBudget: 0, runTimeoutMs: 5000, isolation: 'course' } as const;
       return grade({ ...request, seeds: { list: [1] }, ...limits });
     }
-    return gradeInProcess(taken.folder);
+    return gradeInProcess(copy.folder);
   });
 }
 
@@ -103,10 +103,10 @@ describe('a submission that', () => {
 
 /** Strings from a submission end up in the report files, where they must be inert. */
 function expectHarmless(report: Report): void {
-  const about = { version: '0', command: 'lab', student: 'ada' };
+  const metadata = { version: '0', command: 'lab', student: 'ada' };
   for (const { name, write } of formats) {
     if (name === 'classroom50' || name === 'json') continue;
-    const text = write([report], about);
+    const text = write([report], metadata);
     expect(text).not.toMatch(/(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}/u);
     if (name === 'html') expect(text).not.toMatch(/<script|javascript:alert\(1\)"/i);
     if (name === 'junit') expect(XMLValidator.validate(text)).toBe(true);

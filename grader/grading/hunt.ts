@@ -64,9 +64,9 @@ export function* seedBatchesOf(
   firstSeed: number,
   workers = 1,
 ): Generator<SeedBatch, never, number> {
-  const all = hunts.map((scenario) => ({ scenario, seed: firstSeed, events: 0 }));
+  const huntStates = hunts.map((scenario) => ({ scenario, seed: firstSeed, events: 0 }));
   for (;;) {
-    const next = all.reduce((a, b) => (b.events < a.events ? b : a));
+    const next = huntStates.reduce((a, b) => (b.events < a.events ? b : a));
     const count = workers * (hasVariations(next.scenario) ? 1 : SEEDS_PER_BATCH);
     const seeds = Array.from({ length: count }, (_, i) => next.seed + i);
     next.seed += count;
@@ -96,7 +96,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
       const onSeeds = (count: number) =>
         updateProgress({ seeds: progress.seeds + count, activity: scenario.id });
       let isShrinking = false;
-      const choice = {
+      const scenarioOptions = {
         seeds: { list: seeds },
         ...(shrinkBudget === undefined ? {} : { shrinkBudget }),
         onProgress() {
@@ -105,7 +105,7 @@ export async function hunt(options: HuntOptions): Promise<HuntOutcome> {
         },
       };
       const result = await Promise.race([
-        gradeScenario(scenario, seeds, runner, choice, onSeeds),
+        gradeScenario(scenario, seeds, runner, scenarioOptions, onSeeds),
         aborted,
       ]);
       if (result === undefined) {

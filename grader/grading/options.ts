@@ -22,7 +22,7 @@ export interface GradeOptions extends Omit<SubmissionLoadOptions, 'isUntrusted'>
   readonly seeds: SeedChoice;
   /** Scenario ids to run; all when absent. */
   readonly only?: readonly string[];
-  /** Also run parts that need one which has earned nothing. */
+  /** Runs a part even if a part that it needs has earned no points. */
   readonly evenIfBlocked?: boolean;
   /** Scenario ids to run before the others. */
   readonly first?: readonly string[];

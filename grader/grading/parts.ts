@@ -59,26 +59,29 @@ export async function gradeParts(
   };
   for (const part of lab.parts) {
     const scenarios = part.scenarios.filter(isSelected);
-    const asks = part.explain !== undefined && options.only === undefined;
-    if (scenarios.length === 0 && !asks) continue;
-    const by = await blockerOf(part);
-    if (by !== undefined) onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
-    const outcomes = by === undefined ? scenarios.map((s) => start(part, s)) : [];
+    const gradesQuestions = part.explain !== undefined && options.only === undefined;
+    if (scenarios.length === 0 && !gradesQuestions) continue;
+    const blockerId = await blockerOf(part);
+    if (blockerId !== undefined) onSeeds(scenarios.reduce((sum, s) => sum + seedsFor(s).length, 0));
+    const outcomes = blockerId === undefined ? scenarios.map((s) => start(part, s)) : [];
     const result = Promise.all(outcomes).then(async (all) => {
-      if (by !== undefined) return blockedPart(part, { scenarios, asks, by });
-      return asks ? withExplanation(partOf(part, all), part, await explain) : partOf(part, all);
+      if (blockerId !== undefined)
+        return blockedPart(part, { scenarios, gradesQuestions, blockerId });
+      return gradesQuestions
+        ? withExplanation(partOf(part, all), part, await explain)
+        : partOf(part, all);
     });
     results.push(result);
-    hasPointsByPart.set(part.id, anyEarns([...outcomes, result]));
+    hasPointsByPart.set(part.id, anyHasPoints([...outcomes, result]));
   }
   return Promise.all(results);
 }
 
 /**
- * Resolves to true as soon as any result has a point. Rejections are handled by the results' other
- * consumers.
+ * Resolves to true as soon as any result has a point. Rejections are ignored here, because the
+ * caller awaits the same promises.
  */
-function anyEarns(results: readonly Promise<{ readonly earned: number }>[]): Promise<boolean> {
-  const earners = results.map(async (result) => (await result).earned > 0 || Promise.reject());
-  return Promise.any(earners).catch(() => false);
+function anyHasPoints(results: readonly Promise<{ readonly earned: number }>[]): Promise<boolean> {
+  const checks = results.map(async (result) => (await result).earned > 0 || Promise.reject());
+  return Promise.any(checks).catch(() => false);
 }

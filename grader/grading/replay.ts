@@ -57,8 +57,8 @@ export async function replay(options: ReplayOptions): Promise<Replay> {
   return withSession(options, async (session, lab) => {
     const scenario = findScenario(lab, id);
     if (scenario === undefined) throw new Error(`${lab.slug} has no scenario ${id}`);
-    const choice = { keepTrace: true, findsLoops: true, ...(plan ? { plan } : {}) };
-    const { result, trace, names } = await session.run(scenario, seed, choice);
+    const overrides = { keepTrace: true, locatesEndlessLoops: true, ...(plan ? { plan } : {}) };
+    const { result, trace, names } = await session.run(scenario, seed, overrides);
     const formatters = await messageFormattersOf(lab);
     const printable = trace.map((line) => toPrintableLine(line, formatters));
     return { result: sanitizeDeep(result), trace: printable, nodes: sortNodeIds(names) };
@@ -76,7 +76,7 @@ async function messageFormattersOf({
   return Object.assign({}, ...used.map((lab) => lab.messageFormatters), messageFormatters);
 }
 
-/** The texts are computed lazily, because most are never read. */
+/** Wraps a trace line so that its text is sanitized lazily, because most lines are never read. */
 function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceLine {
   const { atMs, node, kind, facts } = line;
   const { wire } = facts;
@@ -94,7 +94,7 @@ function toPrintableLine(line: TraceLine, formatters: MessageFormatters): TraceL
       try {
         return wire && format && sanitize(format(wire));
       } catch {
-        return undefined; // a body that is none of the lab's
+        return undefined; // The body does not match the lab's contract.
       }
     },
   };

@@ -8,20 +8,22 @@ import type { Runner } from '../runners/runner.ts';
 import { isLargeCluster } from '../sim/names.ts';
 import type { GradeOptions, SeedChoice } from './options.ts';
 
-/** The public seeds: 1, 2, 3 … in every scenario. */
+/** Returns the seeds to run. Unless `choice` lists others, these are the public 1, 2, 3 … */
 export function seedsOf(lab: Lab, scenario: AnyScenario, choice: SeedChoice): readonly number[] {
   if (isSpecification(lab)) return [1];
   if ('list' in choice) return choice.list;
   const seeds = seedCounts(lab, scenario);
   if ('from' in choice) return choice.from.slice(0, seeds.grade);
   const count =
-    'count' in choice ? countOf(scenario, choice.count, seeds.grade) : seeds[choice.mode];
+    'count' in choice ? cappedSeedCount(scenario, choice.count, seeds.grade) : seeds[choice.mode];
   return Array.from({ length: count }, (_, i) => i + 1);
 }
 
 /** A seed with variations takes hundreds of runs, so a large seed count is cut to a twentieth. */
-const countOf = (scenario: AnyScenario, wanted: number, grade: number): number =>
-  hasVariations(scenario) && wanted > grade ? Math.max(grade, Math.ceil(wanted / 20)) : wanted;
+const cappedSeedCount = (scenario: AnyScenario, requested: number, grade: number): number =>
+  hasVariations(scenario) && requested > grade
+    ? Math.max(grade, Math.ceil(requested / 20))
+    : requested;
 
 /** Seeds are handed out in chunks, so that all cores have work until the end. */
 const SEEDS_PER_JOB = 10;
@@ -81,7 +83,7 @@ function chunksOf(scenario: AnyScenario, seeds: readonly number[]): number[][] {
   return chunks;
 }
 
-/** Undefined if the run did not fail or cannot be replayed. */
+/** Shrinks a failed run. Returns undefined if the run did not fail or cannot be replayed. */
 async function shrinkFailure(
   scenario: AnyScenario,
   { verdict, seed, traceHash, finding }: SeedResult,
@@ -91,14 +93,14 @@ async function shrinkFailure(
   if (verdict !== 'failed' || traceHash === '') return undefined;
   if (runner.shrink === undefined || shrinkBudget === 0) return undefined;
   onProgress?.({ type: 'shrinking', scenario: scenario.id });
-  // Fleets and endless loops are not shrunk. A budget of 0 still produces the story.
+  // Large clusters and endless loops are not shrunk. A budget of 0 still produces the story.
   const isLarge = 'nodes' in scenario && isLargeCluster(scenario.nodes);
   const isEndless = finding?.ruleId === 'endless-loop';
   const budget = isLarge || isEndless ? 0 : shrinkBudget;
-  const found = await runner.shrink(scenario.id, seed, budget);
+  const shrunk = await runner.shrink(scenario.id, seed, budget);
   // Only the finding is sanitized. The plan must stay replayable, and holds nothing from the
   // submission.
-  return found && { ...found, finding: sanitizeDeep(found.finding) };
+  return shrunk && { ...shrunk, finding: sanitizeDeep(shrunk.finding) };
 }
 
 /** A run that times out costs seconds, so the seeds after it are skipped. */

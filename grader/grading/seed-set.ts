@@ -1,7 +1,7 @@
 /**
- * Hidden seeds of a course. A list is derived from a secret, so that it need not be kept; its
- * commitment (a hash) is published with the assignment, the list after the deadline: then everybody
- * can check that nobody was graded on different seeds from the rest.
+ * The hidden seeds of a course. The list is derived from a secret, so it need not be stored. Its
+ * commitment (a hash) is published with the assignment, and the list itself after the deadline.
+ * Students can then verify that all of them were graded on the same seeds.
  */
 import { createHash, createHmac } from 'node:crypto';
 import { z } from 'zod';

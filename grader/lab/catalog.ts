@@ -45,5 +45,5 @@ export const outages = entriesIn('outages');
 /** The labs that the workspace around the current folder adds. */
 export const additions: readonly CatalogEntry[] = customLabs(findWorkspace()).map(entryOf);
 
-/** Everything, in the order of `lab list`. */
+/** All labs and outages, in the order of `lab list`. */
 export const course: readonly CatalogEntry[] = [...syllabus, ...outages, ...additions];

@@ -178,7 +178,7 @@ export function huntsOf(lab: SimulatedLab): readonly Scenario[] {
   return lab.hunts?.map((hunt) => ({ ...hunt, points: 0 })) ?? scenariosOf(lab);
 }
 
-/** Everything that can be run by id: the scenarios of the parts, and the hunts. */
+/** Returns all scenarios that can be run by id: those of the parts, and the hunts. */
 export function runnableOf(lab: SimulatedLab): readonly Scenario[] {
   return lab.hunts ? [...scenariosOf(lab), ...huntsOf(lab)] : scenariosOf(lab);
 }

@@ -137,7 +137,7 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    * Schedules that no node can tell apart are tried only once.
    */
   readonly orders?: number;
-  /** The script of a directed scenario. In a random scenario, it runs after the plan. */
+  /** The body of a scripted scenario. In a random scenario, it runs after the plan. */
   readonly run: (cluster: Cluster<C>) => void;
 }
 

@@ -25,7 +25,7 @@ const text = z.string().min(1);
 const strings = z.array(z.string());
 const count = z.number().int().nonnegative();
 const callback = z.custom((value) => typeof value === 'function', 'must be a function');
-const byName = z.record(z.string(), z.unknown());
+const recordSchema = z.record(z.string(), z.unknown());
 
 const explain = z.strictObject({
   scenario: text,
@@ -51,7 +51,7 @@ const scenarioFields = {
     'must be a number, or a number for each kind: { n: 3, c: 2 }',
   ),
   plan: callback.optional(),
-  actions: byName.optional(),
+  actions: recordSchema.optional(),
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
   sweepOf: z.array(z.string()).optional(),
   orders: count.optional(),
@@ -119,8 +119,8 @@ const simulated = z.strictObject({
     [strings, z.record(z.string(), strings)],
     'must be a list of names, or a list for each kind of node',
   ),
-  outputFormatters: byName.optional(),
-  messageFormatters: byName.optional(),
+  outputFormatters: recordSchema.optional(),
+  messageFormatters: recordSchema.optional(),
   diagnose: callback.optional(),
   shipped: strings.optional(),
   sealed: strings.optional(),
@@ -180,8 +180,8 @@ export interface ShapeProblem {
 /** Returns all problems with the shape of a lab. */
 export function shapeProblemsOf(lab: unknown): readonly ShapeProblem[] {
   const on = (lab as Partial<Lab> | null | undefined)?.on;
-  const unsimulated = on === 'specification' ? specification : onServers;
-  const { error } = (on === undefined ? simulated : unsimulated).safeParse(lab);
+  const nonSimulatedSchema = on === 'specification' ? specification : onServers;
+  const { error } = (on === undefined ? simulated : nonSimulatedSchema).safeParse(lab);
   return (error?.issues ?? []).flatMap((issue): ShapeProblem[] => {
     const where = issue.path
       .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))

@@ -60,7 +60,7 @@ function fsyncFolder(folder: string): void {
       closeSync(handle);
     }
   } catch {
-    // Windows and some network drives cannot. There, a power failure may bring the old file back.
+    // Windows and some network drives cannot fsync a folder, so a power cut may undo the rename.
   }
 }
 

@@ -53,7 +53,7 @@ const READABLE_PATHS = [
 ];
 
 /** Node options for a process that runs a submission's code. They allow no file access. */
-export const sealedOptions = (): readonly string[] => [
+export const sandboxOptions = (): readonly string[] => [
   '--no-warnings',
   '--disallow-code-generation-from-strings',
   '--frozen-intrinsics',
@@ -64,8 +64,8 @@ export const sealedOptions = (): readonly string[] => [
 export function nodeOptions(isolation: Isolation, definition?: string): readonly string[] {
   // With `home` the code is trusted, and with `official` it does not run in the worker.
   if (isolation !== 'course') return [];
-  const reads = definition === undefined ? READABLE_PATHS : [...READABLE_PATHS, definition];
-  return [...sealedOptions(), ...reads.map((path) => `--allow-fs-read=${path}`)];
+  const readablePaths = definition === undefined ? READABLE_PATHS : [...READABLE_PATHS, definition];
+  return [...sandboxOptions(), ...readablePaths.map((path) => `--allow-fs-read=${path}`)];
 }
 
 /** Since Node 25 the permission model covers the network, too; before, there is no such option. */

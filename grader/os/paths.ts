@@ -52,8 +52,8 @@ export const isGraderFixture = (path: string): boolean =>
 
 /** The grader's copy of a given file: in the lab's folder, or else in its skeleton. */
 export function givenFile(slug: string, name: string): string {
-  const beside = join(labFolder(slug), name);
-  return existsSync(beside) ? beside : join(labFolder(slug), 'skeleton', name);
+  const inLabFolder = join(labFolder(slug), name);
+  return existsSync(inLabFolder) ? inLabFolder : join(labFolder(slug), 'skeleton', name);
 }
 
 /** The compiled definition of a custom lab, which workers load; undefined for a built-in lab. */

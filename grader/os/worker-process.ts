@@ -97,14 +97,18 @@ export class WorkerProcess<Job extends Serializable, Result> {
         child.off('message', settle).off('exit', onExit).off('error', onError);
         resolve(message);
       };
-      const lose = (cause: string) => {
+      const abandonChild = (cause: string) => {
         this.kill();
         settle({ type: 'lost', during, cause });
       };
-      const onExit = (code: number | null, signal: string | null) => lose(signal ?? `code ${code}`);
-      const onError = (error: Error) => lose(error.message);
+      const onExit = (code: number | null, signal: string | null) =>
+        abandonChild(signal ?? `code ${code}`);
+      const onError = (error: Error) => abandonChild(error.message);
       let seconds = 0;
-      const timer = setInterval(() => ++seconds > timeoutSeconds && lose('a timeout'), 1000);
+      const timer = setInterval(
+        () => ++seconds > timeoutSeconds && abandonChild('a timeout'),
+        1000,
+      );
       child.on('message', settle).on('exit', onExit).on('error', onError);
     });
   }

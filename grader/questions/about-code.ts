@@ -17,25 +17,25 @@ export function whichLine({ method }: { readonly method?: string } = {}): Questi
       .filter((e) => e.facts.wire?.kind === 'request' && run.locationsOf(e).length > 0)
       .filter((e) => method === undefined || e.facts.method === method);
     const methods = [...new Set(sends.map((e) => e.facts.method ?? ''))];
-    const forks = methods.flatMap((name) => {
+    const divergences = methods.flatMap((name) => {
       const methodSends = sends.filter((e) => e.facts.method === name);
-      return forkOf(run, methodSends) ?? [];
+      return divergenceOf(run, methodSends) ?? [];
     });
     // The more call sites there are, the harder the answer is to guess.
-    const [fork] = forks.sort((a, b) => b.lines.size - a.lines.size);
-    return fork && draftOf(run, fork);
+    const [divergence] = divergences.sort((a, b) => b.lines.size - a.lines.size);
+    return divergence && draftOf(run, divergence);
   });
 }
 
 /** The point at which the call stacks of several sends diverge. */
-interface Fork {
+interface CallStackDivergence {
   /** The frames that all these sends have in common, from the sending line outwards. */
   readonly shared: readonly string[];
   /** The sends, grouped by the line of their next frame. */
   readonly lines: ReadonlyMap<string, readonly RunEvent[]>;
 }
 
-function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
+function divergenceOf(run: RunRecord, sends: readonly RunEvent[]): CallStackDivergence | undefined {
   const paths = sends.map((e) => run.locationsOf(e).map(lineOf));
   const depthMax = Math.max(0, ...paths.map((path) => path.length));
   for (let depth = 0; depth < depthMax; depth++) {
@@ -50,32 +50,41 @@ function forkOf(run: RunRecord, sends: readonly RunEvent[]): Fork | undefined {
   return undefined;
 }
 
-function draftOf(run: RunRecord, { shared, lines }: Fork): QuestionDraft | undefined {
+function draftOf(
+  run: RunRecord,
+  { shared, lines }: CallStackDivergence,
+): QuestionDraft | undefined {
   const draw = run.draw('line');
   // Avoid the most frequent call site, which would be an easy guess.
   const callSites = [...lines].sort((a, b) => a[1].length - b[1].length);
   const [line, sends] = draw.pick(callSites.slice(0, Math.max(1, callSites.length - 1)));
   const send = draw.pick(sends);
   const formatLine = (location: string) => `${location}  ${run.sourceOf(location)}`;
-  const others = callSites.map(([other]) => other).filter((other) => other !== line);
+  const otherCandidates = callSites.map(([other]) => other).filter((other) => other !== line);
   const cause = run.causeOf(send);
-  const because = cause === undefined ? '' : ` The node was busy with ${citeEvent(cause)}.`;
-  const fact = `#${send.number} was sent by way of ${formatLine(line)}.${because}`;
+  const causeSentence = cause === undefined ? '' : ` The node was busy with ${citeEvent(cause)}.`;
+  const fact = `#${send.number} was sent by way of ${formatLine(line)}.${causeSentence}`;
   const [sendingLine] = shared;
   const { wire } = send.facts;
   const message = `${citeEvent(send)}: ${formatBody(send)}.`;
-  if (sendingLine === undefined || others.length < 2) {
-    const from =
+  if (sendingLine === undefined || otherCandidates.length < 2) {
+    const prompt =
       sendingLine === undefined ? 'Which line of your code sent it?' : 'Which line led there?';
-    const leaves = sendingLine === undefined ? '' : ` It left your code at ${sendingLine}.`;
-    return { text: `${message}${leaves} ${from}`, fact, about: [send], answer: { line } };
+    const sendingLineSentence =
+      sendingLine === undefined ? '' : ` It left your code at ${sendingLine}.`;
+    return {
+      text: `${message}${sendingLineSentence} ${prompt}`,
+      fact,
+      about: [send],
+      answer: { line },
+    };
   }
   const text = `${message} Each ${wire?.method} leaves your code at ${sendingLine}. Which line led there this time?`;
   return {
     text,
     fact,
     about: [send],
-    answer: { choice: formatLine(line), wrong: others.map(formatLine) },
+    answer: { choice: formatLine(line), wrong: otherCandidates.map(formatLine) },
   };
 }
 
@@ -121,7 +130,7 @@ export function whatCaused({
     const longest = [...chains].sort((a, b) => b.length - a.length).slice(0, 3);
     const chain = run.draw('began').pick(longest);
     const [root, end] = [chain[0] as RunEvent, chain.at(-1) as RunEvent];
-    const others = run.events
+    const otherCandidates = run.events
       .filter((e) => ROOT_KINDS.has(e.kind) && e.number < end.number && e.number !== root.number)
       .filter((e) => !chain.includes(e) && e.atMs !== root.atMs)
       .slice(-12);
@@ -133,7 +142,10 @@ export function whatCaused({
         .map(({ number, atMs }) => `#${number} (${seconds(atMs)})`)
         .join(' → ')}.`,
       about: [root, end],
-      answer: { choice: citeEvent(root), wrong: lastPerNodeAndKind(others).map(citeEvent) },
+      answer: {
+        choice: citeEvent(root),
+        wrong: lastPerNodeAndKind(otherCandidates).map(citeEvent),
+      },
     };
   });
 }

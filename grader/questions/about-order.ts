@@ -20,7 +20,7 @@ export function whatHappenedBefore({
   readonly pick?: (event: RunEvent, run: RunRecord) => boolean;
 } = {}): QuestionMaker {
   return question('before', (run) => {
-    const found = run.events
+    const candidates = run.events
       .filter((target) => target.node !== undefined && pick(target, run))
       .flatMap((target) => {
         const earlier = run.events.filter(
@@ -29,7 +29,7 @@ export function whatHappenedBefore({
         const concurrent = distinctNodesFirst(
           lastPerNodeAndKind(earlier.filter((e) => run.order(e, target) === 'concurrent')),
         ).slice(0, WRONG_OPTION_COUNT);
-        // Choose a correct answer that is older than the wrong ones, so that timestamps mislead.
+        // Choose a correct answer that is older than the wrong ones, so timestamps are no help.
         const first = Math.min(...concurrent.map(({ number }) => number));
         const before = earlier.findLast(
           (e) => e.number < first && run.order(e, target) === 'before',
@@ -38,7 +38,7 @@ export function whatHappenedBefore({
         return [{ target, before, concurrent, nodeCount: countNodes(concurrent) }];
       })
       .sort((a, b) => b.nodeCount - a.nodeCount || b.target.number - a.target.number);
-    const [best] = found;
+    const [best] = candidates;
     if (best === undefined) return undefined;
     const { target, before, concurrent } = best;
     return {
@@ -82,14 +82,14 @@ export function whatChanged({
     if (mostChanges === 0) return undefined;
     const candidates = arrivals.filter(({ count }) => count === mostChanges);
     const { event, description } = run.draw('changed').pick(candidates);
-    const near = [...arrivals]
+    const nearbyDescriptions = [...arrivals]
       .sort((a, b) => distance(a.event, event) - distance(b.event, event))
       .map((other) => other.description);
     return {
       text: `${citeEvent(event)}: ${formatBody(event)}. What has changed in what ${event.node} says of itself (inspect) once it is done with this?`,
       fact: `At ${event.node}, #${event.number} changed: ${description}.`,
       about: [event],
-      answer: { choice: description, wrong: [NOTHING, ...near].slice(0, 40) },
+      answer: { choice: description, wrong: [NOTHING, ...nearbyDescriptions].slice(0, 40) },
     };
   });
 }

@@ -97,8 +97,8 @@ export async function checkClaims(run: RunRecord, text: string): Promise<WriteUp
       add('event', match, `there are events #1 to #${run.events.length} in this run`);
     for (const { kind, pattern, check } of CLAIM_FORMS) {
       for (const [match, ...parts] of line.matchAll(pattern)) {
-        const isAbout = (reference: string) => match.includes(reference);
-        if (missing.some(([reference]) => isAbout(reference))) continue;
+        const mentions = (reference: string) => match.includes(reference);
+        if (missing.some(([reference]) => mentions(reference))) continue;
         if (claims.length >= CLAIMS_MAX) return claims;
         add(kind, match, await check(run, parts));
       }
@@ -138,17 +138,17 @@ function describeOrder(run: RunRecord, a: string | undefined, b: string | undefi
 
 async function checkWithout(
   run: RunRecord,
-  [a, b, never, time, same]: readonly string[],
+  [a, b, never, time, unchanged]: readonly string[],
 ): Promise<string> {
-  const [send, end] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
+  const [send, target] = [eventOf(run, a), eventOf(run, b)] as [RunEvent, RunEvent];
   const { message } = send.facts;
   if (send.kind !== 'send' || message === undefined) return `#${a} is not the sending of a message`;
-  const outcome = milestone(run, end).find(await run.rerun({ drop: [message] }));
+  const outcome = milestone(run, target).find(await run.rerun({ drop: [message] }));
   const holds =
     outcome === undefined
       ? never !== undefined
       : never === undefined &&
-        Math.abs(outcome.atMs - (same === undefined ? 1000 * Number(time) : end.atMs)) <=
+        Math.abs(outcome.atMs - (unchanged === undefined ? 1000 * Number(time) : target.atMs)) <=
           ROUNDING_MS;
   if (holds) return '';
   return `without #${a}, #${b} ${outcome === undefined ? 'never comes' : `comes at ${seconds(outcome.atMs)}`}`;

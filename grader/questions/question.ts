@@ -83,19 +83,19 @@ export function finishQuestion(
   draft: QuestionDraft,
 ): Question | undefined {
   const id = idOf(run, maker);
-  const answered = answersOf(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
-  if (answered === undefined) return undefined;
+  const answerFields = answersOf(draft.answer, new SeededRandom(run.seed ^ hashOf(id)));
+  if (answerFields === undefined) return undefined;
   const { about } = draft;
   // These strings may contain what a submission emitted.
   const [text, fact] = [sanitize(draft.text), sanitize(draft.fact)];
-  const content = JSON.stringify([text, answered.options, answered.answers]);
+  const content = JSON.stringify([text, answerFields.options, answerFields.answers]);
   return {
     id,
     scenario: run.scenario.id,
     seed: run.seed,
     text,
     fact,
-    ...answered,
+    ...answerFields,
     look: eventsArgumentsOf(run, about),
     fingerprint: (hashOf(content) >>> 0).toString(16).padStart(8, '0'),
   };
@@ -104,21 +104,27 @@ export function finishQuestion(
 type AnswerFields = Pick<Question, 'kind' | 'options' | 'unit' | 'form' | 'answers' | 'tolerance'>;
 
 function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | undefined {
-  const none = { options: [], unit: '', tolerance: 0 };
+  const defaults = { options: [], unit: '', tolerance: 0 };
   if ('number' in answer) {
     const { number, tolerance, unit } = answer;
     const about = tolerance === 0 ? '' : `; ± ${tolerance} is right`;
     const form = `a number${unit === '' ? '' : `, in ${unit}`}${about}`;
-    return { ...none, kind: 'number', unit, form, answers: [String(number)], tolerance };
+    return { ...defaults, kind: 'number', unit, form, answers: [String(number)], tolerance };
   }
   if ('event' in answer) {
     const answers = [answer.event, ...(answer.orAlso ?? [])].map(({ number }) => `#${number}`);
-    return { ...none, kind: 'event', form: 'an event, such as #12', answers };
+    return { ...defaults, kind: 'event', form: 'an event, such as #12', answers };
   }
   if ('line' in answer) {
     const [file = '', line = ''] = answer.line.split(':');
     const form = `a line of your code, such as ${file}:12`;
-    return { ...none, kind: 'line', form, answers: [`${file}:${line}`], tolerance: LINE_TOLERANCE };
+    return {
+      ...defaults,
+      kind: 'line',
+      form,
+      answers: [`${file}:${line}`],
+      tolerance: LINE_TOLERANCE,
+    };
   }
   const { choice, inOrder = false } = answer;
   const wrong = [...new Set(answer.wrong)].filter((text) => text !== choice);
@@ -129,7 +135,7 @@ function answersOf(answer: DraftAnswer, draw: SeededRandom): AnswerFields | unde
   const keys = options.map(({ key }) => key);
   const form = `${keys.slice(0, -1).join(', ')} or ${keys.at(-1)}`;
   const answers = options.filter(({ text }) => text === sanitize(choice)).map(({ key }) => key);
-  return { ...none, kind: 'choice', options, form, answers };
+  return { ...defaults, kind: 'choice', options, form, answers };
 }
 
 const compareNaturally = (a: string, b: string) => a.localeCompare(b, 'en', { numeric: true });

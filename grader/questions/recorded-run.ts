@@ -46,7 +46,7 @@ export class RecordedRun implements RunRecord {
   readonly #trace: readonly TraceRecord[];
   /** The event number for each trace index. An unnumbered record has that of the previous event. */
   readonly #numbers: readonly number[];
-  readonly #again: (change: WhatIfChange) => Promise<RecordedRun>;
+  readonly #rerun: (change: WhatIfChange) => Promise<RecordedRun>;
   #vectorClocks: VectorClocks | undefined;
 
   private constructor(
@@ -72,7 +72,7 @@ export class RecordedRun implements RunRecord {
     }
     this.events = events;
     this.#numbers = numbers;
-    this.#again = (other) => RecordedRun.of(session, scenario, this.seed, { ...change, ...other });
+    this.#rerun = (other) => RecordedRun.of(session, scenario, this.seed, { ...change, ...other });
   }
 
   /** Runs a seed and records it. Crash-point sweeps are skipped. */
@@ -87,7 +87,7 @@ export class RecordedRun implements RunRecord {
   }
 
   rerun(change: WhatIfChange): Promise<RecordedRun> {
-    return this.#again(change);
+    return this.#rerun(change);
   }
 
   /** @deprecated Use `rerun`. */
@@ -166,9 +166,9 @@ export class RecordedRun implements RunRecord {
     const { node, number } = event;
     if (node === undefined) return [];
     const before = this.stateAfter(node, number - 1) ?? {};
-    const location = this.#numbers.indexOf(number);
+    const traceIndex = this.#numbers.indexOf(number);
     const changes: Record<string, unknown> = {};
-    for (let i = location + 1; i < this.#trace.length; i++) {
+    for (let i = traceIndex + 1; i < this.#trace.length; i++) {
       const record = this.#trace[i] as TraceRecord;
       // The state change is recorded after the sends, outputs and annotations of the event.
       if (record.node === node && record.facts.changes) {

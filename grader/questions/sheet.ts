@@ -50,10 +50,10 @@ function scenarioOf(lab: SimulatedLab, id: string): Scenario {
 }
 
 function runsOf(lab: SimulatedLab): { explain: Explain; part?: string }[] {
-  const counted = lab.parts.flatMap(({ id, explain }) =>
+  const scoredRuns = lab.parts.flatMap(({ id, explain }) =>
     (explain?.runs ?? []).map((run) => ({ explain: run, part: id })),
   );
-  return [...(lab.explain ?? []).map((explain) => ({ explain })), ...counted];
+  return [...(lab.explain ?? []).map((explain) => ({ explain })), ...scoredRuns];
 }
 
 /**

@@ -39,19 +39,23 @@ const UNCHANGED_WITHIN_MS = 3;
 export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
   const { pick = (e) => e.kind === 'emit', messages = () => true } = options;
   return question('lost', async (run) => {
-    const ends = run.draw('lost').shuffle(run.events.filter((event) => pick(event, run)));
-    for (const end of ends.slice(0, MILESTONES_TRIED)) {
-      const target = milestone(run, end);
-      const sends = sendsBefore(run, end).filter(
+    const targetEvents = run.draw('lost').shuffle(run.events.filter((event) => pick(event, run)));
+    for (const targetEvent of targetEvents.slice(0, MILESTONES_TRIED)) {
+      const target = milestone(run, targetEvent);
+      const sends = sendsBefore(run, targetEvent).filter(
         (send) => run.arrival(send) !== undefined && messages(send, run),
       );
       const outcomes: { send: RunEvent; counterpart: RunEvent | undefined; text: string }[] = [];
       for (const send of sends.slice(-MESSAGES_TRIED)) {
         const other = await run.rerun({ drop: [send.facts.message ?? 0] });
         const counterpart = target.find(other);
-        outcomes.push({ send, counterpart, text: describeOutcome(end, other, counterpart) });
+        outcomes.push({
+          send,
+          counterpart,
+          text: describeOutcome(targetEvent, other, counterpart),
+        });
       }
-      const [chosen] = outcomes.filter(({ text }) => text !== describeUnchanged(end));
+      const [chosen] = outcomes.filter(({ text }) => text !== describeUnchanged(targetEvent));
       if (chosen === undefined) continue;
       // A wrong option that is nearly correct would be unfair.
       const distinctOutcomes = [chosen];
@@ -62,12 +66,17 @@ export function whatIfLost(options: WhatIfOptions = {}): QuestionMaker {
           )
         )
           distinctOutcomes.push(other);
-      const kinds = distinctOutcomes.map(({ text }) => text);
-      const wrong = [describeUnchanged(end), ...kinds, NEVER, describeTimeout(end, chosen.send)];
+      const outcomeTexts = distinctOutcomes.map(({ text }) => text);
+      const wrong = [
+        describeUnchanged(targetEvent),
+        ...outcomeTexts,
+        NEVER,
+        describeTimeout(targetEvent, chosen.send),
+      ];
       return {
-        text: `${citeEvent(chosen.send)}: ${formatBody(chosen.send)}. If the network had lost it, when would "${describeEvent(end)}" have come?`,
+        text: `${citeEvent(chosen.send)}: ${formatBody(chosen.send)}. If the network had lost it, when would "${describeEvent(targetEvent)}" have come?`,
         fact: `Run again without #${chosen.send.number}: ${chosen.text}.`,
-        about: [chosen.send, end],
+        about: [chosen.send, targetEvent],
         answer: { choice: chosen.text, wrong },
       };
     }
@@ -81,23 +90,24 @@ const areDistinguishable = (a: RunEvent | undefined, b: RunEvent | undefined) =>
 const OUTCOME_GAP_MS = 20;
 
 /** All sends that happened before an event. */
-function sendsBefore(run: RunRecord, end: RunEvent): RunEvent[] {
-  return run.all('send').filter((send) => run.order(send, end) === 'before');
+function sendsBefore(run: RunRecord, targetEvent: RunEvent): RunEvent[] {
+  return run.all('send').filter((send) => run.order(send, targetEvent) === 'before');
 }
 
 const NEVER = 'not at all in this run';
-const describeUnchanged = (end: RunEvent) =>
-  `as it did, at ${seconds(end.atMs)}: the other messages were enough`;
+const describeUnchanged = (targetEvent: RunEvent) =>
+  `as it did, at ${seconds(targetEvent.atMs)}: the other messages were enough`;
 const describeTimeout = ({ atMs }: RunEvent, { facts: { wire } }: RunEvent) =>
   `at ${seconds(atMs + 1000)}, set off by this: ${wire?.method} to ${wire?.kind === 'reply' ? wire.from : wire?.to} times out`;
 
 function describeOutcome(
-  end: RunEvent,
+  targetEvent: RunEvent,
   other: RunRecord,
   counterpart: RunEvent | undefined,
 ): string {
   if (counterpart === undefined) return NEVER;
-  if (Math.abs(counterpart.atMs - end.atMs) < UNCHANGED_WITHIN_MS) return describeUnchanged(end);
+  if (Math.abs(counterpart.atMs - targetEvent.atMs) < UNCHANGED_WITHIN_MS)
+    return describeUnchanged(targetEvent);
   const root = causalChainOf(other, counterpart)[0] as RunEvent;
   return `at ${seconds(counterpart.atMs)}, set off by this: ${describeEvent(root)} at ${seconds(root.atMs)}`;
 }
@@ -183,12 +193,14 @@ export function whatIfCrashed(
 ): QuestionMaker {
   const { pick = (e) => e.kind === 'emit', leadMs = 2 } = options;
   return question('crashed', async (run) => {
-    const ends = run.draw('crashed').shuffle(run.events.filter((event) => pick(event, run)));
-    for (const end of ends.slice(0, MILESTONES_TRIED)) {
-      const target = milestone(run, end);
-      const begin = causalChainOf(run, end)[0] as RunEvent;
-      const atMs = Math.max(0, begin.atMs - leadMs);
-      const others = run.nodes.filter((node) => node !== end.node);
+    const targetEvents = run
+      .draw('crashed')
+      .shuffle(run.events.filter((event) => pick(event, run)));
+    for (const targetEvent of targetEvents.slice(0, MILESTONES_TRIED)) {
+      const target = milestone(run, targetEvent);
+      const chainStart = causalChainOf(run, targetEvent)[0] as RunEvent;
+      const atMs = Math.max(0, chainStart.atMs - leadMs);
+      const others = run.nodes.filter((node) => node !== targetEvent.node);
       const needed: string[] = [];
       for (const node of others) {
         const rerun = await run.rerun({
@@ -203,9 +215,9 @@ export function whatIfCrashed(
         .map(describeNodes)
         .filter((text) => text !== describeNodes(needed));
       return {
-        text: `Suppose that one more node had crashed at ${seconds(atMs)} and stayed down. With which one down would "${describeEvent(end)}" (${seconds(end.atMs)}) never have come?`,
+        text: `Suppose that one more node had crashed at ${seconds(atMs)} and stayed down. With which one down would "${describeEvent(targetEvent)}" (${seconds(targetEvent.atMs)}) never have come?`,
         fact: `Run again with each of them down: only without ${describeNodes(needed)} does it never come.`,
-        about: [begin, end],
+        about: [chainStart, targetEvent],
         answer: { choice: describeNodes(needed), wrong },
       };
     }
@@ -252,8 +264,9 @@ export const growsUpTo = (factor: number) => (before: number, after: number) =>
 /** Asks the student to predict a measurement after a what-if change. */
 export function predict({ id, within = 0.15, ...metric }: Metric): QuestionMaker {
   const toleranceOf = (value: number) => Math.max(value < 10 ? 0 : 1, Math.round(value * within));
-  const moves = (before: number, after: number) => Math.abs(after - before) > toleranceOf(after);
-  const { holds = moves, because, unit } = metric;
+  const changesNoticeably = (before: number, after: number) =>
+    Math.abs(after - before) > toleranceOf(after);
+  const { holds = changesNoticeably, because, unit } = metric;
   return question(id, async (run) => {
     const changed = metric.of(await run.rerun(metric.change));
     const pairs = metric.of(run).flatMap(({ value, about }, i) => {

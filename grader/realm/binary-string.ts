@@ -35,7 +35,7 @@ export function toBinary(text: string): string {
   return result;
 }
 
-/** Broken sequences, such as a torn write leaves, become U+FFFD. */
+/** Decodes UTF-8. Invalid sequences, such as those left by a torn write, become U+FFFD. */
 export function fromBinary(binary: string): string {
   if (isAscii(binary)) return binary;
   let result = '';
@@ -46,9 +46,9 @@ export function fromBinary(binary: string): string {
       result += String.fromCharCode(first);
       continue;
     }
-    const more = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : first >= 0xc2 ? 1 : 0;
-    let code = more === 0 ? -1 : first & (0x3f >> more);
-    for (let k = 0; k < more; k++) {
+    const continuationBytes = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : first >= 0xc2 ? 1 : 0;
+    let code = continuationBytes === 0 ? -1 : first & (0x3f >> continuationBytes);
+    for (let k = 0; k < continuationBytes; k++) {
       const next = binary.charCodeAt(i);
       if (!(next >= 0x80 && next < 0xc0)) {
         code = -1;

@@ -43,7 +43,7 @@ export function install(
     setTimer: host.setTimer,
     clearTimer: host.clearTimer,
     log: host.log,
-    guarded: (activity, run) => runGuarded(host, activity, run),
+    runGuarded: (activity, run) => runGuarded(host, activity, run),
     random: () => nextRandom(nodes.current),
   });
   const nodes = new Incarnations(timers);
@@ -136,7 +136,7 @@ function startNode(host: HostFunctions, incarnation: Incarnation, setup: NodeSet
 /** Evaluates the submission's modules and constructs the node. Returns an error message, or ''. */
 function constructNode(incarnation: Incarnation, { modules, context, methods }: NodeSetup): string {
   let exported = defaultExportOf(modules);
-  incarnation.isOneProgram = typeof exported === 'function';
+  incarnation.allNodesShareClass = typeof exported === 'function';
   if (typeof exported === 'object' && exported !== null) {
     exported = (exported as Record<string, unknown>)[kindOf(context.id)];
   }

@@ -2,18 +2,28 @@
 import { DiskError, type DiskErrorCode } from '../node.ts';
 import { binaryToBytes, bytesToBinary, fromBinary, toBinary } from './binary-string.ts';
 
-export interface PendingDisk {
+export interface PendingDiskOperation {
   readonly file: string;
   resolve(data: string | undefined): void;
   reject(error: unknown): void;
 }
 
 /** Passes an operation to the host. Data travels as a binary string, one character per byte. */
-type Begin = (pending: PendingDisk, kind: string, data: string, size: number) => void;
+type BeginOperation = (
+  pending: PendingDiskOperation,
+  kind: string,
+  data: string,
+  size: number,
+) => void;
 
 /** Creates the disk API. `begin` must store the pending operation for {@link settleDisk}. */
-export function createDisk(begin: Begin) {
-  function operate(kind: string, file: unknown, data = '', size = 0): Promise<string | undefined> {
+export function createDisk(begin: BeginOperation) {
+  function startOperation(
+    kind: string,
+    file: unknown,
+    data = '',
+    size = 0,
+  ): Promise<string | undefined> {
     if (typeof file !== 'string' || file === '') {
       throw new TypeError(`disk.${kind}: the file name must be a string that is not empty`);
     }
@@ -22,22 +32,28 @@ export function createDisk(begin: Begin) {
 
   return Object.freeze({
     read: (file: string) =>
-      operate('read', file).then((data) => (data === undefined ? undefined : fromBinary(data))),
+      startOperation('read', file).then((data) =>
+        data === undefined ? undefined : fromBinary(data),
+      ),
     readBytes: (file: string) =>
-      operate('read', file).then((data) => (data === undefined ? undefined : binaryToBytes(data))),
-    write: (file: string, data: unknown) => operate('write', file, encodeData('write', data)),
-    append: (file: string, data: unknown) => operate('append', file, encodeData('append', data)),
-    fsync: (file: string) => operate('fsync', file),
-    fsyncDirectory: () => operate('fsyncDirectory', '.'),
-    rename: (from: string, to: string) => operate('rename', from, String(to)),
+      startOperation('read', file).then((data) =>
+        data === undefined ? undefined : binaryToBytes(data),
+      ),
+    write: (file: string, data: unknown) =>
+      startOperation('write', file, encodeData('write', data)),
+    append: (file: string, data: unknown) =>
+      startOperation('append', file, encodeData('append', data)),
+    fsync: (file: string) => startOperation('fsync', file),
+    fsyncDirectory: () => startOperation('fsyncDirectory', '.'),
+    rename: (from: string, to: string) => startOperation('rename', from, String(to)),
     truncate: (file: string, sizeBytes: number) => {
       if (!Number.isInteger(sizeBytes) || sizeBytes < 0) {
         throw new TypeError(`disk.truncate: ${String(sizeBytes)} is not a size in bytes`);
       }
-      return operate('truncate', file, '', sizeBytes);
+      return startOperation('truncate', file, '', sizeBytes);
     },
-    remove: (file: string) => operate('remove', file),
-    list: () => operate('list', '.').then((names) => (names ? names.split('\n') : [])),
+    remove: (file: string) => startOperation('remove', file),
+    list: () => startOperation('list', '.').then((names) => (names ? names.split('\n') : [])),
   });
 }
 
@@ -50,7 +66,11 @@ function encodeData(kind: string, data: unknown): string {
 }
 
 /** Completes an operation. `error` is '' on success. */
-export function settleDisk(pending: PendingDisk, error: string, data: string | undefined): void {
+export function settleDisk(
+  pending: PendingDiskOperation,
+  error: string,
+  data: string | undefined,
+): void {
   const { file, resolve, reject } = pending;
   if (error === '') resolve(data);
   else reject(new DiskError(error as DiskErrorCode, file, messageOf(error, file)));

@@ -64,7 +64,7 @@ export function createMethodCalls(
     return (node[method] as (...args: unknown[]) => unknown).apply(node, JSON.parse(argsJson));
   }
 
-  function answer(method: string, token: number, value: unknown): void {
+  function completeRequest(method: string, token: number, value: unknown): void {
     const plain = copy(value);
     if (meter.sizeBytes !== -1) host.answer(token, true, plain, '');
     else {
@@ -86,7 +86,7 @@ export function createMethodCalls(
     request(method, argsJson, token) {
       try {
         PromiseResolve(callMethod(method, argsJson)).then(
-          (value) => answer(method, token, value),
+          (value) => completeRequest(method, token, value),
           (error: unknown) => host.answer(token, false, describeThrown(error), stackOf(error)),
         );
       } catch (error) {

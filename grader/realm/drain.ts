@@ -34,7 +34,7 @@ function drainByScript(context: vm.Context): Drain {
 
 const drainByPublicApi = (context: vm.Context) => () => EMPTY_SCRIPT.runInContext(context);
 
-function works(strategy: typeof drainByModule): boolean {
+function canDrain(strategy: typeof drainByModule): boolean {
   try {
     const context = vm.createContext({}, { microtaskMode: 'afterEvaluate' });
     const drain = strategy(context);
@@ -50,10 +50,10 @@ function works(strategy: typeof drainByModule): boolean {
   }
 }
 
-let fastest: typeof drainByModule | undefined;
+let fastestStrategy: typeof drainByModule | undefined;
 
 /** Returns the fastest working drain for a context with `microtaskMode: 'afterEvaluate'`. */
 export function drainOf(context: vm.Context): Drain {
-  fastest ??= [drainByModule, drainByScript].find(works) ?? drainByPublicApi;
-  return fastest(context) as Drain;
+  fastestStrategy ??= [drainByModule, drainByScript].find(canDrain) ?? drainByPublicApi;
+  return fastestStrategy(context) as Drain;
 }

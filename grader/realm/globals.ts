@@ -12,7 +12,7 @@ export interface GlobalsHost {
   clearTimer(id: number): void;
   log(text: string): void;
   random(): number;
-  guarded(activity: string, run: () => unknown): void;
+  runGuarded(activity: string, run: () => unknown): void;
 }
 
 export interface Timers {
@@ -93,7 +93,7 @@ export function installGlobals(host: GlobalsHost): Timers {
     if (timers.waiting.take(id)) host.clearTimer(id);
   }
 
-  /** As in Node: anything that is not a number in 1 … 2^31-1 counts as 1. */
+  /** Normalizes a delay as Node does: anything but a number in 1 … 2^31-1 becomes 1. */
   function delayOf(delay: unknown): number {
     const ms = Number(delay);
     return ms >= 1 && ms <= DELAY_MS_MAX ? ms : 1;
@@ -124,7 +124,7 @@ export function installGlobals(host: GlobalsHost): Timers {
     clearInterval: clear,
     clearImmediate: clear,
     queueMicrotask(callback: () => unknown) {
-      Promise.resolve().then(() => host.guarded('a microtask', callback));
+      Promise.resolve().then(() => host.runGuarded('a microtask', callback));
     },
     performance: Object.freeze({ now: () => host.monotonicMs() }),
     console: Object.freeze({ log, info: log, debug: log, warn: log, error: log, trace: log }),
@@ -154,11 +154,11 @@ export function installGlobals(host: GlobalsHost): Timers {
         timers.waiting.add(id, timer);
         host.setTimer(id, timer.delayMs);
       }
-      host.guarded('a timer', timer.run);
+      host.runGuarded('a timer', timer.run);
     },
     createSet: createTimerSet,
-    use(own) {
-      timers = own;
+    use(timerSet) {
+      timers = timerSet;
     },
     log,
     globals: Object.keys(globals),
@@ -186,21 +186,21 @@ function virtualMath(host: GlobalsHost): unknown {
 
 /** A `Date` that reads the node's wall clock; everything else is the built-in. */
 function virtualDate(host: GlobalsHost): unknown {
-  const Builtin = Date;
+  const BuiltinDate = Date;
   function VirtualDate(this: unknown, ...args: unknown[]): unknown {
-    if (new.target === undefined) return new Builtin(host.wallMs()).toString();
+    if (new.target === undefined) return new BuiltinDate(host.wallMs()).toString();
     return Reflect.construct(
-      Builtin,
+      BuiltinDate,
       args.length === 0 ? [Math.floor(host.wallMs())] : args,
       new.target,
     );
   }
-  VirtualDate.prototype = Builtin.prototype;
+  VirtualDate.prototype = BuiltinDate.prototype;
   VirtualDate.now = () => Math.floor(host.wallMs());
-  VirtualDate.parse = Builtin.parse;
-  VirtualDate.UTC = Builtin.UTC;
+  VirtualDate.parse = BuiltinDate.parse;
+  VirtualDate.UTC = BuiltinDate.UTC;
   Object.defineProperty(VirtualDate, 'name', { value: 'Date' });
-  Builtin.prototype.constructor = VirtualDate as unknown as DateConstructor;
+  BuiltinDate.prototype.constructor = VirtualDate as unknown as DateConstructor;
   return VirtualDate;
 }
 
@@ -313,9 +313,9 @@ function allowOverrides(): void {
       if (value === undefined || writable !== true) continue;
       Object.defineProperty(holder, name, {
         get: () => value,
-        set(this: object, own: unknown) {
+        set(this: object, ownValue: unknown) {
           Object.defineProperty(this, name, {
-            value: own,
+            value: ownValue,
             writable: true,
             enumerable: true,
             configurable: true,
@@ -341,7 +341,7 @@ function hiddenIntrinsics(): unknown[] {
     /x/g[Symbol.matchAll]('x'),
     Uint8Array,
   ];
-  // Since Node 22.
+  // The `Iterator` global exists only since Node 22.
   const { Iterator } = globalThis as {
     Iterator?: { from(it: object): { map(f: object): object } };
   };

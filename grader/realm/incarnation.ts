@@ -1,8 +1,8 @@
 /** The state that a realm holds for each of its nodes. This file runs inside the realm. */
 import type { NodeId } from '../node.ts';
-import { bareArray, PendingMap } from '../sim/pending-map.ts';
+import { createNullPrototypeArray, PendingMap } from '../sim/pending-map.ts';
 import { mix } from '../sim/prng.ts';
-import type { PendingDisk } from './disk.ts';
+import type { PendingDiskOperation } from './disk.ts';
 import type { TimerSet, Timers } from './globals.ts';
 import type { ModuleLoader } from './modules.ts';
 
@@ -19,7 +19,7 @@ export type Handler = (args: unknown, from: NodeId) => unknown;
 export interface Incarnation {
   readonly calls: PendingMap<PendingCall>;
   readonly handlers: Map<string, Handler>;
-  readonly diskOperations: PendingMap<PendingDisk>;
+  readonly diskOperations: PendingMap<PendingDiskOperation>;
   readonly work: PendingMap<() => void>;
   readonly timers: TimerSet;
   nextId: number;
@@ -33,7 +33,7 @@ export interface Incarnation {
   /** The names and values from which `lastState` was copied, alternating. */
   readonly lastStateEntries: unknown[];
   /** All nodes run the same class, so a method that this node does not serve is served by none. */
-  isOneProgram: boolean;
+  allNodesShareClass: boolean;
 }
 
 /**
@@ -79,10 +79,10 @@ export class Incarnations {
       nextId: firstId,
       node: {},
       randomState: randomSeed,
-      variables: bareArray(0),
+      variables: createNullPrototypeArray(0),
       lastState: undefined,
-      lastStateEntries: bareArray(0),
-      isOneProgram: true,
+      lastStateEntries: createNullPrototypeArray(0),
+      allNodesShareClass: true,
     };
     this.#bySlot[this.#slot] = incarnation;
     this.#timers.use(incarnation.timers);

@@ -8,7 +8,7 @@
 
 import { FrameChannel } from './frame-channel.ts';
 import type { HostFunctions } from './protocol.ts';
-import { Realm, RealmSource, type Tenant } from './realm.ts';
+import { type HostedNode, Realm, RealmSource } from './realm.ts';
 
 type Clocks = readonly [wallMs: number, monotonicMs: number];
 type Call = readonly [name: string, args: readonly unknown[], clocks: Clocks, slot: number];
@@ -29,18 +29,18 @@ function callSimulation(name: string, args: readonly unknown[]): string {
     const frame = channel.receive();
     if (!Array.isArray(frame)) return String((frame as { answer: unknown }).answer);
     // The grader is inspecting a state while this node is in the middle of an event.
-    const [called, calledArgs, , slot] = frame as unknown as Call;
-    const previous = realm.attach(tenantAt(slot));
-    channel.send({ effects: [], value: perform(called, calledArgs) });
+    const [calledName, calledArgs, , slot] = frame as unknown as Call;
+    const previous = realm.attach(hostedNodeAt(slot));
+    channel.send({ effects: [], value: perform(calledName, calledArgs) });
     if (previous !== undefined) realm.attach(previous);
   }
 }
 
 const [bootCode, code] = channel.receive() as [string, string];
 const realm = new Realm(new RealmSource({ bootCode, code }), 'node');
-const copyOrMark = (value: unknown) => {
+const copyOrNotPlainMarker = (value: unknown) => {
   const copied = realm.api.copy(value);
-  // Substitute a function, which the channel encodes as "not plain data".
+  // Any function serves as the marker, because the channel encodes it as "not plain data".
   return realm.api.meter.sizeBytes === -1 ? bufferEffect : copied;
 };
 const host: HostFunctions = {
@@ -49,8 +49,8 @@ const host: HostFunctions = {
   setTimer: bufferEffect('setTimer'),
   clearTimer: bufferEffect('clearTimer'),
   send: (peer, method, args, callId, timeoutMs) =>
-    callSimulation('send', [peer, method, copyOrMark(args), callId, timeoutMs]),
-  reply: (token, value) => callSimulation('reply', [token, copyOrMark(value)]),
+    callSimulation('send', [peer, method, copyOrNotPlainMarker(args), callId, timeoutMs]),
+  reply: (token, value) => callSimulation('reply', [token, copyOrNotPlainMarker(value)]),
   useDisk: bufferEffect('useDisk'),
   work: bufferEffect('work'),
   emit: bufferEffect('emit'),
@@ -60,11 +60,11 @@ const host: HostFunctions = {
 };
 
 /** The nodes of this process: one, or all nodes of a large cluster. */
-const tenants = new Map<number, Tenant>();
-function tenantAt(slot: number): Tenant {
-  const tenant = tenants.get(slot) ?? { host, slot };
-  tenants.set(slot, tenant);
-  return tenant;
+const hostedNodes = new Map<number, HostedNode>();
+function hostedNodeAt(slot: number): HostedNode {
+  const node = hostedNodes.get(slot) ?? { host, slot };
+  hostedNodes.set(slot, node);
+  return node;
 }
 
 function perform(name: string, args: readonly unknown[]): unknown {
@@ -82,9 +82,9 @@ process.on('unhandledRejection', (reason) => {
 /** Node reports rejections only between turns of its event loop. */
 async function takeUnhandledRejection(): Promise<unknown> {
   await new Promise((resolve) => setImmediate(resolve));
-  const described = isRejected ? JSON.parse(realm.api.describe(rejection)) : undefined;
+  const description = isRejected ? JSON.parse(realm.api.describe(rejection)) : undefined;
   isRejected = false;
-  return described;
+  return description;
 }
 
 channel.send('ready');
@@ -95,7 +95,7 @@ for (;;) {
     continue;
   }
   clocks = now;
-  realm.attach(tenantAt(slot));
+  realm.attach(hostedNodeAt(slot));
   const value = perform(name, args);
   realm.drain();
   channel.send({ effects, value });

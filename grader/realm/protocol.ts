@@ -15,7 +15,7 @@ export interface HostFunctions {
   /** Returns an error message, or '' on success. */
   reply(token: number, value: unknown): string;
   useDisk(operation: number, kind: string, file: string, data: string, size: number): void;
-  /** Keeps a CPU of the node busy; `workDone` follows. */
+  /** Occupies a CPU of the node for `costMs`. The host then calls `workDone`. */
   work(operation: number, costMs: number): void;
   emit(name: string, value: unknown): void;
   /**

@@ -141,9 +141,9 @@ test('the same seed gives the same trace hash, in used realms and in new ones', 
   const first = await hash(1);
   expect(await hash(2)).not.toBe(first);
   expect(await hash(1)).toBe(first);
-  const twin = session.twin();
-  expect((await twin.run(scenario, 1)).result.traceHash).toBe(first);
-  twin.close();
+  const freshSession = session.openFreshSession();
+  expect((await freshSession.run(scenario, 1)).result.traceHash).toBe(first);
+  freshSession.close();
   session.close();
 });
 

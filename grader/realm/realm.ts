@@ -39,7 +39,7 @@ export class RealmSource {
 }
 
 /** One node of one run, as its realm sees it. */
-export interface Tenant {
+export interface HostedNode {
   readonly host: HostFunctions;
   /** The node's index in the realm, which is the same in all runs. */
   readonly slot: number;
@@ -50,9 +50,9 @@ export interface NodeRealm {
   readonly api: RealmApi;
   /**
    * Selects the node to which later calls apply, and the host that serves it. Nodes may share a
-   * realm, so call this before running any code of a node. Returns the previous tenant.
+   * realm, so call this before running any code of a node. Returns the previously attached node.
    */
-  attach(tenant: Tenant): Tenant | undefined;
+  attach(node: HostedNode): HostedNode | undefined;
   /** Runs the microtasks of the realm until there are none. */
   drain(): void;
 }
@@ -60,7 +60,7 @@ export interface NodeRealm {
 export class Realm implements NodeRealm {
   readonly api: RealmApi;
   readonly drain: () => void;
-  #tenant: Tenant | undefined;
+  #currentNode: HostedNode | undefined;
 
   constructor(source: RealmSource, name: string) {
     // A "vanilla" global: no interceptors, so globals are as fast as anywhere, and can be frozen.
@@ -72,20 +72,24 @@ export class Realm implements NodeRealm {
     this.drain = drainOf(context);
     const installRealm = source.boot.runInContext(context) as typeof install;
     const factory = source.submission.runInContext(context);
-    this.api = installRealm(this.#forwarder(), factory, source.sharedCode?.runInContext(context));
+    this.api = installRealm(
+      this.#createForwardingHost(),
+      factory,
+      source.sharedCode?.runInContext(context),
+    );
   }
 
-  attach(tenant: Tenant): Tenant | undefined {
-    const previous = this.#tenant;
-    if (previous === tenant) return previous;
-    this.#tenant = tenant;
-    this.api.select(tenant.slot);
+  attach(node: HostedNode): HostedNode | undefined {
+    const previous = this.#currentNode;
+    if (previous === node) return previous;
+    this.#currentNode = node;
+    this.api.select(node.slot);
     return previous;
   }
 
-  /** The realm is installed once; its host changes with each run. */
-  #forwarder(): HostFunctions {
-    const host = () => (this.#tenant as Tenant).host;
+  /** Forwards each call to the current node's host, because a realm is installed only once. */
+  #createForwardingHost(): HostFunctions {
+    const host = () => (this.#currentNode as HostedNode).host;
     return {
       wallMs: () => host().wallMs(),
       monotonicMs: () => host().monotonicMs(),

@@ -56,9 +56,9 @@ export class LocalRealms implements Realms {
     await new Promise((resolve) => setImmediate(resolve));
     if (this.#rejections.length === 0) return undefined;
     const [reason] = this.#rejections;
-    const all = this.#realms.map((realm) => describe(realm, reason));
-    const slot = all.findIndex(({ own }) => own);
-    const found = slot < 0 ? all.at(-1) : all[slot];
+    const descriptions = this.#realms.map((realm) => describe(realm, reason));
+    const slot = descriptions.findIndex(({ own }) => own);
+    const found = slot < 0 ? descriptions.at(-1) : descriptions[slot];
     return found && { ...found, slot: slot < 0 || this.#isShared ? undefined : slot };
   }
 

@@ -7,14 +7,14 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { closeSync, constants, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { sealedOptions } from '../os/isolation.ts';
+import { sandboxOptions } from '../os/isolation.ts';
 import { dieWithParentPrefix } from '../os/orphans.ts';
 import { NODE_MAIN_FILE } from '../os/paths.ts';
 import { copy, meter } from './copy.ts';
 import { DisconnectedError, FrameChannel } from './frame-channel.ts';
 import { NodeProcessError } from './node-process-error.ts';
 import type { HostFunctions, RealmApi } from './protocol.ts';
-import type { NodeRealm, Tenant } from './realm.ts';
+import type { HostedNode, NodeRealm } from './realm.ts';
 import type { Watchdog } from './watchdog.ts';
 
 /** User and group "nobody". */
@@ -29,7 +29,7 @@ const DROP_PRIVILEGES_COMMANDS = [
   ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups', '--no-new-privs', '--'],
 ];
 
-const works = ([command = '', ...args]: readonly string[]) =>
+const canRunCommand = ([command = '', ...args]: readonly string[]) =>
   spawnSync(command, [...args, 'true'], { stdio: 'ignore' }).status === 0;
 
 interface SandboxCommands {
@@ -44,8 +44,8 @@ let probedCommands: SandboxCommands | undefined;
 /** Probes, once, which kinds of isolation this machine allows. */
 function sandboxCommands(): SandboxCommands {
   probedCommands ??= {
-    network: NETWORK_NAMESPACE_COMMANDS.find(works),
-    user: isRoot() ? DROP_PRIVILEGES_COMMANDS.find(works) : undefined,
+    network: NETWORK_NAMESPACE_COMMANDS.find(canRunCommand),
+    user: isRoot() ? DROP_PRIVILEGES_COMMANDS.find(canRunCommand) : undefined,
   };
   return probedCommands;
 }
@@ -74,7 +74,7 @@ export class RemoteRealm implements NodeRealm {
   readonly #channel: FrameChannel;
   readonly #watchdog: Watchdog;
   readonly #fds: readonly number[];
-  #tenant: Tenant | undefined;
+  #currentNode: HostedNode | undefined;
 
   constructor(code: NodeCode, watchdog: Watchdog) {
     this.#watchdog = watchdog;
@@ -83,7 +83,7 @@ export class RemoteRealm implements NodeRealm {
     this.#channel = wire;
     this.#fds = fds;
     this.#channel.send([code.bootCode, code.code]);
-    this.#guarded(() => this.#channel.receive());
+    this.#withWatchdog(() => this.#channel.receive());
     const call =
       (name: string) =>
       (...args: readonly unknown[]) =>
@@ -108,9 +108,9 @@ export class RemoteRealm implements NodeRealm {
     };
   }
 
-  attach(tenant: Tenant): Tenant | undefined {
-    const previous = this.#tenant;
-    this.#tenant = tenant;
+  attach(node: HostedNode): HostedNode | undefined {
+    const previous = this.#currentNode;
+    this.#currentNode = node;
     return previous;
   }
 
@@ -131,18 +131,20 @@ export class RemoteRealm implements NodeRealm {
   }
 
   #call(name: string, args: readonly unknown[]): unknown {
-    const { host, slot = 0 } = this.#tenant ?? {};
+    const { host, slot = 0 } = this.#currentNode ?? {};
     const clocks = host === undefined ? [0, 0] : [host.wallMs(), host.monotonicMs()];
-    return this.#guarded(() => {
+    return this.#withWatchdog(() => {
       this.#channel.send([name, args, clocks, slot]);
       for (;;) {
-        const answer = this.#channel.receive() as Answer;
+        const answer = this.#channel.receive() as ResponseFrame;
         for (const entry of listOf(answer?.effects)) {
           const [effect, values] = listOf(entry);
-          this.#perform(host as HostFunctions, effect, listOf(values));
+          this.#performEffect(host as HostFunctions, effect, listOf(values));
         }
         if (answer.ask === undefined) return answer.value;
-        this.#channel.send({ answer: this.#answer(host as HostFunctions, listOf(answer.ask)) });
+        this.#channel.send({
+          answer: this.#serveRequest(host as HostFunctions, listOf(answer.ask)),
+        });
       }
     });
   }
@@ -150,7 +152,7 @@ export class RemoteRealm implements NodeRealm {
   /**
    * Performs an effect of the node. The other side is untrusted, so only these effects are allowed.
    */
-  #perform(host: HostFunctions, effect: unknown, values: readonly unknown[]): void {
+  #performEffect(host: HostFunctions, effect: unknown, values: readonly unknown[]): void {
     const [a, b, c, d, e] = values;
     if (effect === 'setTimer') host.setTimer(checkedNumber(a), checkedNumber(b));
     else if (effect === 'clearTimer') host.clearTimer(checkedNumber(a));
@@ -170,7 +172,7 @@ export class RemoteRealm implements NodeRealm {
     }
   }
 
-  #answer(host: HostFunctions, [name, values]: readonly unknown[]): string {
+  #serveRequest(host: HostFunctions, [name, values]: readonly unknown[]): string {
     const [a, b, c, d, e] = listOf(values);
     if (name === 'send')
       return host.send(String(a), String(b), c, checkedNumber(d), checkedNumber(e));
@@ -179,7 +181,7 @@ export class RemoteRealm implements NodeRealm {
   }
 
   /** Runs a call under the watchdog, which kills the process if it does not return. */
-  #guarded<T>(run: () => T): T {
+  #withWatchdog<T>(run: () => T): T {
     this.#watchdog.begin(this.#child.pid ?? 0);
     try {
       return run();
@@ -195,7 +197,7 @@ export class RemoteRealm implements NodeRealm {
   }
 }
 
-interface Answer {
+interface ResponseFrame {
   readonly effects: unknown;
   readonly ask?: unknown;
   readonly value?: unknown;
@@ -220,9 +222,9 @@ function startNodeProcess(program = readFileSync(NODE_MAIN_FILE, 'utf8')) {
   const parentFds = [openSync(from, constants.O_RDONLY), openSync(to, constants.O_WRONLY)] as const;
   const childFds = [openSync(to, constants.O_RDONLY), openSync(from, constants.O_WRONLY)] as const;
   rmSync(folder, { recursive: true });
-  const node = [process.execPath, ...sealedOptions(), '--input-type=module', '--eval', program];
+  const node = [process.execPath, ...sandboxOptions(), '--input-type=module', '--eval', program];
   const { network = [], user = [] } = sandboxCommands();
-  // `diesWithParent` comes last, because changing the user would undo it.
+  // `dieWithParentPrefix` comes last, because changing the user would undo its effect.
   const [command = '', ...args] = [...network, ...user, ...dieWithParentPrefix(), ...node];
   const child = spawn(command, args, {
     cwd: '/',

@@ -17,8 +17,8 @@ export class RpcTimeoutError {
     this.method = method;
   }
 
-  // On a real error these are not enumerable. Defining them per instance costs as much as a
-  // message.
+  // `message` and `stack` are accessors, because they must not be enumerable, and defining them on
+  // each instance would cost as much as sending a message.
 
   get message(): string {
     return `no reply from ${this.peer} to ${this.method} in time; the outcome is unknown`;

@@ -25,10 +25,10 @@ export function createServices(host: HostFunctions, current: () => Incarnation) 
     if (typeof timeoutMs !== 'number' || !(timeoutMs > 0)) {
       throw new TypeError(`call: timeoutMs must be a number above 0, not ${String(timeoutMs)}`);
     }
-    if (current().isOneProgram && !current().handlers.has(method)) {
-      const known = [...current().handlers.keys()].join(', ') || 'none';
+    if (current().allNodesShareClass && !current().handlers.has(method)) {
+      const registered = [...current().handlers.keys()].join(', ') || 'none';
       throw new TypeError(
-        `call: no handler is registered for "${String(method)}" (registered: ${known}); call serve first`,
+        `call: no handler is registered for "${String(method)}" (registered: ${registered}); call serve first`,
       );
     }
     const id = current().nextId++;

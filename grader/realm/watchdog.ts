@@ -12,11 +12,11 @@ export interface WatchdogLimits {
 }
 
 /** Indexes into the shared memory. */
-const CALL = 0;
-const PID = 1;
-const REASON = 2;
-const HANGS = 1;
-const MEMORY = 2;
+const CALL_COUNTER_INDEX = 0;
+const PID_INDEX = 1;
+const REASON_INDEX = 2;
+const REASON_HANG = 1;
+const REASON_MEMORY = 2;
 /** The limit in real time, as a multiple of `callMs`, for a process that gets or uses no CPU. */
 const REAL_TIME_FACTOR = 20;
 
@@ -37,17 +37,17 @@ const cpuMs = (pid) => {
 };
 let last = 0, since = 0, sinceReal = 0;
 for (;;) {
-  Atomics.wait(shared, ${REASON} + 1, 0, 50);
-  const call = Atomics.load(shared, ${CALL});
-  const pid = Atomics.load(shared, ${PID});
+  Atomics.wait(shared, ${REASON_INDEX} + 1, 0, 50);
+  const call = Atomics.load(shared, ${CALL_COUNTER_INDEX});
+  const pid = Atomics.load(shared, ${PID_INDEX});
   // Even: no call is in progress.
   if (call % 2 === 0 || pid === 0) { last = call; continue; }
   if (call !== last) { last = call; since = cpuMs(pid); sinceReal = Date.now(); }
   // A process that waits for ever uses no CPU time at all.
   const hangs = cpuMs(pid) - since > callMs || Date.now() - sinceReal > ${REAL_TIME_FACTOR} * callMs;
-  const reason = hangs ? ${HANGS} : resident(pid) > rssBytes ? ${MEMORY} : 0;
+  const reason = hangs ? ${REASON_HANG} : resident(pid) > rssBytes ? ${REASON_MEMORY} : 0;
   if (reason === 0) continue;
-  Atomics.store(shared, ${REASON}, reason);
+  Atomics.store(shared, ${REASON_INDEX}, reason);
   try { process.kill(-pid, 'SIGKILL'); } catch { try { process.kill(pid, 'SIGKILL'); } catch {} }
   last = call; since = cpuMs(pid); sinceReal = Date.now();
 }`;
@@ -66,21 +66,22 @@ export class Watchdog {
 
   /** Starts supervising a call into the process `pid`. */
   begin(pid: number): void {
-    Atomics.store(this.#shared, PID, pid);
-    Atomics.store(this.#shared, REASON, 0);
-    Atomics.add(this.#shared, CALL, 1);
+    Atomics.store(this.#shared, PID_INDEX, pid);
+    Atomics.store(this.#shared, REASON_INDEX, 0);
+    Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
   }
 
   end(): void {
-    Atomics.add(this.#shared, CALL, 1);
+    Atomics.add(this.#shared, CALL_COUNTER_INDEX, 1);
   }
 
   /** The reason why the watchdog killed the process during the current call, if it did. */
   reason(): NodeProcessError | undefined {
     const { callMs, rssBytes } = this.#limits;
-    const reason = Atomics.load(this.#shared, REASON);
-    if (reason === HANGS) return new NodeProcessError('hangs', `no return within ${callMs} ms`);
-    if (reason !== MEMORY) return undefined;
+    const reason = Atomics.load(this.#shared, REASON_INDEX);
+    if (reason === REASON_HANG)
+      return new NodeProcessError('hangs', `no return within ${callMs} ms`);
+    if (reason !== REASON_MEMORY) return undefined;
     return new NodeProcessError('memory', `more than ${rssBytes / 1024 / 1024} MB`);
   }
 

@@ -17,7 +17,7 @@ const BARS = '▁▂▃▄▅▆▇█';
 const ZERO = '_';
 const MARKS = 'abcdefghijklmnopqrstuvwxyz';
 
-/** `137`, `0.25`, `12k`. */
+/** Formats a number compactly: `137`, `0.25`, `12k`. */
 function formatNumber(value: number): string {
   if (value >= 10_000) return `${Math.round(value / 1000)}k`;
   return value >= 10 || Number.isInteger(value) ? `${Math.round(value)}` : value.toFixed(2);
@@ -28,8 +28,8 @@ function downsample(values: readonly number[], columns: number): number[] {
   return Array.from({ length: columns }, (_, column) => {
     const from = Math.floor((column * values.length) / columns);
     const to = Math.max(from + 1, Math.floor(((column + 1) * values.length) / columns));
-    const piece = values.slice(from, to);
-    return piece.reduce((sum, value) => sum + value, 0) / Math.max(1, piece.length);
+    const bucket = values.slice(from, to);
+    return bucket.reduce((sum, value) => sum + value, 0) / Math.max(1, bucket.length);
   });
 }
 
@@ -52,27 +52,29 @@ export function chartLines({ everyMs, rows, marks }: Chart, width = WIDTH): stri
     if (other !== undefined) return scaleMaxOf(other);
     return unit === '%' ? 100 : Math.max(...values);
   };
-  const heads = rows.map((row) => {
+  const labels = rows.map((row) => {
     return {
       name: row.name,
       top: `${formatNumber(scaleMaxOf(row))}${row.unit === '' ? '' : ` ${row.unit}`}`,
     };
   });
-  const nameColumns = Math.max(...heads.map(({ name }) => name.length)) + 2;
-  const topColumns = Math.max(...heads.map(({ top }) => top.length)) + 2;
+  const nameColumns = Math.max(...labels.map(({ name }) => name.length)) + 2;
+  const topColumns = Math.max(...labels.map(({ top }) => top.length)) + 2;
   const margin = ' '.repeat(nameColumns + topColumns);
   const columns = Math.min(count, width - margin.length);
   const lines = rows.map((row, i) => {
-    const { name = '', top = '' } = heads[i] ?? {};
+    const { name = '', top = '' } = labels[i] ?? {};
     const max = Math.max(scaleMaxOf(row), Number.MIN_VALUE);
     return `${name.padEnd(nameColumns)}${top.padEnd(topColumns)}${bars(downsample(row.values, columns), max)}`;
   });
   const untilMs = count * everyMs;
-  const named = marks.filter(({ atMs }) => atMs <= untilMs).slice(0, MARKS.length);
-  lines.push(...axis(columns, untilMs, named).map((line) => margin + line));
+  const visibleMarks = marks.filter(({ atMs }) => atMs <= untilMs).slice(0, MARKS.length);
+  lines.push(...axis(columns, untilMs, visibleMarks).map((line) => margin + line));
   return [
     ...lines,
-    ...named.map(({ atMs, text }, i) => `${MARKS[i]}  ${(atMs / 1000).toFixed(1)} s  ${text}`),
+    ...visibleMarks.map(
+      ({ atMs, text }, i) => `${MARKS[i]}  ${(atMs / 1000).toFixed(1)} s  ${text}`,
+    ),
   ].map((line) => (line.length > width ? `${line.slice(0, width - 1)}…` : line));
 }
 
@@ -86,6 +88,6 @@ function axis(columns: number, untilMs: number, marks: Chart['marks']): string[]
     letters = letters.padEnd(column) + MARKS[i];
   }
   if (letters === '') return [times];
-  const isClear = letters.startsWith('    ') && letters.length <= columns - end.length;
-  return isClear ? [`0 s${letters.slice(3)}${times.slice(letters.length)}`] : [letters, times];
+  const fitsOnAxis = letters.startsWith('    ') && letters.length <= columns - end.length;
+  return fitsOnAxis ? [`0 s${letters.slice(3)}${times.slice(letters.length)}`] : [letters, times];
 }

@@ -23,7 +23,7 @@ export function resultWithDetail(result: ScenarioResult, detail: Detail): Scenar
 }
 
 function redact(result: ScenarioResult, detail: Exclude<Detail, 'full'>): ScenarioResult {
-  // Notes and charts are measurements of one seed: they would give it away.
+  // Notes and charts are removed too, because their measurements could reveal the seed.
   const { firstBad, shrunk, notes, chart, ...rest } = result;
   if (firstBad === undefined) return rest;
   const finding = shrunk?.finding ?? firstBad.finding;

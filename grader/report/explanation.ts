@@ -10,21 +10,21 @@ export function explanationLines(
   { questions, runs, problem, writeUp }: Explanation,
   { colours, command }: Style,
 ): string[] {
-  const right = questions.filter(({ verdict }) => verdict === 'right');
-  const first = right.filter(({ tries }) => tries === 1).length;
-  const counted = `${right.length} of ${plural(questions.length, 'question')} right`;
-  const head = `${counted}, ${first} at the first try`;
-  const isAsked = questions.length > 0;
-  const isDone = isAsked && problem === undefined && right.length === questions.length;
+  const correct = questions.filter(({ verdict }) => verdict === 'right');
+  const firstTryCount = correct.filter(({ tries }) => tries === 1).length;
+  const countText = `${correct.length} of ${plural(questions.length, 'question')} right`;
+  const head = `${countText}, ${firstTryCount} at the first try`;
+  const hasQuestions = questions.length > 0;
+  const isDone = hasQuestions && problem === undefined && correct.length === questions.length;
   const mark = isDone ? colours.green('✓') : ' ';
-  const lines = [`${mark} ${'Explained'.padEnd(33)}${isAsked ? head : 'no questions yet'}`];
+  const lines = [`${mark} ${'Explained'.padEnd(33)}${hasQuestions ? head : 'no questions yet'}`];
   if (problem !== undefined) lines.push(`  ${colours.yellow('!')} ${problem}`);
-  const missing = runs.filter(({ verdict }) => verdict !== 'passed');
-  if (missing.length > 0) {
-    const ids = missing.map(({ scenario }) => scenario).join(', ');
+  const unpassedRuns = runs.filter(({ verdict }) => verdict !== 'passed');
+  if (unpassedRuns.length > 0) {
+    const ids = unpassedRuns.map(({ scenario }) => scenario).join(', ');
     lines.push(`  not asked, because it does not pass: ${ids}`);
   }
-  if (isAsked && !isDone) lines.push(`  ${command} explain ${lab}`);
+  if (hasQuestions && !isDone) lines.push(`  ${command} explain ${lab}`);
   if (writeUp !== undefined) lines.push(...writeUpLines(writeUp, colours));
   return lines;
 }

@@ -144,7 +144,7 @@ it('a failure names the rule, the evidence, the story, a question and a command'
 
 it('what did not get smaller is left out, and the replay command says whose code it was', () => {
   const { firstBad, shrunk, ...rest } = failed;
-  const directed = {
+  const scripted = {
     ...rest,
     seedsRun: 1,
     seedsPassed: 0,
@@ -154,7 +154,7 @@ it('what did not get smaller is left out, and the replay command says whose code
       : {}),
   };
   const mutant = { ...style, command: 'npx lab', replayArguments: '--mutant no-fsync' };
-  const lines = failureLines('raft', directed, mutant);
+  const lines = failureLines('raft', scripted, mutant);
   expect(text(lines)).not.toContain('Shrunk');
   expect(lines.at(-1)).toBe('  Replay       npx lab replay raft C2 --seed 4187 --mutant no-fsync');
 });

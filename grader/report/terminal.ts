@@ -46,7 +46,7 @@ function describeSeeds({ states, firstBad, seedsRun }: ScenarioResult): string {
   return firstBad ? `seed ${firstBad.seed}` : plural(seedsRun, 'seed');
 }
 
-/** `✓ A1  a leader is elected  5/5  20 seeds`. More than one line only when the title is long. */
+/** Formats a result as `✓ A1  a leader is elected  5/5  20 seeds`, followed by its notes. */
 export function resultLines(result: ScenarioResult, style: Style): string[] {
   const { verdict } = result;
   const title = wrap(result.title, WIDTH - TITLE_COLUMN - RIGHT_WIDTH - 1);
@@ -89,7 +89,7 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
     if (finding.picture)
       lines.push('', ...finding.picture.map((line) => `  ${line}`.trimEnd()), '');
     const story = (finding.story ?? []).map((e) => `${formatBareSeconds(e.atMs)} ${e.text}`);
-    if (story.length > 0) detail('Story', pack(story, WIDTH - DETAIL_COLUMN));
+    if (story.length > 0) detail('Story', packIntoLines(story, WIDTH - DETAIL_COLUMN));
     const chart = result.chart ? chartOf(result.chart) : [];
     if (chart.length > 0) lines.push('', ...chart, '');
     if (isSmaller) {
@@ -105,20 +105,20 @@ export function failureLines(lab: string, result: ScenarioResult, style: Style):
   if (firstBad.onServers) {
     const { record } = firstBad.onServers;
     if (record) detail('Record', [record]);
-    const again = [style.command, 'up', lab, result.id, `--seed ${firstBad.seed}`].join(' ');
-    detail('By hand', [style.colours.cyan(again)]);
+    const upCommand = [style.command, 'up', lab, result.id, `--seed ${firstBad.seed}`].join(' ');
+    detail('By hand', [style.colours.cyan(upCommand)]);
     return lines;
   }
   const options = [`--seed ${firstBad.seed}`, isSmaller ? '--shrunk' : '', style.replayArguments];
   const command = [style.command, 'replay', lab, result.id, ...options.filter(Boolean)].join(' ');
-  // Never wrapped: it is there to be copied.
+  // The command is never wrapped, so that it can be copied.
   detail('Replay', [style.colours.cyan(command)]);
   return lines;
 }
 
 const chartOf = (chart: Chart) => chartLines(chart).map((line) => `  ${line}`);
 
-/** `412 events → 17, 34 operations and faults → 3; without n5, nothing lost by chance`. */
+/** Summarizes shrinking: `412 events → 17, 34 operations and faults → 3; without n5`. */
 export function describeShrinking(shrunk: ShrinkResult): string {
   const { plan, eventsBefore, eventsAfter, stepsBefore, stepsAfter } = shrunk;
   // A plan with fewer steps may take more events to fail, so show only the counts that shrank.
@@ -142,12 +142,12 @@ export function problemLines(problems: readonly BuildProblem[], style: Style): s
   return lines;
 }
 
-/** `Part A  Leader election`, above its scenarios. */
+/** Formats the heading above the scenarios of a part: `Part A  Leader election`. */
 export function partHeading(id: string, title: string, { colours }: Style): string {
   return colours.bold(`Part ${id}  ${title}`);
 }
 
-/** One line per part, and the total. */
+/** Formats the points, with one line per part and one for the total. */
 export function summaryLines(report: Report, style: Style): string[] {
   const { colours } = style;
   const lines = report.parts.map((part) => {
@@ -178,7 +178,7 @@ export function reportLines(report: Report, style: Style): string[] {
 }
 
 /** Packs events into as few lines as possible, preferring to break between events. */
-function pack(events: readonly string[], width: number): string[] {
+function packIntoLines(events: readonly string[], width: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const event of events) {
@@ -189,7 +189,7 @@ function pack(events: readonly string[], width: number): string[] {
     }
     if (line !== '') lines.push(line);
     const parts = wrap(event, width - 2).map((part, i) => (i === 0 ? part : `  ${part}`));
-    // An event of several lines stands alone.
+    // An event that spans several lines does not share them with other events.
     line = parts.length === 1 ? event : '';
     if (parts.length > 1) lines.push(...parts);
   }

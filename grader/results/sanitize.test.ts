@@ -153,9 +153,9 @@ test('what a run found, in a report and in every format', async () => {
   expectHarmless(graded);
   expectHarmless(report.explain);
   expectHarmless(reportLines(report, style));
-  const about = { version: '0', command: 'lab', student: MARKER, platform: {} };
+  const metadata = { version: '0', command: 'lab', student: MARKER, platform: {} };
   for (const { name, write } of formats) {
-    if (name !== 'classroom50') expect(write([report], about), name).not.toMatch(HARMFUL);
+    if (name !== 'classroom50') expect(write([report], metadata), name).not.toMatch(HARMFUL);
   }
 });
 

@@ -85,13 +85,13 @@ export class CpuQueue {
     }
     if (waitingMax !== undefined) this.#waitingMax = waitingMax;
     if (speed !== undefined) this.#speed = speed;
-    this.#admit();
+    this.#startQueuedJobs();
   }
 
   /** Starts a job or queues it. Returns false if the queue is full. */
   offer<T>(serviceUs: number, done: (subject: T) => void, subject?: T): boolean {
     const job = { serviceUs, done, subject };
-    if (this.#busy < this.#workers) this.#serve(job);
+    if (this.#busy < this.#workers) this.#startJob(job);
     else if (this.waiting < this.#waitingMax) this.#queue.push(job);
     else {
       this.#refused++;
@@ -109,7 +109,7 @@ export class CpuQueue {
     this.#head = 0;
   }
 
-  #serve(job: Job): void {
+  #startJob(job: Job): void {
     job.serviceUs /= this.#speed;
     this.#busy++;
     this.#simulation.schedule(job.serviceUs, this.#finish, job, this.#completions);
@@ -119,13 +119,13 @@ export class CpuQueue {
     this.#busy--;
     this.#workedUs += job.serviceUs;
     this.#served++;
-    this.#admit();
+    this.#startQueuedJobs();
     job.done(job.subject as never);
   };
 
-  #admit(): void {
+  #startQueuedJobs(): void {
     while (this.waiting > 0 && this.#busy < this.#workers) {
-      this.#serve(this.#queue[this.#head++] as Job);
+      this.#startJob(this.#queue[this.#head++] as Job);
       // Compact in large chunks: `shift` would copy a long queue for every job.
       if (this.#head < 1024 || this.#head * 2 < this.#queue.length) continue;
       this.#queue = this.#queue.slice(this.#head);

@@ -9,7 +9,7 @@ const DEFAULT_PROFILE: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
 export class DiskQueue {
   profile = DEFAULT_PROFILE;
   /** Multiplies the latency of every operation. */
-  factor = 1;
+  latencyFactor = 1;
   readonly #simulation: Simulation;
   readonly #node: number;
   readonly #requests: DiskRequest[] = [];
@@ -25,8 +25,8 @@ export class DiskQueue {
   begin(request: DiskRequest, incarnation: number): number {
     const { seed, nowUs } = this.#simulation;
     const baseMs = isSync(request) ? this.profile.fsyncMs : this.profile.writeMs;
-    const spread = keyed(seed, ChoiceKind.diskLatency, this.#node, incarnation, this.#ordinal++);
-    const latencyMs = this.factor * baseMs * (0.6 + 0.8 * spread);
+    const jitter = keyed(seed, ChoiceKind.diskLatency, this.#node, incarnation, this.#ordinal++);
+    const latencyMs = this.latencyFactor * baseMs * (0.6 + 0.8 * jitter);
     this.#idleAtUs = Math.max(this.#idleAtUs, nowUs) + Math.round(latencyMs * 1000);
     this.#requests.push(request);
     return this.#idleAtUs - nowUs;

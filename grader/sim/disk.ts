@@ -46,27 +46,27 @@ function apply(content: string, change: FileChange): string {
     case 'write':
       return change.data;
     case 'append':
-      return upTo(content, change.atByte) + change.data;
+      return resizeTo(content, change.atByte) + change.data;
     case 'truncate':
       return content.slice(0, change.sizeBytes);
   }
 }
 
 /** The first `sizeBytes` of the content; bytes that are missing read as zeros. */
-function upTo(content: string, sizeBytes: number): string {
-  if (content.length === sizeBytes) return content; // as it nearly always is
+function resizeTo(content: string, sizeBytes: number): string {
+  if (content.length === sizeBytes) return content; // This is the common case.
   return content.slice(0, sizeBytes).padEnd(sizeBytes, '\0');
 }
 
-/** The content when the power fails in the middle of a change. */
+/** Returns the content after a torn write, in which only `share` of the data reached the disk. */
 function tear(content: string, change: FileChange, share: number): string {
   if (change.kind === 'truncate') return content;
-  const whole = change.data.length;
-  let kept = Math.floor(whole * share);
-  if (whole > SECTOR_BYTES) kept -= kept % SECTOR_BYTES;
+  const totalBytes = change.data.length;
+  let kept = Math.floor(totalBytes * share);
+  if (totalBytes > SECTOR_BYTES) kept -= kept % SECTOR_BYTES;
   const piece = change.data.slice(0, kept);
   if (change.kind === 'write') return piece;
-  return kept === 0 ? content : upTo(content, change.atByte) + piece;
+  return kept === 0 ? content : resizeTo(content, change.atByte) + piece;
 }
 
 export class SimDisk {
@@ -125,7 +125,7 @@ export class SimDisk {
     const inode = this.#files.get(file);
     if (inode === undefined) return 'ENOENT';
     if (this.failNextFsync || this.failsFsyncs) {
-      // As Linux does: the pages are marked clean, reads still show them, a crash loses them.
+      // As on Linux, the pages are marked clean: reads still see them, but a crash loses them.
       this.failNextFsync = false;
       inode.unsynced = [];
       return 'EIO';
@@ -186,7 +186,8 @@ export class SimDisk {
   }
 
   /**
-   * Power loss. Returns how many unsynced changes were lost or torn, and the names that reverted.
+   * Simulates a power loss. Returns how many unsynced changes were lost or torn, and the file names
+   * that reverted.
    */
   crash(mode: CrashMode, choose: CrashChoice): { lost: number; undone: readonly string[] } {
     let n = 0;

@@ -12,7 +12,7 @@ export type NodeCounts = number | Readonly<Record<string, number>>;
 const NODE = 'n';
 const CLIENT = 'c';
 
-/** `{ n: 2, c: 1 }` → n1, n2, c1. */
+/** Returns the default ids: `{ n: 2, c: 1 }` gives n1, n2, c1. */
 export function namesOf(counts: NodeCounts): NodeId[] {
   const byKind = typeof counts === 'number' ? { [NODE]: counts } : counts;
   return Object.entries(byKind).flatMap(([kind, count]) =>

@@ -1,6 +1,6 @@
 /**
- * The network: which messages arrive, and when. Datagrams under an RPC layer, so a request and its
- * reply are delayed, dropped, duplicated and reordered independently. Every choice is keyed by
+ * Decides which messages arrive, and when. RPCs travel as datagrams, so a request and its reply
+ * are delayed, dropped, duplicated and reordered independently. Every choice is keyed by
  * (link, number of the message on that link), see `prng.ts`.
  *
  * Whether a link is cut is checked both when a message leaves and when it arrives: a partition also
@@ -71,7 +71,7 @@ export class SimNetwork {
   /** Links with a profile of their own. */
   readonly #links = new Map<number, NetworkProfile>();
   readonly #cut: Uint8Array;
-  readonly #sent: Uint32Array;
+  readonly #sentCounts: Uint32Array;
   /** The noise that is switched off, except for the messages named. */
   readonly #disabledNoise = new Map<Noise, ReadonlySet<string>>();
   /** The messages that were randomly lost, duplicated or delayed. */
@@ -86,7 +86,7 @@ export class SimNetwork {
     this.#seed = seed;
     this.#size = size;
     this.#cut = new Uint8Array(size * size);
-    this.#sent = new Uint32Array(size * size);
+    this.#sentCounts = new Uint32Array(size * size);
   }
 
   profile(change: Partial<NetworkProfile>, link?: { from: number; to: number }): void {
@@ -119,27 +119,27 @@ export class SimNetwork {
     this.#cut.fill(0);
   }
 
-  /** The number of the next message on a link; part of the key of its choices. */
+  /** Returns the next message number on a link, which keys that message's random choices. */
   nextOrdinal(from: number, to: number): number {
     const i = from * this.#size + to;
-    const ordinal = this.#sent[i] as number;
-    this.#sent[i] = ordinal + 1;
+    const ordinal = this.#sentCounts[i] as number;
+    this.#sentCounts[i] = ordinal + 1;
     return ordinal;
   }
 
   /**
-   * One-way latency in milliseconds. Skewed: most messages are near the minimum, a few very late.
+   * Draws a one-way latency in milliseconds. Most are near the minimum, and a few are very high.
    */
   latencyMs(from: number, to: number, ordinal: number): number {
     const p = this.#profileOf(from, to);
     const isLate =
-      p.tailChance > 0 && this.#choice(ChoiceKind.tail, from, to, ordinal) < p.tailChance;
+      p.tailChance > 0 && this.#randomFor(ChoiceKind.tail, from, to, ordinal) < p.tailChance;
     if (isLate && this.#appliesNoise('late', from, to, ordinal)) {
-      return p.tailMs * (0.1 + 0.9 * this.#choice(ChoiceKind.tailLength, from, to, ordinal));
+      return p.tailMs * (0.1 + 0.9 * this.#randomFor(ChoiceKind.tailLength, from, to, ordinal));
     }
     const u = this.#disabledNoise.has('jitter')
       ? 0.7
-      : this.#choice(ChoiceKind.latency, from, to, ordinal);
+      : this.#randomFor(ChoiceKind.latency, from, to, ordinal);
     return p.minMs + (p.typicalMs - p.minMs) * (0.5 * u + 1.5 * u * u * u * u);
   }
 
@@ -147,7 +147,7 @@ export class SimNetwork {
     const { dropChance } = this.#profileOf(from, to);
     return (
       dropChance > 0 &&
-      this.#choice(ChoiceKind.drop, from, to, ordinal) < dropChance &&
+      this.#randomFor(ChoiceKind.drop, from, to, ordinal) < dropChance &&
       this.#appliesNoise('drop', from, to, ordinal)
     );
   }
@@ -156,7 +156,7 @@ export class SimNetwork {
   duplicateMs(from: number, to: number, ordinal: number): number | undefined {
     const p = this.#profileOf(from, to);
     if (p.duplicateChance === 0) return undefined;
-    if (this.#choice(ChoiceKind.duplicate, from, to, ordinal) >= p.duplicateChance)
+    if (this.#randomFor(ChoiceKind.duplicate, from, to, ordinal) >= p.duplicateChance)
       return undefined;
     if (!this.#appliesNoise('duplicate', from, to, ordinal)) return undefined;
     return this.extraCopyMs(from, to, ordinal);
@@ -166,7 +166,7 @@ export class SimNetwork {
    * The delay of a duplicate: usually a few milliseconds, but sometimes beyond an election timeout.
    */
   extraCopyMs(from: number, to: number, ordinal: number): number {
-    const u = this.#choice(ChoiceKind.duplicateDelay, from, to, ordinal);
+    const u = this.#randomFor(ChoiceKind.duplicateDelay, from, to, ordinal);
     return u < 0.7 ? 10 * u : 1000 * (u - 0.7);
   }
 
@@ -183,7 +183,7 @@ export class SimNetwork {
     return true;
   }
 
-  #choice(kind: number, from: number, to: number, ordinal: number): number {
+  #randomFor(kind: number, from: number, to: number, ordinal: number): number {
     return keyed(this.#seed, kind, from, to, ordinal);
   }
 }

@@ -12,13 +12,13 @@ const INITIAL_SLOTS = 4;
  * Creates an array without a prototype. In a realm the prototypes are frozen, which makes V8 use
  * its slowest path for stores into ordinary arrays.
  */
-export const bareArray = <T>(length: number): (T | undefined)[] =>
+export const createNullPrototypeArray = <T>(length: number): (T | undefined)[] =>
   Object.setPrototypeOf(new Array(length).fill(undefined), null);
 
 export class PendingMap<T extends object> {
   size = 0;
   /** The id and the value of each slot, alternating. */
-  #ring = bareArray<number | T>(2 * INITIAL_SLOTS);
+  #ring = createNullPrototypeArray<number | T>(2 * INITIAL_SLOTS);
   #overflow: Map<number, T> | undefined;
 
   /** Adds an item. `id` must not be pending already. */
@@ -59,7 +59,7 @@ export class PendingMap<T extends object> {
 
   #grow(): void {
     const old = this.#ring;
-    this.#ring = bareArray(2 * old.length);
+    this.#ring = createNullPrototypeArray(2 * old.length);
     for (let at = 0; at < old.length; at += 2)
       if (old[at] !== undefined) this.#put(old[at] as number, old[at + 1] as T);
   }

@@ -3,11 +3,11 @@
  *
  * `keyed` is a hash. What happens to the 7th message from n1 to n2 depends only on the seed and on
  * that key, not on how many choices were made before. Removing one fault therefore leaves all other
- * choices unchanged, so a failing run can be shrunk, edited and replayed. `Stream` is an ordinary
- * generator, for drawing a whole plan at once.
+ * choices unchanged, so a failing run can be shrunk, edited and replayed. `SeededRandom` is an
+ * ordinary generator, for drawing a whole plan at once.
  */
 
-/** Which family a keyed choice belongs to; part of its key. */
+/** The kinds of keyed choices. The kind is part of the key, so they are independent. */
 export const ChoiceKind = {
   latency: 1,
   tail: 2,

@@ -60,10 +60,10 @@ export class EventQueue {
     heap.push(event);
     while (i > 0) {
       const parent = (i - 1) >> 1;
-      const aboveUs = timesUs[parent] as number;
-      if (aboveUs <= atUs) break;
+      const parentUs = timesUs[parent] as number;
+      if (parentUs <= atUs) break;
       heap[i] = heap[parent] as SimEvent;
-      timesUs[i] = aboveUs;
+      timesUs[i] = parentUs;
       i = parent;
     }
     heap[i] = event;

@@ -10,7 +10,7 @@ import { type EventGroup, EventQueue, SimEvent } from './queue.ts';
  */
 export const EVENTS_MAX = 200_000;
 
-/** Events within one virtual microsecond before the run counts as stuck in time. */
+/** A run with more events than this in one virtual microsecond fails as an event storm. */
 const EVENTS_PER_INSTANT_MAX = 50_000;
 
 /** The number of events between heartbeats, small enough that a single slow event stands out. */
@@ -35,7 +35,7 @@ export class Simulation {
   #instantEvents = 0;
 
   /**
-   * `onHeartbeat` is called periodically between events, as a sign that they are still returning.
+   * `onHeartbeat` is called periodically between events, which shows that no event is stuck.
    */
   constructor(seed: number, eventsMax = EVENTS_MAX, onHeartbeat?: () => void) {
     this.seed = seed;

@@ -19,42 +19,42 @@ let base: string;
 beforeEach(() => {
   base = mkdtempSync(join(tmpdir(), 'collect-'));
   mkdirSync(join(base, 'to'));
-  put('raft.ts', 'export default class {}');
+  writeSource('raft.ts', 'export default class {}');
 });
 afterEach(() => rmSync(base, { recursive: true, force: true }));
 
-const inside = (name: string) => join(base, 'from', name);
-function put(name: string, text = ''): void {
-  mkdirSync(dirname(inside(name)), { recursive: true });
-  writeFileSync(inside(name), text);
+const sourcePath = (name: string) => join(base, 'from', name);
+function writeSource(name: string, text = ''): void {
+  mkdirSync(dirname(sourcePath(name)), { recursive: true });
+  writeFileSync(sourcePath(name), text);
 }
-const take = () => collect(join(base, 'from'), join(base, 'to'));
+const runCollect = () => collect(join(base, 'from'), join(base, 'to'));
 /** Returns the problems of a rejected submission, and checks that nothing was copied. */
-function refusal(): string {
-  const { problems, files } = take();
+function rejectionText(): string {
+  const { problems, files } = runCollect();
   expect([files, readdirSync(join(base, 'to'))]).toEqual([[], []]);
   return problems.map(({ where, text }) => `${where}: ${text}`).join('\n');
 }
 
-const leftOut = () => take().leftOut.map(({ name, why }) => `${name}: ${why}`);
+const leftOut = () => runCollect().leftOut.map(({ name, why }) => `${name}: ${why}`);
 
 test('copies sources and documents, and nothing else', () => {
-  for (const name of ['log/wal.ts', 'explain.json', 'notes.md']) put(name, name);
+  for (const name of ['log/wal.ts', 'explain.json', 'notes.md']) writeSource(name, name);
   const usual = ['.git/hooks/pre-commit', 'node_modules/faultlab/node.ts', 'package.json'];
-  for (const name of [...usual, '__MACOSX/._raft.ts', '.DS_Store', 'Thumbs.db']) put(name);
-  expect(take()).toMatchObject({
+  for (const name of [...usual, '__MACOSX/._raft.ts', '.DS_Store', 'Thumbs.db']) writeSource(name);
+  expect(runCollect()).toMatchObject({
     files: ['explain.json', 'log/wal.ts', 'notes.md', 'raft.ts'],
     leftOut: [],
   });
 });
 
 test('what no lab can use is left out, and listed', () => {
-  put('My notes – final.docx');
-  put('report.pdf', ' '.repeat(LIMITS.fileBytes + 1));
-  put('old versions/raft.ts');
-  put('größe.ts');
-  put('data.json', ' '.repeat(LIMITS.fileBytes + 1));
-  put('bild\u202egpj.exe');
+  writeSource('My notes – final.docx');
+  writeSource('report.pdf', ' '.repeat(LIMITS.fileBytes + 1));
+  writeSource('old versions/raft.ts');
+  writeSource('größe.ts');
+  writeSource('data.json', ' '.repeat(LIMITS.fileBytes + 1));
+  writeSource('bild\u202egpj.exe');
   expect(leftOut()).toEqual([
     'My notes – final.docx: No lab uses such files.',
     'bildgpj.exe: No lab uses such files.',
@@ -66,67 +66,69 @@ test('what no lab can use is left out, and listed', () => {
 });
 
 test('sources have priority over documents within the limits', () => {
-  for (let i = 0; i < LIMITS.files; i++) put(`a${i}.md`);
-  const { files, problems } = take();
+  for (let i = 0; i < LIMITS.files; i++) writeSource(`a${i}.md`);
+  const { files, problems } = runCollect();
   expect(problems).toEqual([]);
   expect(files).toHaveLength(LIMITS.files);
   expect(files).toContain('raft.ts');
 });
 
 test('equal submissions have equal hashes, and one more letter makes another hash', () => {
-  const first = take().hash;
+  const first = runCollect().hash;
   rmSync(join(base, 'to'), { recursive: true });
   mkdirSync(join(base, 'to'));
-  expect(take().hash).toBe(first);
-  put('raft.ts', 'export default class { }');
+  expect(runCollect().hash).toBe(first);
+  writeSource('raft.ts', 'export default class { }');
   rmSync(join(base, 'to'), { recursive: true });
   mkdirSync(join(base, 'to'));
-  expect(take().hash).not.toBe(first);
+  expect(runCollect().hash).not.toBe(first);
 });
 
 test('a link to a file', () => {
-  symlinkSync('/etc/passwd', inside('log.ts'));
-  expect(refusal()).toBe('log.ts: the submission holds a link');
+  symlinkSync('/etc/passwd', sourcePath('log.ts'));
+  expect(rejectionText()).toBe('log.ts: the submission holds a link');
 });
 test('a link to a folder, and a circular one', () => {
-  symlinkSync('/etc', inside('etc'));
-  symlinkSync('.', inside('loop'));
-  expect(refusal()).toContain('loop: the submission holds a link');
+  symlinkSync('/etc', sourcePath('etc'));
+  symlinkSync('.', sourcePath('loop'));
+  expect(rejectionText()).toContain('loop: the submission holds a link');
 });
 test('a hard link', () => {
-  put('../secret.ts', 'secret');
-  linkSync(join(base, 'secret.ts'), inside('log.ts'));
-  expect(refusal()).toBe('log.ts: the submission holds a hard link');
+  writeSource('../secret.ts', 'secret');
+  linkSync(join(base, 'secret.ts'), sourcePath('log.ts'));
+  expect(rejectionText()).toBe('log.ts: the submission holds a hard link');
 });
 test('a pipe, which would never end', () => {
-  execFileSync('mkfifo', [inside('log.ts')]);
-  expect(refusal()).toBe('log.ts: the submission holds something that is not a regular file');
+  execFileSync('mkfifo', [sourcePath('log.ts')]);
+  expect(rejectionText()).toBe('log.ts: the submission holds something that is not a regular file');
 });
 test('a large file', () => {
-  put('log.ts', ' '.repeat(LIMITS.fileBytes + 1));
-  expect(refusal()).toBe('log.ts: the submission holds 1048577 bytes; a file may have 1048576');
+  writeSource('log.ts', ' '.repeat(LIMITS.fileBytes + 1));
+  expect(rejectionText()).toBe(
+    'log.ts: the submission holds 1048577 bytes; a file may have 1048576',
+  );
 });
 test('many large files', () => {
-  for (let i = 0; i < 9; i++) put(`f${i}.ts`, ' '.repeat(LIMITS.fileBytes));
-  expect(refusal()).toContain(`more than ${LIMITS.totalBytes} bytes in all`);
+  for (let i = 0; i < 9; i++) writeSource(`f${i}.ts`, ' '.repeat(LIMITS.fileBytes));
+  expect(rejectionText()).toContain(`more than ${LIMITS.totalBytes} bytes in all`);
 });
 test('many files', () => {
-  for (let i = 0; i < LIMITS.files; i++) put(`f${i}.ts`);
-  expect(refusal()).toContain('more than 200 files');
+  for (let i = 0; i < LIMITS.files; i++) writeSource(`f${i}.ts`);
+  expect(rejectionText()).toContain('more than 200 files');
 });
 test('deep folders', () => {
-  put(`${'d/'.repeat(LIMITS.depth + 1)}log.ts`);
-  expect(refusal()).toContain('folders deeper than 8');
+  writeSource(`${'d/'.repeat(LIMITS.depth + 1)}log.ts`);
+  expect(rejectionText()).toContain('folders deeper than 8');
 });
 test.each(['a\nb.ts', '\u202egpj.ts', '-rf', 'a b.ts', `${'x'.repeat(120)}.ts`])(
   'the name %j is left out',
   (name) => {
-    put(name);
-    expect(take()).toMatchObject({ problems: [], files: ['raft.ts'], leftOut: [{}] });
+    writeSource(name);
+    expect(runCollect()).toMatchObject({ problems: [], files: ['raft.ts'], leftOut: [{}] });
   },
 );
 test('the folder is a link, or lies behind one', () => {
-  put('raft/raft.ts');
+  writeSource('raft/raft.ts');
   symlinkSync(join(base, 'from'), join(base, 'link'));
   for (const folder of ['link', 'link/raft']) {
     expect(collect(join(base, folder), join(base, 'to'))).toMatchObject({
@@ -136,16 +138,16 @@ test('the folder is a link, or lies behind one', () => {
   }
 });
 test('a folder that becomes a link after it was listed', () => {
-  put('log/wal.ts', 'mine');
-  put('../bob/wal.ts', 'not mine');
+  writeSource('log/wal.ts', 'mine');
+  writeSource('../bob/wal.ts', 'not mine');
   expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({
     contents: Buffer.from('mine'),
   });
-  rmSync(inside('log'), { recursive: true });
-  symlinkSync(join(base, 'bob'), inside('log'));
+  rmSync(sourcePath('log'), { recursive: true });
+  symlinkSync(join(base, 'bob'), sourcePath('log'));
   expect(readUntrusted(join(base, 'from'), 'log/wal.ts', 100)).toEqual({ unusable: 'a link' });
 });
 test('names that differ in case only', () => {
-  put('Raft.ts');
-  expect(refusal()).toMatch(/in case only/);
+  writeSource('Raft.ts');
+  expect(rejectionText()).toMatch(/in case only/);
 });

@@ -66,7 +66,7 @@ interface CollectedFile {
 /** Copies the files of `folder` to `to`, which must be empty and owned by the grader. */
 export function collect(folder: string, to: string): CollectResult {
   const collector = new Collector(resolve(folder));
-  collector.all();
+  collector.collectAll();
   const files = collector.found.sort((a, b) => (a.name < b.name ? -1 : 1));
   const { problems, leftOut } = collector;
   if (problems.length > 0) return { problems, leftOut, files: [], hash: '' };
@@ -85,7 +85,7 @@ class Collector {
   readonly problems: BuildProblem[] = [];
   readonly leftOut: SkippedFile[] = [];
   readonly #root: string;
-  readonly #seen = new Map<string, string>();
+  readonly #namesByLowerCase = new Map<string, string>();
   readonly #documents: string[] = [];
   #entries = 0;
   #bytes = 0;
@@ -94,18 +94,18 @@ class Collector {
     this.#root = root;
   }
 
-  all(): void {
+  collectAll(): void {
     const link = firstLinkIn(this.#root);
     if (link !== undefined) {
       this.#refuse(basename(link), 'a link', 'Hand in the folder itself.');
       return;
     }
-    this.#enter('', 0);
+    this.#visitFolder('', 0);
     // Documents come last, so that they cannot use up the limits that sources need.
     for (const name of this.#documents) this.#add(name);
   }
 
-  #enter(subfolder: string, depth: number): undefined {
+  #visitFolder(subfolder: string, depth: number): undefined {
     const entries = entriesIn(join(this.#root, subfolder));
     if (entries === undefined) return this.#refuse(subfolder, 'a folder that cannot be read');
     this.#entries += entries.length;
@@ -123,10 +123,11 @@ class Collector {
   #classify(name: string, entry: Dirent, depth: number): undefined {
     if (entry.isSymbolicLink()) return this.#refuse(name, 'a link', 'Hand in the file itself.');
     const extension = extname(entry.name);
-    const isKnown = SOURCES.has(extension) || DOCUMENTS.has(extension);
-    if (!entry.isDirectory() && !isKnown) return this.#skip(name, 'No lab uses such files.');
+    const hasKnownExtension = SOURCES.has(extension) || DOCUMENTS.has(extension);
+    if (!entry.isDirectory() && !hasKnownExtension)
+      return this.#skip(name, 'No lab uses such files.');
     if (!isAllowedName(entry.name)) return this.#skip(name, FILE_NAME_RULE);
-    if (entry.isDirectory()) return this.#enter(name, depth + 1);
+    if (entry.isDirectory()) return this.#visitFolder(name, depth + 1);
     if (!SOURCES.has(extension)) this.#documents.push(name);
     else if (depth > LIMITS.depth) this.#refuse(name, `folders deeper than ${LIMITS.depth}`);
     else this.#add(name);
@@ -135,9 +136,9 @@ class Collector {
   #add(name: string): undefined {
     const reject = (what: string) =>
       isSource(name) ? this.#refuse(name, what) : this.#skip(name, what);
-    const sameName = this.#seen.get(name.toLowerCase());
+    const sameName = this.#namesByLowerCase.get(name.toLowerCase());
     if (sameName !== undefined) return reject(`a name that differs from ${sameName} in case only`);
-    this.#seen.set(name.toLowerCase(), name);
+    this.#namesByLowerCase.set(name.toLowerCase(), name);
     if (this.found.length >= LIMITS.files) return reject(`more than ${LIMITS.files} files`);
     const read = readUntrusted(this.#root, name, LIMITS.fileBytes);
     if ('unusable' in read) {
@@ -158,7 +159,7 @@ class Collector {
   }
 
   #refuse(name: string, what: string, advice = 'Take it out, and hand in again.'): undefined {
-    // The name is quoted where it could fool a reader.
+    // A name with unusual characters is quoted, so that it cannot mislead the reader.
     const where = /^[\w./-]+$/.test(name) ? name : JSON.stringify(name);
     this.problems.push({ where, text: `the submission holds ${what}`, advice });
   }

@@ -44,13 +44,14 @@ export async function withSubmissionCopy<T>(
       hashes.push(collected.hash);
       return to;
     };
-    const own = copyLab(lab.slug, folder, '');
+    const copiedFolder = copyLab(lab.slug, folder, '');
     const uses: Record<string, string> = { ...references };
     for (const slug of lab.uses ?? []) {
-      const beside = join(folder, '..', slug);
-      const exists = lstatSync(beside, { throwIfNoEntry: false }) !== undefined;
-      if (uses[slug] === undefined && exists) uses[slug] = copyLab(slug, beside, `../${slug}/`);
+      const siblingFolder = join(folder, '..', slug);
+      const exists = lstatSync(siblingFolder, { throwIfNoEntry: false }) !== undefined;
+      if (uses[slug] === undefined && exists)
+        uses[slug] = copyLab(slug, siblingFolder, `../${slug}/`);
     }
-    return use({ folder: own, uses, problems, leftOut, hash: hashes.join('') });
+    return use({ folder: copiedFolder, uses, problems, leftOut, hash: hashes.join('') });
   });
 }

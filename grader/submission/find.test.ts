@@ -24,19 +24,19 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(base, { recursive: true, force: true }));
 
-const inside = (name: string) => join(base, 'ada', name);
-function put(name: string, text = ''): void {
-  mkdirSync(dirname(inside(name)), { recursive: true });
-  writeFileSync(inside(name), text);
+const studentPath = (name: string) => join(base, 'ada', name);
+function writeFile(name: string, text = ''): void {
+  mkdirSync(dirname(studentPath(name)), { recursive: true });
+  writeFileSync(studentPath(name), text);
 }
-const begin = (slug: string, name: string) =>
-  cpSync(join(labFolder(slug), 'skeleton'), inside(name), { recursive: true });
+const copySkeleton = (slug: string, name: string) =>
+  cpSync(join(labFolder(slug), 'skeleton'), studentPath(name), { recursive: true });
 
 /** Copies the reference solution's version of the files that a student writes. */
-function solve(slug: string, name: string): void {
+function copySolution(slug: string, name: string): void {
   const skeleton = join(labFolder(slug), 'skeleton');
   const { given } = labOf(slug);
-  cpSync(join(ROOT, 'solutions', slug), inside(name), {
+  cpSync(join(ROOT, 'solutions', slug), studentPath(name), {
     recursive: true,
     filter: (from) => {
       const file = from.slice(join(ROOT, 'solutions', slug).length + 1);
@@ -46,7 +46,7 @@ function solve(slug: string, name: string): void {
 }
 
 /** Summarises the result of a search. */
-function found(wanted?: string): string {
+function searchSummary(wanted?: string): string {
   const search = findSubmissions(join(base, 'ada'), labs, wanted ? labOf(wanted) : undefined);
   if (search.type !== 'found') return JSON.stringify(search);
   const at = (folder: string) => folder.slice(join(base, 'ada').length + 1) || '.';
@@ -55,63 +55,67 @@ function found(wanted?: string): string {
 
 describe('a lab is recognised by its files, whatever its folder is called', () => {
   test.each(labs.map(({ slug }) => slug))('%s', (slug) => {
-    begin(slug, 'Submission 3/final');
-    expect(found()).toBe(`${slug} in Submission 3/final`);
-    rmSync(inside('Submission 3'), { recursive: true });
-    solve(slug, 'Abgabe/ö');
+    copySkeleton(slug, 'Submission 3/final');
+    expect(searchSummary()).toBe(`${slug} in Submission 3/final`);
+    rmSync(studentPath('Submission 3'), { recursive: true });
+    copySolution(slug, 'Abgabe/ö');
     // Once they are completely rewritten, these two labs have the same files and exports.
     if (slug === 'postgres-wal-gap' || slug === 'postgres-split-brain') {
-      expect(found()).toContain(slug);
-    } else expect(found()).toBe(`${slug} in Abgabe/ö`);
+      expect(searchSummary()).toContain(slug);
+    } else expect(searchSummary()).toBe(`${slug} in Abgabe/ö`);
   });
 });
 
 test('several labs below one another are all found, in the order of the course', () => {
-  begin('raft', 'repo-main/work/raft');
-  begin('kv-server', 'repo-main/work/kv-server');
-  put('repo-main/.git/raft/raft.ts');
-  put('repo-main/node_modules/raft/raft.ts');
-  expect(found()).toBe('kv-server in repo-main/work/kv-server, raft in repo-main/work/raft');
+  copySkeleton('raft', 'repo-main/work/raft');
+  copySkeleton('kv-server', 'repo-main/work/kv-server');
+  writeFile('repo-main/.git/raft/raft.ts');
+  writeFile('repo-main/node_modules/raft/raft.ts');
+  expect(searchSummary()).toBe(
+    'kv-server in repo-main/work/kv-server, raft in repo-main/work/raft',
+  );
 });
 
 test("in a copy of the whole course, only work/ is the student's", () => {
-  begin('raft', 'labs/raft/skeleton');
-  begin('kv-raft', 'solutions/kv-raft');
-  put('grader/index.ts');
-  begin('raft', 'work/raft');
-  expect(found()).toBe('raft in work/raft');
+  copySkeleton('raft', 'labs/raft/skeleton');
+  copySkeleton('kv-raft', 'solutions/kv-raft');
+  writeFile('grader/index.ts');
+  copySkeleton('raft', 'work/raft');
+  expect(searchSummary()).toBe('raft in work/raft');
 });
 
 test('of two folders with the same lab, none is chosen', () => {
-  begin('raft', 'raft');
-  begin('raft', 'raft (copy)');
-  expect(found()).toBe('{"type":"twice","lab":"raft","folders":["raft","raft (copy)"]}');
+  copySkeleton('raft', 'raft');
+  copySkeleton('raft', 'raft (copy)');
+  expect(searchSummary()).toBe('{"type":"twice","lab":"raft","folders":["raft","raft (copy)"]}');
 });
 
 test('an entry file that several labs share is ambiguous until the lab is named', () => {
-  put('final/server.ts', 'export default class {}');
-  expect(found()).toContain('{"type":"unclear","folder":"final","labs":["kv-server",');
-  expect(found('kv-raft')).toBe('kv-raft in final');
+  writeFile('final/server.ts', 'export default class {}');
+  expect(searchSummary()).toContain('{"type":"unclear","folder":"final","labs":["kv-server",');
+  expect(searchSummary('kv-raft')).toBe('kv-raft in final');
 });
 
 test('the wanted lab is not taken for another one beside it', () => {
-  begin('kv-server', 'work/kv-server');
-  expect(found('kv-raft')).toBe('{"type":"other","folder":"work/kv-server","labs":["kv-server"]}');
-  begin('kv-raft', 'work/kv-raft');
-  expect(found('kv-raft')).toBe('kv-raft in work/kv-raft');
+  copySkeleton('kv-server', 'work/kv-server');
+  expect(searchSummary('kv-raft')).toBe(
+    '{"type":"other","folder":"work/kv-server","labs":["kv-server"]}',
+  );
+  copySkeleton('kv-raft', 'work/kv-raft');
+  expect(searchSummary('kv-raft')).toBe('kv-raft in work/kv-raft');
 });
 
 test('links are not followed; one named after a lab is left for collect to reject', () => {
   mkdirSync(join(base, 'ada'));
   cpSync(join(labFolder('raft'), 'skeleton'), join(base, 'bob/work/raft'), { recursive: true });
-  symlinkSync(join(base, 'bob/work'), inside('work'));
-  expect(found()).toBe('{"type":"none","files":[],"links":["work"]}');
-  symlinkSync(join(base, 'bob/work/raft'), inside('raft'));
-  expect(found()).toBe('raft in raft');
+  symlinkSync(join(base, 'bob/work'), studentPath('work'));
+  expect(searchSummary()).toBe('{"type":"none","files":[],"links":["work"]}');
+  symlinkSync(join(base, 'bob/work/raft'), studentPath('raft'));
+  expect(searchSummary()).toBe('raft in raft');
 });
 
 test('the folder that somebody names may be a link', () => {
-  begin('raft', 'raft');
+  copySkeleton('raft', 'raft');
   symlinkSync(join(base, 'ada'), join(base, 'latest'));
   const search = findSubmissions(join(base, 'latest'), labs);
   expect(search).toMatchObject({ submissions: [{ folder: join(base, 'ada/raft') }] });

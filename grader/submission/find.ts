@@ -87,15 +87,15 @@ function search(root: string, labs: readonly Lab[]) {
     const next: string[] = [];
     for (const folder of level) {
       if (++visited > FOLDERS_MAX) break;
-      const inside = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
-      if (inside.some((entry) => entries.has(entry.name) && !entry.isDirectory())) {
+      const children = (entriesIn(folder) ?? []).filter(({ name }) => !isIgnored(name));
+      if (children.some((entry) => entries.has(entry.name) && !entry.isDirectory())) {
         labFolders.push(folder);
         continue;
       }
-      const names = new Set(inside.map(({ name }) => name));
+      const names = new Set(children.map(({ name }) => name));
       // In a copy of the whole course, `labs/` is ours and the student's work is in `work/`.
       const isCourse = names.has('labs') && names.has('grader');
-      for (const entry of inside) {
+      for (const entry of children) {
         const path = join(folder, entry.name);
         if (isCourse && entry.name !== 'work' && !slugs.has(entry.name)) continue;
         if (entry.isDirectory()) next.push(path);
@@ -112,45 +112,49 @@ function search(root: string, labs: readonly Lab[]) {
 
 /** The labs that a folder may hold. There are several only if its files are ambiguous. */
 function recognise(folder: string, labs: readonly Lab[]): readonly Lab[] {
-  const named = labs.filter((lab) => lab.slug === basename(folder));
-  if (lstatSync(folder).isSymbolicLink()) return named;
+  const withMatchingName = labs.filter((lab) => lab.slug === basename(folder));
+  if (lstatSync(folder).isSymbolicLink()) return withMatchingName;
   const names = new Set((entriesIn(folder) ?? []).map(({ name }) => name));
-  const here = labs.filter((lab) => names.has(lab.entry));
-  if (here.length <= 1) return here;
-  if (named.length === 1 && here.includes(named[0] as Lab)) return named;
+  const withEntryFile = labs.filter((lab) => names.has(lab.entry));
+  if (withEntryFile.length <= 1) return withEntryFile;
+  if (withMatchingName.length === 1 && withEntryFile.includes(withMatchingName[0] as Lab))
+    return withMatchingName;
   const own = new Map<string, string>();
-  for (const name of new Set(here.flatMap((lab) => [...filesOf(lab).keys()]))) {
+  for (const name of new Set(withEntryFile.flatMap((lab) => [...filesOf(lab).keys()]))) {
     const read = readUntrusted(folder, name, LIMITS.fileBytes);
     if ('contents' in read) own.set(name, read.contents.toString());
   }
-  return byLines(own, here) ?? byExports(own, here);
+  return identifyByLines(own, withEntryFile) ?? identifyByExports(own, withEntryFile);
 }
 
 type Files = ReadonlyMap<string, string>;
 
 /** Identifies the lab by lines that occur in only one lab's starter files; undefined if unclear. */
-function byLines(files: Files, labs: readonly Lab[]): readonly Lab[] | undefined {
+function identifyByLines(files: Files, labs: readonly Lab[]): readonly Lab[] | undefined {
   const own = linesOf(files);
-  const owners = new Map<string, number>();
+  const labCountByLine = new Map<string, number>();
   for (const lab of labs) {
-    for (const line of linesOf(filesOf(lab))) owners.set(line, (owners.get(line) ?? 0) + 1);
+    for (const line of linesOf(filesOf(lab)))
+      labCountByLine.set(line, (labCountByLine.get(line) ?? 0) + 1);
   }
   const scores = labs.map((lab) => {
-    const distinctive = [...linesOf(filesOf(lab))].filter((line) => owners.get(line) === 1);
+    const distinctive = [...linesOf(filesOf(lab))].filter((line) => labCountByLine.get(line) === 1);
     return { lab, score: distinctive.filter((line) => own.has(line)).length };
   });
   const [first, second] = scores.sort((a, b) => b.score - a.score);
-  const isClear = first && first.score >= 2 && first.score >= 2 * (second?.score ?? 0);
-  return isClear ? [first.lab] : undefined;
+  const isUnambiguous = first && first.score >= 2 && first.score >= 2 * (second?.score ?? 0);
+  return isUnambiguous ? [first.lab] : undefined;
 }
 
 /** Identifies the lab by file names and exports: the largest skeleton that is fully present. */
-function byExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
+function identifyByExports(files: Files, labs: readonly Lab[]): readonly Lab[] {
   const own = exportsOf(files, []);
   const wanted = labs.map((lab) => ({ lab, exports: [...exportsOf(filesOf(lab), lab.given)] }));
   const complete = wanted.filter(({ exports }) => exports.every((name) => own.has(name)));
-  const most = Math.max(...complete.map(({ exports }) => exports.length));
-  const best = complete.filter(({ exports }) => exports.length === most).map(({ lab }) => lab);
+  const maxExports = Math.max(...complete.map(({ exports }) => exports.length));
+  const best = complete
+    .filter(({ exports }) => exports.length === maxExports)
+    .map(({ lab }) => lab);
   return best.length > 0 ? best : labs;
 }
 
@@ -170,8 +174,8 @@ const skeletonCache = new Map<string, Files>();
 
 /** The skeleton and given files of a lab: name → contents. */
 function filesOf({ slug, given }: Lab): Files {
-  const before = skeletonCache.get(slug);
-  if (before) return before;
+  const cached = skeletonCache.get(slug);
+  if (cached) return cached;
   const skeleton = join(labFolder(slug), 'skeleton');
   const names = readdirSync(skeleton, { recursive: true, encoding: 'utf8' });
   const own = names.filter(isSource).map((name) => name.split(sep).join('/'));

@@ -33,28 +33,28 @@ export async function loadSubmission(
   { edits = [], uses = {}, isUntrusted = false }: SubmissionLoadOptions = {},
 ): Promise<{ loaded: LoadedBundle } | { problems: readonly BuildProblem[] }> {
   const used: Record<string, UsedFolder> = {};
-  const absent: Lab[] = [];
+  const missingLabs: Lab[] = [];
   for (const slug of lab.uses ?? []) {
     const other = await loadLab(slug);
     const at = uses[slug] ?? join(folder, '..', slug);
     if (existsSync(join(at, other.entry))) used[slug] = { folder: at, given: givenFiles(other) };
-    else absent.push(other);
+    else missingLabs.push(other);
   }
-  if (absent.length > 0) {
+  if (missingLabs.length > 0) {
     // The advice lists the labs that are already substituted too, or following it would drop them.
-    const substituted = new Set([...Object.keys(uses), ...absent.map((other) => other.slug)]);
+    const substituted = new Set([...Object.keys(uses), ...missingLabs.map((other) => other.slug)]);
     const references = (lab.uses ?? []).filter((slug) => substituted.has(slug));
-    return { problems: absent.map((other) => missingLabProblem(lab, other, references)) };
+    return { problems: missingLabs.map((other) => missingLabProblem(lab, other, references)) };
   }
   const given = givenFiles(lab);
   if (isSpecification(lab)) return { loaded: readSpecification(folder, given, edits) };
   const shipped = isSimulated(lab) ? (lab.shipped ?? []) : [];
-  // An outage is judged by what its given system reports.
+  // An outage is judged by what its given files report, so these are sealed against changes.
   const sealed = (isSimulated(lab) && lab.sealed) || (shipped.length > 0 ? lab.given : []);
-  const shape = isSimulated(lab)
+  const entryOptions = isSimulated(lab)
     ? { entry: lab.program ?? lab.entry, sealed }
     : { entry: lab.entry, api: `faultlab/${lab.on}` };
-  const submission = await load({ folder, ...shape, given, uses: used, edits, isUntrusted });
+  const submission = await load({ folder, ...entryOptions, given, uses: used, edits, isUntrusted });
   if (isOnServers(lab) && lab.store !== undefined && !('problems' in submission)) {
     const folders = Object.fromEntries(Object.entries(used).map(([slug, at]) => [slug, at.folder]));
     const at = folders[lab.store] as string;
@@ -73,7 +73,7 @@ export async function loadSubmission(
   if (shipped.length === 0 || 'problems' in submission) return submission;
   const asShipped = await load({
     folder,
-    ...shape,
+    ...entryOptions,
     sealed: [...sealed, ...shipped],
     given: { ...given, ...givenFiles({ slug: lab.slug, given: shipped }) },
     uses: used,

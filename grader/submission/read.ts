@@ -33,9 +33,9 @@ export function readUntrusted(root: string, name: string, bytesMax: number): Fil
     if (!fstatSync(file).isFile()) return { unusable: 'something that is not a regular file' };
     if (nlink > 1) return { unusable: 'a hard link' };
     // A parent folder may have been replaced by a symlink since it was listed.
-    const now =
+    const currentStats =
       firstLinkIn(path) === undefined ? statSync(path, { throwIfNoEntry: false }) : undefined;
-    if (now?.ino !== ino || now.dev !== dev) return { unusable: 'a link' };
+    if (currentStats?.ino !== ino || currentStats.dev !== dev) return { unusable: 'a link' };
     if (size > bytesMax) return { unusable: `${size} bytes; a file may have ${bytesMax}` };
     const contents = Buffer.alloc(size);
     const length = readSync(file, contents, 0, size, 0);
@@ -61,6 +61,6 @@ export function entriesIn(folder: string): readonly Dirent[] | undefined {
  */
 export function firstLinkIn(path: string): string | undefined {
   const parts = resolve(path).split(sep);
-  const above = parts.map((_, i) => parts.slice(0, i + 1).join(sep)).slice(2);
-  return above.find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());
+  const prefixes = parts.map((_, i) => parts.slice(0, i + 1).join(sep)).slice(2);
+  return prefixes.find((at) => lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink());
 }

@@ -7,7 +7,7 @@ import type { RunPageOptions } from '../viewer/run/page.ts';
 const MARKUP_INJECTION = '</script><script>alert(1)</script>';
 
 const WRITE = message(1, 'request', 'c1', 'n1', 'write', { x: '1' });
-const WRITTEN = message(2, 'reply', 'n1', 'c1', 'write', null);
+const WRITE_REPLY = message(2, 'reply', 'n1', 'c1', 'write', null);
 const APPEND = message(4, 'request', 'n1', 'n2', 'append', {});
 
 function message(
@@ -40,9 +40,9 @@ const TRACE: readonly TraceLine[] = [
   at(3, 'c1', { kind: 'send', ...WRITE }),
   at(5, 'n1', { kind: 'deliver', ...WRITE }),
   change(5, 'n1', { log: ['x=1'] }),
-  at(5, 'n1', { kind: 'send', ...WRITTEN }),
-  at(6, 'c1', { kind: 'deliver', ...WRITTEN }),
-  at(7, 'c1', { kind: 'deliver', ...WRITTEN, isCopy: true }),
+  at(5, 'n1', { kind: 'send', ...WRITE_REPLY }),
+  at(6, 'c1', { kind: 'deliver', ...WRITE_REPLY }),
+  at(7, 'c1', { kind: 'deliver', ...WRITE_REPLY, isCopy: true }),
   at(7, 'c1', { kind: 'return', call: 4, answered: { method: 'put', ok: true, value: null } }),
   fault(8, 'isolate n2', { do: 'isolate', node: 'n2' }, { cuts: ['n1>n2', 'n2>n1'] }),
   at(9, 'n1', { kind: 'send', ...message(3, 'request', 'n1', 'n2', 'append', MARKUP_INJECTION) }),

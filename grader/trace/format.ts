@@ -77,8 +77,8 @@ export function formatEvent(
 
 /** Describes an event without truncating its message, output or state change. */
 export function formatEventInFull({ facts, text }: { facts: TraceEvent; text: string }): string {
-  const isCut = facts.wire || facts.changes || facts.emitted?.inWords === false;
-  return isCut ? formatEvent(facts, {}, toJson) : text;
+  const mayBeTruncated = facts.wire || facts.changes || facts.emitted?.inWords === false;
+  return mayBeTruncated ? formatEvent(facts, {}, toJson) : text;
 }
 
 /** Describes an event that happened to several nodes at once: `crash`, `are paused`. */

@@ -60,7 +60,7 @@ interface Candidate {
 
 /**
  * Returns up to six events in time order, ending at the failure. If the finding has a diagnosis,
- * outputs and messages are left to that.
+ * outputs and messages are omitted, because the diagnosis covers them.
  */
 export function storyOf(
   records: readonly TraceRecord[],
@@ -68,18 +68,18 @@ export function storyOf(
   { hasDiagnosis = false } = {},
 ): StoryEvent[] {
   const endMs = storyEndMs(finding);
-  const all = new Set(records.flatMap(({ node }) => node ?? []));
-  const hasManyNodes = all.size > SMALL_CLUSTER_NODES;
-  const isLarge = all.size > LARGE_CLUSTER_NODES;
-  const inEvidence = new Set(nodesMentionedIn(finding.evidence, all));
-  const named = hasManyNodes ? inEvidence : new Set();
+  const allNodes = new Set(records.flatMap(({ node }) => node ?? []));
+  const hasManyNodes = allNodes.size > SMALL_CLUSTER_NODES;
+  const isLarge = allNodes.size > LARGE_CLUSTER_NODES;
+  const inEvidence = new Set(nodesMentionedIn(finding.evidence, allNodes));
+  const highlightedNodes = hasManyNodes ? inEvidence : new Set();
   const hasOutputs = records.some(({ kind, node = '' }) => kind === 'emit' && inEvidence.has(node));
   const isAboutClients = inEvidence.size > 0 && !hasOutputs;
-  const notedAtMs = new Set(records.flatMap(({ facts, atMs }) => (facts.tells ? atMs : [])));
+  const annotatedTimesMs = new Set(records.flatMap(({ facts, atMs }) => (facts.tells ? atMs : [])));
   const isRedundant = ({ kind, atMs }: TraceRecord) =>
     (hasDiagnosis && FREQUENT_KINDS.has(kind)) ||
-    (REPLACEABLE_KINDS.has(kind) && notedAtMs.has(atMs)) ||
-    (kind === 'emit' && (isAboutClients || (isLarge && named.size === 0)));
+    (REPLACEABLE_KINDS.has(kind) && annotatedTimesMs.has(atMs)) ||
+    (kind === 'emit' && (isAboutClients || (isLarge && highlightedNodes.size === 0)));
   const selected = records.filter(
     (record) => record.atMs <= endMs && isRelevant(record, inEvidence) && !isRedundant(record),
   );
@@ -87,18 +87,20 @@ export function storyOf(
     ? selected.map((record, i) => ({ record, merged: [], i }))
     : mergeSimultaneous(selected);
   const candidates = events.map(({ record, merged, i }): Candidate => {
-    const isNamed = named.size > 0 && nodesInvolvedIn(record, all).some((node) => named.has(node));
-    const isOtherNode = named.size > 0 && record.node !== undefined && !isNamed;
-    const shift = isNamed ? NAMED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
-    return { record, merged, i, isNamed, weight: weigh(record.facts) + shift };
+    const isNamed =
+      highlightedNodes.size > 0 &&
+      nodesInvolvedIn(record, allNodes).some((node) => highlightedNodes.has(node));
+    const isOtherNode = highlightedNodes.size > 0 && record.node !== undefined && !isNamed;
+    const adjustment = isNamed ? NAMED_NODE_BONUS : isOtherNode ? OTHER_NODE_PENALTY : 0;
+    return { record, merged, i, isNamed, weight: weightOf(record.facts) + adjustment };
   });
   const ofKinds = (...kinds: string[]) =>
     candidates.filter(({ record }) => kinds.includes(record.kind));
   const outputs = ofKinds('emit').slice(-OUTPUTS_MAX);
   const losses = ofKinds('drop', 'timeout').slice(-LOSSES_MAX);
   const others = candidates.filter(({ record }) => !FREQUENT_KINDS.has(record.kind));
-  const recent = [true, false].flatMap((about) =>
-    others.filter(({ isNamed: isAbout }) => isAbout === about).slice(-RECENT_EVENTS),
+  const recent = [true, false].flatMap((wanted) =>
+    others.filter(({ isNamed }) => isNamed === wanted).slice(-RECENT_EVENTS),
   );
   return [...recent, ...losses, ...outputs]
     .sort((a, b) => b.weight - a.weight || b.i - a.i)
@@ -120,7 +122,7 @@ function isRelevant(
   { kind, node = '', facts }: TraceRecord,
   inEvidence: ReadonlySet<string>,
 ): boolean {
-  if (kind !== 'drop' && kind !== 'timeout') return weigh(facts) > 0;
+  if (kind !== 'drop' && kind !== 'timeout') return weightOf(facts) > 0;
   const ends = facts.wire === undefined ? [node] : [facts.wire.from, facts.wire.to];
   return ends.some((end) => end.startsWith('c') && inEvidence.has(end));
 }
@@ -131,7 +133,7 @@ function storyEndMs({ core = [], atMs }: Finding): number {
   return ends.length === 0 ? atMs : Math.max(...ends);
 }
 
-function weigh({ kind, role, clock }: TraceEvent): number {
+function weightOf({ kind, role, clock }: TraceEvent): number {
   if (kind === 'state') return LEADERS.has(role) ? 8 : 0;
   // A clock that returns to normal speed is not interesting.
   if (clock?.rate === 1) return 0;
@@ -168,18 +170,18 @@ function mergeSimultaneous(
   records: readonly TraceRecord[],
 ): Pick<Candidate, 'record' | 'merged' | 'i'>[] {
   const selected: { record: TraceRecord; merged: TraceRecord[]; i: number }[] = [];
-  const firsts = new Map<string, TraceRecord[]>();
+  const mergedByKey = new Map<string, TraceRecord[]>();
   for (const [i, record] of records.entries()) {
-    const what = mergeKeyOf(record);
-    const key = `${record.atMs} ${what}`;
-    const merged = what === undefined ? undefined : firsts.get(key);
+    const mergeKey = mergeKeyOf(record);
+    const key = `${record.atMs} ${mergeKey}`;
+    const merged = mergeKey === undefined ? undefined : mergedByKey.get(key);
     if (merged !== undefined) {
       merged.push(record);
       continue;
     }
     const item = { record, merged: [], i };
     selected.push(item);
-    if (what !== undefined) firsts.set(key, item.merged);
+    if (mergeKey !== undefined) mergedByKey.set(key, item.merged);
   }
   return selected;
 }
@@ -210,6 +212,6 @@ const formatLink = ({ facts: { fault } }: TraceRecord) =>
   `${describeGroup(fault?.from as string)} → ${describeGroup(fault?.to as string)}`;
 
 function shorten(text: string): string {
-  const selected = collapseRepeats(text);
-  return selected.length > 90 ? `${selected.slice(0, 89)}…` : selected;
+  const collapsed = collapseRepeats(text);
+  return collapsed.length > 90 ? `${collapsed.slice(0, 89)}…` : collapsed;
 }

@@ -88,10 +88,10 @@ test.each<[TraceEvent, string]>([
 });
 
 test('an output uses the formatter of its lab, if there is one', () => {
-  const words = { enters: (value: unknown) => `enters room ${value}` };
+  const formatters = { enters: (value: unknown) => `enters room ${value}` };
   const emit = (name: string, inWords: boolean): TraceEvent => {
     return { kind: 'emit', emitted: { name, value: 5, inWords } };
   };
-  expect(new TraceRecord(0, 'n1', emit('enters', true), words).text).toBe('enters room 5');
-  expect(new TraceRecord(0, 'n1', emit('toString', false), words).text).toBe('toString 5');
+  expect(new TraceRecord(0, 'n1', emit('enters', true), formatters).text).toBe('enters room 5');
+  expect(new TraceRecord(0, 'n1', emit('toString', false), formatters).text).toBe('toString 5');
 });

@@ -126,7 +126,8 @@ export class TraceBuffer {
 const SOURCE = Symbol('trace');
 
 /**
- * One getter for all runs. V8 would keep each new one, and all that it references, until a full GC.
+ * All runs share this getter. V8 would keep a getter per run, and all that it references, alive
+ * until a full GC.
  */
 const LAZY_RECORDS = {
   enumerable: true,

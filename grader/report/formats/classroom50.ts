@@ -26,13 +26,13 @@ const ENV_FIELDS = {
   review: ['REVIEW_URL', 'COMMIT_URL'],
 } as const;
 
-function platformFieldsOf(about: ReportMetadata): Record<string, string> {
-  const { platform = {} } = about;
-  const facts = Object.entries(ENV_FIELDS).map(([key, names]) => {
+function platformFieldsOf(metadata: ReportMetadata): Record<string, string> {
+  const { platform = {} } = metadata;
+  const fields = Object.entries(ENV_FIELDS).map(([key, names]) => {
     const value = names.map((name) => platform[name]).find(Boolean);
     return [key, value ?? (key === 'assignment_type' ? 'individual' : '')] as const;
   });
-  const missing = facts.flatMap(([key, value]) =>
+  const missing = fields.flatMap(([key, value]) =>
     value === '' ? ENV_FIELDS[key as keyof typeof ENV_FIELDS][0] : [],
   );
   if (missing.length > 0) {
@@ -40,8 +40,8 @@ function platformFieldsOf(about: ReportMetadata): Record<string, string> {
       `a Classroom 50 result needs ${missing.join(', ')} in the environment`,
     );
   }
-  const datetime = submittedAt(about);
-  return { ...Object.fromEntries(facts), ...(datetime === undefined ? {} : { datetime }) };
+  const datetime = submittedAt(metadata);
+  return { ...Object.fromEntries(fields), ...(datetime === undefined ? {} : { datetime }) };
 }
 
 /** The submission time, by default taken from the tag, so that a regrade cannot make work late. */
@@ -58,13 +58,13 @@ export const classroom50: ReportFormat = {
   file: 'result.json',
   readers: 'Classroom 50; it sets the environment that this needs, and wants exit code 0',
   needsExitCodeZero: true,
-  write(reports, about) {
+  write(reports, metadata) {
     return json({
       schema: 'classroom50/result/v1',
-      ...platformFieldsOf(about),
+      ...platformFieldsOf(metadata),
       score: sumOf(reports, 'earned'),
       'max-score': sumOf(reports, 'points'),
-      tests: rowsOf(reports, about).map((row) => ({
+      tests: rowsOf(reports, metadata).map((row) => ({
         'test-name': nameOf(row),
         passed: row.verdict === 'passed',
         score: row.earned,

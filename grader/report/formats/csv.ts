@@ -20,20 +20,20 @@ export const formatCsvWithoutBom = (rows: readonly (readonly (string | number)[]
     { escape_formulas: true },
   );
 
-const HEAD = 'student lab part scenario title verdict earned points seeds_passed seeds_run rule';
+const HEADER = 'student lab part scenario title verdict earned points seeds_passed seeds_run rule';
 
 export const csv: ReportFormat = {
   name: 'csv',
   file: 'results.csv',
   readers: 'spreadsheets: a row for each scenario',
-  write(reports, about) {
-    const rows = rowsOf(reports, about).map((row) => {
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata).map((row) => {
       const { report, part, id, title, verdict, earned, points, result } = row;
       const rule = result?.firstBad?.finding?.ruleId ?? '';
       const seeds = [result?.seedsPassed ?? 0, result?.seedsRun ?? 0];
-      const student = about.student ?? '';
+      const student = metadata.student ?? '';
       return [student, report.lab, part, id, title, verdict, earned, points, ...seeds, rule];
     });
-    return formatCsv([HEAD.split(' '), ...rows]);
+    return formatCsv([HEADER.split(' '), ...rows]);
   },
 };

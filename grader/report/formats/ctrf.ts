@@ -15,8 +15,8 @@ export const ctrf: ReportFormat = {
   name: 'ctrf',
   file: 'ctrf-report.json',
   readers: 'whatever reads the Common Test Report Format',
-  write(reports, about) {
-    const rows = rowsOf(reports, about);
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata);
     const count = (verdict: ScenarioRow['verdict']) =>
       rows.filter((r) => r.verdict === verdict).length;
     const totalMs = rows.reduce((sum, { result }) => sum + (result?.virtualMs ?? 0), 0);
@@ -24,7 +24,7 @@ export const ctrf: ReportFormat = {
       reportFormat: 'CTRF',
       specVersion: '0.0.0',
       results: {
-        tool: { name: 'faultlab', version: about.version },
+        tool: { name: 'faultlab', version: metadata.version },
         summary: {
           tests: rows.length,
           passed: count('passed'),

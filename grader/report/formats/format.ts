@@ -32,8 +32,8 @@ export interface ReportFormat {
   readonly readers: string;
   /** The platform reads points only from the file, and takes a non-zero exit for a grader error. */
   readonly needsExitCodeZero?: true;
-  /** @throws {MissingMetadataError} if the platform needs metadata that `about` lacks */
-  write(reports: readonly Report[], about: ReportMetadata): string;
+  /** @throws {MissingMetadataError} if the platform needs a field that `metadata` lacks */
+  write(reports: readonly Report[], metadata: ReportMetadata): string;
 }
 
 /** A platform requires metadata that is not available. */
@@ -74,8 +74,8 @@ export function rowsOf(reports: readonly Report[], { command }: ReportMetadata):
       const questions = part.explain ? [explainRow(report, part.id, part.explain, style)] : [];
       const scenarios = part.scenarios.map((result): ScenarioRow => {
         const { id, title, points, earned, verdict } = result;
-        const isBad = verdict !== 'passed';
-        const text = isBad ? sanitize(failureLines(report.lab, result, style).join('\n')) : '';
+        const isUnpassed = verdict !== 'passed';
+        const text = isUnpassed ? sanitize(failureLines(report.lab, result, style).join('\n')) : '';
         return { report, part: part.id, id, title, points, earned, verdict, result, text };
       });
       return [...scenarios, ...questions];
@@ -111,9 +111,9 @@ export interface Section {
   readonly text: string;
 }
 
-export function sectionsOf(reports: readonly Report[], about: ReportMetadata): Section[] {
-  const style = { colours: createColors(false), command: about.command };
-  const bad = rowsOf(reports, about).filter(({ text }) => text !== '');
+export function sectionsOf(reports: readonly Report[], metadata: ReportMetadata): Section[] {
+  const style = { colours: createColors(false), command: metadata.command };
+  const unpassedRows = rowsOf(reports, metadata).filter(({ text }) => text !== '');
   const explained = reports.flatMap(({ lab, explain }): Section[] => {
     if (explain === undefined) return [];
     const summary = sanitize(explanationLines(lab, explain, style).join('\n'));
@@ -125,10 +125,10 @@ export function sectionsOf(reports: readonly Report[], about: ReportMetadata): S
       { title: `${lab}  the write-up of ${run}`, text: sanitize(text.trimEnd()) },
     ];
   });
-  return [...bad.map((row) => ({ title: nameOf(row), text: row.text })), ...explained];
+  return [...unpassedRows.map((row) => ({ title: nameOf(row), text: row.text })), ...explained];
 }
 
-/** `Raft C2  a committed entry survives a crash of its leader`. */
+/** The test name of a row: `raft C2  a committed entry survives a crash of its leader`. */
 export const nameOf = ({ report, id, title }: ScenarioRow) =>
   `${report.lab} ${id === '-' ? '' : `${id} `} ${title}`.replace(/ {2,}/, id === '-' ? ' ' : '  ');
 

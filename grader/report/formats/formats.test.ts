@@ -15,7 +15,7 @@ import { failureLines } from '../terminal.ts';
 import type { ReportMetadata } from './format.ts';
 import { annotations, SUMMARY_BYTES_MAX, withCommandsStopped } from './github.ts';
 import { formats } from './index.ts';
-import { inline } from './markdown.ts';
+import { escapeInline } from './markdown.ts';
 
 /** What a hostile submission would like to print. */
 const HOSTILE =
@@ -101,7 +101,7 @@ const unbuilt: Report = {
   earned: 0,
   problems: [{ where: 'server.ts:3:7', text: `cannot import "fs" ${HOSTILE}`, advice: 'Do not.' }],
 };
-const about: ReportMetadata = {
+const metadata: ReportMetadata = {
   version: '0.1.0',
   command: 'npx lab',
   student: '=cmd()|ada',
@@ -120,15 +120,15 @@ const about: ReportMetadata = {
 };
 const reports = [report, unbuilt];
 const render = (name: string) =>
-  formats.find((format) => format.name === name)?.write(reports, about) ?? '';
+  formats.find((format) => format.name === name)?.write(reports, metadata) ?? '';
 const parsed = (name: string) => JSON.parse(render(name));
 
 describe('all formats', () => {
   for (const { name, write } of formats) {
     test(`${name}: has no control characters, and is deterministic`, () => {
-      const text = name === 'json' ? '' : write(reports, about);
+      const text = name === 'json' ? '' : write(reports, metadata);
       expect(text).not.toMatch(/(?![\n\t])\p{Cc}|\p{Bidi_Control}|\p{Surrogate}/u);
-      expect(write(reports, about)).toBe(write(structuredClone(reports), about));
+      expect(write(reports, metadata)).toBe(write(structuredClone(reports), metadata));
     });
   }
 });
@@ -167,16 +167,16 @@ test('classroom50: whole scores, the time of handing in, and a clear refusal wit
   const result = parsed('classroom50');
   expect(result).toMatchObject({ score: 40, 'max-score': 200, datetime: '2026-11-26T10:00:00Z' });
   const format = formats.find(({ name }) => name === 'classroom50');
-  expect(() => format?.write(reports, { ...about, platform: { OWNER: 'ada' } })).toThrow(
+  expect(() => format?.write(reports, { ...metadata, platform: { OWNER: 'ada' } })).toThrow(
     'a Classroom 50 result needs CLASSROOM, ASSIGNMENT, SUBMISSION_TAG, COMMIT_URL, RELEASE_URL, REVIEW_URL in the environment',
   );
 });
 
 test('classroom50: its runner sets no SUBMITTED_AT; the tag of the submission has the time', () => {
   const format = formats.find(({ name }) => name === 'classroom50');
-  const { submittedAt: _, ...rest } = about;
+  const { submittedAt: _, ...rest } = metadata;
   const render = (SUBMISSION_TAG: string) => {
-    const platform = { ...about.platform, SUBMISSION_TAG };
+    const platform = { ...metadata.platform, SUBMISSION_TAG };
     return JSON.parse(format?.write(reports, { ...rest, platform }) ?? '');
   };
   const result = render('submit/2026-11-26T10-00-07Z-0a1b2c3');
@@ -198,20 +198,20 @@ test('csv: formulas are text', () => {
 });
 
 test('markdown and summary: no HTML, no end of a fence', () => {
-  expect(inline('<b>|`')).toBe('\\<b\\>\\|\\`');
+  expect(escapeInline('<b>|`')).toBe('\\<b\\>\\|\\`');
   const outsideFences = render('markdown').replace(/^(`{3,})text\n[\s\S]*?\n\1$/gm, '');
   expect(outsideFences).not.toContain('script>alert');
   const long = { ...firstBad, finding: { ...firstBad.finding, evidence: 'x'.repeat(20_000) } };
   const scenarios = Array.from({ length: 90 }, () => ({ ...failed, firstBad: long }));
   const part = { ...report.parts[0], scenarios } as Report['parts'][number];
   const summary = formats.find(({ name }) => name === 'github');
-  const text = summary?.write([{ ...report, parts: [part] }], about) ?? '';
+  const text = summary?.write([{ ...report, parts: [part] }], metadata) ?? '';
   expect(Buffer.byteLength(text)).toBeLessThan(SUMMARY_BYTES_MAX);
   expect(text).toContain('too long to be shown');
 });
 
 test('github: annotations on one line each, the first failure of each lab first', () => {
-  const lines = annotations(reports, about);
+  const lines = annotations(reports, metadata);
   expect(lines).toHaveLength(4);
   expect(lines[0]).toMatch(/^::error title=raft A2 =no "two" leaders%2C ever::=Election safety/);
   expect(lines[1]).toMatch(/^::error file=work\/kv-raft\/server.ts,line=3,col=7,title=kv-raft::/);
@@ -237,11 +237,11 @@ test.each(['markdown', 'html'])('%s: what was explained, and the write-up for pe
     tries: 1,
   } as const;
   const run = { scenario: 'A1', title: 'a leader is elected', seed: 1, verdict: 'passed' } as const;
-  const account = `n1 wins. ${HOSTILE}`;
-  const writeUp = { run: 'A1', claims: [], open: [], missing: [], text: account };
+  const writeUpText = `n1 wins. ${HOSTILE}`;
+  const writeUp = { run: 'A1', claims: [], open: [], missing: [], text: writeUpText };
   const explain = { runs: [run], questions: [question], writeUp };
   const format = formats.find((item) => item.name === name);
-  const text = format?.write([{ ...report, explain }], about) ?? '';
+  const text = format?.write([{ ...report, explain }], metadata) ?? '';
   expect(text).toContain('1 of 1 question right, 1 at the first try');
   expect(text).toContain('raft the write-up of A1');
   expect(text).toContain('n1 wins.');

@@ -19,11 +19,12 @@ const escapeData = (text: string) =>
 const escapeProperty = (text: string) =>
   escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** `::error file=…,title=…::…`, at most ten, with the first failure of each lab first. */
-export function annotations(reports: readonly Report[], about: ReportMetadata): string[] {
-  const bad = rowsOf(reports, about).filter(({ verdict }) => verdict !== 'passed');
-  const isFirst = (row: (typeof bad)[number]) => bad.find((o) => o.report === row.report) === row;
-  const ordered = [...bad.filter(isFirst), ...bad.filter((row) => !isFirst(row))];
+/** Returns up to ten `::error …::` commands, starting with the first failure of each lab. */
+export function annotations(reports: readonly Report[], metadata: ReportMetadata): string[] {
+  const unpassedRows = rowsOf(reports, metadata).filter(({ verdict }) => verdict !== 'passed');
+  const isFirst = (row: (typeof unpassedRows)[number]) =>
+    unpassedRows.find((o) => o.report === row.report) === row;
+  const ordered = [...unpassedRows.filter(isFirst), ...unpassedRows.filter((row) => !isFirst(row))];
   return ordered.slice(0, ANNOTATIONS_MAX).map((row) => {
     const { report, id, title, verdict, text, result } = row;
     const [problem] = report.problems;
@@ -31,11 +32,12 @@ export function annotations(reports: readonly Report[], about: ReportMetadata): 
     const file =
       at === null
         ? ''
-        : `file=${escapeProperty([about.folder, at[1]].filter(Boolean).join('/'))},line=${at[2]},col=${at[3]},`;
-    const why = problem?.text ?? result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text;
+        : `file=${escapeProperty([metadata.folder, at[1]].filter(Boolean).join('/'))},line=${at[2]},col=${at[3]},`;
+    const message =
+      problem?.text ?? result?.firstBad?.finding?.rule ?? result?.withheld?.rule ?? text;
     const kind = verdict === 'failed' ? 'error' : 'warning';
     const name = id === '-' ? report.lab : `${report.lab} ${id} ${title}`;
-    return `::${kind} ${file}title=${escapeProperty(sanitizeLine(name))}::${escapeData(sanitizeLine(why))}`;
+    return `::${kind} ${file}title=${escapeProperty(sanitizeLine(name))}::${escapeData(sanitizeLine(message))}`;
   });
 }
 
@@ -50,16 +52,16 @@ export const github: ReportFormat = {
   name: 'github',
   file: 'summary.md',
   readers: 'GitHub: the step summary; annotations are printed automatically',
-  write(reports, about) {
-    const text = markdown.write(reports, about);
+  write(reports, metadata) {
+    const text = markdown.write(reports, metadata);
     if (Buffer.byteLength(text) <= SUMMARY_BYTES_MAX) return text;
-    const short = reports.map((report) => ({
+    const withoutMessages = reports.map((report) => ({
       ...report,
       parts: report.parts.map((part) => ({
         ...part,
         scenarios: part.scenarios.map(({ shrunk, firstBad, ...rest }) => rest),
       })),
     }));
-    return `${markdown.write(short, about)}\nThe messages were too long to be shown here.\n`;
+    return `${markdown.write(withoutMessages, metadata)}\nThe messages were too long to be shown here.\n`;
   },
 };

@@ -9,14 +9,14 @@ export const gradescope: ReportFormat = {
   name: 'gradescope',
   file: 'results.json',
   readers: 'Gradescope',
-  write(reports, about) {
-    const rows = rowsOf(reports, about);
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata);
     const undecided = rows.filter(({ verdict }) => verdict === 'undecided');
     return json({
       score: sumOf(reports, 'earned'),
       output:
         undecided.length === 0
-          ? `Graded by Faultlab ${about.version}.`
+          ? `Graded by Faultlab ${metadata.version}.`
           : `${undecided.length} of ${rows.length} tests could not be decided, through no fault of yours. Ask for a regrade.`,
       output_format: 'text',
       visibility: 'visible',

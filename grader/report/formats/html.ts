@@ -46,15 +46,15 @@ export const html: ReportFormat = {
   name: 'html',
   file: 'report.html',
   readers: 'people: one page without scripts',
-  write(reports, about) {
-    const rows = rowsOf(reports, about);
-    const who = sanitizeLine(about.student ?? 'Faultlab');
-    const title = `${who}: ${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata);
+    const studentName = sanitizeLine(metadata.student ?? 'Faultlab');
+    const title = `${studentName}: ${sumOf(reports, 'earned')}/${sumOf(reports, 'points')} points`;
     const cells = rows.map(({ report, id, title, verdict, earned, points }) => {
       const name = escapeHtml(sanitizeLine(title));
       return `<tr><td class="${verdict}">${MARK[verdict]}</td><td>${report.lab}</td><td>${id}</td><td>${name}</td><td>${earned}/${points}</td></tr>`;
     });
-    const sections = sectionsOf(reports, about).flatMap(({ title, text }) => [
+    const sections = sectionsOf(reports, metadata).flatMap(({ title, text }) => [
       `<h2>${escapeHtml(sanitizeLine(title))}</h2>`,
       `<pre>${escapeHtml(text)}</pre>`,
     ]);

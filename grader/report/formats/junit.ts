@@ -49,22 +49,22 @@ export const junit: ReportFormat = {
   name: 'junit',
   file: 'junit.xml',
   readers: 'GitLab, Jenkins, most CI',
-  write(reports, about) {
-    const rows = rowsOf(reports, about);
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata);
     const counts = (subset: readonly ScenarioRow[]) => {
       const count = (verdict: ScenarioRow['verdict']) =>
         subset.filter((r) => r.verdict === verdict).length;
       return `tests="${subset.length}" failures="${count('failed')}" errors="${count('undecided')}" skipped="${count('blocked')}"`;
     };
     const suites = reports.flatMap((report) => {
-      const own = rows.filter((row) => row.report === report);
+      const reportRows = rows.filter((row) => row.report === report);
       return [
-        `  <testsuite name="${report.lab}" ${counts(own)} time="0">`,
+        `  <testsuite name="${report.lab}" ${counts(reportRows)} time="0">`,
         '    <properties>',
         `      <property name="points" value="${report.points}"/>`,
         `      <property name="earned" value="${report.earned}"/>`,
         '    </properties>',
-        ...own.flatMap(testcase),
+        ...reportRows.flatMap(testcase),
         '  </testsuite>',
       ];
     });

@@ -7,11 +7,11 @@ const MARK = { passed: '✓', failed: '✗', undecided: '?', blocked: '–' } as
 /**
  * Escapes text for a cell or heading, so that it cannot inject Markdown or HTML or end the cell.
  */
-export const inline = (text: string) =>
+export const escapeInline = (text: string) =>
   sanitizeLine(text).replace(/[\\`*_{}[\]<>#|!~$&]/g, (sign) => `\\${sign}`);
 
 /** A code block whose fence is longer than any run of backticks in the text. */
-export function fenced(text: string): string {
+export function codeBlock(text: string): string {
   const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);
   return `${fence}text\n${text}\n${fence}`;
@@ -21,20 +21,25 @@ export const markdown: ReportFormat = {
   name: 'markdown',
   file: 'report.md',
   readers: 'people: comments and wikis',
-  write(reports, about) {
-    const rows = rowsOf(reports, about);
+  write(reports, metadata) {
+    const rows = rowsOf(reports, metadata);
     const total = `${sumOf(reports, 'earned')}/${sumOf(reports, 'points')}`;
     const table = rows.map(({ verdict, report, id, title, earned, points }) => {
-      return `| ${MARK[verdict]} | ${report.lab} | ${id} | ${inline(title)} | ${earned}/${points} |`;
+      return `| ${MARK[verdict]} | ${report.lab} | ${id} | ${escapeInline(title)} | ${earned}/${points} |`;
     });
-    const sections = sectionsOf(reports, about);
+    const sections = sectionsOf(reports, metadata);
     return [
-      `# ${about.student === undefined ? 'Faultlab' : inline(about.student)}: ${total} points`,
+      `# ${metadata.student === undefined ? 'Faultlab' : escapeInline(metadata.student)}: ${total} points`,
       '',
       '| | Lab | | Scenario | Points |',
       '|---|---|---|---|---|',
       ...table,
-      ...sections.flatMap(({ title, text }) => ['', `## ${inline(title)}`, '', fenced(text)]),
+      ...sections.flatMap(({ title, text }) => [
+        '',
+        `## ${escapeInline(title)}`,
+        '',
+        codeBlock(text),
+      ]),
       '',
     ].join('\n');
   },

@@ -17,11 +17,13 @@ export async function runTwice(
   scenario: Scenario,
   seed: number,
 ): Promise<SeedResult> {
-  const first = await session.run(scenario, seed, { keepTrace: true, findsLoops: true });
+  const first = await session.run(scenario, seed, { keepTrace: true, locatesEndlessLoops: true });
   // A run that hit a time limit is not reproducible: it might finish the next time.
   if (first.result.finding?.kind === 'runaway') return first.result;
-  const twin = session.twin();
-  const second = await twin.run(scenario, seed, { keepTrace: true }).finally(() => twin.close());
+  const freshSession = session.openFreshSession();
+  const second = await freshSession
+    .run(scenario, seed, { keepTrace: true })
+    .finally(() => freshSession.close());
   if (first.result.traceHash === second.result.traceHash) return first.result;
   const { finding, ...rest } = first.result;
   const undecided = `seed ${seed} gave two different runs; ${describeFirstDifference(first.trace, second.trace)}`;

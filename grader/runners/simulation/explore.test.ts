@@ -128,7 +128,7 @@ async function arrivalOrdersOf(
   const run = await session.run(scenario, 1);
   const again = await session.run(scenario, 1, { plan: run.plan });
   session.close();
-  return { heard: arrivals, run, again };
+  return { arrivals, run, again };
 }
 
 test('messages arrive in every order, until one breaks a rule; its plan holds that order', async () => {
@@ -140,7 +140,7 @@ test('messages arrive in every order, until one breaks a rule; its plan holds th
     verdict: 'passed',
     notes: [expect.stringMatching(/^\d+ other orders/)],
   });
-  expect(new Set(two.heard)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
+  expect(new Set(two.arrivals)).toEqual(new Set(['n2:a n2:b', 'n2:b n2:a']));
   const { run, again } = await arrivalOrdersOf(
     ['a', 'b', 'c'].map((word) => ['n2', word] as const),
     100,
@@ -159,10 +159,10 @@ test('orders that no node can tell apart are tried once', async () => {
     ['n3', 'x'],
     ['n4', 'x'],
   ] as const;
-  const { heard, run } = await arrivalOrdersOf(sends, 1000);
+  const { arrivals, run } = await arrivalOrdersOf(sends, 1000);
   expect(run.result.verdict).toBe('passed');
   // Three requests and three replies: 90 orders in which no reply comes before its request.
-  expect(heard.length).toBeLessThan(45);
+  expect(arrivals.length).toBeLessThan(45);
 });
 
 test('shrinking keeps the steps that the failure needs, and the rule', async () => {

@@ -62,7 +62,7 @@ class Worker {
    */
   #cpuBeforeMs: number | undefined;
   ready = false;
-  killedFor: Omit<Finding, 'atMs'> | undefined;
+  killReason: Omit<Finding, 'atMs'> | undefined;
 
   constructor(child: ChildProcess) {
     this.child = child;
@@ -95,7 +95,7 @@ class Worker {
 }
 
 export class WorkerPool implements Runner {
-  readonly #open: OpenJob;
+  readonly #openJob: OpenJob;
   readonly #size: number;
   readonly #isolation: Isolation;
   readonly #workers = new Set<Worker>();
@@ -112,7 +112,7 @@ export class WorkerPool implements Runner {
       isolation = 'home',
     }: { jobs?: number; isolation?: Isolation } = {},
   ) {
-    this.#open = open;
+    this.#openJob = open;
     this.#isolation = isolation;
     this.#size = Math.max(1, jobs);
     this.#timer = setInterval(() => this.#checkLimits(), POLL_INTERVAL_MS);
@@ -180,13 +180,13 @@ export class WorkerPool implements Runner {
     return new Promise((resolve) => {
       const task = { job, results: [], onSeed, resolve };
       // Shrinking goes first, because the user is waiting to read about a failure.
-      if (job.type === 'shrink') this.#waiting.splice(this.#shrinksWaiting(), 0, task);
+      if (job.type === 'shrink') this.#waiting.splice(this.#countWaitingShrinks(), 0, task);
       else this.#waiting.push(task);
       this.#dispatch();
     });
   }
 
-  #shrinksWaiting(): number {
+  #countWaitingShrinks(): number {
     return this.#waiting.filter(({ job }) => job.type === 'shrink').length;
   }
 
@@ -196,8 +196,8 @@ export class WorkerPool implements Runner {
       if (worker.ready && worker.task === undefined) this.#assignTask(worker);
     }
     const starting = [...this.#workers].filter((w) => !w.ready).length;
-    let wanted = Math.min(this.#waiting.length - starting, this.#size - this.#workers.size);
-    while (wanted-- > 0) this.#start();
+    let workersToStart = Math.min(this.#waiting.length - starting, this.#size - this.#workers.size);
+    while (workersToStart-- > 0) this.#start();
   }
 
   #assignTask(worker: Worker): void {
@@ -218,7 +218,7 @@ export class WorkerPool implements Runner {
         `--max-old-space-size=${HEAP_MB_MAX}`,
         ...SIMULATION_FLAGS,
         '--no-warnings',
-        ...nodeOptions(this.#isolation, this.#open.definition),
+        ...nodeOptions(this.#isolation, this.#openJob.definition),
       ],
       detached: hasOwnProcessGroup(this.#isolation),
       env: { TZ: 'UTC', LC_ALL: 'C', PATH: process.env.PATH ?? '' },
@@ -231,7 +231,7 @@ export class WorkerPool implements Runner {
     child.on('exit', (code, signal) => this.#onExit(worker, code, signal));
     child.on('error', () => this.#onExit(worker, null, null));
     const remote = this.#isolation === 'official';
-    child.send({ ...this.#open, ...(remote ? { remote } : {}) } satisfies WorkerJob);
+    child.send({ ...this.#openJob, ...(remote ? { remote } : {}) } satisfies WorkerJob);
   }
 
   #onAnswer(worker: Worker, answer: WorkerAnswer): void {
@@ -259,7 +259,8 @@ export class WorkerPool implements Runner {
     const { task } = worker;
     if (task === undefined) {
       if (!worker.ready && ++this.#startFailures > 3) {
-        for (const waiting of this.#waiting.splice(0)) this.#giveUp(waiting, code, signal);
+        for (const waiting of this.#waiting.splice(0))
+          this.#failUnstartedTask(waiting, code, signal);
       }
     } else if (task.job.type === 'shrink') task.resolve({ type: 'shrunk', shrunk: undefined });
     else if (task.job.type === 'explain') task.resolve({ type: 'sheet', sheet: undefined });
@@ -279,13 +280,13 @@ export class WorkerPool implements Runner {
   #resultOfDeath(worker: Worker, code: number | null, signal: NodeJS.Signals | null): SeedResult {
     const base = { seed: worker.seed, traceHash: '', virtualMs: 0, events: 0 };
     const ranOutOfHeap = signal === 'SIGABRT' || code === 134;
-    const finding = worker.killedFor ?? (ranOutOfHeap ? OUT_OF_MEMORY : undefined);
+    const finding = worker.killReason ?? (ranOutOfHeap ? OUT_OF_MEMORY : undefined);
     if (finding) return { ...base, verdict: 'failed', finding: { ...finding, atMs: 0 } };
     const cause = signal ?? `code ${code}`;
     return { ...base, verdict: 'undecided', undecided: `a worker process ended with ${cause}` };
   }
 
-  #giveUp(task: Task, code: number | null, signal: NodeJS.Signals | null): void {
+  #failUnstartedTask(task: Task, code: number | null, signal: NodeJS.Signals | null): void {
     if (task.job.type === 'explain') {
       task.resolve({ type: 'sheet', sheet: undefined });
       return;
@@ -307,10 +308,10 @@ export class WorkerPool implements Runner {
   #checkLimits(): void {
     for (const worker of this.#workers) {
       const isIdle = worker.ready && worker.task === undefined;
-      if (isIdle || worker.killedFor !== undefined) continue;
-      if (residentBytes(worker.child.pid) > RSS_BYTES_MAX) worker.killedFor = OUT_OF_MEMORY;
-      else if (worker.isHung()) worker.killedFor = HANGS;
-      if (worker.killedFor) this.#kill(worker.child);
+      if (isIdle || worker.killReason !== undefined) continue;
+      if (residentBytes(worker.child.pid) > RSS_BYTES_MAX) worker.killReason = OUT_OF_MEMORY;
+      else if (worker.isHung()) worker.killReason = ENDLESS_LOOP;
+      if (worker.killReason) this.#kill(worker.child);
     }
   }
 }
@@ -323,7 +324,7 @@ const OUT_OF_MEMORY: Omit<Finding, 'atMs'> = {
   lookAt: 'what grows with every event, and is never cut?',
 };
 
-const HANGS: Omit<Finding, 'atMs'> = {
+const ENDLESS_LOOP: Omit<Finding, 'atMs'> = {
   kind: 'runaway',
   ruleId: 'endless-loop',
   rule: 'Code must return: a loop, or a chain of promises, never ended',

@@ -87,7 +87,7 @@ interface EndlessLoop {
   readonly traffic: string;
 }
 
-/** The plan that a random scenario draws for a seed; empty for a directed one. */
+/** The plan that a random scenario draws for a seed; empty for a scripted one. */
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
   return scenario.plan(
@@ -145,12 +145,12 @@ export function runScenario(options: RunOptions): SimulationRun {
   const limitMs = timeoutMs * (options.timeoutFactor ?? 1);
   const cpuBefore = process.cpuUsage();
   let isStarved = false;
-  let current: Step | undefined;
+  let currentStep: Step | undefined;
   try {
     const script = () => {
       change.before?.(cluster);
       execute(cluster, lab, scenario, plan, (step) => {
-        current = step;
+        currentStep = step;
       });
     };
     withTimeout(script, limitMs);
@@ -160,12 +160,13 @@ export function runScenario(options: RunOptions): SimulationRun {
     else if ((error as { code?: string }).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
       finding = cluster.pendingFinding;
       const cpuMs = cpuMsSince(cpuBefore);
-      // Count user time only, so that a loop that fills the memory hits that limit on slow machines
-      // too.
+      // Count only user time. A loop that fills the memory then reaches the memory limit first,
+      // even on a slow machine.
       const eventMs = process.cpuUsage(heartbeatUsage).user / 1000;
       const isStuck = cluster.running !== undefined && eventMs > Math.min(STUCK_MS, timeoutMs / 4);
-      const isFair = isStuck || (!options.isFirstAttempt && cpuMs > timeoutMs * FAIR_CPU_SHARE);
-      isStarved = finding === undefined && !isFair;
+      const hadEnoughCpu =
+        isStuck || (!options.isFirstAttempt && cpuMs > timeoutMs * FAIR_CPU_SHARE);
+      isStarved = finding === undefined && !hadEnoughCpu;
       if (isStarved) undecided = describeStarvation(cpuMs, limitMs);
       else if (finding === undefined) {
         endlessLoop = endlessLoopOf(cluster);
@@ -177,7 +178,8 @@ export function runScenario(options: RunOptions): SimulationRun {
       mustDiscardRealms = true;
     } else {
       const where =
-        current && ` at step ${plan.indexOf(current) + 1} of the plan, ${JSON.stringify(current)}`;
+        currentStep &&
+        ` at step ${plan.indexOf(currentStep) + 1} of the plan, ${JSON.stringify(currentStep)}`;
       undecided = `the grader failed${where ?? ''}: ${formatError(error)}`;
       mustDiscardRealms = true;
     }

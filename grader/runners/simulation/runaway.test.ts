@@ -21,17 +21,17 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The skeleton of Raft, with `code` at the beginning of its `start`. */
-function write(code: string): void {
+function writeSubmission(code: string): void {
   cpSync(join(labFolder('raft'), 'skeleton'), folder, { recursive: true });
   const file = join(folder, 'raft.ts');
   const skeleton = readFileSync(file, 'utf8');
-  const at = 'async start(): Promise<void> {';
-  if (!skeleton.includes(at)) throw new Error('the skeleton has no start()');
-  writeFileSync(file, skeleton.replace(at, `${at}\n${code}`));
+  const signature = 'async start(): Promise<void> {';
+  if (!skeleton.includes(signature)) throw new Error('the skeleton has no start()');
+  writeFileSync(file, skeleton.replace(signature, `${signature}\n${code}`));
 }
 
 async function gradeWith(code: string, runTimeoutMs: number): Promise<Report> {
-  write(code);
+  writeSubmission(code);
   return grade({
     lab: 'raft',
     submission: folder,
@@ -69,8 +69,8 @@ test.each([
   ['a promise that never settles', 'await new Promise(() => {});', 'no-leader'],
 ])('%s is named, and does not stop the others', { timeout: 0 }, async (_name, code, rule) => {
   // A storm hits the limit on events or timers before any time limit.
-  const isCounted = rule === 'event-storm' || rule === 'contract';
-  const report = await gradeWith(code, isCounted ? 600_000 : 700);
+  const hitsCountLimit = rule === 'event-storm' || rule === 'contract';
+  const report = await gradeWith(code, hitsCountLimit ? 600_000 : 700);
   const scenarios = report.parts.flatMap((part) => part.scenarios);
   expect(scenarios.map((s) => [s.id, s.verdict])).toEqual([
     ['A1', 'failed'],
@@ -91,7 +91,7 @@ const STUCK = 'Array.prototype.indexOf.call({ length: 2 ** 53 - 1 }, 1);';
 test.runIf(dieWithParentPrefix().length > 0)(
   'a grader that is killed leaves no worker behind',
   async () => {
-    write(STUCK);
+    writeSubmission(STUCK);
     const command = [join(ROOT, 'bin', 'lab.mjs'), 'grade', folder, '--lab', 'raft', '--jobs', '1'];
     const grader = spawn(process.execPath, command, { stdio: 'ignore' });
     const children = () => {

@@ -59,7 +59,7 @@ export interface SeedOptions extends SharedCodeOptions {
   readonly plan?: readonly Step[];
   readonly keepTrace?: boolean;
   /** Finds the source location of an endless loop, which takes about a second more. */
-  readonly findsLoops?: boolean;
+  readonly locatesEndlessLoops?: boolean;
   /** Ends the run after this many events, if the caller has no use for a longer one. */
   readonly eventsMax?: number;
   /** A what-if change to the run. */
@@ -70,7 +70,7 @@ export interface SeedOptions extends SharedCodeOptions {
 interface Sharing {
   /** All nodes run in one realm. */
   readonly sharedRealm: boolean;
-  /** Their incarnations share classes and functions, too. */
+  /** All incarnations share classes and functions, too. */
   readonly sharedCode: boolean;
 }
 
@@ -87,7 +87,7 @@ type TimeLimit = Pick<RunOptions, 'timeoutFactor' | 'isFirstAttempt'> & {
 
 /** The first attempt gets this share of the time limit, which is enough for any run that ends. */
 const FIRST_ATTEMPT_SHARE = 0.2;
-/** Time limits for getting into an endless loop again. A busy machine needs the longer one. */
+/** Time limits for the reruns that locate an endless loop. A busy machine needs the longer one. */
 const LOOP_SEARCH_MS = [1000, 4000];
 /** A run that was starved twice gets this many times the usual limit. */
 const STARVED_TIMEOUT_FACTOR = 4;
@@ -124,7 +124,7 @@ export class SimulationSession implements RunSource {
   }
 
   /** Opens the same submission in new realms, while these stay warm. The caller closes it. */
-  twin(): SimulationSession {
+  openFreshSession(): SimulationSession {
     return new SimulationSession(this.#options);
   }
 
@@ -148,11 +148,11 @@ export class SimulationSession implements RunSource {
     }
     if (hashes.length === 1) return base;
     const traceHash = hashes.reduce(combineHashes);
-    const [swept, total] = [base.crashPoints.length, hashes.length - 1];
+    const [crashPointCount, total] = [base.crashPoints.length, hashes.length - 1];
     const notes = [
       ...(base.result.notes ?? []),
-      ...(swept > 0 ? [`${swept} crash points swept`] : []),
-      ...(total > swept ? [`${total - swept} other orders of messages`] : []),
+      ...(crashPointCount > 0 ? [`${crashPointCount} crash points swept`] : []),
+      ...(total > crashPointCount ? [`${total - crashPointCount} other orders of messages`] : []),
     ];
     return { ...base, result: { ...base.result, events, virtualMs, traceHash, notes } };
   }
@@ -214,7 +214,7 @@ export class SimulationSession implements RunSource {
     let run = attempt({ timeoutMs: timeoutMs * FIRST_ATTEMPT_SHARE, isFirstAttempt: true });
     if (run.isStarved) run = attempt({ timeoutMs });
     if (run.isStarved) run = attempt({ timeoutMs, timeoutFactor: STARVED_TIMEOUT_FACTOR });
-    if (options.findsLoops && run.endlessLoop !== undefined) {
+    if (options.locatesEndlessLoops && run.endlessLoop !== undefined) {
       for (const timeoutMs of LOOP_SEARCH_MS) {
         const rerun = () => void attempt({ timeoutMs, isFirstAttempt: true });
         const location = locate(await sampleStacks(rerun, timeoutMs));

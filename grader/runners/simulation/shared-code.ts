@@ -35,10 +35,10 @@ export class SharedCode {
     const run = await runOnce({ sharedCode });
     // Shared classes are frozen, which can break a correct program. Rerun unshared before
     // reporting a failure.
-    const isSuspect =
+    const needsConfirmation =
       run.result.verdict !== 'passed' && !run.mustDiscardRealms && !run.hasNestedCalls;
-    const isTrusted = options.isTentative && this.#wasLastFailureConfirmed;
-    if (!sharedCode || !isSuspect || isTrusted) return run;
+    const skipsConfirmation = options.isTentative && this.#wasLastFailureConfirmed;
+    if (!sharedCode || !needsConfirmation || skipsConfirmation) return run;
     const unshared = await runOnce({ sharedCode: false });
     this.#wasLastFailureConfirmed = unshared.result.traceHash === run.result.traceHash;
     return unshared;

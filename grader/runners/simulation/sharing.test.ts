@@ -15,41 +15,41 @@ const files = nodeSource(`
 `);
 
 async function outputs(script: (cluster: Cluster) => void): Promise<string[]> {
-  let seen: string[] = [];
+  let emitted: string[] = [];
   const { result } = await runOnce({
     files,
     run(cluster) {
-      seen = [];
-      cluster.onEmit((node, name, value) => seen.push(`${node}: ${name} of ${value}`));
+      emitted = [];
+      cluster.onEmit((node, name, value) => emitted.push(`${node}: ${name} of ${value}`));
       script(cluster);
     },
   });
   expect(result.verdict).toBe('passed');
-  return seen;
+  return emitted;
 }
 
 test('a listener may call a node while another one runs', async () => {
-  const seen = await outputs((cluster) => {
+  const emitted = await outputs((cluster) => {
     cluster.onEmit((_node, name) => name === 'ring' && cluster.invoke('n2', 'later'));
     cluster.invoke('n1', 'ring');
   });
-  expect(seen).toEqual(['n1: ring of n1', 'n2: later of n2', 'n1: later of n1']);
+  expect(emitted).toEqual(['n1: ring of n1', 'n2: later of n2', 'n1: later of n1']);
 });
 
 test('a microtask left by inspect does not run as another node', async () => {
-  const seen = await outputs((cluster) => {
+  const emitted = await outputs((cluster) => {
     cluster.invoke('n2', 'arm');
     cluster.inspect('n2');
     cluster.invoke('n1', 'later');
   });
-  expect(seen).toEqual(['n2: later of n2', 'n1: later of n1']);
+  expect(emitted).toEqual(['n2: later of n2', 'n1: later of n1']);
 });
 
 test('nor does it when inspect is called while that node runs', async () => {
-  const seen = await outputs((cluster) => {
+  const emitted = await outputs((cluster) => {
     cluster.invoke('n2', 'arm');
     cluster.onEmit((_node, name) => name === 'ring' && cluster.inspect('n2'));
     cluster.invoke('n1', 'ring');
   });
-  expect(seen).toEqual(['n1: ring of n1', 'n1: later of n1']);
+  expect(emitted).toEqual(['n1: ring of n1', 'n1: later of n1']);
 });

@@ -20,7 +20,7 @@ export const SHRINK_BUDGET = 1_000_000;
  */
 const RUN_COST = 500;
 /** If more messages than this were lost, duplicated or late, they are not tried individually. */
-const SINGLES_MAX = 200;
+const AFFECTED_MESSAGES_MAX = 200;
 /** The fractions to which a gap between two steps is reduced, tried in this order. */
 const GAP_FRACTIONS = [0, 0.25, 0.5, 0.75];
 
@@ -33,10 +33,10 @@ export async function shrink(
   seed: number,
   budget = SHRINK_BUDGET,
 ): Promise<ShrinkResult | undefined> {
-  const before = await session.run(scenario, seed, { ...TRACED, findsLoops: true });
+  const before = await session.run(scenario, seed, { ...TRACED, locatesEndlessLoops: true });
   const { finding } = before.result;
   if (finding === undefined) return undefined;
-  // Each run with an endless loop takes seconds, and its location says more than a shorter story.
+  // Each run with an endless loop takes seconds, and its source location is explanation enough.
   if (budget === 0 || finding.ruleId === 'endless-loop') return unshrunkResultOf(before);
   const shrinker = new Shrinker(session, scenario, seed, before, budget);
   await shrinker.dropSteps();
@@ -62,9 +62,9 @@ export async function shrink(
       }
     );
   };
-  const small = await resultFor(shrinker.plan);
+  const shrunk = await resultFor(shrinker.plan);
   // If shrinking gained nothing, report and replay the original plan.
-  return small && isShorter(small) ? small : resultFor(before.plan);
+  return shrunk && isShorter(shrunk) ? shrunk : resultFor(before.plan);
 }
 
 function unshrunkResultOf({
@@ -102,7 +102,7 @@ class Shrinker {
   readonly #session: SimulationSession;
   readonly #scenario: Scenario;
   readonly #seed: number;
-  readonly #first: SimulationRun;
+  readonly #original: SimulationRun;
   readonly #tried = new Set<string>();
   #best: SimulationRun;
   #budgetLeft: number;
@@ -119,7 +119,7 @@ class Shrinker {
     this.#session = session;
     this.#scenario = scenario;
     this.#seed = seed;
-    this.#first = first;
+    this.#original = first;
     this.#best = first;
     this.#budgetLeft = budget;
     this.plan = withoutStepsAfterFailure(first.plan, first);
@@ -129,7 +129,10 @@ class Shrinker {
    * Accepts a plan if it breaks the same rule. A longer run is rejected, and so is the same run
    * with an extra step, which would only disable something that did not happen anyway.
    */
-  async #try(plan: readonly Step[], eventsMax = this.#best.result.events * 1.1): Promise<boolean> {
+  async #tryPlan(
+    plan: readonly Step[],
+    eventsMax = this.#best.result.events * 1.1,
+  ): Promise<boolean> {
     const key = JSON.stringify(plan);
     if (this.#budgetLeft <= 0 || this.#tried.has(key)) return false;
     this.#tried.add(key);
@@ -141,8 +144,8 @@ class Shrinker {
     const { finding, events, traceHash } = run.result;
     this.#budgetLeft -= events + (run.mustDiscardRealms ? SHRINK_BUDGET : RUN_COST);
     this.runs++;
-    const isSame = finding?.ruleId === this.#first.result.finding?.ruleId;
-    if (!isSame || events > eventsMax) return false;
+    const breaksSameRule = finding?.ruleId === this.#original.result.finding?.ruleId;
+    if (!breaksSameRule || events > eventsMax) return false;
     if (traceHash === this.#best.result.traceHash && plan.length > this.plan.length) return false;
     this.#best = run;
     this.plan = withoutStepsAfterFailure(plan, run);
@@ -150,10 +153,10 @@ class Shrinker {
   }
 
   async dropSteps(): Promise<void> {
-    const fixed = () => this.plan.filter((step) => !isOperationOrFault(step));
+    const disablingSteps = () => this.plan.filter((step) => !isOperationOrFault(step));
     await deltaDebug(
       () => this.plan.filter(isOperationOrFault),
-      (steps) => this.#try([...fixed(), ...steps]),
+      (steps) => this.#tryPlan([...disablingSteps(), ...steps]),
     );
   }
 
@@ -163,21 +166,23 @@ class Shrinker {
    */
   async removeNodes(): Promise<void> {
     const isRandom = this.#scenario.plan !== undefined;
-    if (!isRandom || this.#first.result.finding?.kind === 'liveness') return;
-    const on = new Set(this.#first.names);
-    for (const node of [...on].reverse()) {
+    if (!isRandom || this.#original.result.finding?.kind === 'liveness') return;
+    const enabledNodes = new Set(this.#original.names);
+    for (const node of [...enabledNodes].reverse()) {
       // Keep one node of each kind. Without a server, the same rule could break for another reason.
-      const isLast = ![...on].some((other) => other !== node && kindOf(other) === kindOf(node));
-      if (!isLast && (await this.#try([{ atMs: 0, do: 'off', node }, ...this.plan])))
-        on.delete(node);
+      const isLast = ![...enabledNodes].some(
+        (other) => other !== node && kindOf(other) === kindOf(node),
+      );
+      if (!isLast && (await this.#tryPlan([{ atMs: 0, do: 'off', node }, ...this.plan])))
+        enabledNodes.delete(node);
     }
   }
 
   async removeNoise(): Promise<void> {
     for (const what of ['drop', 'duplicate', 'late'] as const)
-      if (!(await this.#try(this.#planWithoutNoise(what)))) await this.#minimizeNoise(what);
-    // A directed scenario keeps the latencies that it was written for.
-    if (this.#scenario.plan !== undefined) await this.#try(this.#planWithoutNoise('jitter'));
+      if (!(await this.#tryPlan(this.#planWithoutNoise(what)))) await this.#minimizeNoise(what);
+    // A scripted scenario keeps the latencies that it was written for.
+    if (this.#scenario.plan !== undefined) await this.#tryPlan(this.#planWithoutNoise('jitter'));
   }
 
   /**
@@ -193,11 +198,11 @@ class Shrinker {
         const fromMs = steps()[i]?.atMs;
         const byMs = Math.floor(gapMs(i) * (1 - share));
         if (fromMs === undefined || byMs < 1) break;
-        const sooner = (step: Step) =>
+        const moveEarlier = (step: Step) =>
           isOperationOrFault(step) && step.atMs >= fromMs
             ? { ...step, atMs: step.atMs - byMs }
             : step;
-        if (await this.#try(this.plan.map(sooner), this.#best.result.events)) break;
+        if (await this.#tryPlan(this.plan.map(moveEarlier), this.#best.result.events)) break;
       }
     }
   }
@@ -205,12 +210,12 @@ class Shrinker {
   /** Finds a minimal set of messages that must stay affected by this noise for the run to fail. */
   async #minimizeNoise(what: Exclude<Noise, 'jitter'>): Promise<void> {
     const affected = this.#best.noise[what];
-    if (affected.length > SINGLES_MAX) return;
+    if (affected.length > AFFECTED_MESSAGES_MAX) return;
     let except: readonly LinkMessage[] = affected;
     await deltaDebug(
       () => except,
       async (fewer) => {
-        const stillFails = await this.#try(this.#planWithoutNoise(what, fewer));
+        const stillFails = await this.#tryPlan(this.#planWithoutNoise(what, fewer));
         if (stillFails) except = fewer;
         return stillFails;
       },
@@ -230,13 +235,13 @@ async function deltaDebug<T>(
 ): Promise<void> {
   let size = Math.ceil(items().length / 2);
   while (size >= 1) {
-    let cutAny = false;
+    let removedAny = false;
     for (let at = 0; at < items().length; ) {
       const now = items();
-      if (await accepts([...now.slice(0, at), ...now.slice(at + size)])) cutAny = true;
+      if (await accepts([...now.slice(0, at), ...now.slice(at + size)])) removedAny = true;
       else at += size;
     }
-    if (size === 1 && !cutAny) return;
+    if (size === 1 && !removedAny) return;
     size = size === 1 ? 1 : Math.ceil(size / 2);
   }
 }
@@ -256,13 +261,13 @@ function withoutStepsAfterFailure(plan: readonly Step[], run: SimulationRun): re
  * Describes what a shrunk plan disables: `without n5, nothing lost by chance, 2 late by chance`.
  */
 export function describeDisabled(plan: readonly Step[]): string {
-  const off = plan.filter((step) => step.do === 'off').map((step) => step.node as string);
-  const parts = off.length === 0 ? [] : [`without ${off.sort().join(',')}`];
+  const disabledNodes = plan.filter((step) => step.do === 'off').map((step) => step.node as string);
+  const parts = disabledNodes.length === 0 ? [] : [`without ${disabledNodes.sort().join(',')}`];
   for (const step of plan) {
     if (step.do !== 'calm') continue;
     const { none, some } = DISABLED_NOISE_LABELS[step.what as Noise];
-    const left = (step.except as readonly unknown[]).length;
-    parts.push(left === 0 ? none : `${left} ${some}`);
+    const remainingCount = (step.except as readonly unknown[]).length;
+    parts.push(remainingCount === 0 ? none : `${remainingCount} ${some}`);
   }
   return parts.join(', ');
 }

@@ -14,12 +14,12 @@ export function* variationsOf(
 ): Generator<readonly Step[], void, SimulationRun> {
   for (const crash of first.crashPoints) yield [...first.plan, crash];
   const search = new ScheduleSearch();
-  search.learn([], first.scheduleChoices);
+  search.queueAlternatives([], first.scheduleChoices);
   for (let tried = 0; tried < orders; tried++) {
     const picks = search.next();
     if (picks === undefined) return;
     const run = yield first.plan.map((step) => (step.do === 'reorder' ? { ...step, picks } : step));
-    search.learn(picks, run.scheduleChoices);
+    search.queueAlternatives(picks, run.scheduleChoices);
   }
 }
 
@@ -36,12 +36,12 @@ class ScheduleSearch {
   }
 
   /** Queues the alternatives to each choice that the run made after `picks` ran out. */
-  learn(picks: readonly number[], choices: readonly ScheduleChoice[]): void {
+  queueAlternatives(picks: readonly number[], choices: readonly ScheduleChoice[]): void {
     const order = [...picks];
-    for (const { pendingCount: waiting, stateHash: before } of choices.slice(picks.length)) {
-      if (this.#visited.has(before)) return;
-      this.#visited.add(before);
-      for (let pick = 1; pick < waiting; pick++) this.#queue.push([...order, pick]);
+    for (const { pendingCount, stateHash } of choices.slice(picks.length)) {
+      if (this.#visited.has(stateHash)) return;
+      this.#visited.add(stateHash);
+      for (let pick = 1; pick < pendingCount; pick++) this.#queue.push([...order, pick]);
       order.push(0);
     }
   }

@@ -77,7 +77,7 @@ async function serve(): Promise<void> {
   let session: SimulationSession | undefined;
   let lab: SimulatedLab | undefined;
   const answer = (message: WorkerAnswer) => process.send?.(message);
-  let current = 0;
+  let currentJobId = 0;
   let announcedAtMs = 0;
   let announcedLimitMs = 0;
   /** Announces runs to the pool. It is throttled, because a sweep has hundreds of short runs. */
@@ -87,7 +87,7 @@ async function serve(): Promise<void> {
     if (allowedMs <= announcedLimitMs && Date.now() - announcedAtMs < ANNOUNCE_INTERVAL_MS) return;
     announcedLimitMs = allowedMs;
     announcedAtMs = Date.now();
-    answer({ type: 'attempt', job: current, allowedMs: allowedMs + ANNOUNCE_INTERVAL_MS });
+    answer({ type: 'attempt', job: currentJobId, allowedMs: allowedMs + ANNOUNCE_INTERVAL_MS });
   };
 
   async function perform(job: WorkerJob): Promise<void> {
@@ -106,7 +106,7 @@ async function serve(): Promise<void> {
       answer({ type: 'ready' });
       return;
     }
-    current = job.job;
+    currentJobId = job.job;
     announcedAtMs = 0;
     if (job.type === 'explain') {
       if (session === undefined || lab === undefined) throw new Error('no lab is open');
@@ -124,10 +124,10 @@ async function serve(): Promise<void> {
     }
     for (const seed of job.seeds) {
       answer({ type: 'begin', job: job.job, seed });
-      const isChecked = job.checkTwice && seed === job.seeds[0];
-      const result = isChecked
+      const checksDeterminism = job.checkTwice && seed === job.seeds[0];
+      const result = checksDeterminism
         ? await runTwice(session, scenario, seed)
-        : (await session.run(scenario, seed, { findsLoops: true })).result;
+        : (await session.run(scenario, seed, { locatesEndlessLoops: true })).result;
       answer({ type: 'seed', job: job.job, result });
       if (isCutOff(result)) break;
     }

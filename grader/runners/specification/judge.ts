@@ -44,9 +44,9 @@ const ROOT_MODULE = 'Grader';
 const configName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '.cfg');
 const moduleName = ({ entry }: SpecificationLab) => entry.replace(/\.tla$/, '');
 const checksOf = ({ parts }: SpecificationLab) =>
-  parts.flatMap((part) => part.scenarios.flatMap((other) => other.checks));
+  parts.flatMap((part) => part.scenarios.flatMap((scenario) => scenario.checks));
 
-/** The lab's modules come first: a submission cannot replace them. */
+/** Returns a module reader that prefers the lab's modules, so a submission cannot replace them. */
 const readerOf =
   ({ modules, texts }: SpecificationSubmission) =>
   (module: string): Source | undefined => {
@@ -58,7 +58,7 @@ const readerOf =
 const sourceIn = (files: Files, name: string): Source => ({ name, text: files[name] ?? '' });
 
 interface Claim {
-  /** The name that its author gave it. */
+  /** The name of the claim in its own module. */
   readonly name: string;
   readonly formula: string;
   readonly statement: 'INVARIANT' | 'PROPERTY';
@@ -73,9 +73,9 @@ function claimsOf(submission: SpecificationSubmission, { protocol, claims }: Mod
     sourceIn(submission.texts, configName(submission.lab)),
   );
   const own = protocol === undefined ? '' : `${ROOT_MODULE}_Own!`;
-  const named = (statement: Claim['statement'], all: typeof invariants) =>
+  const toClaims = (statement: Claim['statement'], all: typeof invariants) =>
     all.map(({ name }): Claim => ({ name, formula: own + name, statement }));
-  return [...named('INVARIANT', invariants), ...named('PROPERTY', properties)];
+  return [...toClaims('INVARIANT', invariants), ...toClaims('PROPERTY', properties)];
 }
 
 /**
@@ -179,9 +179,9 @@ export function judgeScenario(
   submission: SpecificationSubmission,
   scenario: SpecificationScenario,
 ): SeedResult {
-  const blank = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
+  const baseResult = { seed: 1, traceHash: '', virtualMs: 0, events: 0 };
   let states = 0;
-  const holding = new Set<ModelCheck>();
+  const provenChecks = new Set<ModelCheck>();
   for (const modelCheck of scenario.checks) {
     // Claims that must hold in the same model share one search. They are checked separately only if
     // it fails.
@@ -193,9 +193,9 @@ export function judgeScenario(
         group.flatMap((other) => claimsOf(submission, other)),
       );
       states += distinct;
-      if (outcome.kind === 'holds') for (const other of group) holding.add(other);
+      if (outcome.kind === 'holds') for (const other of group) provenChecks.add(other);
     }
-    if (holding.has(modelCheck)) continue;
+    if (provenChecks.has(modelCheck)) continue;
     const claims = claimsOf(submission, modelCheck);
     const result = explore(submission, modelCheck, claims);
     states += result.distinct;
@@ -203,9 +203,9 @@ export function judgeScenario(
     if (failure === undefined) continue;
     const evidence = failure.evidence + describeConstants(submission, modelCheck);
     const finding = { lookAt: modelCheck.lookAt ?? scenario.lookAt, ...failure, evidence, atMs: 0 };
-    return { ...blank, verdict: 'failed', finding, states };
+    return { ...baseResult, verdict: 'failed', finding, states };
   }
-  return { ...blank, verdict: 'passed', states };
+  return { ...baseResult, verdict: 'passed', states };
 }
 
 const canShareSearch = (a: ModelCheck, b: ModelCheck) =>
@@ -243,15 +243,17 @@ function failureOf(
   if (finding?.kind === 'error' || finding?.kind === 'assumption')
     return evaluationFailure(finding, model.variables);
   if ((finding === undefined) === (expect === 'hold')) return undefined;
-  const isOwn = modelCheck.claims === undefined;
+  const usesSubmittedClaims = modelCheck.claims === undefined;
   if (finding !== undefined) {
     const when = describeWhen(finding);
     const { name } = claims[Number(nameOf(finding).slice(ROOT_MODULE.length + 1))] as Claim;
-    const what = isOwn ? `: ${name}${formatLocation(finding)} is violated ${when}` : `, ${when}`;
+    const what = usesSubmittedClaims
+      ? `: ${name}${formatLocation(finding)} is violated ${when}`
+      : `, ${when}`;
     const picture = formatTrace(finding.trace, model.variables);
     return { kind: 'safety', ruleId, rule, evidence: evidence + what, picture };
   }
-  if (!isOwn) {
+  if (!usesSubmittedClaims) {
     const what = `${evidence} (all ${states} were explored)`;
     return { kind: 'contract', ruleId, rule, evidence: what };
   }
@@ -275,8 +277,12 @@ function missedCounterexample(
   modelCheck: ModelCheck,
 ): Pick<Failure, 'picture'> {
   if (modelCheck.shownBy === undefined) return {};
-  const revealing = { ...modelCheck, claims: [modelCheck.shownBy] };
-  const { outcome, model } = explore(submission, revealing, claimsOf(submission, revealing));
+  const revealingCheck = { ...modelCheck, claims: [modelCheck.shownBy] };
+  const { outcome, model } = explore(
+    submission,
+    revealingCheck,
+    claimsOf(submission, revealingCheck),
+  );
   if (outcome.kind !== 'found') return {};
   return { picture: formatTrace(outcome.finding.trace, model.variables) };
 }
@@ -293,9 +299,11 @@ function describeWhen({ trace }: TlaFinding): string {
  */
 function describeConstants({ lab }: SpecificationSubmission, modelCheck: ModelCheck): string {
   if (modelCheck.protocol !== undefined) return '';
-  const varied = new Set(checksOf(lab).flatMap(({ constants = {} }) => Object.keys(constants)));
+  const varyingConstants = new Set(
+    checksOf(lab).flatMap(({ constants = {} }) => Object.keys(constants)),
+  );
   const values = Object.entries({ ...lab.constants, ...modelCheck.constants })
-    .filter(([name]) => varied.has(name))
+    .filter(([name]) => varyingConstants.has(name))
     .map(([name, value]) => `${name}=${value.replaceAll(', ', ',')}`);
   return values.length === 0 ? '' : `; with ${values.join(', ')}`;
 }

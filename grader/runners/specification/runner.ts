@@ -90,8 +90,8 @@ function interruptedResult(
   { reason, isSubmissionAtFault }: Interruption,
   seed: number,
 ): SeedResult {
-  const blank = { seed, traceHash: '', virtualMs: 0, events: 0, states: 0 };
-  if (!isSubmissionAtFault) return { ...blank, verdict: 'undecided', undecided: reason };
+  const baseResult = { seed, traceHash: '', virtualMs: 0, events: 0, states: 0 };
+  if (!isSubmissionAtFault) return { ...baseResult, verdict: 'undecided', undecided: reason };
   const finding = {
     kind: 'runaway' as const,
     ruleId: 'endless-exploration',
@@ -100,5 +100,5 @@ function interruptedResult(
     lookAt: 'which set in it is far larger than the constants of the lab?',
     atMs: 0,
   };
-  return { ...blank, verdict: 'failed', finding };
+  return { ...baseResult, verdict: 'failed', finding };
 }

@@ -13,7 +13,7 @@ import type { ClientOrder, Level } from '../../checkers/transactions/levels.ts';
 export type Write = 'append' | 'w';
 type State = ReadonlyMap<Scalar, readonly unknown[]>;
 
-/** A stream of random choices from a seed (mulberry32). `below(3)` is 0, 1 or 2. */
+/** A stream of random choices from a seed (mulberry32). `randomInt(3)` is 0, 1 or 2. */
 export function randomSource(seed: number) {
   let a = seed >>> 0;
   const next = () => {
@@ -23,13 +23,13 @@ export function randomSource(seed: number) {
     return ((t ^ (t >>> 14)) >>> 0) / 4294967296;
   };
   return {
-    below: (n: number) => Math.floor(next() * n),
-    happens: (probability: number) => next() < probability,
+    randomInt: (n: number) => Math.floor(next() * n),
+    chance: (probability: number) => next() < probability,
   };
 }
 
 /** The value that a read returns: the last version of a register, or all versions of a list. */
-function visible(write: Write, versions: readonly unknown[] = []): unknown {
+function readValueOf(write: Write, versions: readonly unknown[] = []): unknown {
   return write === 'append' ? versions : (versions.at(-1) ?? null);
 }
 
@@ -49,40 +49,40 @@ interface RunningTransaction {
  * simply wrong.
  */
 export function randomHistory(seed: number, write: Write): TransactionHistory {
-  const { below, happens } = randomSource(seed);
-  const count = 2 + below(4);
-  const keys = ['x', 'y', 'z'].slice(0, 2 + below(2));
-  const clients = 1 + below(count);
-  const mode = below(5);
-  const stale = happens(0.3) ? 0.4 : 0;
-  const wrong = happens(0.3) ? 0.15 : 0;
-  const readFirst = happens(0.5);
+  const { randomInt, chance } = randomSource(seed);
+  const count = 2 + randomInt(4);
+  const keys = ['x', 'y', 'z'].slice(0, 2 + randomInt(2));
+  const clients = 1 + randomInt(count);
+  const mode = randomInt(5);
+  const staleChance = chance(0.3) ? 0.4 : 0;
+  const wrongReadChance = chance(0.3) ? 0.15 : 0;
+  const readFirst = chance(0.5);
   let lastValue = 0;
   const plans = Array.from({ length: count }, () =>
-    Array.from({ length: 1 + below(3) }, (): MicroOperation[] => {
-      const key = keys[below(keys.length)]!;
-      if (happens(0.5)) return [['r', key, null]];
+    Array.from({ length: 1 + randomInt(3) }, (): MicroOperation[] => {
+      const key = keys[randomInt(keys.length)]!;
+      if (chance(0.5)) return [['r', key, null]];
       const micro: MicroOperation = [write, key, ++lastValue];
       return readFirst ? [['r', key, null], micro] : [micro];
     }).flat(),
   );
   let store = new Map<Scalar, unknown[]>();
-  const past = [store];
+  const pastStores = [store];
   const running = new Map<string, RunningTransaction>();
   const history: TransactionHistory[number][] = [];
   let started = 0;
   let clock = 0;
   while (history.length < count) {
-    const client = `c${below(clients)}`;
+    const client = `c${randomInt(clients)}`;
     const txn = running.get(client);
-    clock += below(2);
+    clock += randomInt(2);
     if (txn === undefined) {
       if (started === count) {
         if (![...running.keys()].length) break;
         continue;
       }
       if (mode === 0 && running.size > 0) continue;
-      const base = happens(stale) ? past[below(past.length)]! : store;
+      const base = chance(staleChance) ? pastStores[randomInt(pastStores.length)]! : store;
       running.set(client, {
         at: started,
         snapshot: base,
@@ -98,27 +98,27 @@ export function randomHistory(seed: number, write: Write): TransactionHistory {
       const [f, key, value] = micro;
       if (f === write) {
         txn.own.set(key, [...(txn.own.get(key) ?? []), value]);
-        if (mode === 4) store = put(store, new Map([[key, [value]]]));
+        if (mode === 4) store = withWrites(store, new Map([[key, [value]]]));
         txn.output.push(micro);
         continue;
       }
       const base = mode >= 3 ? store : txn.snapshot;
       const own = mode === 4 ? [] : (txn.own.get(key) ?? []);
       let versions = [...(base.get(key) ?? []), ...own];
-      if (happens(wrong)) versions = versions.slice(0, below(versions.length + 1));
-      if (happens(wrong / 8)) versions = [...versions].reverse();
-      if (happens(wrong / 16)) versions.push(99);
-      txn.output.push(['r', key, visible(write, versions)]);
+      if (chance(wrongReadChance)) versions = versions.slice(0, randomInt(versions.length + 1));
+      if (chance(wrongReadChance / 8)) versions = [...versions].reverse();
+      if (chance(wrongReadChance / 16)) versions.push(99);
+      txn.output.push(['r', key, readValueOf(write, versions)]);
       continue;
     }
     running.delete(client);
     const conflict =
       mode === 1 && [...txn.own.keys()].some((k) => store.get(k) !== txn.snapshot.get(k));
-    const fails = conflict || happens(0.08);
-    const unknown = happens(0.12);
-    if ((!fails || happens(0.05)) && mode !== 4 && !(unknown && happens(0.5))) {
-      store = put(store, txn.own);
-      past.push(store);
+    const fails = conflict || chance(0.08);
+    const unknown = chance(0.12);
+    if ((!fails || chance(0.05)) && mode !== 4 && !(unknown && chance(0.5))) {
+      store = withWrites(store, txn.own);
+      pastStores.push(store);
     }
     const outcome = unknown ? 'unknown' : fails ? 'fail' : 'ok';
     history.push({
@@ -130,9 +130,11 @@ export function randomHistory(seed: number, write: Write): TransactionHistory {
       returnAt: unknown ? Number.POSITIVE_INFINITY : clock,
     });
   }
-  if (happens(0.7)) {
+  if (chance(0.7)) {
     clock++;
-    const output = keys.map((key): MicroOperation => ['r', key, visible(write, store.get(key))]);
+    const output = keys.map(
+      (key): MicroOperation => ['r', key, readValueOf(write, store.get(key))],
+    );
     history.push({
       client: 'last',
       input: output.map(([f, key]) => [f, key, null]),
@@ -145,7 +147,7 @@ export function randomHistory(seed: number, write: Write): TransactionHistory {
   return history;
 }
 
-function put(store: State, own: State): Map<Scalar, unknown[]> {
+function withWrites(store: State, own: State): Map<Scalar, unknown[]> {
   const next = new Map<Scalar, unknown[]>();
   for (const [key, versions] of store) next.set(key, [...versions]);
   for (const [key, versions] of own) next.set(key, [...(next.get(key) ?? []), ...versions]);
@@ -164,7 +166,7 @@ export type Verdicts = Readonly<Partial<Record<Level, boolean>>>;
 export function bruteForce(history: TransactionHistory, write: Write): Verdicts {
   const candidates = history.filter((operation) => operation.outcome !== 'fail');
   const isRequired = (i: number) => candidates[i]!.outcome === 'ok';
-  const before = (order: ClientOrder, i: number, j: number): boolean => {
+  const mustPrecede = (order: ClientOrder, i: number, j: number): boolean => {
     const [a, b] = [candidates[i]!, candidates[j]!];
     if (i === j || order === 'none' || a.outcome !== 'ok') return false;
     if (a.client === b.client && history.indexOf(a) < history.indexOf(b) && a.callAt <= b.callAt)
@@ -180,7 +182,8 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
       if (f === write) own.set(key, [...(own.get(key) ?? []), value]);
       else if (outcome === 'ok') {
         const versions = [...(store.get(key) ?? []), ...(own.get(key) ?? [])];
-        if (JSON.stringify(visible(write, versions)) !== JSON.stringify(value)) return undefined;
+        if (JSON.stringify(readValueOf(write, versions)) !== JSON.stringify(value))
+          return undefined;
       }
     }
     return { own };
@@ -190,14 +193,14 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
     const visited = new Set<string>();
     const search = (done: ReadonlySet<number>, store: State): boolean => {
       if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
-      const here = configurationKey(done, store);
-      if (visited.has(here)) return false;
-      visited.add(here);
+      const configuration = configurationKey(done, store);
+      if (visited.has(configuration)) return false;
+      visited.add(configuration);
       return candidates.some((_, i) => {
         if (done.has(i)) return false;
-        if (candidates.some((_, j) => before(order, j, i) && !done.has(j))) return false;
+        if (candidates.some((_, j) => mustPrecede(order, j, i) && !done.has(j))) return false;
         const ran = run(i, store);
-        return ran !== undefined && search(new Set([...done, i]), put(store, ran.own));
+        return ran !== undefined && search(new Set([...done, i]), withWrites(store, ran.own));
       });
     };
     return search(new Set(), new Map());
@@ -216,9 +219,9 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
     ): boolean => {
       if (candidates.every((_, i) => done.has(i) || !isRequired(i))) return true;
       const opened = [...open].map(([i, op]) => `${i}:${[...op.overwritten].sort().join('')}`);
-      const here = `${configurationKey(done, store)} ${opened.sort().join(' ')}`;
-      if (visited.has(here)) return false;
-      visited.add(here);
+      const configuration = `${configurationKey(done, store)} ${opened.sort().join(' ')}`;
+      if (visited.has(configuration)) return false;
+      visited.add(configuration);
       for (const [i, { own, overwritten }] of open) {
         if ([...own.keys()].some((key) => overwritten.has(key))) continue;
         const others = new Map(
@@ -229,11 +232,11 @@ export function bruteForce(history: TransactionHistory, write: Write): Verdicts 
               { ...op, overwritten: new Set([...op.overwritten, ...own.keys()]) },
             ]),
         );
-        if (search(new Set([...done, i]), others, put(store, own))) return true;
+        if (search(new Set([...done, i]), others, withWrites(store, own))) return true;
       }
       return candidates.some((_, i) => {
         if (done.has(i) || open.has(i)) return false;
-        if (candidates.some((_, j) => before(order, j, i) && !done.has(j))) return false;
+        if (candidates.some((_, j) => mustPrecede(order, j, i) && !done.has(j))) return false;
         const ran = run(i, store);
         if (ran === undefined) return false;
         return search(

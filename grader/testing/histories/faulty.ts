@@ -33,36 +33,44 @@ export function faultyHistory<State, Input, Output>(
   { length, bug, seed = 1 }: HistoryOptions,
 ): Operation<Input, Output>[] {
   const draw = new SeededRandom(seed);
-  const after = (state: State, input: Input) =>
+  const applyInput = (state: State, input: Input) =>
     model.step(state, input, answer(state, input)) ?? state;
   const inputs: Input[] = [];
   const correctStates = [model.initial];
   for (let i = 0; i < length; i++) {
     inputs.push(inputOf(i, correctStates[i] as State, draw));
-    correctStates.push(after(correctStates[i] as State, inputs[i] as Input));
+    correctStates.push(applyInput(correctStates[i] as State, inputs[i] as Input));
   }
   const isChange = (i: number) => correctStates[i] !== correctStates[i + 1];
   const firstFrom = (start: number, predicate: (i: number) => boolean) =>
     inputs.findIndex((_, i) => i >= start && predicate(i));
-  const old = firstFrom(length - 4 * clients - draw.int(4, 12), isChange);
-  const wrong = firstFrom(old + (bug === 'forked' ? 1 : clients), isChange);
-  const read = firstFrom(wrong + 1, (i) => !isChange(i));
-  const swapped = inputs.with(old, inputs[wrong] as Input).with(wrong, inputs[old] as Input);
+  const oldWriteIndex = firstFrom(length - 4 * clients - draw.int(4, 12), isChange);
+  const faultyWriteIndex = firstFrom(oldWriteIndex + (bug === 'forked' ? 1 : clients), isChange);
+  const faultyReadIndex = firstFrom(faultyWriteIndex + 1, (i) => !isChange(i));
+  const swapped = inputs
+    .with(oldWriteIndex, inputs[faultyWriteIndex] as Input)
+    .with(faultyWriteIndex, inputs[oldWriteIndex] as Input);
   const wrongStates = {
-    stale: () => correctStates[old],
+    stale: () => correctStates[oldWriteIndex],
     early: () => correctStates[length],
-    forked: () => swapped.slice(old, read).reduce(after, correctStates[old] as State),
+    forked: () =>
+      swapped
+        .slice(oldWriteIndex, faultyReadIndex)
+        .reduce(applyInput, correctStates[oldWriteIndex] as State),
   };
 
   let state = model.initial;
   const margin = () => (draw.int(0, 999) / 1000) * (clients / 2);
   return inputs.map((input, i) => {
-    const isWrongRead = i === read && bug !== undefined && bug in wrongStates;
-    const seen = isWrongRead ? (wrongStates[bug as keyof typeof wrongStates]() as State) : state;
-    const output = answer(seen, input);
-    if (bug === 'doubled' && i === wrong) state = after(state, inputs[old] as Input);
-    if (bug !== 'lost' || i !== wrong)
-      state = after(state, bug === 'swapped' ? (swapped[i] as Input) : input);
+    const isWrongRead = i === faultyReadIndex && bug !== undefined && bug in wrongStates;
+    const observedState = isWrongRead
+      ? (wrongStates[bug as keyof typeof wrongStates]() as State)
+      : state;
+    const output = answer(observedState, input);
+    if (bug === 'doubled' && i === faultyWriteIndex)
+      state = applyInput(state, inputs[oldWriteIndex] as Input);
+    if (bug !== 'lost' || i !== faultyWriteIndex)
+      state = applyInput(state, bug === 'swapped' ? (swapped[i] as Input) : input);
     const times = { callAt: i - margin(), returnAt: i + margin() };
     return { client: `c${i % clients}`, input, output, outcome: 'ok', ...times };
   });

@@ -12,9 +12,9 @@ export function parse(text: string, isList: boolean): TransactionHistory {
     .trim()
     .split('\n')
     .map((line) => {
-      const [, together, client = '', mark = '', rest = ''] =
+      const [, concurrencyMark, client = '', mark = '', rest = ''] =
         /^\s*(\|?)\s*(\w+)([!?~]?) (.*)$/.exec(line) ?? [];
-      if (together === '') now += 10;
+      if (concurrencyMark === '') now += 10;
       const micros = rest.split(', ').map((part): MicroOperation => {
         const [f = '', key = '', value] = part.split(' ');
         if (f !== 'r') return [f, key, Number(value)];

@@ -6,7 +6,7 @@ import type { MicroOperation } from '../../checkers/transactions/columns.ts';
 
 const CLIENTS = 20;
 const WRITES_PER_KEY = 32;
-const KEYS_OPEN = 8;
+const ACTIVE_KEYS = 8;
 
 /** The history is strictly serializable, except that a fraction `staleShare` of reads is stale. */
 export function generateTransactions(
@@ -15,37 +15,37 @@ export function generateTransactions(
   staleShare: number,
 ): TransactionHistory {
   let seed = 1;
-  const below = (n: number) => {
+  const randomInt = (n: number) => {
     seed = (Math.imul(seed, 1664525) + 1013904223) >>> 0;
     return Math.floor((seed / 4294967296) * n);
   };
   const lists = new Map<number, number[]>();
   let firstKey = 0;
-  const visible = (list: readonly number[]) =>
+  const readValueOf = (list: readonly number[]) =>
     write === 'append' ? [...list] : (list.at(-1) ?? null);
   return Array.from({ length: count }, (_, t) => {
     const micros: MicroOperation[] = [];
-    for (let i = 1 + below(4); i > 0; i--) {
-      const key = firstKey + below(KEYS_OPEN);
+    for (let i = 1 + randomInt(4); i > 0; i--) {
+      const key = firstKey + randomInt(ACTIVE_KEYS);
       const list = lists.get(key) ?? [];
       lists.set(key, list);
-      const isStale = below(1e6) < staleShare * 1e6;
+      const isStale = randomInt(1e6) < staleShare * 1e6;
       const isKeyUsed = micros.some(([, k]) => k === key);
       const read: MicroOperation = [
         'r',
         key,
-        visible(isStale && !isKeyUsed ? list.slice(0, -2) : list),
+        readValueOf(isStale && !isKeyUsed ? list.slice(0, -2) : list),
       ];
-      if (below(2) === 0) micros.push(read);
+      if (randomInt(2) === 0) micros.push(read);
       else {
         // Registers are read before they are written.
-        if (write === 'w') micros.push(['r', key, visible(list)]);
+        if (write === 'w') micros.push(['r', key, readValueOf(list)]);
         list.push(list.length + 1);
         micros.push([write, key, list.length]);
         if (list.length === WRITES_PER_KEY) firstKey++;
       }
     }
-    const callAt = t * 10 - below(CLIENTS * 4);
+    const callAt = t * 10 - randomInt(CLIENTS * 4);
     return {
       client: `c${t % CLIENTS}`,
       input: micros,

@@ -20,19 +20,20 @@ export function runPageData(options: RunPageOptions): RunPageData {
   const { replay, title, lab, scenario, command, shrunk } = options;
   const { trace } = replay;
   const { finding, seed, verdict, chart } = replay.result;
-  const present = new Set(trace.map(({ node }) => node));
+  const activeNodes = new Set(trace.map(({ node }) => node));
   // A node that never booted has no lane.
-  const nodes = replay.nodes.filter((node) => present.has(node));
+  const nodes = replay.nodes.filter((node) => activeNodes.has(node));
   const events = eventsOf(trace, nodes);
   const head = { title, lab, scenario, seed, verdict, command };
-  const more = { shrunk, ...(chart && { chart }) };
-  if (finding === undefined) return { ...head, ...more, nodes, events, start: events.length - 1 };
+  const optionalFields = { shrunk, ...(chart && { chart }) };
+  if (finding === undefined)
+    return { ...head, ...optionalFields, nodes, events, start: events.length - 1 };
   const atMs = roundToMicroseconds(violationAtMs(finding));
-  const later = events.findIndex((event) => event.atMs > atMs);
-  const start = later < 0 ? events.length : later;
+  const firstLaterIndex = events.findIndex((event) => event.atMs > atMs);
+  const start = firstLaterIndex < 0 ? events.length : firstLaterIndex;
   const pageFinding = pageFindingOf(finding, trace, nodes, (i) => (i < start ? i : i + 1));
   events.splice(start, 0, { atMs, kind: 'fail', text: finding.rule });
-  return { ...head, ...more, finding: pageFinding, nodes, events, start };
+  return { ...head, ...optionalFields, finding: pageFinding, nodes, events, start };
 }
 
 function eventsOf(trace: readonly TraceLine[], nodes: readonly string[]): PageEvent[] {
@@ -88,8 +89,8 @@ function numberOf(names: Map<string, number>, name: string): number {
 }
 
 function shorten(text: string): string {
-  const pageFinding = collapseRepeats(text);
-  return pageFinding.length > TEXT_MAX ? `${pageFinding.slice(0, TEXT_MAX - 1)}…` : pageFinding;
+  const collapsed = collapseRepeats(text);
+  return collapsed.length > TEXT_MAX ? `${collapsed.slice(0, TEXT_MAX - 1)}…` : collapsed;
 }
 
 const roundToMicroseconds = (ms: number) => Math.round(ms * 1000) / 1000;
@@ -108,7 +109,7 @@ function pageFindingOf(
   const core = coreOf(finding, trace, nodes, pageIndexOf);
   const { rule, evidence, lookAt, picture, story = [] } = finding;
   const names = new Set(nodes);
-  const named = [
+  const mentionedNodes = [
     ...nodesMentionedIn(evidence, names),
     ...story.flatMap(({ event = -1 }) => {
       const line = trace[event];
@@ -129,7 +130,7 @@ function pageFindingOf(
       };
     }),
     core,
-    nodes: [...nodes.keys()].filter((lane) => named.includes(nodes[lane])),
+    nodes: [...nodes.keys()].filter((lane) => mentionedNodes.includes(nodes[lane])),
   };
 }
 
@@ -196,8 +197,8 @@ function callsIn(trace: readonly TraceLine[]): Call[] {
 function matchScore({ endAtMs, values }: Call, { returnAtMs, text }: DescribedOperation): number {
   const isSameEnd =
     endAtMs === (returnAtMs === undefined ? undefined : roundToMicroseconds(returnAtMs));
-  const isNamed = values.every(
+  const matchesArguments = values.every(
     (value) => typeof value === 'object' || text.includes(String(value)),
   );
-  return (isSameEnd ? 2 : 0) + (isNamed ? 1 : 0);
+  return (isSameEnd ? 2 : 0) + (matchesArguments ? 1 : 0);
 }

@@ -36,7 +36,7 @@ export interface DiagramState {
 }
 
 /** Routine events, which are drawn in a muted colour. */
-const QUIET_KINDS = new Set(['timer', 'disk', 'send', 'deliver', 'change', 'boot']);
+const ROUTINE_KINDS = new Set(['timer', 'disk', 'send', 'deliver', 'change', 'boot']);
 /** These bands are drawn beside the lane instead of on it. */
 const SIDE_BANDS = new Set(['cut', 'side', 'clock']);
 /** The offset from the top edge for the label of a band that starts above the viewport. */
@@ -112,8 +112,8 @@ export class Diagram {
   }
 
   #lanePx(): number {
-    const wide = this.#state?.nodes.size ?? 1;
-    return Math.max(52, Math.min(98, (this.element.clientWidth * 0.42) / wide));
+    const visibleLaneCount = this.#state?.nodes.size ?? 1;
+    return Math.max(52, Math.min(98, (this.element.clientWidth * 0.42) / visibleLaneCount));
   }
 
   /** Computes the x position of each lane. */
@@ -158,18 +158,20 @@ export class Diagram {
     this.#svg.style.top = `${HEAD_PX + first * ROW_PX}px`;
     definePatterns(this.#svg);
     const y = (row: number) => (row - first + 0.5) * ROW_PX;
-    const isNear = ({ from, to }: { from: number; to: number }) => from <= last && to >= first;
+    const isNearViewport = ({ from, to }: { from: number; to: number }) =>
+      from <= last && to >= first;
 
     for (const lane of nodes.keys()) {
       const x = this.#x(lane);
       appendSvg(this.#svg, 'line', { class: 'lane', x1: x, x2: x, y1: 0, y2: height });
     }
-    const near = bands.filter(isNear);
-    for (const band of near) this.#drawBand(band, y);
-    for (const operation of operations) if (isNear(operation)) this.#drawOperation(operation, y);
+    const nearbyBands = bands.filter(isNearViewport);
+    for (const band of nearbyBands) this.#drawBand(band, y);
+    for (const operation of operations)
+      if (isNearViewport(operation)) this.#drawOperation(operation, y);
     for (let row = first; row < last; row++) this.#drawRow(row, y(row), { textX, width });
-    for (const arrow of arrows) if (isNear(arrow)) this.#drawArrow(arrow, y);
-    for (const band of near) this.#drawBandLabel(band, y, viewportTop);
+    for (const arrow of arrows) if (isNearViewport(arrow)) this.#drawArrow(arrow, y);
+    for (const band of nearbyBands) this.#drawBandLabel(band, y, viewportTop);
   }
 
   #drawBand({ lane, from, to, kind, term = 0 }: Band, y: (row: number) => number): void {
@@ -225,7 +227,7 @@ export class Diagram {
     const classes = [
       'row',
       kind,
-      QUIET_KINDS.has(kind) ? 'quiet' : '',
+      ROUTINE_KINDS.has(kind) ? 'quiet' : '',
       matches.has(i) ? 'found' : '',
       i === selected ? 'chosen' : '',
       past !== undefined && past[i] !== 1 && i !== selected ? 'dim' : '',
@@ -264,12 +266,12 @@ export class Diagram {
   #drawArrow(arrow: Arrow, y: (row: number) => number): void {
     const { fromLane, toLane, fate, send, end, isReply } = arrow;
     const { selected, past } = this.#state as DiagramState;
-    const isChosen = send === selected || end === selected;
-    const isDim = past !== undefined && !isChosen && (past[send] !== 1 || past[end] !== 1);
+    const isSelected = send === selected || end === selected;
+    const isDim = past !== undefined && !isSelected && (past[send] !== 1 || past[end] !== 1);
     const [x1, y1, x2, y2] = [this.#x(fromLane), y(arrow.from), this.#x(toLane), y(arrow.to)];
     const share = fate === 'lost' ? 0.6 : 1;
     const [xe, ye] = [x1 + (x2 - x1) * share, y1 + (y2 - y1) * share];
-    const marks = [fate, isReply ? 'reply' : '', isChosen ? 'chosen' : '', isDim ? 'dim' : ''];
+    const marks = [fate, isReply ? 'reply' : '', isSelected ? 'chosen' : '', isDim ? 'dim' : ''];
     const marker: Attributes = fate === 'lost' ? {} : { 'marker-end': 'url(#head)' };
     const line = { x1, y1, x2: xe, y2: ye, ...marker };
     appendSvg(this.#svg, 'line', { class: `arrow ${marks.join(' ')}`, ...line });

@@ -50,8 +50,8 @@ const minimap = new Minimap(run, (row) => diagram.scrollTo(row));
 /** All nodes, or in a large cluster only those that the finding mentions. */
 function initialNodes(): Set<number> {
   const all = [...data.nodes.keys()];
-  const named = data.finding?.nodes ?? [];
-  return new Set(all.length > NODES_MAX && named.length > 0 ? named : all);
+  const mentionedNodes = data.finding?.nodes ?? [];
+  return new Set(all.length > NODES_MAX && mentionedNodes.length > 0 ? mentionedNodes : all);
 }
 
 /** Computes everything that is independent of the selected event. */
@@ -84,10 +84,10 @@ function showView(): void {
   const { rows, bands, matches } = view;
   const visibleMatches = [...matches].filter((i) => rows.has(i)).length;
   const hits = query === '' ? '' : `${visibleMatches} found, `;
-  // The broken rule has a row, but is no event of the run.
-  const rule = data.finding === undefined ? 0 : 1;
-  const visibleCount = rows.length - (rows.has(data.start) ? rule : 0);
-  count.textContent = `${hits}${visibleCount} of ${data.events.length - rule} events`;
+  // The violation has a row, but is not counted as an event of the run.
+  const violationRowCount = data.finding === undefined ? 0 : 1;
+  const visibleCount = rows.length - (rows.has(data.start) ? violationRowCount : 0);
+  count.textContent = `${hits}${visibleCount} of ${data.events.length - violationRowCount} events`;
   minimap.draw(rows, bands, matches);
   show();
 }
@@ -243,8 +243,9 @@ document.addEventListener('keydown', (event) => {
   const { target } = event;
   const isField = target instanceof HTMLInputElement && target.type === 'search';
   const action = ACTIONS[event.key];
-  const isOther = isField || target instanceof HTMLSelectElement;
-  if (isOther || event.ctrlKey || event.metaKey || event.altKey || action === undefined) return;
+  const isInFormControl = isField || target instanceof HTMLSelectElement;
+  if (isInFormControl || event.ctrlKey || event.metaKey || event.altKey || action === undefined)
+    return;
   event.preventDefault();
   action();
 });

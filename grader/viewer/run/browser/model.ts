@@ -202,9 +202,9 @@ function cutBand(
   const isServer = (node: string) => !node.startsWith('c');
   const servers = connected.filter(isServer);
   // Only the minority is drawn as cut off.
-  const isLarger = 2 * (servers.length + 1) > nodes.filter(isServer).length;
+  const isMajority = 2 * (servers.length + 1) > nodes.filter(isServer).length;
   const label = `with ${(servers.length > 0 ? servers : connected).join(' ')}`;
-  return { kind: isLarger ? 'side' : 'cut', label };
+  return { kind: isMajority ? 'side' : 'cut', label };
 }
 
 function clockBand({ rate, jumpMs }: { rate: number; jumpMs: number }) {

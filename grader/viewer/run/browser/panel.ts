@@ -50,16 +50,16 @@ export function eventView(
     parts.push(
       createElement('h2', '', createElement('time', '', seconds(atMs)), ` ${node}${what}`),
     );
-    // The finding, just above, has it in full.
+    // The violation is not repeated here, because the finding above shows it in full.
     if (kind !== 'fail') parts.push(createElement('pre', '', run.texts[selected] ?? ''));
     for (const other of run.related(selected)) {
       const { kind, atMs: otherAtMs } = run.events[other] ?? { kind: '', atMs: 0 };
-      const formatValue = `${RELATED_LABELS[kind] ?? kind} at ${seconds(otherAtMs)}`;
+      const label = `${RELATED_LABELS[kind] ?? kind} at ${seconds(otherAtMs)}`;
       parts.push(
         createElement(
           'p',
           'related',
-          linkButton(formatValue, () => goTo(other)),
+          linkButton(label, () => goTo(other)),
           ` ${formatDelay(otherAtMs - atMs)}`,
         ),
       );
@@ -82,8 +82,8 @@ const RELATED_LABELS: Readonly<Record<string, string>> = {
 };
 
 function formatDelay(ms: number): string {
-  const formatValue = `${Math.abs(Math.round(ms * 10) / 10)} ms ${ms < 0 ? 'earlier' : 'later'}`;
-  return Math.abs(ms) > LATE_MS ? `${formatValue}, late` : formatValue;
+  const label = `${Math.abs(Math.round(ms * 10) / 10)} ms ${ms < 0 ? 'earlier' : 'later'}`;
+  return Math.abs(ms) > LATE_MS ? `${label}, late` : label;
 }
 
 function nodeStateView(run: RunModel, node: number, selected: number): HTMLElement[] {
@@ -105,21 +105,21 @@ function clusterStateView(run: RunModel, selected: number): HTMLElement[] {
   const states = nodes.map(
     (_, lane) => new Map(run.stateAt(lane, selected).map((f) => [f.name, f.value])),
   );
-  const known = [...nodes.keys()].filter((lane) => (states[lane]?.size ?? 0) > 0);
-  const names = new Set(known.flatMap((lane) => [...(states[lane]?.keys() ?? [])]));
-  if (known.length === 0) return [];
+  const lanesWithState = [...nodes.keys()].filter((lane) => (states[lane]?.size ?? 0) > 0);
+  const names = new Set(lanesWithState.flatMap((lane) => [...(states[lane]?.keys() ?? [])]));
+  if (lanesWithState.length === 0) return [];
   const head = createElement(
     'tr',
     '',
     createElement('td'),
-    ...known.map((lane) => createElement('th', '', nodes[lane] ?? '')),
+    ...lanesWithState.map((lane) => createElement('th', '', nodes[lane] ?? '')),
   );
   const rows = [...names].map((name) =>
     createElement(
       'tr',
       '',
       createElement('td', '', name),
-      ...known.map((lane) => briefCell(states[lane]?.get(name))),
+      ...lanesWithState.map((lane) => briefCell(states[lane]?.get(name))),
     ),
   );
   return [
@@ -157,11 +157,11 @@ export function helpView(): HTMLElement {
 
 function legend(): HTMLElement {
   const list = createElement('div', 'legend');
-  const sample = (formatValue: string, paint: (svg: SVGElement) => void) => {
+  const addEntry = (label: string, paint: (svg: SVGElement) => void) => {
     const line = createElement('div');
     const svg = appendSvg(line, 'svg', { width: 34, height: 16 });
     paint(svg);
-    line.append(formatValue);
+    line.append(label);
     list.append(line);
   };
   const stroke = (classes: string) => (svg: SVGElement) => {
@@ -178,30 +178,30 @@ function legend(): HTMLElement {
       rx: 4,
     });
   const mark = (kind: string) => (svg: SVGElement) => drawSymbol(svg, kind, 17, 8);
-  sample('a request', stroke('delivered'));
-  sample('a reply', stroke('delivered reply'));
-  sample(`late: more than ${LATE_MS} ms`, stroke('late'));
-  sample('a second copy', stroke('copy'));
-  sample('lost', (svg) => {
+  addEntry('a request', stroke('delivered'));
+  addEntry('a reply', stroke('delivered reply'));
+  addEntry(`late: more than ${LATE_MS} ms`, stroke('late'));
+  addEntry('a second copy', stroke('copy'));
+  addEntry('lost', (svg) => {
     appendSvg(svg, 'line', { class: 'arrow lost', x1: 2, y1: 8, x2: 22, y2: 8 });
     appendSvg(svg, 'path', { class: 'cross', d: 'M18 4l8 8m0 -8l-8 8' });
   });
-  sample('leader, in the colour of its term', box('leader term1'));
-  sample('candidate', box('candidate term1'));
-  sample('down, after a crash', box('down'));
-  sample('paused', box('paused'));
-  sample(
+  addEntry('leader, in the colour of its term', box('leader term1'));
+  addEntry('candidate', box('candidate term1'));
+  addEntry('down, after a crash', box('down'));
+  addEntry('paused', box('paused'));
+  addEntry(
     'cut off from some or all others',
     (svg) => void appendSvg(svg, 'line', { class: 'cut', x1: 17, x2: 17, y1: 0, y2: 16 }),
   );
-  sample(
+  addEntry(
     'its clock is fast, slow or off',
     (svg) => void appendSvg(svg, 'line', { class: 'clock', x1: 17, x2: 17, y1: 0, y2: 16 }),
   );
-  sample('crash, pause', mark('crash'));
-  sample('start, resume', mark('boot'));
-  sample('a new role, an output', mark('emit'));
-  sample('a client asks, is answered', (svg) => {
+  addEntry('crash, pause', mark('crash'));
+  addEntry('start, resume', mark('boot'));
+  addEntry('a new role, an output', mark('emit'));
+  addEntry('a client asks, is answered', (svg) => {
     drawSymbol(svg, 'call', 9, 8);
     drawSymbol(svg, 'return', 24, 8);
   });

@@ -51,7 +51,7 @@ export class RunModel {
     return prettifyJson(wire === undefined ? text : formatMessage({ ...event, wire }, text));
   }
 
-  /** The other ends of a message or an operation. */
+  /** Returns the other events of the same message or client operation. */
   related(i: number): readonly number[] {
     const { messageId, operationId } = this.events[i] ?? {};
     const all =
@@ -83,18 +83,18 @@ export class RunModel {
    */
   pastOf(i: number): Uint8Array {
     const isPast = new Uint8Array(this.events.length);
-    const reached = new Set<number>();
+    const reachedLanes = new Set<number>();
     const sends = new Set<number>();
     let first = i;
     while (first > 0 && this.events[first]?.lane === undefined) isPast[first--] = 1;
     sends.add(first);
     for (let index = first; index >= 0; index--) {
       const { lane, kind } = this.events[index] as PageEvent;
-      const isIn = lane === undefined || reached.has(lane) || sends.has(index);
-      if (!isIn) continue;
+      const isInPast = lane === undefined || reachedLanes.has(lane) || sends.has(index);
+      if (!isInPast) continue;
       isPast[index] = 1;
       if (lane === undefined) continue;
-      reached.add(lane);
+      reachedLanes.add(lane);
       const send = kind === 'deliver' ? this.sendOf(index) : undefined;
       if (send !== undefined) sends.add(send);
     }

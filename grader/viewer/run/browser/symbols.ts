@@ -2,7 +2,8 @@
 import { appendSvg } from '../../shared/browser/dom.ts';
 
 /**
- * Square: a crash or a pause; ring: a start; diamond: an output or a new role; triangle: a client.
+ * Draws a square for a crash or pause, a ring for a start, a diamond for an output or a new role,
+ * and a triangle for a client call or return.
  */
 export function drawSymbol(parent: Element, kind: string, x: number, y: number): void {
   switch (kind) {

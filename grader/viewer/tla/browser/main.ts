@@ -152,10 +152,10 @@ function findingView(): Node[] {
       : []),
     ...(details.length > 0 ? [createElement('pre', '', details.join('\n'))] : []),
   ];
-  const isBad = verdict === 'violated' || verdict === 'error';
+  const isFailure = verdict === 'violated' || verdict === 'error';
   return parts.length === 0
     ? []
-    : [createElement('section', isBad ? 'finding failed' : 'finding', ...parts)];
+    : [createElement('section', isFailure ? 'finding failed' : 'finding', ...parts)];
 }
 
 addEventListener('keydown', (event) => {

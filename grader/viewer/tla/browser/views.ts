@@ -26,7 +26,7 @@ export interface ViewState {
 const SOURCE_LINES_MAX = 30;
 
 const valuesOf = (step: PageStep) => step.values.map((value) => deserializeValue(value));
-const soft = (text: string) => createElement('p', 'soft', text);
+const mutedText = (text: string) => createElement('p', 'soft', text);
 const problem = (text: string) => createElement('pre', 'problem', text);
 const pair = (className: string, what: string, text: string) =>
   createElement(
@@ -68,7 +68,7 @@ export function behaviourView(
   choose: (index: number) => void,
 ): Node[] {
   const { steps, loopsTo } = walk;
-  if (steps.length === 0) return [soft('Choose an initial state to begin.')];
+  if (steps.length === 0) return [mutedText('Choose an initial state to begin.')];
   const items = steps.map((step, i) => {
     const button = card(model, step, {
       before: steps[i - 1],
@@ -112,10 +112,10 @@ export function successorsView(
     parts.push(button);
   }
   if (parts.length === 0)
-    parts.push(soft(options.isFiltered ? 'None meets the condition.' : 'There is none.'));
+    parts.push(mutedText(options.isFiltered ? 'None meets the condition.' : 'There is none.'));
   if (isCut)
-    parts.unshift(soft(`These are the first ${successors.length}. A condition finds others.`));
-  if (impossible.length > 0) parts.push(soft(`Not possible here: ${impossible.join(', ')}`));
+    parts.unshift(mutedText(`These are the first ${successors.length}. A condition finds others.`));
+  if (impossible.length > 0) parts.push(mutedText(`Not possible here: ${impossible.join(', ')}`));
   return parts;
 }
 
@@ -164,7 +164,7 @@ export function watchesView(
       'div',
       'watch',
       head,
-      value ? createElement('pre', value.kind, value.text) : soft(waiting),
+      value ? createElement('pre', value.kind, value.text) : mutedText(waiting),
     );
   });
 }
