@@ -43,7 +43,7 @@ export interface SetLike<State> extends Mergeable<State> {
   remove(element: string): void;
   /** Removes all elements that this replica has. */
   clear(): void;
-  /** Each element once, in any order: those with an addition that nobody has removed. */
+  /** The elements with an addition that no removal has undone, each once and in any order. */
   value(): readonly string[];
 }
 
@@ -51,8 +51,8 @@ export interface RegisterLike<State> extends Mergeable<State> {
   /** Replaces the values that this replica knows, and no others. */
   write(value: string): void;
   /**
-   * Each value once that nobody has replaced, in any order: several when some were written at the
-   * same time.
+   * The values that no write has replaced, each once and in any order. There are several after
+   * concurrent writes.
    */
   all(): readonly string[];
   /**
@@ -94,12 +94,12 @@ export const QUIET_BYTES_MAX = 20_000;
 
 /**
  * Brings operations to all nodes. Your class is made at each boot, with its node and a function
- * `deliver(operation)`, which it calls for each operation: once in the life of a node, and after
+ * `deliver(operation)`, which it calls for each operation: once per boot of a node, and after
  * all operations that the publisher had delivered when it published this one. A restarted node has
  * forgotten everything, so all is delivered to it again.
  */
 export interface GossipLike {
-  /** Publishes an operation. No two are the same text. It is delivered here before this returns. */
+  /** Publishes an operation. Each is a distinct string. It is delivered here before this returns. */
   publish(operation: string): void;
 }
 
@@ -117,20 +117,20 @@ export type GossipContext<Rpcs extends RpcMethods<Rpcs>> = NodeContext<Rpcs, Rec
  * Operations are plain data. A given program carries them around, in an order in which each comes
  * after those that its replica knew.
  *
- * Places count the characters that this replica shows: 0 is before the first one. A character is
+ * Positions count the characters that this replica shows: 0 is before the first one. A character is
  * what `text[i]` is.
  */
 export interface TextLike<Operation> {
   value(): string;
   /**
-   * Somebody types or pastes here: `text` now stands at this place. Returns what other replicas
-   * must know of it.
+   * Inserts `text` at position `at`, as a local user typing or pasting. Returns the operation for
+   * the other replicas.
    */
   insert(at: number, text: string): Operation;
-  /** Somebody deletes so many characters here, from this place on. */
+  /** Deletes `count` characters from position `at` on, and returns the operation. */
   delete(at: number, count: number): Operation;
   /**
-   * An operation of another replica; each comes once. After a crash, a new object with the same
+   * Applies a remote operation; each arrives once. After a crash, a new object with the same
    * name gets all operations that its replica had saved, also its own.
    */
   apply(operation: Operation): void;
@@ -144,18 +144,18 @@ export interface TextLike<Operation> {
  */
 export const SYNC_MS = 5000;
 /**
- * Bytes that all replicas together send for one change: four of them, with 300 elements that change
+ * The most bytes that four replicas together may send per change, when one of 300 elements changes
  * every 100 ms.
  */
 export const CHANGE_BYTES_MAX = 10_000;
 /**
- * Bytes that all send until a newcomer has 10 elements, after 800 others were added and removed
- * again.
+ * The most bytes that all replicas may send until a newcomer has the set's 10 elements, after 800
+ * others were added and removed.
  */
 export const NEWCOMER_BYTES_MAX = 15_000;
 
 /**
- * A replicated set that does its own talking: each replica is a node, and you define the messages.
+ * A replicated set with its own protocol: each replica is a node, and you define the messages.
  * For what it shows, see {@link SetLike}. A crash loses the memory of a replica, and it begins with
  * nothing.
  */
@@ -220,7 +220,7 @@ export interface Reports {
   };
   /** An account was told that it has lost a name. */
   lost: { readonly name: string; readonly account: string };
-  /** Part B. */
+  /** Part B: this operation was delivered here. */
   delivers: string;
   /** Somebody typed or deleted here; the operation has this number. */
   edits: {

@@ -14,8 +14,8 @@ import { text } from './scenarios/c-text.ts';
 import { deltas } from './scenarios/d-deltas.ts';
 import { names } from './scenarios/e-names.ts';
 
-const state = ['do', 'send', 'save', 'load'];
-const shared = ['add', 'remove', 'value'];
+const stateMethods = ['do', 'send', 'save', 'load'];
+const sharedSetMethods = ['add', 'remove', 'value'];
 
 /** The checker for each part, by the letter of its first node. */
 const checkers: Readonly<Record<string, (cluster: Cluster) => unknown>> = {
@@ -25,7 +25,7 @@ const checkers: Readonly<Record<string, (cluster: Cluster) => unknown>> = {
   t: textChecker,
   s: sharedSetChecker,
 };
-const kindOf = ({ nodes: [first = ''] }: Cluster) => first.charAt(0);
+const nodePrefixOf = ({ nodes: [first = ''] }: Cluster) => first.charAt(0);
 
 export default defineLab({
   slug: 'crdt',
@@ -36,14 +36,14 @@ export default defineLab({
   program: 'main.ts',
   given: ['contract.ts', 'main.ts'],
   methods: {
-    r: state,
+    r: stateMethods,
     g: ['publish'],
     t: ['insert', 'delete', 'send', 'save', 'load', 'inspect'],
-    s: shared,
-    j: shared,
-    l: state,
+    s: sharedSetMethods,
+    j: sharedSetMethods,
+    l: stateMethods,
   },
-  // Newcomers know those who were there first; nobody knows them.
+  // Newcomers (`j`) have the original replicas (`s`) as peers, but are in no node's peer list.
   peers: { r: ['r'], g: ['g'], t: ['t'], s: ['s'], j: ['s'], l: ['l'] },
   randomize: { names: ['r', 'g', 't', 's', 'j', 'l'], clocksApartMs: 60_000 },
   hours: '14–20',
@@ -51,7 +51,7 @@ export default defineLab({
   outputFormatters,
   explain,
   // The checker must see all outputs, so it is created before the nodes boot.
-  prepare: (cluster) => void checkers[kindOf(cluster)]?.(cluster),
+  prepare: (cluster) => void checkers[nodePrefixOf(cluster)]?.(cluster),
   diagnose,
   invariants: ({ id }) => (id.startsWith('B') ? [recordCalls()] : []),
   parts: [

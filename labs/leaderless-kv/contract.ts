@@ -9,7 +9,7 @@ import type { NodeContext, NodeId, RpcMethods } from 'faultlab/node';
 export const OWNERS = 3;
 
 /**
- * Who has to take part in a call.
+ * The consistency level: which nodes have to take part in a call.
  * - `one`: the owner that is called.
  * - `quorum`: two owners.
  * - `all`: three owners.
@@ -17,7 +17,7 @@ export const OWNERS = 3;
  */
 export type Level = 'one' | 'quorum' | 'all' | 'sloppy';
 
-/** R of a get, and W of a put. */
+/** The number of nodes that must answer at each level: R for a get, and W for a put. */
 export const NEEDED: Readonly<Record<Level, number>> = { one: 1, quorum: 2, all: 3, sloppy: 2 };
 
 /** Every call resolves within this time, with success or without. */
@@ -30,9 +30,9 @@ export const SETTLE_MS = 10_000;
 export const AWAY_MS = 10_000;
 /** This long after all owners have its delete, no node stores a key. */
 export const FORGET_MS = 60_000;
-/** Characters in a context, after any number of puts without a fault. */
+/** The most characters that a context may have after any number of fault-free puts. */
 export const CONTEXT_MAX = 400;
-/** What a node sends on average while no copies differ. */
+/** The most that a node may send on average while no copies differ. */
 export const QUIET_BYTES_PER_SECOND = 1000;
 
 /** Part A: `new Ring(nodes)`. There is at least one node, and they come in any order. */
@@ -106,8 +106,8 @@ export interface Table<Row> {
 }
 
 /**
- * A whole number from 0 to 2³² − 1. Similar texts get unrelated numbers: FNV-1a, then MurmurHash3's
- * last step.
+ * A whole number from 0 to 2³² − 1. Similar strings get unrelated numbers: FNV-1a, then
+ * MurmurHash3's last step.
  */
 export function hash(text: string): number {
   const { imul } = Math;

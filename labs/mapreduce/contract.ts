@@ -95,7 +95,7 @@ export interface Run {
 export interface Outputs {
   /** A function begins on this worker. */
   begins: Run;
-  /** It has ended. */
+  /** A function has ended on this worker. */
   ends: Run;
   /** A file of `f1` has a new content or a new name. `by` is the node that sent the request. */
   holds: { readonly name: string; readonly text: string; readonly by: NodeId };
@@ -117,7 +117,7 @@ export interface CoordinatorState {
 export interface CoordinatorLike {
   /**
    * Resolves when all output files of the job are there and complete. From then on they belong to
-   * the caller, which takes them away. The caller orders one job after another.
+   * the caller, which takes them away. The caller submits one job after another.
    *
    * Part D: the coordinator may crash before this resolves. The caller then calls again with the
    * same job, as soon as the coordinator is back.

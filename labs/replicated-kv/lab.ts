@@ -6,8 +6,8 @@ import type { ReplicatedKvContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { messageFormatters } from './feedback/format.ts';
 import { explain } from './feedback/questions.ts';
-import { damage } from './scenarios/a-disk-faults.ts';
-import { disk } from './scenarios/a-durability.ts';
+import { diskFaults } from './scenarios/a-disk-faults.ts';
+import { durability } from './scenarios/a-durability.ts';
 import { replication } from './scenarios/b-replication.ts';
 import { failover } from './scenarios/c-failover.ts';
 import { sessions } from './scenarios/d-sessions.ts';
@@ -36,7 +36,7 @@ export default defineLab({
   invariants,
   explain,
   parts: [
-    { id: 'A', title: 'One disk', scenarios: sortById([...disk, ...damage]) },
+    { id: 'A', title: 'One disk', scenarios: sortById([...durability, ...diskFaults]) },
     { id: 'B', title: 'Copies', needs: ['A'], scenarios: replication },
     { id: 'C', title: 'Failover', needs: ['B'], scenarios: failover },
     { id: 'D', title: 'Sessions', needs: ['C'], scenarios: sessions },

@@ -15,7 +15,7 @@ export interface Write<Value> extends Dot {
   readonly value: Value;
 }
 
-/** One change: a value, or none, in the place of others. */
+/** One change: it removes the writes in `replaces`, and adds `value` if there is one. */
 export interface Change<Value> extends Dot {
   readonly replaces: readonly Dot[];
   readonly value?: Value;
@@ -52,15 +52,15 @@ export class Dots<Value> {
   }
 
   /** The live values, in an order that is the same on every replica. */
-  get ranked(): readonly Value[] {
-    const ranked = [...this.#writes].sort(
+  get sortedValues(): readonly Value[] {
+    const sorted = [...this.#writes].sort(
       (a, b) => b.number - a.number || (a.life < b.life ? -1 : 1),
     );
-    return ranked.map(({ value }) => value);
+    return sorted.map(({ value }) => value);
   }
 
-  /** Writes a value, or none, in the place of those that are replaced. */
-  change(isReplaced: (value: Value) => boolean, value?: Value): Change<Value> {
+  /** Removes the values that match `isReplaced`, and writes `value` if one is given. */
+  update(isReplaced: (value: Value) => boolean, value?: Value): Change<Value> {
     const replaces = this.#writes
       .filter((write) => isReplaced(write.value))
       .map(({ life, number }) => ({ life, number }));

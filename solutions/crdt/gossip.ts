@@ -21,7 +21,7 @@ interface Rpcs {
   /** The pull: returns what the caller lacks, with the callee's incarnation and version vector. */
   ask(args: { readonly seen: VersionVector }): Answer;
   /**
-   * The push: what one incarnation lacks. A later one ignores it, as it may lack the dependencies.
+   * The push: sends what incarnation `life` lacks. Later ones ignore it, as they may have gaps.
    */
   take(args: { readonly life: string; readonly news: readonly Operation[] }): null;
 }
@@ -39,7 +39,7 @@ export default class Gossip implements GossipLike {
   readonly #node: GossipContext<Rpcs>;
   readonly #deliver: (operation: string) => void;
   readonly #incarnation: string;
-  /** All that was delivered, in its order. */
+  /** All delivered operations, in delivery order. */
   readonly #log: Operation[] = [];
   readonly #seen: Record<string, number> = {};
 
@@ -50,13 +50,13 @@ export default class Gossip implements GossipLike {
     node.serve('ask', ({ seen }) => {
       return { news: this.#missingIn(seen), life: this.#incarnation, seen: this.#seen };
     });
-    node.serve('take', ({ life, news }) => (life === this.#incarnation ? this.#take(news) : null));
+    node.serve('take', ({ life, news }) => (life === this.#incarnation ? this.#merge(news) : null));
     void this.#runGossip();
   }
 
   publish(text: string): void {
     const number = (this.#seen[this.#incarnation] ?? 0) + 1;
-    this.#take([{ life: this.#incarnation, number, text }]);
+    this.#merge([{ life: this.#incarnation, number, text }]);
   }
 
   async #runGossip(): Promise<void> {
@@ -71,8 +71,8 @@ export default class Gossip implements GossipLike {
     const options = { timeoutMs: TIMEOUT_MS };
     const pull = this.#node.call(peer, 'ask', { seen: this.#seen }, options);
     const reply = await pull.catch(() => undefined);
-    if (reply === undefined) return; // another one will do
-    this.#take(reply.news);
+    if (reply === undefined) return; // the next round picks a peer again
+    this.#merge(reply.news);
     const news = this.#missingIn(reply.seen);
     if (news.length === 0) return;
     await this.#node.call(peer, 'take', { life: reply.life, news }, options).catch(() => null);
@@ -82,7 +82,7 @@ export default class Gossip implements GossipLike {
     return this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
   }
 
-  #take(news: readonly Operation[]): null {
+  #merge(news: readonly Operation[]): null {
     for (const operation of news) {
       const { life, number, text } = operation;
       if (number <= (this.#seen[life] ?? 0)) continue;

@@ -12,16 +12,16 @@ export default class ReplicatedMap implements MapLike<State<Entry>> {
   }
 
   set(key: string, value: string): void {
-    this.#dots.change(([other]) => other === key, [key, value]);
+    this.#dots.update(([other]) => other === key, [key, value]);
   }
 
   delete(key: string): void {
-    this.#dots.change(([other]) => other === key);
+    this.#dots.update(([other]) => other === key);
   }
 
   value(): Readonly<Record<string, string>> {
-    // `Object.fromEntries` keeps the last entry of a key, so the highest-ranked value wins.
-    return Object.fromEntries([...this.#dots.ranked].reverse());
+    // `Object.fromEntries` keeps the last entry of a key, so the first sorted value wins.
+    return Object.fromEntries([...this.#dots.sortedValues].reverse());
   }
 
   state(): State<Entry> {

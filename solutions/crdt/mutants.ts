@@ -90,7 +90,7 @@ export default defineMutants([
         file: 'set.ts',
         find: 'this.#dots.merge(state);',
         replace:
-          'this.#dots.merge(state);\n    this.#dots.change((other) => this.#gone.has(other));',
+          'this.#dots.merge(state);\n    this.#dots.update((other) => this.#gone.has(other));',
       },
     ],
   },
@@ -98,8 +98,8 @@ export default defineMutants([
     bug: 'Adding an element that is there does nothing, so a removal elsewhere takes the new addition with it.',
     by: 'A4',
     common: true,
-    find: 'this.#dots.change((other) => other === element, element);',
-    put: 'if (!this.value().includes(element)) this.#dots.change(() => false, element);',
+    find: 'this.#dots.update((other) => other === element, element);',
+    put: 'if (!this.value().includes(element)) this.#dots.update(() => false, element);',
   }),
   dots('missing-means-new', {
     bug: 'What only the other replica has is always taken as new, also when it was removed here.',
@@ -126,8 +126,8 @@ export default defineMutants([
       },
       {
         file: 'set.ts',
-        find: '    this.#dots.change(() => true);\n',
-        replace: '    this.#dots.change(() => true);\n    this.#clears++;\n',
+        find: '    this.#dots.update(() => true);\n',
+        replace: '    this.#dots.update(() => true);\n    this.#clears++;\n',
       },
       {
         file: 'set.ts',
@@ -138,7 +138,7 @@ export default defineMutants([
         file: 'set.ts',
         find: 'this.#dots.merge(state);',
         replace:
-          'const { clears = 0 } = state as { clears?: number };\n    if (clears > this.#clears) this.#dots.change(() => true);\n    this.#clears = Math.max(clears, this.#clears);\n    this.#dots.merge(state);',
+          'const { clears = 0 } = state as { clears?: number };\n    if (clears > this.#clears) this.#dots.update(() => true);\n    this.#clears = Math.max(clears, this.#clears);\n    this.#dots.merge(state);',
       },
     ],
   },
@@ -147,19 +147,19 @@ export default defineMutants([
     by: 'A6',
     common: true,
     find: 'return [...new Set(this.#dots.values)];',
-    put: 'return this.#dots.ranked.slice(0, 1);',
+    put: 'return this.#dots.sortedValues.slice(0, 1);',
   }),
   register('first-come', {
     bug: 'The value that is chosen is the first one in the list, whose order is another after a restart (automerge#579).',
     by: 'A6',
     common: true,
-    find: 'this.#dots.ranked[0]',
+    find: 'this.#dots.sortedValues[0]',
     put: 'this.#dots.values[0]',
   }),
   map('deletes-by-key', {
     bug: 'A map keeps the values in the order in which they came, and the last one counts.',
     by: 'A7',
-    find: 'Object.fromEntries([...this.#dots.ranked].reverse())',
+    find: 'Object.fromEntries([...this.#dots.sortedValues].reverse())',
     put: 'Object.fromEntries(this.#dots.values)',
   }),
   dots('numbers-begin-again', {
@@ -174,9 +174,9 @@ export default defineMutants([
     bug: 'The publisher sends each operation to all other nodes.',
     by: 'B1',
     common: true,
-    find: '    this.#take([{ life: this.#incarnation, number, text }]);\n',
+    find: '    this.#merge([{ life: this.#incarnation, number, text }]);\n',
     put: `    const news = [{ life: this.#incarnation, number, text }];
-    this.#take(news);
+    this.#merge(news);
     for (const peer of this.#node.peers)
       this.#node.call(peer, 'take', { life: '', news }).catch(() => {});
 `,
@@ -198,7 +198,7 @@ export default defineMutants([
   waiting('held-back-for-ever', {
     bug: 'An operation that came too early is held back, and is not looked at again when the missing one arrives (ygo#11).',
     by: 'B2',
-    find: 'for (let next = this.#ready(); next !== undefined; next = this.#ready()) {',
+    find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
     put: 'for (const next of news) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
   }),
   gossip('only-the-last-number', {
@@ -254,13 +254,13 @@ export default defineMutants([
     bug: 'A node says what it has seen, and restarts. What the other one sends then has gaps for its next life.',
     by: 'B7',
     common: true,
-    find: '(life === this.#incarnation ? this.#take(news) : null)',
-    put: '(life === null ? null : this.#take(news))',
+    find: '(life === this.#incarnation ? this.#merge(news) : null)',
+    put: '(life === null ? null : this.#merge(news))',
   }),
   gossip('waits-for-ever', {
     bug: 'A node that gets no answer does not turn to another one.',
     by: 'B8',
-    find: 'if (reply === undefined) return; // another one will do',
+    find: 'if (reply === undefined) return; // the next round picks a peer again',
     put: 'if (reply === undefined) return new Promise(() => {});',
   }),
   // ── A text ──────────────────────────────────────────────────────────────────────────────────
@@ -351,7 +351,7 @@ export class`,
     bug: 'Deleted characters leave the list, and what was typed behind them elsewhere has no place.',
     by: 'C4',
     common: true,
-    find: 'for (const id of operation.deleted) this.#at(id).isDeleted = true;',
+    find: 'for (const id of operation.deleted) this.#byId(id).isDeleted = true;',
     put: `for (const id of operation.deleted) {
         const index = this.#characters.findIndex((character) => isSame(character.id, id));
         if (index >= 0) this.#characters.splice(index, 1);
@@ -360,9 +360,9 @@ export class`,
   text('deletes-from-to', {
     bug: 'A deletion names its first and its last character, and takes with it what others have typed between them.',
     by: 'C4',
-    find: 'for (const id of operation.deleted) this.#at(id).isDeleted = true;',
+    find: 'for (const id of operation.deleted) this.#byId(id).isDeleted = true;',
     put: `const ends = [operation.deleted[0], operation.deleted.at(-1)] as [Id, Id];
-      const [from, to] = ends.map((id) => this.#characters.indexOf(this.#at(id))) as [number, number];
+      const [from, to] = ends.map((id) => this.#characters.indexOf(this.#byId(id))) as [number, number];
       for (const character of this.#characters.slice(from, to + 1)) character.isDeleted = true;`,
   }),
   text('old-ids-after-restart', {
@@ -449,9 +449,9 @@ export class`,
     edit: [
       {
         file: 'shared.ts',
-        find: 'this.#remember(this.#dots.change((other) => other === element));',
+        find: 'this.#logDelta(this.#dots.update((other) => other === element));',
         replace:
-          'const gone = { gone: element };\n    this.#remember({ ...this.#dots.change((other) => other === element), ...gone });',
+          'const gone = { gone: element };\n    this.#logDelta({ ...this.#dots.update((other) => other === element), ...gone });',
       },
       {
         file: 'shared.ts',

@@ -10,7 +10,7 @@ export default class Register implements RegisterLike<State<string>> {
   }
 
   write(value: string): void {
-    this.#dots.change(() => true, value);
+    this.#dots.update(() => true, value);
   }
 
   all(): readonly string[] {
@@ -18,7 +18,7 @@ export default class Register implements RegisterLike<State<string>> {
   }
 
   value(): string | null {
-    return this.#dots.ranked[0] ?? null;
+    return this.#dots.sortedValues[0] ?? null;
   }
 
   state(): State<string> {

@@ -10,15 +10,15 @@ export default class ReplicatedSet implements SetLike<State<string>> {
   }
 
   add(element: string): void {
-    this.#dots.change((other) => other === element, element);
+    this.#dots.update((other) => other === element, element);
   }
 
   remove(element: string): void {
-    this.#dots.change((other) => other === element);
+    this.#dots.update((other) => other === element);
   }
 
   clear(): void {
-    this.#dots.change(() => true);
+    this.#dots.update(() => true);
   }
 
   value(): readonly string[] {

@@ -16,7 +16,7 @@ interface Rpcs {
     readonly life: string;
     readonly seen: VersionVector;
   };
-  /** The push: what one incarnation lacks. A later one ignores it, as it has seen less. */
+  /** The push: sends what incarnation `life` lacks. A later one has seen less, and ignores it. */
   take(args: { readonly life: string; readonly news: Delta }): null;
 }
 
@@ -38,23 +38,23 @@ export default class SharedSet implements SharedSetLike {
     this.#dots = new Dots(node.id);
     const { life } = this.#dots;
     node.serve('ask', ({ seen }) => ({ news: this.#missingIn(seen), life, seen: this.#dots.seen }));
-    node.serve('take', (args) => (args.life === life ? this.#take(args.news) : null));
+    node.serve('take', (args) => (args.life === life ? this.#merge(args.news) : null));
     void this.#runGossip();
   }
 
   add(element: string): void {
-    this.#remember(this.#dots.change((other) => other === element, element));
+    this.#logDelta(this.#dots.update((other) => other === element, element));
   }
 
   remove(element: string): void {
-    this.#remember(this.#dots.change((other) => other === element));
+    this.#logDelta(this.#dots.update((other) => other === element));
   }
 
   value(): readonly string[] {
     return [...new Set(this.#dots.values)];
   }
 
-  #remember(change: Change<string>): void {
+  #logDelta(change: Change<string>): void {
     this.#changes = [...this.#changes, change];
     if (this.#changes.length <= CHANGES_MAX) return;
     const [oldest, ...rest] = this.#changes as [Change<string>, ...Change<string>[]];
@@ -74,8 +74,8 @@ export default class SharedSet implements SharedSetLike {
     const options = { timeoutMs: TIMEOUT_MS };
     const pull = this.#node.call(peer, 'ask', { seen: this.#dots.seen }, options);
     const reply = await pull.catch(() => undefined);
-    if (reply === undefined) return; // another one will do
-    this.#take(reply.news);
+    if (reply === undefined) return; // the next round picks a peer again
+    this.#merge(reply.news);
     const news = this.#missingIn(reply.seen);
     if ('state' in news || news.changes.length > 0)
       await this.#node.call(peer, 'take', { life: reply.life, news }, options).catch(() => null);
@@ -87,7 +87,7 @@ export default class SharedSet implements SharedSetLike {
     return { changes: this.#changes.filter((change) => !hasSeen(seen, change)) };
   }
 
-  #take(news: Delta): null {
+  #merge(news: Delta): null {
     if ('state' in news) {
       this.#dots.merge(news.state);
       // The changes inside that state cannot be passed on as deltas from here.
@@ -98,7 +98,7 @@ export default class SharedSet implements SharedSetLike {
     for (const change of news.changes) {
       if (hasSeen(this.#dots.seen, change)) continue;
       this.#dots.apply(change);
-      this.#remember(change);
+      this.#logDelta(change);
     }
     return null;
   }

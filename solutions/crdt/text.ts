@@ -1,7 +1,7 @@
 /**
- * RGA (Roh et al. 2011): each character has an id, and stands after the character behind which it
- * was typed. Where several were typed behind the same one, the latest comes first. Deleted
- * characters stay as tombstones, as others may have typed behind them.
+ * RGA (Roh et al. 2011): each character has an id, and is anchored to the character after which it
+ * was typed. Where several have the same anchor, the latest comes first. Deleted
+ * characters stay as tombstones, because concurrent insertions may use them as anchors.
  */
 import type { TextLike } from './contract.ts';
 import { newIncarnation } from './incarnation.ts';
@@ -13,7 +13,7 @@ interface Id {
 }
 
 type Operation =
-  /** The characters of `text` have the ids from `id` on, one after the other. */
+  /** The characters of `text` have consecutive ids, starting at `id`. */
   | { readonly after: Id | null; readonly id: Id; readonly text: string }
   | { readonly deleted: readonly Id[] };
 
@@ -54,7 +54,7 @@ export default class Text implements TextLike<Operation> {
 
   apply(operation: Operation): void {
     if ('deleted' in operation) {
-      for (const id of operation.deleted) this.#at(id).isDeleted = true;
+      for (const id of operation.deleted) this.#byId(id).isDeleted = true;
       return;
     }
     let { after } = operation;
@@ -69,13 +69,13 @@ export default class Text implements TextLike<Operation> {
     return this.#characters.filter(({ isDeleted }) => !isDeleted);
   }
 
-  #at(id: Id): Character {
+  #byId(id: Id): Character {
     return this.#characters.find((character) => isSame(character.id, id)) as Character;
   }
 
   #insert(character: Character, after: Id | null): void {
     const all = this.#characters;
-    let index = after === null ? 0 : all.indexOf(this.#at(after)) + 1;
+    let index = after === null ? 0 : all.indexOf(this.#byId(after)) + 1;
     while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;
     all.splice(index, 0, character);
     this.#time = Math.max(this.#time, character.id.time);

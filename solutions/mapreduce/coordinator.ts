@@ -55,7 +55,7 @@ interface Task {
   isCommitted: boolean;
 }
 
-/** The job that is under way, or was the last. */
+/** The state of the current job, or of the last one if none is running. */
 interface JobState {
   readonly job: Job;
   readonly maps: readonly Task[];
@@ -72,7 +72,7 @@ export default class Coordinator implements CoordinatorLike {
   readonly #ready: Promise<void>;
   #incarnation = 0;
   #attempts = 0;
-  #work: JobState | undefined;
+  #state: JobState | undefined;
 
   constructor(node: Context) {
     this.#node = node;
@@ -91,16 +91,16 @@ export default class Coordinator implements CoordinatorLike {
 
   async run(job: Job): Promise<void> {
     await this.#ready;
-    if (this.#work?.job.id !== job.id) {
-      this.#work = jobStateOf(job);
+    if (this.#state?.job.id !== job.id) {
+      this.#state = jobStateOf(job);
       await this.#journal.restart([{ life: this.#incarnation }, { job }]);
     }
-    await this.#work.done;
+    await this.#state.done;
   }
 
   inspect(): CoordinatorState {
-    if (this.#work === undefined) return { job: null, phase: null, open: [] };
-    const { job, maps, reduces } = this.#work;
+    if (this.#state === undefined) return { job: null, phase: null, open: [] };
+    const { job, maps, reduces } = this.#state;
     const phase = maps.every(isFinished) ? 'reduce' : 'map';
     const open = (phase === 'map' ? maps : reduces).filter((task) => !isFinished(task));
     if (open.length === 0) return { job: null, phase: null, open: [] };
@@ -110,25 +110,25 @@ export default class Coordinator implements CoordinatorLike {
   async #recover(): Promise<void> {
     for (const entry of await this.#journal.read()) {
       if ('life' in entry) this.#incarnation = entry.life;
-      else if ('job' in entry) this.#work = jobStateOf(entry.job);
+      else if ('job' in entry) this.#state = jobStateOf(entry.job);
       else if ('mapped' in entry) this.#taskOf('map', entry.mapped.task).result = entry.mapped;
       else this.#taskOf('reduce', entry.chosen.task).result = entry.chosen;
     }
     // Workers may still run attempts from before the crash. New attempts must have other names.
     this.#incarnation++;
     await this.#journal.add({ life: this.#incarnation });
-    for (const task of this.#work?.reduces ?? []) if (task.result) void this.#commit(task.result);
+    for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);
   }
 
   #taskOf(phase: Phase, task: number): Task {
-    const tasks = phase === 'map' ? this.#work?.maps : this.#work?.reduces;
+    const tasks = phase === 'map' ? this.#state?.maps : this.#state?.reduces;
     return tasks?.[task] as Task;
   }
 
   /** A task for this worker; null when there is none at the moment. */
   #assign(worker: NodeId): Assignment | null {
-    if (this.#work === undefined) return null;
-    const { job, maps, reduces } = this.#work;
+    if (this.#state === undefined) return null;
+    const { job, maps, reduces } = this.#state;
     const isMapped = maps.every(({ result }) => result);
     const tasks = (isMapped ? reduces : maps).filter(({ result }) => !result);
     for (const { running } of tasks)
@@ -148,7 +148,7 @@ export default class Coordinator implements CoordinatorLike {
     return tasks.find(({ phase, running }) => {
       const [attempt, ...others] = running.values();
       if (attempt === undefined || others.length > 0 || attempt.worker === worker) return false;
-      const tookMs = this.#work?.tookMs[phase].toSorted((a, b) => a - b) ?? [];
+      const tookMs = this.#state?.tookMs[phase].toSorted((a, b) => a - b) ?? [];
       const medianMs = tookMs[Math.floor(tookMs.length / 2)] ?? BACKUP_MS_MAX;
       const limitMs = Math.min(Math.max(BACKUP_FACTOR * medianMs, BACKUP_MS_MIN), BACKUP_MS_MAX);
       return performance.now() - attempt.beganMs > limitMs;
@@ -156,7 +156,7 @@ export default class Coordinator implements CoordinatorLike {
   }
 
   #onBeat(attempt: Attempt): true {
-    for (const { running } of [...(this.#work?.maps ?? []), ...(this.#work?.reduces ?? [])]) {
+    for (const { running } of [...(this.#state?.maps ?? []), ...(this.#state?.reduces ?? [])]) {
       const known = running.get(attempt);
       if (known) known.heardMs = performance.now();
     }
@@ -166,7 +166,7 @@ export default class Coordinator implements CoordinatorLike {
   /** A report may come late, or again: it is about one attempt at a task of one job. */
   async #onReport(report: Report, worker: NodeId): Promise<boolean> {
     const { attempt, phase, result } = report;
-    if (this.#work?.job.id !== report.job) return false;
+    if (this.#state?.job.id !== report.job) return false;
     const task = this.#taskOf(phase, report.task);
     const began = task.running.get(attempt);
     task.running.delete(attempt);
@@ -182,7 +182,7 @@ export default class Coordinator implements CoordinatorLike {
     if (task.result !== undefined) return task.result.attempt === attempt;
     const source = { task: report.task, worker, attempt };
     task.result = source;
-    if (began) this.#work.tookMs[phase].push(performance.now() - began.beganMs);
+    if (began) this.#state.tookMs[phase].push(performance.now() - began.beganMs);
     await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });
     if (phase === 'reduce') void this.#commit(source);
     return true;
@@ -190,7 +190,7 @@ export default class Coordinator implements CoordinatorLike {
 
   /** Commits a reduce task by renaming its draft to the final name (MapReduce, §3.3). */
   async #commit({ task, attempt }: Source): Promise<void> {
-    const work = this.#work as JobState;
+    const work = this.#state as JobState;
     const args = { from: draftOf(attempt), to: work.job.outputs[task] ?? '' };
     // The reply `no-file` is fine: an earlier request has arrived, and only its reply was lost.
     await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));

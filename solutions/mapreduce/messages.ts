@@ -20,7 +20,7 @@ export interface Assignment {
   readonly phase: Phase;
   readonly task: number;
   readonly attempt: Attempt;
-  /** For a reduce task: one for each map task. */
+  /** For a reduce task, the location of each map task's output. Empty for a map task. */
   readonly sources: readonly Source[];
 }
 
@@ -29,7 +29,7 @@ export interface Report {
   readonly phase: Phase;
   readonly task: number;
   readonly attempt: Attempt;
-  /** `done`, or why not: `lost` are the sources that could not be read. */
+  /** The outcome of the attempt. `lost` lists the map outputs that could not be fetched. */
   readonly result: 'done' | 'failed' | { readonly lost: readonly Source[] };
 }
 

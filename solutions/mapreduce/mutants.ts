@@ -193,8 +193,8 @@ export default defineMutants([
     bug: 'A report names its task, and is counted for whichever job is under way.',
     by: 'C1',
     common: true,
-    find: 'if (this.#work?.job.id !== report.job) return false;',
-    put: 'if (this.#work === undefined) return false;',
+    find: 'if (this.#state?.job.id !== report.job) return false;',
+    put: 'if (this.#state === undefined) return false;',
   }),
   coordinator('report-without-its-attempt', {
     bug: 'A report ends whichever attempt at the task is known, not the one that sent it.',
@@ -228,7 +228,7 @@ export default defineMutants([
       ),
       inCoordinator(
         'performance.now() - heardMs > LEASE_MS',
-        'performance.now() - this.#work.beganMs > LEASE_MS',
+        'performance.now() - this.#state.beganMs > LEASE_MS',
       ),
     ],
   },
@@ -268,7 +268,7 @@ export default defineMutants([
     bug: 'A sign of life that comes after the report makes the task "running" again.',
     by: 'C5',
     find: 'const known = running.get(attempt);',
-    put: 'const known = running.get(attempt);\n      const task = this.#work?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
+    put: 'const known = running.get(attempt);\n      const task = this.#state?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
   }),
   coordinator('rename-given-up', {
     bug: 'A rename without an answer is given up, and the task run again; the rename arrives later.',
@@ -294,8 +294,8 @@ export default defineMutants([
   coordinator('job-begins-again', {
     bug: 'Whoever asks for a job again after a restart begins it anew.',
     by: 'D1',
-    find: 'if (this.#work?.job.id !== job.id) {',
-    put: 'if (this.#work?.job !== job) {',
+    find: 'if (this.#state?.job.id !== job.id) {',
+    put: 'if (this.#state?.job !== job) {',
   }),
   journal('no-fsync-of-the-journal', {
     bug: 'The records of the coordinator are written, but not durable.',
@@ -306,7 +306,7 @@ export default defineMutants([
   coordinator('chosen-and-never-renamed', {
     bug: 'After a restart the coordinator knows which attempt it has chosen, and takes its output for named.',
     by: 'D2',
-    find: 'for (const task of this.#work?.reduces ?? []) if (task.result) void this.#commit(task.result);',
-    put: 'for (const task of this.#work?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#work?.reduces.every(isFinished)) this.#work.finish();',
+    find: 'for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);',
+    put: 'for (const task of this.#state?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#state?.reduces.every(isFinished)) this.#state.finish();',
   }),
 ]);

@@ -16,21 +16,21 @@ interface Publication {
    * The direct dependencies: the publisher's previous operation, and what it has delivered since. A
    * node that has these has all transitive dependencies too.
    */
-  readonly after: readonly string[];
+  readonly dependencies: readonly string[];
 }
 
 export class GossipChecker {
   readonly #cluster: CrdtCluster;
   readonly #published = new Map<string, Publication>();
-  /** What each node has delivered since it booted. */
+  /** The operations that each node has delivered since it booted. */
   readonly #delivered = new Map<NodeId, Set<string>>();
-  readonly #sinceLast = new Map<NodeId, string[]>();
+  readonly #deliveredSincePublish = new Map<NodeId, string[]>();
 
   constructor(cluster: CrdtCluster) {
     this.#cluster = cluster;
     cluster.onBoot((node) => {
       this.#delivered.set(node, new Set());
-      this.#sinceLast.set(node, []);
+      this.#deliveredSincePublish.set(node, []);
     });
     cluster.onEmit((node, name, value) => {
       if (name !== 'delivers') return;
@@ -38,16 +38,16 @@ export class GossipChecker {
     });
   }
 
-  /** A node publishes an operation; returns its name, or undefined if the node is not there. */
+  /** Publishes an operation and returns its name, or undefined if the node is down or paused. */
   publish(node: NodeId): string | undefined {
     const cluster = this.#cluster;
     if (!cluster.isUp(node) || cluster.isPaused(node)) return undefined;
     const operation = randomName(cluster, `operation${this.#published.size + 1}`);
-    const after = this.#sinceLast.get(node) ?? [];
-    this.#published.set(operation, { node, atMs: cluster.nowMs, after });
-    this.#sinceLast.set(node, []);
+    const dependencies = this.#deliveredSincePublish.get(node) ?? [];
+    this.#published.set(operation, { node, atMs: cluster.nowMs, dependencies });
+    this.#deliveredSincePublish.set(node, []);
     cluster.invoke(node, 'publish', operation);
-    cluster.expect(this.has(node, operation), {
+    cluster.expect(this.hasDelivered(node, operation), {
       kind: 'contract',
       ruleId: 'not-here',
       rule: 'A node delivers its own operation before publish returns (contract, GossipLike.publish)',
@@ -57,12 +57,12 @@ export class GossipChecker {
     return operation;
   }
 
-  has(node: NodeId, operation: string): boolean {
+  hasDelivered(node: NodeId, operation: string): boolean {
     return this.#delivered.get(node)?.has(operation) ?? false;
   }
 
-  countOf(operation: string): number {
-    return this.#cluster.nodes.filter((node) => this.has(node, operation)).length;
+  deliveryCountOf(operation: string): number {
+    return this.#cluster.nodes.filter((node) => this.hasDelivered(node, operation)).length;
   }
 
   #deliver(node: NodeId, operation: string): void {
@@ -78,47 +78,47 @@ export class GossipChecker {
         lookAt: 'which text does this node pass to deliver?',
       });
     }
-    const from = `${published.node} published it at ${formatSeconds(published.atMs)}`;
+    const publishedText = `${published.node} published it at ${formatSeconds(published.atMs)}`;
     this.#cluster.expect(!delivered.has(operation), {
       kind: 'safety',
       ruleId: 'twice',
       rule: 'A node delivers each operation once in its life (contract, GossipLike)',
-      evidence: `${summary}, for the second time; ${from}`,
+      evidence: `${summary}, for the second time; ${publishedText}`,
       lookAt: 'how does a node tell an old operation from a new one, however late a copy comes?',
     });
-    const missing = published.after.find((earlier) => !delivered.has(earlier));
+    const missing = published.dependencies.find((earlier) => !delivered.has(earlier));
     if (missing !== undefined)
       this.#cluster.fail({
         kind: 'safety',
         ruleId: 'too-early',
         rule: 'An operation is delivered after all that its publisher had delivered (contract, GossipLike)',
-        evidence: `${summary}, without ${missing}; ${from}, after ${missing}`,
+        evidence: `${summary}, without ${missing}; ${publishedText}, after ${missing}`,
         lookAt: 'what does a node know of the operations that a new one depends on?',
         about: { nodes: [node, published.node], keys: [operation, missing] },
       });
     delivered.add(operation);
-    this.#sinceLast.get(node)?.push(operation);
+    this.#deliveredSincePublish.get(node)?.push(operation);
   }
 
   /** Every operation that any running node has must reach all running nodes in time. */
   expectAllDelivered(withinMs = SPREAD_MS): void {
     const cluster = this.#cluster;
     const running = cluster.nodes.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
-    const setOf = (node: NodeId) => this.#delivered.get(node) as ReadonlySet<string>;
-    const all = new Set(running.flatMap((node) => [...setOf(node)]));
+    const deliveredBy = (node: NodeId) => this.#delivered.get(node) as ReadonlySet<string>;
+    const all = new Set(running.flatMap((node) => [...deliveredBy(node)]));
     const fromMs = cluster.nowMs;
     cluster.sometimes('something was published', all.size > 0);
-    const isThere = () => running.every((node) => setOf(node).size >= all.size);
-    if (cluster.runUntil(isThere, withinMs)) return;
-    const late = running.filter((node) => setOf(node).size < all.size);
-    const [node = ''] = late;
-    const missing = [...all].find((operation) => !this.has(node, operation)) ?? '';
+    const isFullyDelivered = () => running.every((node) => deliveredBy(node).size >= all.size);
+    if (cluster.runUntil(isFullyDelivered, withinMs)) return;
+    const laggards = running.filter((node) => deliveredBy(node).size < all.size);
+    const [node = ''] = laggards;
+    const missing = [...all].find((operation) => !this.hasDelivered(node, operation)) ?? '';
     const { node: publisher, atMs } = this.#published.get(missing) as Publication;
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-spread',
       rule: `Within ${SPREAD_MS / 1000} s all nodes have what any of them has (contract, SPREAD_MS)`,
-      evidence: `${node} has ${setOf(node).size} of ${all.size} operations at ${formatSeconds(cluster.nowMs)}, and all could be reached since ${formatSeconds(fromMs)}; it lacks ${missing}, which ${publisher} published at ${formatSeconds(atMs)} and ${this.countOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
+      evidence: `${node} has ${deliveredBy(node).size} of ${all.size} operations at ${formatSeconds(cluster.nowMs)}, and all could be reached since ${formatSeconds(fromMs)}; it lacks ${missing}, which ${publisher} published at ${formatSeconds(atMs)} and ${this.deliveryCountOf(missing)} of ${running.length} nodes have${cluster.describeSilence(node)}`,
       picture: recentCallsOf(cluster, node),
     });
   }

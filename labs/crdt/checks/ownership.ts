@@ -9,7 +9,7 @@ const isGranted = ({ answer }: RecordedOperation) => answer === 'given';
 
 export class OwnershipChecker {
   readonly #cluster: Cluster;
-  /** The owners that each leader showed last. */
+  /** The owner of each name, as each leader last reported it. */
   readonly #lastOwners = new Map<NodeId, Readonly<Record<string, string>>>();
   /** The leader that reported each loss, keyed by name and account: `mori1 belu3`. */
   readonly #notified = new Map<string, NodeId>();
@@ -18,7 +18,7 @@ export class OwnershipChecker {
     this.#cluster = cluster;
   }
 
-  /** A leader has answered a claim. */
+  /** Checks a leader's answer to a claim against the owners that it last reported. */
   onClaim({ node, args: [name = ''], answer }: RecordedOperation): void {
     const owner = this.#lastOwners.get(node)?.[name];
     const expected = owner === undefined ? 'given' : 'taken';
@@ -31,32 +31,32 @@ export class OwnershipChecker {
     });
   }
 
-  /** A leader has told an account that its name is lost. */
+  /** Checks that a loss is reported only once, and by the leader that granted the name. */
   onLost(
     node: NodeId,
     { name, account }: Reports['lost'],
     operations: readonly RecordedOperation[],
   ): void {
-    const gave = operations.some(
+    const hasGranted = operations.some(
       (claim) =>
         claim.node === node && isGranted(claim) && String(claim.args) === `${name},${account}`,
     );
     const key = `${name} ${account}`;
-    const before = this.#notified.get(key);
-    this.#cluster.expect(gave && before === undefined, {
+    const earlierNotifier = this.#notified.get(key);
+    this.#cluster.expect(hasGranted && earlierNotifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
       rule: 'A loss is told once, by the leader that had given the name (contract, Lost)',
-      evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${name}; ${before ? `${before} had told it before` : `${node} had not given it that name`}`,
+      evidence: `${node} told ${account} at ${formatSeconds(this.#cluster.nowMs)} that it has lost ${name}; ${earlierNotifier ? `${earlierNotifier} had told it before` : `${node} had not given it that name`}`,
       lookAt: 'how does a leader know that a loss is its own to tell, and new?',
     });
     this.#notified.set(key, node);
   }
 
-  /** A leader shows its names, after a claim or a merge. */
-  checkOwners({ node, known, shows }: Observation): void {
+  /** Checks the owners that a leader reports after a claim or a merge. */
+  checkOwners({ node, known, shownValue }: Observation): void {
     const cluster = this.#cluster;
-    const owners = (shows ?? {}) as Readonly<Record<string, string>>;
+    const owners = (shownValue ?? {}) as Readonly<Record<string, string>>;
     this.#lastOwners.set(node, owners);
     const granted = known.filter(isGranted);
     const names = new Set([
@@ -64,12 +64,14 @@ export class OwnershipChecker {
       ...Object.keys(owners),
     ]);
     for (const name of names) {
-      const accounts = granted.flatMap(({ args: [of, account] }) => (of === name ? [account] : []));
+      const accounts = granted.flatMap(({ args: [claimedName, account] }) =>
+        claimedName === name ? [account] : [],
+      );
       cluster.expect(accounts.includes(owners[name] as string), {
         kind: 'safety',
         ruleId: 'owner',
         rule: 'A name belongs to one of the accounts that it was given to (contract, NamesLike.value)',
-        evidence: `${node} shows ${formatValue('names', shows)} at ${formatSeconds(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
+        evidence: `${node} shows ${formatValue('names', shownValue)} at ${formatSeconds(cluster.nowMs)}; ${name} was given to ${accounts.join(' and ') || 'nobody'}`,
         lookAt:
           'what does a merge do with a name that only one side has, and with one that both have?',
       });
@@ -84,20 +86,20 @@ export class OwnershipChecker {
     const [name, account] = args.map(String) as [string, string];
     const owner = owners[name];
     const notifier = this.#notified.get(`${name} ${account}`);
-    const now = `at ${formatSeconds(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
-    const gave = `${node} gave it to ${account} at ${formatSeconds(atMs)}`;
+    const ownerText = `at ${formatSeconds(this.#cluster.nowMs)} ${node} shows that ${owner} owns ${name}`;
+    const grantText = `${node} gave it to ${account} at ${formatSeconds(atMs)}`;
     this.#cluster.expect(owner === account || notifier !== undefined, {
       kind: 'safety',
       ruleId: 'not-told',
       rule: 'Whoever has lost a name is told, while the leader merges what it learns that from (contract, Lost)',
-      evidence: `${now}; ${gave}, and nobody has told ${account} that it is lost`,
+      evidence: `${ownerText}; ${grantText}, and nobody has told ${account} that it is lost`,
       lookAt: 'which leader knows the account that has lost, and at which moment?',
     });
     this.#cluster.expect(owner !== account || notifier === undefined, {
       kind: 'safety',
       ruleId: 'told-wrongly',
       rule: 'Only an account that has lost its name for good is told so (contract, Lost)',
-      evidence: `${now}; ${gave}, and ${notifier} told it that the name is lost`,
+      evidence: `${ownerText}; ${grantText}, and ${notifier} told it that the name is lost`,
       lookAt: 'of the two accounts, which one is told?',
     });
   }

@@ -1,7 +1,7 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const DIRECTED = { test: 2, grade: 15 };
+export const SCRIPTED = { test: 2, grade: 15 };
 /** A scenario with a random plan. */
 export const RANDOM = { test: 6, grade: 60 };
 /** A scripted scenario of part C. */

@@ -32,7 +32,7 @@ export class SharedSetChecker {
     this.#cluster = cluster;
   }
 
-  change(node: NodeId, kind: Kind, element: string): void {
+  applyChange(node: NodeId, kind: Kind, element: string): void {
     const cluster = this.#cluster;
     if (!cluster.isUp(node)) return;
     const input = { kind, element };
@@ -83,7 +83,7 @@ export class SharedSetChecker {
     if (!isConverged) this.#failDiverged(running, fromMs);
     const elements = this.elementsOf(running[0] as NodeId);
     for (const change of this.#history) change.returnAt = Math.min(change.returnAt, cluster.nowMs);
-    cluster.run(1); // what comes next is later
+    cluster.run(1); // The next change must begin strictly after this convergence.
     this.#expectNoAnomalies(elements);
     return elements;
   }
@@ -91,17 +91,18 @@ export class SharedSetChecker {
   #failDiverged(running: readonly NodeId[], fromMs: number): never {
     const sets = running.map((node) => ({ node, elements: new Set(this.elementsOf(node)) }));
     const all = new Set(sets.flatMap(({ elements }) => [...elements]));
-    const isConverged = (element: string) => sets.every(({ elements }) => elements.has(element));
-    const disputed = [...all].find((element) => !isConverged(element)) ?? '';
-    const has = sets.find(({ elements }) => elements.has(disputed))?.node ?? '';
-    const lacks = sets.find(({ elements }) => !elements.has(disputed))?.node ?? '';
+    const isOnAllReplicas = (element: string) =>
+      sets.every(({ elements }) => elements.has(element));
+    const disputed = [...all].find((element) => !isOnAllReplicas(element)) ?? '';
+    const nodeWith = sets.find(({ elements }) => elements.has(disputed))?.node ?? '';
+    const nodeWithout = sets.find(({ elements }) => !elements.has(disputed))?.node ?? '';
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'sets-differ',
       rule: `Replicas show the same elements within ${SYNC_MS / 1000} s (contract, SYNC_MS)`,
-      evidence: `nothing has changed and nothing was cut since ${formatSeconds(fromMs)}, and at ${formatSeconds(this.#cluster.nowMs)} ${has} has ${disputed} and ${lacks} lacks it; ${this.#describeLastChange(disputed)}${this.#cluster.describeSilence(has, lacks)}`,
+      evidence: `nothing has changed and nothing was cut since ${formatSeconds(fromMs)}, and at ${formatSeconds(this.#cluster.nowMs)} ${nodeWith} has ${disputed} and ${nodeWithout} lacks it; ${this.#describeLastChange(disputed)}${this.#cluster.describeSilence(nodeWith, nodeWithout)}`,
       lookAt: 'what did the message look like that should have told one of them?',
-      about: { nodes: [has, lacks], keys: [disputed] },
+      about: { nodes: [nodeWith, nodeWithout], keys: [disputed] },
     });
   }
 
@@ -113,48 +114,48 @@ export class SharedSetChecker {
 
   #expectNoAnomalies(elements: readonly string[]): void {
     const { lost, resurrected } = setAnomalies(this.#history, new Set(elements));
-    const [gone] = lost;
-    const [back] = resurrected;
+    const [lostElement] = lost;
+    const [resurrectedElement] = resurrected;
     const all = `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, `;
-    this.#cluster.expect(gone === undefined, {
+    this.#cluster.expect(lostElement === undefined, {
       kind: 'safety',
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `${all}without ${gone}; ${this.#describeLastChange(String(gone))}`,
+      evidence: `${all}without ${lostElement}; ${this.#describeLastChange(String(lostElement))}`,
       lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
     });
-    this.#cluster.expect(back === undefined, {
+    this.#cluster.expect(resurrectedElement === undefined, {
       kind: 'safety',
       ruleId: 'element-back',
       rule: 'A removed element does not come back by itself (contract, SetLike)',
-      evidence: `${all}with ${back}; ${this.#describeLastChange(String(back))}`,
+      evidence: `${all}with ${resurrectedElement}; ${this.#describeLastChange(String(resurrectedElement))}`,
       lookAt: 'who still had it, and how could the others tell that it was old?',
     });
   }
 
   /**
-   * For outcomes that a scenario knows although changes were concurrent: none of these may be
-   * present.
+   * Checks that none of these elements is present. A scenario calls this when it knows the
+   * outcome of concurrent changes, which the history alone leaves open.
    */
-  expectNone(elements: readonly string[], why: string): void {
+  expectNone(elements: readonly string[], reason: string): void {
     const node = this.#cluster.nodes[0] as NodeId;
-    const back = this.elementsOf(node).find((element) => elements.includes(element));
-    this.#cluster.expect(back === undefined, {
+    const resurrectedElement = this.elementsOf(node).find((element) => elements.includes(element));
+    this.#cluster.expect(resurrectedElement === undefined, {
       kind: 'safety',
       ruleId: 'element-back',
       rule: 'A removed element does not come back by itself (contract, SetLike)',
-      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, with ${back}; ${why}`,
+      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, with ${resurrectedElement}; ${reason}`,
       lookAt: 'who still had it, and how could the others tell that it was old?',
     });
   }
 
-  expectHas(element: string, why: string): void {
+  expectHas(element: string, reason: string): void {
     const node = this.#cluster.nodes[0] as NodeId;
     this.#cluster.expect(this.elementsOf(node).includes(element), {
       kind: 'safety',
       ruleId: 'element-lost',
       rule: 'An element stays until somebody removes it who knows of it (contract, SetLike)',
-      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, without ${element}; ${why}`,
+      evidence: `all replicas agree at ${formatSeconds(this.#cluster.nowMs)}, without ${element}; ${reason}`,
       lookAt: 'a replica lacks an element: has it removed it, or never heard of it?',
     });
   }
@@ -166,7 +167,7 @@ export const sharedSetChecker = (cluster: CrdtCluster): SharedSetChecker =>
 /** The actions of random plans. */
 export const actions = {
   change(cluster, { node, kind, element }: { node: NodeId; kind: Kind; element: string }) {
-    sharedSetChecker(cluster).change(node, kind, randomName(cluster, element));
+    sharedSetChecker(cluster).applyChange(node, kind, randomName(cluster, element));
   },
   fail: (cluster, { node }: { node: NodeId }) => sharedSetChecker(cluster).crash(node),
   /** Ends all faults, and waits for convergence. */

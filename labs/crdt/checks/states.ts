@@ -18,7 +18,7 @@ import {
 } from './specification.ts';
 import type { CrdtCluster } from './types.ts';
 
-/** On a calm network, a message has arrived by then. */
+/** On a fault-free network, every message arrives within this time. */
 const ARRIVAL_MS = 25;
 const STEP_GAP_MS = 10;
 
@@ -51,14 +51,14 @@ export class StateChecker {
     });
   }
 
-  // ── What is done ──────────────────────────────────────────────────────────────────────────────
+  // ── Operations ────────────────────────────────────────────────────────────────────────────────
 
   operate(node: NodeId, type: TypeName, method: string, ...args: readonly Argument[]): void {
     this.#cluster.invoke(node, 'do', ++this.#lastId, type, method, ...args);
   }
 
-  /** Like `operate`, but lets a moment pass, which makes the story easier to follow. */
-  do(...operation: Parameters<StateChecker['operate']>): void {
+  /** Like `operate`, but then advances the clock, so that the trace is easier to follow. */
+  operateAndWait(...operation: Parameters<StateChecker['operate']>): void {
     this.operate(...operation);
     this.#cluster.run(STEP_GAP_MS);
   }
@@ -79,7 +79,9 @@ export class StateChecker {
     const { nodes } = this.#cluster;
     for (const from of nodes) for (const to of nodes) if (from !== to) this.send(type, from, to);
     this.#cluster.run(ARRIVAL_MS);
-    const known = new Set(nodes.map((node) => keyOf(type, this.#known.get(`${node} ${type}`))));
+    const known = new Set(
+      nodes.map((node) => knownSetKey(type, this.#known.get(`${node} ${type}`))),
+    );
     this.#cluster.sometimes('something was done', this.#operations.size > 0);
     this.#cluster.sometimes('all replicas know the same operations', known.size === 1);
   }
@@ -89,7 +91,7 @@ export class StateChecker {
     if (snapshot !== undefined) this.#saved.set(`${node} ${type}`, snapshot);
   }
 
-  /** Crashes a replica, which begins again with what it saved last, if there is anything. */
+  /** Crashes a replica and restarts it from its last saved state, if it has one. */
   restartFromSaved(node: NodeId): void {
     this.#cluster.crash(node);
     this.#cluster.restart(node);
@@ -97,7 +99,7 @@ export class StateChecker {
       if (key.startsWith(`${node} `)) this.#cluster.invoke(node, 'load', snapshot);
   }
 
-  // ── What is shown ─────────────────────────────────────────────────────────────────────────────
+  // ── Checks ────────────────────────────────────────────────────────────────────────────────────
 
   #onOperation(
     node: NodeId,
@@ -126,7 +128,7 @@ export class StateChecker {
     const { type, shows } = report;
     this.#known.set(`${node} ${type}`, report.known);
     const known = report.known.flatMap((id) => this.#operations.get(id) ?? []);
-    const observation: Observation = { node, type, known, shows };
+    const observation: Observation = { node, type, known, shownValue: shows };
     if (type === 'names') this.#owners.checkOwners(observation);
     else {
       expectSpecifiedValue(this.#cluster, observation);
@@ -139,24 +141,28 @@ export class StateChecker {
   #expectSameChoice(observation: Observation): void {
     const choice = choiceOf(observation);
     if (choice === undefined) return;
-    const { node, type, known, shows } = observation;
-    const key = keyOf(
+    const { node, type, known, shownValue } = observation;
+    const key = knownSetKey(
       type,
       known.map(({ id }) => id),
     );
-    const before = this.#choices.get(key);
-    if (before === undefined) this.#choices.set(key, { observation, atMs: this.#cluster.nowMs });
-    this.#cluster.expect(before === undefined || choiceOf(before.observation) === choice, {
-      kind: 'safety',
-      ruleId: 'choice',
-      rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
-      evidence: `${node} shows ${formatValue(type, shows)} at ${formatSeconds(this.#cluster.nowMs)}; ${before?.observation.node} knew the same ${known.length} operations at ${formatSeconds(before?.atMs ?? 0)}, and showed ${formatValue(type, before?.observation.shows)}`,
-      lookAt: 'on what does the choice depend: on the values, or on how they came here?',
-    });
+    const firstChoice = this.#choices.get(key);
+    if (firstChoice === undefined)
+      this.#choices.set(key, { observation, atMs: this.#cluster.nowMs });
+    this.#cluster.expect(
+      firstChoice === undefined || choiceOf(firstChoice.observation) === choice,
+      {
+        kind: 'safety',
+        ruleId: 'choice',
+        rule: 'Replicas that know the same operations choose the same value (contract, Parts A and E)',
+        evidence: `${node} shows ${formatValue(type, shownValue)} at ${formatSeconds(this.#cluster.nowMs)}; ${firstChoice?.observation.node} knew the same ${known.length} operations at ${formatSeconds(firstChoice?.atMs ?? 0)}, and showed ${formatValue(type, firstChoice?.observation.shownValue)}`,
+        lookAt: 'on what does the choice depend: on the values, or on how they came here?',
+      },
+    );
   }
 }
 
-const keyOf = (type: TypeName, known: readonly number[] = []) =>
+const knownSetKey = (type: TypeName, known: readonly number[] = []) =>
   `${type} ${[...known].sort((a, b) => a - b)}`;
 
 /** The actions of random plans. String arguments get a different random name in each run. */

@@ -1,7 +1,7 @@
 /** Steps that the scenarios of several parts share. */
 import type { Cluster } from 'faultlab';
 
-/** After a random plan: lets delayed messages arrive, and delays no more. */
+/** Waits for the messages that a random plan has delayed, and turns off further delays. */
 export function drainDelayedMessages(cluster: Cluster): void {
   cluster.run(600);
   cluster.network({ tailChance: 0 });

@@ -11,23 +11,23 @@ import type { CrdtCluster } from './types.ts';
 
 const ARRIVAL_MS = 25;
 /** The time between two keystrokes. */
-const LETTER_MS = 5;
-/** Columns and rows of a picture. */
+const KEYSTROKE_MS = 5;
+/** The size of the picture in a failure report. */
 const COLUMNS = 78;
 const ROWS = 14;
-/** The last few changes are drawn one by one. */
+/** This many of the last changes are drawn individually; earlier ones are collapsed. */
 const DETAILED_FRAMES = 4;
 
 const VOWELS = 'aeiouy';
 const LETTERS = [...`${VOWELS}bcdfghjklmnpqrstvwxz`];
-/** Used when `LETTERS` have run out. */
+/** These characters are used once `LETTERS` is exhausted. */
 const SPARE_LETTERS = [...'ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789αβγδεζηθικλμνξπρσςτυφχψω'];
 
 const ORDER_HINT =
   'what decides about the order of two characters that were typed in the same place?';
 
 /** An upper bound on the number of distinct characters. */
-const TYPED_MAX = 128;
+const CHARACTERS_MAX = 128;
 
 interface Edit {
   readonly node: NodeId;
@@ -51,17 +51,20 @@ export class TextChecker {
   readonly #frames: Frame[] = [];
   readonly #convergence = new StrongConvergence();
   /** An index for each character that was typed. */
-  readonly #typed = new Map<string, number>();
+  readonly #characterIndexes = new Map<string, number>();
   /** A matrix: `TYPED_MAX * a + b` is 1 once character `a` has been seen before character `b`. */
-  readonly #order = new Uint8Array(TYPED_MAX ** 2);
-  #hasRepeated = false;
-  #letters: string[];
+  readonly #order = new Uint8Array(CHARACTERS_MAX ** 2);
+  #hasRepeatedCharacter = false;
+  #unusedLetters: string[];
   #saved = new Map<NodeId, unknown>();
   #lastId = 0;
 
   constructor(cluster: CrdtCluster) {
     this.#cluster = cluster;
-    this.#letters = [...cluster.draw.shuffle(LETTERS), ...cluster.draw.shuffle(SPARE_LETTERS)];
+    this.#unusedLetters = [
+      ...cluster.draw.shuffle(LETTERS),
+      ...cluster.draw.shuffle(SPARE_LETTERS),
+    ];
     cluster.onBoot((node) => {
       this.#known.set(node, new Set());
       this.#texts.set(node, '');
@@ -76,13 +79,13 @@ export class TextChecker {
     });
   }
 
-  // ── What people do ────────────────────────────────────────────────────────────────────────────
+  // ── Edits ─────────────────────────────────────────────────────────────────────────────────────
 
-  /** A word of letters that nobody has typed yet; shorter when there are too few. */
+  /** Returns a word of unused letters. It is shorter than `length` if too few are left. */
   freshWord(length: number): string {
     const take = (isVowel: boolean) => {
-      const found = this.#letters.findIndex((letter) => VOWELS.includes(letter) === isVowel);
-      return this.#letters.splice(Math.max(0, found), 1)[0] ?? '';
+      const found = this.#unusedLetters.findIndex((letter) => VOWELS.includes(letter) === isVowel);
+      return this.#unusedLetters.splice(Math.max(0, found), 1)[0] ?? '';
     };
     return Array.from({ length }, (_, i) => take(i % 2 === 1)).join('');
   }
@@ -95,11 +98,11 @@ export class TextChecker {
     this.#cluster.invoke(node, 'insert', ++this.#lastId, at, text);
   }
 
-  /** One character after the other, as people do. */
+  /** Inserts a string one character at a time, as a typing user would. */
   type(node: NodeId, at: number, text: string): void {
     for (const [i, letter] of [...text].entries()) {
       this.insert(node, at + i, letter);
-      this.#cluster.run(LETTER_MS);
+      this.#cluster.run(KEYSTROKE_MS);
     }
   }
 
@@ -112,7 +115,7 @@ export class TextChecker {
     this.#cluster.invoke(from, 'send', to);
   }
 
-  /** Sends them, and waits until they have arrived. */
+  /** Sends all edits that a replica knows, and waits until they have arrived. */
   sync(from: NodeId, to: NodeId): void {
     this.send(from, to);
     this.#cluster.run(ARRIVAL_MS);
@@ -135,14 +138,14 @@ export class TextChecker {
     if (edits !== undefined) this.#saved.set(node, edits);
   }
 
-  /** Crashes a replica, which begins again with what it saved last. */
+  /** Crashes a replica and restarts it from its last saved edits. */
   restartFromSaved(node: NodeId): void {
     this.#cluster.crash(node);
     this.#cluster.restart(node);
     this.#cluster.invoke(node, 'load', this.#saved.get(node) ?? []);
   }
 
-  // ── What they see ─────────────────────────────────────────────────────────────────────────────
+  // ── Checks ────────────────────────────────────────────────────────────────────────────────────
 
   #expectText(node: NodeId, shows: unknown): void {
     this.#cluster.expect(typeof shows === 'string', {
@@ -157,20 +160,20 @@ export class TextChecker {
   #onEdit(node: NodeId, { id, at, text, count = 0, shows }: Reports['edits']): void {
     const before = this.textOf(node);
     const expected = before.slice(0, at) + (text ?? '') + before.slice(at + count);
-    const did = text === undefined ? `deleted ${count}` : `typed "${text}"`;
+    const editText = text === undefined ? `deleted ${count}` : `typed "${text}"`;
     if (shows !== expected)
       this.#fail({
         ruleId: 'elsewhere',
         rule: 'What somebody types or deletes is where they do it (contract, TextLike.insert and delete)',
-        evidence: `${node} showed "${before}" at ${formatSeconds(this.#cluster.nowMs)}, where somebody ${did} at ${at}; now it shows "${shows}", not "${expected}"`,
+        evidence: `${node} showed "${before}" at ${formatSeconds(this.#cluster.nowMs)}, where somebody ${editText} at ${at}; now it shows "${shows}", not "${expected}"`,
         lookAt:
           'which of the characters behind the same one comes first, and does this replica know all of them?',
       });
     const deleted = before.slice(at, at + count);
     this.#edits.set(id, { node, atMs: this.#cluster.nowMs, typed: text ?? '', deleted });
     for (const letter of text ?? '') {
-      if (this.#typed.has(letter)) this.#hasRepeated = true;
-      this.#typed.set(letter, this.#typed.size);
+      if (this.#characterIndexes.has(letter)) this.#hasRepeatedCharacter = true;
+      this.#characterIndexes.set(letter, this.#characterIndexes.size);
     }
     this.#checkText(node, id, shows);
   }
@@ -179,15 +182,15 @@ export class TextChecker {
     this.#known.get(node)?.add(id);
     if (text !== this.textOf(node)) this.#frames.push({ atMs: this.#cluster.nowMs, node, text });
     this.#texts.set(node, text);
-    if (!this.#hasRepeated) this.#expectCharacters(node, text);
-    if (!this.#hasRepeated) this.#expectOrder(node, text);
-    const different = this.#convergence.deliver(node, String(id), text);
-    if (different !== undefined)
+    if (!this.#hasRepeatedCharacter) this.#expectCharacters(node, text);
+    if (!this.#hasRepeatedCharacter) this.#expectOrder(node, text);
+    const divergence = this.#convergence.deliver(node, String(id), text);
+    if (divergence !== undefined)
       this.#fail({
         ruleId: 'texts-differ',
         rule: 'Replicas that know the same edits show the same text (contract, TextLike)',
-        evidence: `at ${formatSeconds(this.#cluster.nowMs)} ${different}`,
-        ...(this.#hasRepeated ? {} : { lookAt: ORDER_HINT }),
+        evidence: `at ${formatSeconds(this.#cluster.nowMs)} ${divergence}`,
+        ...(this.#hasRepeatedCharacter ? {} : { lookAt: ORDER_HINT }),
       });
   }
 
@@ -223,16 +226,17 @@ export class TextChecker {
   }
 
   /**
-   * No two characters ever change sides: not on one replica, and not between two (Attiya et al.
-   * 2016).
+   * Checks that any two characters have the same relative order at all times and on all replicas
+   * (Attiya et al. 2016).
    */
   #expectOrder(node: NodeId, text: string): void {
-    const numbers = [...text].map((letter) => this.#typed.get(letter) ?? 0);
-    for (const [i, first] of numbers.entries()) {
-      for (let j = i + 1; j < numbers.length; j++) {
-        const other = numbers[j] as number;
-        this.#order[TYPED_MAX * first + other] = 1;
-        if (this.#order[TYPED_MAX * other + first] === 1) this.#failReordered(node, text, i, j);
+    const indexes = [...text].map((letter) => this.#characterIndexes.get(letter) ?? 0);
+    for (const [i, first] of indexes.entries()) {
+      for (let j = i + 1; j < indexes.length; j++) {
+        const other = indexes[j] as number;
+        this.#order[CHARACTERS_MAX * first + other] = 1;
+        if (this.#order[CHARACTERS_MAX * other + first] === 1)
+          this.#failReordered(node, text, i, j);
       }
     }
   }
@@ -252,12 +256,12 @@ export class TextChecker {
   expectNoInterleaving(...words: readonly string[]): void {
     for (const node of this.#cluster.nodes) {
       const text = this.textOf(node);
-      const torn = words.find((word) => !text.includes(word));
-      if (torn !== undefined)
+      const interleavedWord = words.find((word) => !text.includes(word));
+      if (interleavedWord !== undefined)
         this.#fail({
           ruleId: 'torn',
           rule: 'What somebody types from left to right stays together (handout, The contract)',
-          evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}; "${torn}" was typed in one go, and others typed in the same place at the same time`,
+          evidence: `${node} shows "${text}" at ${formatSeconds(this.#cluster.nowMs)}; "${interleavedWord}" was typed in one go, and others typed in the same place at the same time`,
           lookAt: 'what does the second character of a word stand behind?',
         });
     }
@@ -268,7 +272,7 @@ export class TextChecker {
     return this.#cluster.fail({ kind: 'safety', ...failure, picture: this.picture() });
   }
 
-  /** How the texts have grown: a column for each replica, and a line when another one changes. */
+  /** Draws the texts over time: a column per replica, and a row per run of changes on one. */
   picture(): string[] {
     const { nodes } = this.#cluster;
     const isDrawn = (frame: Frame, i: number) =>
@@ -285,8 +289,9 @@ export class TextChecker {
       const cells = nodes.map((each) => cell(each === node ? text || '(empty)' : ''));
       return `${formatSeconds(atMs).padStart(7)}  ${cells.join('')}`.trimEnd();
     });
-    const left = rows.length - ROWS;
-    const head = `${left > 0 ? '      ⋮' : '       '}  ${nodes.map(cell).join('')}`.trimEnd();
+    const omittedRows = rows.length - ROWS;
+    const head =
+      `${omittedRows > 0 ? '      ⋮' : '       '}  ${nodes.map(cell).join('')}`.trimEnd();
     return [head, ...rows.slice(-ROWS)];
   }
 }

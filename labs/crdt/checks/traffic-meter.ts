@@ -4,14 +4,14 @@ import type { Cluster, NodeId } from 'faultlab';
 export class TrafficMeter {
   readonly #cluster: Cluster;
   readonly #fromMs: number;
-  readonly #bytes: number;
-  readonly #messages: ReadonlyMap<NodeId, number>;
+  readonly #bytesAtStart: number;
+  readonly #messagesAtStart: ReadonlyMap<NodeId, number>;
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     this.#fromMs = cluster.nowMs;
-    this.#bytes = cluster.count('bytes');
-    this.#messages = new Map(
+    this.#bytesAtStart = cluster.count('bytes');
+    this.#messagesAtStart = new Map(
       cluster.nodes.map((node) => [node, cluster.boundaryCount(node, 'send')]),
     );
   }
@@ -21,17 +21,17 @@ export class TrafficMeter {
   }
 
   get bytes(): number {
-    return this.#cluster.count('bytes') - this.#bytes;
+    return this.#cluster.count('bytes') - this.#bytesAtStart;
   }
 
-  /** The mean over all nodes. */
+  /** The bytes that a node sends per second, averaged over all nodes. */
   get bytesPerS(): number {
-    return this.bytes / this.#messages.size / this.#elapsedS;
+    return this.bytes / this.#messagesAtStart.size / this.#elapsedS;
   }
 
-  /** The node that has sent most, requests and replies. */
+  /** The node that has sent the most messages, counting both requests and replies. */
   get busiest(): { readonly node: NodeId; readonly messagesPerS: number } {
-    const rates = [...this.#messages].map(([node, before]) => {
+    const rates = [...this.#messagesAtStart].map(([node, before]) => {
       return {
         node,
         messagesPerS: (this.#cluster.boundaryCount(node, 'send') - before) / this.#elapsedS,

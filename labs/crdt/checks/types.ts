@@ -13,16 +13,17 @@ interface TextMethods {
 }
 
 /**
- * A replica of parts A and E holds several values, so it also takes their type. A text does not.
+ * The methods that send, save and load state. A replica of parts A and E holds several values, so
+ * it takes the value's type as an argument. A replica of part C holds only one text.
  */
-interface Transfer {
+interface TransferMethods {
   send(...args: [type: TypeName, to: NodeId] | [to: NodeId]): void;
   save(type?: TypeName): unknown;
   load(saved: unknown): void;
 }
 
 export interface CrdtContract {
-  methods: StateMethods & TextMethods & GossipLike & SharedSetLike & Transfer;
+  methods: StateMethods & TextMethods & GossipLike & SharedSetLike & TransferMethods;
   /** The RPCs of the given programs. Parts B and D use RPCs of the student's design. */
   rpcs: {
     state(snapshot: { readonly type: TypeName }): null;

@@ -59,7 +59,7 @@ function diagnoseLastSteps(trace: Trace, nodes: readonly NodeId[]): Diagnosis {
   };
 }
 
-/** `node` has delivered `operation` without `missing`. */
+/** Diagnoses a `node` that delivered `operation` before its dependency `missing`. */
 function diagnoseEarlyDelivery(
   trace: Trace,
   [node, publisher]: NodeId[],

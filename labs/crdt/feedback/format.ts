@@ -5,7 +5,8 @@ import type { CrdtContract } from '../checks/types.ts';
 import type { TypeName } from '../contract.ts';
 
 /**
- * `{mori, belu}`, `{mori: belu1}`, `7`, `belu1 of belu1 and dilo2`. A submission may show anything.
+ * Formats a replica's value, such as `{mori, belu}`, `{mori: belu1}` or `7`. It accepts any value,
+ * because a submission may return anything.
  */
 export function formatValue(type: TypeName, shows: unknown): string {
   if (type === 'register') {

@@ -1,6 +1,6 @@
 /**
- * What `lab explain crdt` asks: how far an operation gets, and what people knew who edited one
- * text. Protocols and data types are the student's own, so the questions are about what is
+ * The questions of `lab explain crdt`: how fast an operation spreads, and which edits a replica had
+ * seen. Protocols and data types are the student's own, so the questions are about what is
  * reported, and about the order of messages.
  */
 import {
@@ -20,42 +20,43 @@ import {
 } from 'faultlab';
 import type { Reports } from '../contract.ts';
 
-const reports = (name: keyof Reports) => (event: RunEvent) => event.facts.emitted?.name === name;
+const isOutputNamed = (name: keyof Reports) => (event: RunEvent) =>
+  event.facts.emitted?.name === name;
 
-/** From the first delivery of an operation to the last one. */
+/** The time from the first delivery of the run's first operation to its last delivery. */
 function propagationTimes(run: RunRecord): Measurement[] {
-  const delivered = run.events.filter(reports('delivers'));
+  const delivered = run.events.filter(isOutputNamed('delivers'));
   const [first] = delivered;
-  const same = delivered.filter(
+  const deliveriesOfFirst = delivered.filter(
     ({ facts }) => facts.emitted?.value === first?.facts.emitted?.value,
   );
-  const last = same.at(-1);
+  const last = deliveriesOfFirst.at(-1);
   return first && last && last !== first
     ? [{ value: last.atMs - first.atMs, about: [first, last] }]
     : [];
 }
 
-/** What somebody typed, if that is one character. */
+/** The character that an edit inserted, or undefined unless it inserted exactly one. */
 function letterOf(event: RunEvent): string | undefined {
   const { text } = (event.facts.emitted?.value ?? {}) as Partial<Reports['edits']>;
   return text?.length === 1 ? text : undefined;
 }
 
-/** An edit that is earlier in real time need not have been seen. */
-const unseen = question('unseen', (run) => {
-  const typed = run.events.filter((event) => reports('edits')(event) && letterOf(event));
-  const found = typed.flatMap((event) => {
+/** Asks which edit a replica had not seen, although it happened earlier in real time. */
+const unseenEditQuestion = question('unseen', (run) => {
+  const typed = run.events.filter((event) => isOutputNamed('edits')(event) && letterOf(event));
+  const candidates = typed.flatMap((event) => {
     const before = typed.filter(
       (other) => other.number < event.number && other.node !== event.node,
     );
     const known = before.filter((other) => run.order(other, event) === 'before').slice(-3);
-    // Typed before one that was known, so that the clock misleads.
-    const hidden = before.findLast(
+    // Choose a concurrent edit that is older than a known one, so that timestamps mislead.
+    const concurrentEdit = before.findLast(
       (other) => run.order(other, event) === 'concurrent' && other.number < (known[2]?.number ?? 0),
     );
-    return hidden && known.length === 3 ? [{ event, known, hidden }] : [];
+    return concurrentEdit && known.length === 3 ? [{ event, known, hidden: concurrentEdit }] : [];
   });
-  const last = found.at(-1);
+  const last = candidates.at(-1);
   if (last === undefined) return undefined;
   const { event, known, hidden } = last;
   const format = (other: RunEvent) =>
@@ -90,16 +91,16 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'B2',
     questions: [
-      whatHappenedBefore({ pick: reports('delivers') }),
-      whatIfLost({ pick: reports('delivers') }),
+      whatHappenedBefore({ pick: isOutputNamed('delivers') }),
+      whatIfLost({ pick: isOutputNamed('delivers') }),
       whichLine(),
     ],
   },
   {
     scenario: 'C6',
     questions: [
-      unseen,
-      whatHappenedBefore({ pick: reports('edits') }),
+      unseenEditQuestion,
+      whatHappenedBefore({ pick: isOutputNamed('edits') }),
       whatChanged({ fields: ['text'] }),
     ],
   },

@@ -1,7 +1,7 @@
 /** Part A: counters, sets, registers and maps, whose states arrive late, twice and in any order. */
 
 import { type Draw, type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
@@ -12,19 +12,19 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'all additions to a counter count once, however often a state arrives',
     points: 3,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which additions are in both states, and how can a replica tell?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const { draw } = cluster;
       const replicas = stateChecker(cluster);
-      replicas.do(r1, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', draw.int(2, 9));
       replicas.sync('counter', r1, r2);
-      replicas.do(r2, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r2, 'counter', 'add', draw.int(2, 9));
       replicas.sync('counter', r2, r1);
       replicas.sync('counter', r2, r1);
-      replicas.do(r3, 'counter', 'add', draw.int(2, 9));
-      replicas.do(r1, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r3, 'counter', 'add', draw.int(2, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', draw.int(2, 9));
       replicas.syncAll('counter');
     },
   },
@@ -33,15 +33,15 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a counter also goes down, on every replica',
     points: 2,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'two states differ in a number: which of the two is newer?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const replicas = stateChecker(cluster);
-      replicas.do(r1, 'counter', 'add', 9);
+      replicas.operateAndWait(r1, 'counter', 'add', 9);
       replicas.syncAll('counter');
-      replicas.do(r1, 'counter', 'add', -cluster.draw.int(2, 7));
-      replicas.do(r2, 'counter', 'add', -cluster.draw.int(10, 20));
+      replicas.operateAndWait(r1, 'counter', 'add', -cluster.draw.int(2, 7));
+      replicas.operateAndWait(r2, 'counter', 'add', -cluster.draw.int(10, 20));
       replicas.sync('counter', r1, r2);
       replicas.syncAll('counter');
     },
@@ -51,18 +51,18 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a replica that restarts with an old state loses nothing that others know',
     points: 4,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what do the others know of this replica that it has forgotten itself?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const replicas = stateChecker(cluster);
-      replicas.do(r1, 'counter', 'add', 5);
+      replicas.operateAndWait(r1, 'counter', 'add', 5);
       replicas.save('counter', r1);
-      replicas.do(r1, 'counter', 'add', cluster.draw.int(6, 9));
+      replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(6, 9));
       replicas.sync('counter', r1, r2);
       cluster.note(`${r1} restarts with what it had saved before the second addition`);
       replicas.restartFromSaved(r1);
-      replicas.do(r1, 'counter', 'add', cluster.draw.int(1, 4));
+      replicas.operateAndWait(r1, 'counter', 'add', cluster.draw.int(1, 4));
       replicas.syncAll('counter');
     },
   },
@@ -71,20 +71,20 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'an element that is added again stays, although another replica removes it',
     points: 4,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which additions did the replica know that removed the element?',
     run(cluster) {
       const { r1, r2 } = cluster.ids;
       const element = randomName(cluster, 'element');
       const replicas = stateChecker(cluster);
-      replicas.do(r1, 'set', 'add', element);
-      replicas.do(r1, 'set', 'add', randomName(cluster, 'other'));
+      replicas.operateAndWait(r1, 'set', 'add', element);
+      replicas.operateAndWait(r1, 'set', 'add', randomName(cluster, 'other'));
       replicas.syncAll('set');
-      replicas.do(r1, 'set', 'remove', element);
-      replicas.do(r2, 'set', 'add', element);
+      replicas.operateAndWait(r1, 'set', 'remove', element);
+      replicas.operateAndWait(r2, 'set', 'add', element);
       replicas.syncAll('set');
       // All replicas now know both additions, so this removal wins.
-      replicas.do(r2, 'set', 'remove', element);
+      replicas.operateAndWait(r2, 'set', 'remove', element);
       replicas.syncAll('set');
     },
   },
@@ -93,7 +93,7 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'clearing a set removes what was there, and nothing that others add meanwhile',
     points: 3,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does "all elements" mean to a replica that does not know all of them?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
@@ -103,12 +103,12 @@ export const merging: readonly Scenario<CrdtContract>[] = [
         string,
         string,
       ];
-      replicas.do(r1, 'set', 'add', first);
-      replicas.do(r1, 'set', 'add', second);
+      replicas.operateAndWait(r1, 'set', 'add', first);
+      replicas.operateAndWait(r1, 'set', 'add', second);
       replicas.syncAll('set');
-      replicas.do(r1, 'set', 'clear');
-      replicas.do(r2, 'set', 'add', third);
-      replicas.do(r3, 'set', 'add', first);
+      replicas.operateAndWait(r1, 'set', 'clear');
+      replicas.operateAndWait(r2, 'set', 'add', third);
+      replicas.operateAndWait(r3, 'set', 'add', first);
       replicas.syncAll('set');
     },
   },
@@ -123,13 +123,13 @@ export const merging: readonly Scenario<CrdtContract>[] = [
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
       const write = (node: NodeId, name: string) =>
-        replicas.do(node, 'register', 'write', randomName(cluster, name));
+        replicas.operateAndWait(node, 'register', 'write', randomName(cluster, name));
       write(r1, 'a');
       replicas.syncAll('register');
       write(r1, 'b');
       write(r2, 'c');
       write(r3, 'd');
-      // In another order on each replica, and one of them reads it from its disk.
+      // Each replica merges the writes in a different order, and r3 also reloads a saved state.
       replicas.sync('register', r1, r2);
       replicas.sync('register', r3, r1);
       replicas.syncAll('register');
@@ -145,23 +145,23 @@ export const merging: readonly Scenario<CrdtContract>[] = [
     title: 'a key that is set again stays in the map, although another replica deletes it',
     points: 2,
     nodes: { r: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which values did the replica know that deleted the key?',
     run(cluster) {
       const { r1, r2, r3 } = cluster.ids;
       const replicas = stateChecker(cluster);
       const [key, other] = [randomName(cluster, 'key'), randomName(cluster, 'other')];
-      const set = (node: NodeId, of: string, name: string) =>
-        replicas.do(node, 'map', 'set', of, randomName(cluster, name));
+      const set = (node: NodeId, mapKey: string, name: string) =>
+        replicas.operateAndWait(node, 'map', 'set', mapKey, randomName(cluster, name));
       set(r1, key, 'a');
       set(r2, other, 'b');
       replicas.syncAll('map');
-      replicas.do(r1, 'map', 'delete', key);
+      replicas.operateAndWait(r1, 'map', 'delete', key);
       set(r2, key, 'c');
       set(r3, key, 'd');
-      replicas.do(r3, 'map', 'delete', other);
+      replicas.operateAndWait(r3, 'map', 'delete', other);
       replicas.syncAll('map');
-      replicas.do(r1, 'map', 'delete', key);
+      replicas.operateAndWait(r1, 'map', 'delete', key);
       replicas.syncAll('map');
     },
   },
@@ -199,24 +199,24 @@ function drawStep(
 ): StepOf<typeof actions> {
   const type = draw.pick(TYPES);
   const [node, to] = draw.shuffle(nodes) as [NodeId, NodeId];
-  const kind = draw.int(1, 100);
-  if (kind <= 3) return { atMs, do: 'revive', node };
-  if (kind <= 8) return { atMs, do: 'save', node, type };
-  if (kind <= 50) return { atMs, do: 'tell', type, from: node, to };
+  const roll = draw.int(1, 100);
+  if (roll <= 3) return { atMs, do: 'revive', node };
+  if (roll <= 8) return { atMs, do: 'save', node, type };
+  if (roll <= 50) return { atMs, do: 'tell', type, from: node, to };
   return { atMs, do: 'operate', node, type, ...drawOperation(draw, type, value) };
 }
 
 /** Uses few keys, so that operations conflict, and fresh values, so that each can be identified. */
 function drawOperation(draw: Draw, type: Type, value: string) {
   const key = `key${draw.int(1, 3)}`;
-  const removes = draw.chance(0.35);
+  const isRemoval = draw.chance(0.35);
   if (type === 'counter')
     return { method: 'add', args: [draw.pick([-1, 1]) * draw.int(1, 9)] } as const;
   if (type === 'register') return { method: 'write', args: [value] } as const;
   if (type === 'map')
-    return removes
+    return isRemoval
       ? ({ method: 'delete', args: [key] } as const)
       : ({ method: 'set', args: [key, value] } as const);
-  if (removes && draw.chance(0.2)) return { method: 'clear', args: [] } as const;
-  return { method: removes ? 'remove' : 'add', args: [key] } as const;
+  if (isRemoval && draw.chance(0.2)) return { method: 'clear', args: [] } as const;
+  return { method: isRemoval ? 'remove' : 'add', args: [key] } as const;
 }

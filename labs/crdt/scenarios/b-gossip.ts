@@ -1,4 +1,4 @@
-/** Part B: operations reach all nodes, in order and once, and nobody has to send much. */
+/** Part B: operations reach all nodes in causal order, exactly once, and with little traffic. */
 
 import { type NodeId, planned, type Scenario } from 'faultlab';
 import { lastCalls } from '../../kit/calls.ts';
@@ -6,7 +6,7 @@ import { healAll, restartAll } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
 import { without } from '../../kit/nodes.ts';
 import { actions, gossipChecker } from '../checks/gossip.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
 import { MESSAGES_MAX, QUIET_BYTES_MAX, SPREAD_MS } from '../contract.ts';
@@ -24,7 +24,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       const { g1 } = cluster.ids;
       cluster.run(500);
       const operation = checker.publish(g1) ?? '';
-      const read = () => checker.countOf(operation);
+      const read = () => checker.deliveryCountOf(operation);
       cluster.chart(50, [{ name: 'nodes that have it', unit: '', of: 'level', read }]);
       cluster.markChart(`${g1} publishes ${operation}`);
       checker.expectAllDelivered();
@@ -49,14 +49,14 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       const checker = gossipChecker(cluster);
       cluster.network({ tailChance: 0.4, tailMs: 400, duplicateChance: 0.1 });
       // Each node publishes two operations in reply to the last one of the previous speaker.
-      let speaker = cluster.ids.g1;
+      let publisher = cluster.ids.g1;
       for (let i = 0; i < 12; i++) {
-        checker.publish(speaker);
-        const operation = checker.publish(speaker) ?? '';
-        const others = cluster.draw.shuffle(without(cluster.nodes, speaker));
-        const hasHeard = (node: NodeId) => checker.has(node, operation);
-        cluster.runUntil(() => others.some(hasHeard), SPREAD_MS);
-        speaker = others.find(hasHeard) ?? speaker;
+        checker.publish(publisher);
+        const operation = checker.publish(publisher) ?? '';
+        const others = cluster.draw.shuffle(without(cluster.nodes, publisher));
+        const hasDelivered = (node: NodeId) => checker.hasDelivered(node, operation);
+        cluster.runUntil(() => others.some(hasDelivered), SPREAD_MS);
+        publisher = others.find(hasDelivered) ?? publisher;
       }
       checker.expectAllDelivered();
     },
@@ -66,7 +66,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'an operation is delivered once, however often and late its copies come',
     points: 3,
     nodes: { g: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how long does a node have to remember what it has delivered?',
     run(cluster) {
       const checker = gossipChecker(cluster);
@@ -84,7 +84,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'two halves that were apart have everything soon after they meet again',
     points: 4,
     nodes: { g: 8 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who notices that the others lack something, and when?',
     run(cluster) {
       const checker = gossipChecker(cluster);
@@ -106,7 +106,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
     title: 'a node that restarts or comes late gets all, and what it publishes is new to others',
     points: 4,
     nodes: { g: 5 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'can the others tell what a node says in its second life from what it said in the first?',
     run(cluster) {
@@ -123,7 +123,7 @@ export const gossip: readonly Scenario<CrdtContract>[] = [
       cluster.run(300);
       cluster.restart(g1);
       cluster.restart(g5);
-      // It publishes before it has received its own operations from before the crash.
+      // g1 publishes before it has received its own operations from before the crash.
       for (let i = 0; i < 3; i++) checker.publish(g1);
       checker.publish(g5);
       checker.expectAllDelivered();
@@ -236,7 +236,7 @@ function restartAtOnce(cluster: CrdtCluster, forMs: number): void {
     restartAll(cluster);
 }
 
-function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, meanwhile: string): void {
+function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, situation: string): void {
   const { node, messagesPerS } = meter.busiest;
   cluster.reportMetric(
     `${node} sent ${Math.round(messagesPerS)} messages a second, and others fewer`,
@@ -245,6 +245,6 @@ function expectMessageRate(cluster: CrdtCluster, meter: TrafficMeter, meanwhile:
     kind: 'contract',
     ruleId: 'chatty',
     rule: `A node sends at most ${MESSAGES_MAX} messages a second (contract, MESSAGES_MAX)`,
-    evidence: `until ${formatSeconds(cluster.nowMs)} ${meanwhile}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
+    evidence: `until ${formatSeconds(cluster.nowMs)} ${situation}, and ${node} sent ${Math.round(messagesPerS)} messages a second, requests and replies`,
   });
 }

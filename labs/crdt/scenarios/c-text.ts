@@ -17,7 +17,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const { t1, t2 } = cluster.ids;
       const replicas = textChecker(cluster);
-      // An ordinary text, in which letters are repeated.
+      // Unlike the other scenarios, this one uses ordinary words with repeated letters.
       replicas.type(t1, 0, 'banana');
       replicas.sync(t1, t2);
       replicas.insert(t2, 0, 'a ');
@@ -68,7 +68,7 @@ export const text: readonly Scenario<CrdtContract>[] = [
       const { t1, t2, t3 } = cluster.ids;
       const replicas = textChecker(cluster);
       replicas.type(t1, 0, replicas.freshWord(8));
-      // Each replica in turn, in the middle of what the others have written.
+      // The replicas take turns inserting in the middle of what the others have written.
       for (const node of cluster.draw.shuffle([t1, t2, t3, t2, t3, t1])) {
         replicas.syncAll();
         const { length } = replicas.textOf(node);
@@ -142,12 +142,12 @@ export const text: readonly Scenario<CrdtContract>[] = [
 
 function drawStep(draw: Draw, atMs: number, nodes: readonly NodeId[]): StepOf<typeof actions> {
   const [node, to] = draw.shuffle(nodes) as [NodeId, NodeId];
-  const kind = draw.int(1, 100);
-  // People mostly go on where they are; some jump.
+  const roll = draw.int(1, 100);
+  // Some edits go to the start, middle or end, where they are likely to conflict.
   const where = draw.chance(0.3) ? draw.pick([0, 0.5, 1]) : draw.real(0, 1);
-  if (kind <= 2) return { atMs, do: 'revive', node };
-  if (kind <= 5) return { atMs, do: 'save', node };
-  if (kind <= 45) return { atMs, do: 'tell', from: node, to };
-  if (kind <= 60) return { atMs, do: 'erase', node, where };
+  if (roll <= 2) return { atMs, do: 'revive', node };
+  if (roll <= 5) return { atMs, do: 'save', node };
+  if (roll <= 45) return { atMs, do: 'tell', from: node, to };
+  if (roll <= 60) return { atMs, do: 'erase', node, where };
   return { atMs, do: 'type', node, where, letters: draw.pick([1, 1, 1, 2]) };
 }

@@ -1,7 +1,7 @@
 /** Part D: delta-state replication of a large set with few changes and many removals. */
 
 import { type NodeId, planned, randomName, type Scenario, type StepOf } from 'faultlab';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import { actions, sharedSetChecker } from '../checks/shared-set.ts';
 import { TrafficMeter } from '../checks/traffic-meter.ts';
 import type { CrdtCluster, CrdtContract } from '../checks/types.ts';
@@ -20,7 +20,7 @@ function changeRange(
 ): void {
   const nodes = cluster.nodes.filter((node) => cluster.isUp(node));
   for (let i = from; i < to; i++)
-    sharedSetChecker(cluster).change(
+    sharedSetChecker(cluster).applyChange(
       nodes[i % nodes.length] as NodeId,
       kind,
       elementName(cluster, i),
@@ -39,13 +39,13 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       changeRange(cluster, 0, 300);
-      cluster.run(1500); // all that is still under way
+      cluster.run(1500); // Let the messages in flight arrive before measuring.
       const meter = new TrafficMeter(cluster);
       const changes = 20;
       for (let i = 0; i < changes; i++) {
         const node = cluster.draw.pick(cluster.nodes);
-        if (i % 2 === 0) replicas.change(node, 'add', elementName(cluster, 300 + i));
-        else replicas.change(node, 'remove', elementName(cluster, i));
+        if (i % 2 === 0) replicas.applyChange(node, 'add', elementName(cluster, 300 + i));
+        else replicas.applyChange(node, 'remove', elementName(cluster, i));
         cluster.run(100);
       }
       const bytes = Math.round(meter.bytes / changes);
@@ -64,16 +64,16 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'a change whose messages are lost arrives all the same',
     points: 3,
     nodes: { s: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'who notices that a message was lost, and what is sent then?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
       changeRange(cluster, 0, 12);
       for (let i = 0; i < 6; i++) {
         // For a moment all requests are lost, or all replies.
-        const way = i % 2 === 0 ? 'reply' : 'request';
-        cluster.filter(({ kind }) => (kind === way ? 'drop' : undefined));
-        replicas.change(
+        const droppedKind = i % 2 === 0 ? 'reply' : 'request';
+        cluster.filter(({ kind }) => (kind === droppedKind ? 'drop' : undefined));
+        replicas.applyChange(
           cluster.draw.pick(cluster.nodes),
           i % 3 === 2 ? 'remove' : 'add',
           elementName(cluster, 9 + i),
@@ -81,7 +81,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
         cluster.run(cluster.draw.int(100, 400));
         cluster.filter(undefined);
         cluster.run(cluster.draw.int(50, 300));
-        replicas.change(cluster.draw.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
+        replicas.applyChange(cluster.draw.pick(cluster.nodes), 'add', elementName(cluster, 20 + i));
       }
       replicas.expectConvergence();
     },
@@ -91,7 +91,7 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
     title: 'a replica that was away brings back nothing that was removed meanwhile',
     points: 4,
     nodes: { s: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how can the others tell that what it still has is old?',
     run(cluster) {
       const replicas = sharedSetChecker(cluster);
@@ -99,32 +99,32 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       changeRange(cluster, 0, 30);
       cluster.isolate(s3);
       for (let i = 0; i < 20; i++)
-        replicas.change(i % 2 ? s1 : s2, 'remove', elementName(cluster, i));
+        replicas.applyChange(i % 2 ? s1 : s2, 'remove', elementName(cluster, i));
       for (let round = 0; round < 4; round++) {
         const [from, to] = [100 + 30 * round, 130 + 30 * round];
-        for (let i = from; i < to; i++) replicas.change(s1, 'add', elementName(cluster, i));
+        for (let i = from; i < to; i++) replicas.applyChange(s1, 'add', elementName(cluster, i));
         cluster.run(1000);
-        for (let i = from; i < to; i++) replicas.change(s2, 'remove', elementName(cluster, i));
+        for (let i = from; i < to; i++) replicas.applyChange(s2, 'remove', elementName(cluster, i));
         cluster.run(1000);
       }
-      // It adds again what the others have removed, and has never heard of that.
-      const again = elementName(cluster, 0);
-      replicas.change(s3, 'add', again);
-      replicas.change(s3, 'add', elementName(cluster, 500));
+      // s3 re-adds an element that the others have removed, without knowing of the removal.
+      const readded = elementName(cluster, 0);
+      replicas.applyChange(s3, 'add', readded);
+      replicas.applyChange(s3, 'add', elementName(cluster, 500));
       cluster.heal();
       replicas.expectConvergence();
       replicas.expectHas(
-        again,
+        readded,
         `${s3} added it again while it was away, and no removal knew of that`,
       );
-      // The elements whose removal only it has missed must be gone too.
-      const old = Array.from({ length: 19 }, (_, i) => elementName(cluster, i + 1));
-      replicas.expectNone(old, `the others removed it while ${s3} was away`);
-      // The same when it has missed hardly anything.
+      // The other elements that were removed while s3 was isolated must stay removed.
+      const removedElements = Array.from({ length: 19 }, (_, i) => elementName(cluster, i + 1));
+      replicas.expectNone(removedElements, `the others removed it while ${s3} was away`);
+      // Repeat the concurrent add and remove with a short partition, in which s3 misses little.
       const other = elementName(cluster, 25);
       cluster.isolate(s3);
-      replicas.change(s1, 'remove', other);
-      replicas.change(s3, 'add', other);
+      replicas.applyChange(s1, 'remove', other);
+      replicas.applyChange(s3, 'add', other);
       cluster.run(600);
       cluster.heal();
       replicas.expectConvergence();
@@ -201,9 +201,9 @@ export const deltas: readonly Scenario<CrdtContract>[] = [
       const replicas = sharedSetChecker(cluster);
       const last = randomName(cluster, 'last');
       const [node, other] = cluster.draw.shuffle(cluster.nodes) as [NodeId, NodeId];
-      replicas.change(node, 'add', last);
+      replicas.applyChange(node, 'add', last);
       replicas.expectConvergence();
-      replicas.change(other, 'remove', last);
+      replicas.applyChange(other, 'remove', last);
       replicas.expectConvergence();
     },
   },

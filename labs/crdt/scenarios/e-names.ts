@@ -1,7 +1,7 @@
 /** Part E: unique names that several leaders hand out without coordination. */
 
 import { planned, randomName, type Scenario } from 'faultlab';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import { actions, stateChecker } from '../checks/states.ts';
 import { drainDelayedMessages } from '../checks/steps.ts';
 import type { CrdtContract } from '../checks/types.ts';
@@ -12,7 +12,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
     title: 'leaders that hear of each other give each name once',
     points: 2,
     nodes: { l: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which names does a leader know that it has not given out itself?',
     run(cluster) {
       const { l1, l2 } = cluster.ids;
@@ -20,10 +20,10 @@ export const names: readonly Scenario<CrdtContract>[] = [
       const [name, first, second] = ['name', 'one', 'two'].map((each) =>
         randomName(cluster, each),
       ) as [string, string, string];
-      replicas.do(l1, 'names', 'claim', name, first);
+      replicas.operateAndWait(l1, 'names', 'claim', name, first);
       replicas.sync('names', l1, l2);
-      replicas.do(l2, 'names', 'claim', name, second);
-      replicas.do(l2, 'names', 'claim', randomName(cluster, 'other'), second);
+      replicas.operateAndWait(l2, 'names', 'claim', name, second);
+      replicas.operateAndWait(l2, 'names', 'claim', randomName(cluster, 'other'), second);
       replicas.syncAll('names');
     },
   },
@@ -39,7 +39,7 @@ export const names: readonly Scenario<CrdtContract>[] = [
       const replicas = stateChecker(cluster);
       const name = randomName(cluster, 'name');
       for (const [i, leader] of cluster.draw.shuffle([l1, l2, l3]).entries()) {
-        replicas.do(leader, 'names', 'claim', name, randomName(cluster, `account${i}`));
+        replicas.operateAndWait(leader, 'names', 'claim', name, randomName(cluster, `account${i}`));
         cluster.run(10);
       }
       replicas.sync('names', l1, l2);

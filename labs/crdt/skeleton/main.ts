@@ -80,12 +80,12 @@ class StateProgram {
     this.#node.call(to, 'state', this.save(type)).catch(unlessLost);
   }
 
-  /** What would be on the disk. */
+  /** Returns the snapshot that a real replica would write to its disk. */
   save(type: TypeName): Snapshot {
     return { type, known: this.#known.get(type) ?? [], state: this.#of(type).state() };
   }
 
-  /** After a restart. */
+  /** Merges a saved snapshot after a restart. */
   load(saved: Snapshot): void {
     this.#merge(saved, this.#node.id);
   }
@@ -165,7 +165,7 @@ class TextProgram {
 
   #edited(edit: Omit<Reports['edits'], 'operation' | 'shows'>, operation: unknown): void {
     this.#node.emit('edits', { ...edit, operation, shows: this.#text.value() });
-    // A copy: what is sent later is what it was now.
+    // Keep a deep copy, so that later changes to the operation object are not sent.
     const copy: unknown = operation === undefined ? null : JSON.parse(JSON.stringify(operation));
     this.#edits.push({ id: edit.id, operation: copy });
   }

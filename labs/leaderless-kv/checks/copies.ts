@@ -14,7 +14,7 @@ type Rule = Pick<Failure, 'ruleId' | 'rule'>;
 
 interface CopyRequirement extends Rule {
   /** How many of the copies must reflect a put that succeeded. @default all */
-  readonly copiesOf?: (put: Put) => number;
+  readonly requiredCopiesOf?: (put: Put) => number;
 }
 
 const describeCopies = (gets: readonly Get[]) =>
@@ -30,15 +30,15 @@ export function copiesOn(
 }
 
 /** Checks that these gets of one key reflect the puts that had succeeded. */
-export function expectCurrent(
+export function expectUpToDate(
   cluster: Cluster<LeaderlessContract>,
   gets: readonly Get[],
-  { copiesOf = () => gets.length, ...rule }: CopyRequirement,
+  { requiredCopiesOf = () => gets.length, ...rule }: CopyRequirement,
 ): void {
   const history = workloadOf(cluster).historyOf(gets[0]?.key ?? '');
   const misses = gets.flatMap((get) => history.missedBy(get));
-  const having = (put: Put) => gets.length - misses.filter((miss) => miss.put === put).length;
-  const miss = misses.findLast(({ put }) => having(put) < copiesOf(put));
+  const copiesWith = (put: Put) => gets.length - misses.filter((miss) => miss.put === put).length;
+  const miss = misses.findLast(({ put }) => copiesWith(put) < requiredCopiesOf(put));
   if (miss === undefined) return;
   const evidence = `${describeMiss(miss)}; ${describeCopies(gets)}`;
   cluster.fail({ kind: 'liveness', ...rule, evidence, ...history.illustrate(gets, [miss.put]) });
@@ -57,10 +57,10 @@ export const allCopies = (cluster: Cluster<LeaderlessContract>) =>
 export function expectHandedOff(cluster: Cluster<LeaderlessContract>, { owners = 2 } = {}): void {
   cluster.run(SETTLE_MS);
   for (const gets of allCopies(cluster))
-    expectCurrent(cluster, gets, {
+    expectUpToDate(cluster, gets, {
       ruleId: 'not-handed-off',
       rule: `10 s after the faults, a sloppy put is on ${owners === 1 ? 'an owner' : 'two owners'} (handout, The contract)`,
-      copiesOf: ({ level }) => (level === 'sloppy' ? owners : 0),
+      requiredCopiesOf: ({ level }) => (level === 'sloppy' ? owners : 0),
     });
 }
 
@@ -72,7 +72,7 @@ export function expectConverged(cluster: Cluster<LeaderlessContract>): void {
   };
   cluster.run(SETTLE_MS);
   for (const gets of allCopies(cluster)) {
-    expectCurrent(cluster, gets, rule);
+    expectUpToDate(cluster, gets, rule);
     const unexpected = gets
       .flatMap(({ values }) => values)
       .find((value) => gets.some(({ values }) => !values.includes(value)));

@@ -21,8 +21,8 @@ export interface Put extends Invocation {
   readonly kind: 'put';
   readonly value: string | null;
   /** The values returned by the get whose context this put passed. */
-  readonly seen: readonly string[];
-  /** The values in `seen`, and transitively all that they replaced. */
+  readonly readValues: readonly string[];
+  /** The values in `readValues`, and transitively all that they replaced. */
   readonly replaces: ReadonlySet<string>;
 }
 
@@ -30,7 +30,7 @@ export interface Get extends Invocation {
   readonly kind: 'get';
   values: readonly string[];
   context: string;
-  /** Its node has lost a disk, so a put that the node took part in may be missing. */
+  /** Whether the called node has lost its disk, in which case the get may miss a put. */
   readonly isAfterWipe: boolean;
 }
 
@@ -39,8 +39,8 @@ export type Call = Put | Get;
 export const formatValues = (values: readonly string[]) =>
   `[${values.length > 4 ? `${values.slice(0, 3).join(', ')} and ${values.length - 3} more` : values.join(', ')}]`;
 
-const nameOf = ({ value, seen }: Put) =>
-  value === null ? `the delete of ${formatValues(seen)}` : `the put of ${value}`;
+const nameOf = ({ value, readValues }: Put) =>
+  value === null ? `the delete of ${formatValues(readValues)}` : `the put of ${value}`;
 
 /** `the put of fig3 (quorum, on n4)` */
 export const describeCall = (call: Call) =>
@@ -51,7 +51,7 @@ function describeOperation(call: Call): DescribedOperation {
   const text =
     call.kind === 'get'
       ? `get (${level}) → ${answer?.ok ? formatValues(call.values) : 'unavailable'}`
-      : `put ${call.value} over ${formatValues(call.seen)} (${level}) → ${answer?.ok ? 'ok' : 'maybe'}`;
+      : `put ${call.value} over ${formatValues(call.readValues)} (${level}) → ${answer?.ok ? 'ok' : 'maybe'}`;
   return { client: node, callAtMs, text, ...(answer && { returnAtMs: answer.atMs }) };
 }
 
@@ -64,14 +64,14 @@ function quorumsIntersect(put: Put, get: Get): boolean {
 }
 
 /** A put that a get does not reflect. */
-interface Miss {
+interface MissedPut {
   readonly put: Put;
   /** A returned value that the put had replaced. If undefined, the put's own value is missing. */
-  readonly old: string | undefined;
+  readonly staleValue: string | undefined;
 }
 
-export const describeMiss = ({ put, old }: Miss) =>
-  `${describeCall(put)} ${old === undefined ? '' : `replaced ${old}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
+export const describeMiss = ({ put, staleValue }: MissedPut) =>
+  `${describeCall(put)} ${staleValue === undefined ? '' : `replaced ${staleValue}, and `}got ok at ${formatSeconds(put.answer?.atMs ?? 0)}`;
 
 const PICTURED_PUTS = 4;
 
@@ -80,10 +80,11 @@ export class KeyHistory {
   readonly puts: Put[] = [];
   readonly #byValue = new Map<string, Put>();
 
-  add(invocation: Invocation, value: string | null, seen: readonly string[]): Put {
-    const replaces = new Set(seen);
-    for (const earlier of this.#putsOf(seen)) for (const old of earlier.replaces) replaces.add(old);
-    const put: Put = { ...invocation, kind: 'put', value, seen, replaces };
+  add(invocation: Invocation, value: string | null, readValues: readonly string[]): Put {
+    const replaces = new Set(readValues);
+    for (const earlier of this.#putsOf(readValues))
+      for (const older of earlier.replaces) replaces.add(older);
+    const put: Put = { ...invocation, kind: 'put', value, readValues, replaces };
     this.puts.push(put);
     if (value !== null) this.#byValue.set(value, put);
     return put;
@@ -93,7 +94,7 @@ export class KeyHistory {
    * The puts that succeeded before this get began and that it does not reflect. Any delete may have
    * taken effect, even without an ok.
    */
-  missedBy({ values, callAtMs }: Get): Miss[] {
+  missedBy({ values, callAtMs }: Get): MissedPut[] {
     const inEffect = [...this.#putsOf(values), ...this.puts.filter(({ value }) => value === null)];
     const isExplained = (value: string | null) =>
       value === null ||
@@ -101,17 +102,17 @@ export class KeyHistory {
       inEffect.some(({ replaces }) => replaces.has(value));
     return this.puts.flatMap((put) => {
       if (!put.answer?.ok || put.answer.atMs >= callAtMs) return [];
-      const old = values.find((value) => put.replaces.has(value));
-      return old === undefined && isExplained(put.value) ? [] : [{ put, old }];
+      const staleValue = values.find((value) => put.replaces.has(value));
+      return staleValue === undefined && isExplained(put.value) ? [] : [{ put, staleValue }];
     });
   }
 
   /** The violation in a successful get, if there is one. */
   check(get: Get): Failure | undefined {
     const { values } = get;
-    const about = (why: string, ...puts: Put[]) => ({
+    const violationDetails = (reason: string, ...puts: Put[]) => ({
       kind: 'safety' as const,
-      evidence: `${describeCall(get)} returned ${formatValues(values)}; ${why}`,
+      evidence: `${describeCall(get)} returned ${formatValues(values)}; ${reason}`,
       ...this.illustrate([get], puts),
     });
     const unexpected = values.find(
@@ -121,7 +122,7 @@ export class KeyHistory {
       return {
         ruleId: 'not-put',
         rule: 'A get returns values that were put under its key, each once (contract, GetResult)',
-        ...about(
+        ...violationDetails(
           `"${unexpected}" was ${this.#byValue.has(unexpected) ? 'put only once' : 'never put there'}`,
           ...this.#putsOf([unexpected]),
         ),
@@ -129,26 +130,30 @@ export class KeyHistory {
           'where does this value come from, and how is a put recognised when it arrives again?',
       };
     for (const put of this.#putsOf(values)) {
-      const old = values.find((value) => put.replaces.has(value));
-      if (old !== undefined)
+      const staleValue = values.find((value) => put.replaces.has(value));
+      if (staleValue !== undefined)
         return {
           ruleId: 'false-sibling',
           rule: 'A value is never returned beside one that replaced it (handout, The contract)',
-          ...about(`${put.value} replaced ${old}`, ...this.#putsOf([old]), put),
+          ...violationDetails(
+            `${put.value} replaced ${staleValue}`,
+            ...this.#putsOf([staleValue]),
+            put,
+          ),
         };
     }
     const miss = this.missedBy(get).findLast(({ put }) => quorumsIntersect(put, get));
     if (miss === undefined) return undefined;
-    if (miss.old !== undefined)
+    if (miss.staleValue !== undefined)
       return {
         ruleId: 'came-back',
         rule: 'A get that must see a put returns nothing that this put replaced (handout, The contract)',
-        ...about(describeMiss(miss), miss.put),
+        ...violationDetails(describeMiss(miss), miss.put),
       };
     return {
       ruleId: 'lost',
       rule: 'A value stays until a client that has seen it replaces it (handout, The contract)',
-      ...about(`${describeMiss(miss)}, and nothing in that list replaced it`, miss.put),
+      ...violationDetails(`${describeMiss(miss)}, and nothing in that list replaced it`, miss.put),
     };
   }
 

@@ -31,9 +31,9 @@ const actions = {
     const node = preferenceListOf(cluster, key)[index] as NodeId;
     if (!isRunning(cluster, node)) return;
     const gets = cluster.state<Get[]>(`gets of ${key} by ${client}`, () => []);
-    const over = gets.findLast(({ answer }) => answer?.ok);
+    const basedOn = gets.findLast(({ answer }) => answer?.ok);
     if (what === 'get') gets.push(workloadOf(cluster).beginGet(node, key, level));
-    else workloadOf(cluster).beginPut(node, key, level, { over, deletes: what === 'delete' });
+    else workloadOf(cluster).beginPut(node, key, level, { basedOn, isDelete: what === 'delete' });
   },
 } satisfies Actions;
 
@@ -49,7 +49,7 @@ function drawCalls(draw: Draw, { levels, hasDeletes }: CallMix): Steps {
   const firstKey = draw.int(1000, 9000);
   for (let atMs = BOOT_MS; atMs < DURATION_MS; atMs += draw.pick([1, 5, 30, 80])) {
     const level = draw.pick(levels);
-    // Keys go out of use, so that later calls do not repair all that a fault has left.
+    // The key range moves over time, so that later calls do not repair all damage from a fault.
     const key = `cart${firstKey + Math.floor(atMs / 1500) + draw.int(0, 1)}`;
     const what = draw.pick<OperationStep['what']>([
       'get',
@@ -99,12 +99,12 @@ function drawFaults(draw: Draw, nodes: readonly NodeId[]): Steps {
 }
 
 /**
- * A random scenario. After the faults it runs `expectAtRest`, and then checks that each key still
- * works at the last of `levels`.
+ * A random scenario. After the faults it runs `expectAfterRecovery`, and then checks that each key
+ * can still be written at the last level in `mix.levels`.
  */
 export const randomScenario = (
   mix: CallMix,
-  expectAtRest?: (cluster: Cluster<LeaderlessContract>) => void,
+  expectAfterRecovery?: (cluster: Cluster<LeaderlessContract>) => void,
 ) => ({
   nodes: 5,
   seeds: RANDOM,
@@ -116,14 +116,14 @@ export const randomScenario = (
     cluster.markChart('all faults are over');
     healAll(cluster, (node) => cluster.disk(node, { fsyncMs: 1 }));
     cluster.run(TAIL_MS + BOOT_MS);
-    expectAtRest?.(cluster);
+    expectAfterRecovery?.(cluster);
     const workload = workloadOf(cluster);
     for (const key of workload.histories.keys()) {
       const [a, b] = preferenceListOf(cluster, key);
-      const over = workload.get(a, key, 'all');
+      const basedOn = workload.get(a, key, 'all');
       workload.put(b, key, mix.levels.at(-1) as Level, {
-        over,
-        deletes: mix.hasDeletes ?? false,
+        basedOn,
+        isDelete: mix.hasDeletes ?? false,
       });
       workload.get(a, key, 'all');
     }

@@ -54,9 +54,9 @@ export function preferenceListOf(
   cluster: Cluster<LeaderlessContract>,
   key: string,
 ): PreferenceList {
-  const known = cluster.state('places', () => new Map<string, readonly NodeId[] | undefined>());
-  if (!known.has(key)) known.set(key, preferenceListsOf(cluster, [key])[0]);
-  return known.get(key) as PreferenceList;
+  const cache = cluster.state('places', () => new Map<string, readonly NodeId[] | undefined>());
+  if (!cache.has(key)) cache.set(key, preferenceListsOf(cluster, [key])[0]);
+  return cache.get(key) as PreferenceList;
 }
 
 /** A fresh key with its three owners and the two other nodes, both in random order. */

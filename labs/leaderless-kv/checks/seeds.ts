@@ -1,7 +1,7 @@
 /** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const DIRECTED = { test: 3, grade: 6 };
+export const SCRIPTED = { test: 3, grade: 6 };
 /** Scenarios with a random plan. */
 export const RANDOM = { test: 5, grade: 20 };
 /** Scenarios with a thousand keys or minutes of virtual time. */

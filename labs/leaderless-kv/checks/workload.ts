@@ -7,7 +7,7 @@ import { ANSWER_MS, type Level } from '../contract.ts';
 import { type Call, describeCall, type Get, KeyHistory, type Put } from './history.ts';
 import { checkQuorum } from './invariants.ts';
 import { preferenceListOf } from './placement.ts';
-import { DIRECTED } from './seeds.ts';
+import { SCRIPTED } from './seeds.ts';
 import type { LeaderlessContract } from './types.ts';
 
 /** A node counts as reachable when it has been running for this long. */
@@ -16,8 +16,8 @@ const VALUE_WORDS = ['fig', 'tea', 'jam', 'egg', 'oil', 'nut', 'pie', 'rye'];
 
 interface PutOptions {
   /** The get whose context is passed. @default none */
-  readonly over?: Get | undefined;
-  readonly deletes?: boolean;
+  readonly basedOn?: Get | undefined;
+  readonly isDelete?: boolean;
 }
 
 export class Workload {
@@ -28,7 +28,7 @@ export class Workload {
   areOwnersReachable = false;
   /** Untyped, because methods are called by name and their results are validated at run time. */
   readonly #cluster: Cluster;
-  #values = 0;
+  #valueCount = 0;
 
   constructor(cluster: Cluster<LeaderlessContract>) {
     this.#cluster = cluster;
@@ -51,18 +51,18 @@ export class Workload {
   }
 
   /** A read-modify-write: a get, and a put with its context. */
-  update(node: NodeId, key: string, level: Level, { deletes = false } = {}): Put {
-    return this.put(node, key, level, { over: this.get(node, key, level), deletes });
+  update(node: NodeId, key: string, level: Level, { isDelete = false } = {}): Put {
+    return this.put(node, key, level, { basedOn: this.get(node, key, level), isDelete });
   }
 
-  beginPut(node: NodeId, key: string, level: Level, { over, deletes }: PutOptions = {}): Put {
-    const value = deletes ? null : `${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#values}`;
+  beginPut(node: NodeId, key: string, level: Level, { basedOn, isDelete }: PutOptions = {}): Put {
+    const value = isDelete ? null : `${this.#cluster.draw.pick(VALUE_WORDS)}-${++this.#valueCount}`;
     const put = this.historyOf(key).add(
       this.#newInvocation(node, key, level),
       value,
-      over?.values ?? [],
+      basedOn?.values ?? [],
     );
-    this.#request(put, [key, value, over?.context ?? '', level]);
+    this.#request(put, [key, value, basedOn?.context ?? '', level]);
     return put;
   }
 
@@ -98,7 +98,7 @@ export class Workload {
   }
 
   /** Waits until these calls have resolved, and checks that all succeeded. */
-  expectSuccess<Some extends Call>(calls: readonly Some[]): readonly Some[] {
+  expectSuccess<SomeCall extends Call>(calls: readonly SomeCall[]): readonly SomeCall[] {
     this.awaitAll(calls);
     const failed = calls.find(({ answer }) => !answer?.ok);
     if (failed === undefined) return calls;
@@ -153,11 +153,11 @@ export class Workload {
 export const workloadOf = (cluster: Cluster<LeaderlessContract>) =>
   cluster.state('clients', () => new Workload(cluster));
 
-/** The `run` and `seeds` of a directed scenario, which begins once all nodes have booted. */
-export const directedScenario = (
+/** The `run` and `seeds` of a scripted scenario, which begins once all nodes have booted. */
+export const scriptedScenario = (
   run: (cluster: Cluster<LeaderlessContract>, workload: Workload) => void,
 ) => ({
-  seeds: DIRECTED,
+  seeds: SCRIPTED,
   run(cluster: Cluster<LeaderlessContract>) {
     cluster.run(BOOT_MS);
     run(cluster, workloadOf(cluster));

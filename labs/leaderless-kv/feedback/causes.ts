@@ -1,6 +1,6 @@
 /**
- * Chooses the question to ask when no row change is wrong, from what the nodes sent, stored and
- * deleted.
+ * Chooses the hint for a failure that no single row change explains, based on what the nodes sent,
+ * stored and deleted.
  */
 import type { FailedRun, NodeId } from 'faultlab';
 import { formatTimestamp } from '../../kit/calls.ts';
@@ -17,34 +17,34 @@ interface KeyTrace {
   readonly exchanges: readonly Exchange[];
 }
 
-export function whyFailed(run: FailedRun, keyTrace: KeyTrace): string | undefined {
+export function explainFailure(run: FailedRun, keyTrace: KeyTrace): string | undefined {
   switch (run.finding.ruleId) {
     case 'too-few-disks':
-      return notOnDisks(run, keyTrace);
+      return explainTooFewDisks(run, keyTrace);
     case 'not-handed-off':
-      return notHandedOff(run, keyTrace);
+      return explainMissingHandoff(run, keyTrace);
     case 'not-converged':
-      return notCompared(run, keyTrace);
+      return explainDivergence(run, keyTrace);
     case 'lost':
-      return afterDeletion(keyTrace);
+      return explainDeletedRow(keyTrace);
     default:
       return undefined;
   }
 }
 
-const holds = (value: string | null) => (change: RowChange) =>
+const containsValue = (value: string | null) => (change: RowChange) =>
   value !== null && mentions(change.row, value);
 const hasArrived = ({ arrivedMs }: Exchange) => arrivedMs !== undefined;
 
-function notOnDisks({ trace }: FailedRun, { value, changes, exchanges }: KeyTrace) {
+function explainTooFewDisks({ trace }: FailedRun, { value, changes, exchanges }: KeyTrace) {
   const put = trace.findLast(({ facts }) => facts.called?.args[1] === value);
   const sent = exchanges.filter(({ args }) => value !== null && mentions(args, value));
   const answered = sent.filter(({ reply, isLost }) => reply && !isLost);
-  const has = (node: NodeId | undefined) =>
-    changes.some((change) => change.node === node && holds(value)(change));
-  if (!has(put?.node))
+  const hasStored = (node: NodeId | undefined) =>
+    changes.some((change) => change.node === node && containsValue(value)(change));
+  if (!hasStored(put?.node))
     return `${put?.node} has not written ${value} itself: when does a node count its own copy?`;
-  const withoutWrite = answered.find(({ to }) => !has(to));
+  const withoutWrite = answered.find(({ to }) => !hasStored(to));
   if (withoutWrite !== undefined)
     return `${withoutWrite.to} answered, and never stored ${value}: has ${withoutWrite.from} given this put a name (a dot) that it had used before, and where does its count come from?`;
   const isSynced = ({ to, arrivedMs = 0, reply }: Exchange) =>
@@ -71,11 +71,13 @@ const ownersIn = ({ finding }: FailedRun) => [
   ...new Set(finding.core?.slice(1).map(({ client }) => client)),
 ];
 
-function notHandedOff(run: FailedRun, { key, value, changes, exchanges }: KeyTrace) {
+function explainMissingHandoff(run: FailedRun, { key, value, changes, exchanges }: KeyTrace) {
   const owners = ownersIn(run);
   const hints = changes.filter(({ node, row }) => !owners.includes(node) && row !== undefined);
-  const hint = value === null ? hints[0] : hints.find(holds(value));
-  const isStored = changes.some((change) => owners.includes(change.node) && holds(value)(change));
+  const hint = value === null ? hints[0] : hints.find(containsValue(value));
+  const isStored = changes.some(
+    (change) => owners.includes(change.node) && containsValue(value)(change),
+  );
   if (hint === undefined || isStored) return undefined;
   const { node, atMs } = hint;
   const sent = exchanges.filter(
@@ -86,48 +88,51 @@ function notHandedOff(run: FailedRun, { key, value, changes, exchanges }: KeyTra
     sent.some((exchange) => hasArrived(exchange) && mentions(exchange.args, value))
   )
     return `the owners were sent ${value}, and did not keep it: which name and count did ${node} give it, and had they seen those?`;
-  const gone = changes.find(
+  const deletion = changes.find(
     (change) => change.node === node && change.row === undefined && change.atMs > atMs,
   );
-  if (gone === undefined) {
+  if (deletion === undefined) {
     const restart = run.trace.findLast((event) => event.node === node && event.kind === 'restart');
     return sent.some(between(Math.max(restart?.atMs ?? 0, atMs + ANSWER_MS)))
       ? undefined
       : `${node} still has ${value ?? 'the tombstone'}, and has not sent it since ${restart ? 'its restart' : 'the put'}: which rows does handoff go through, and when?`;
   }
-  const when = `${node} deleted its hint at ${formatTimestamp(gone.atMs)}`;
-  if (sent.some(({ reply }) => reply && between(atMs, gone.atMs)(reply)))
+  const when = `${node} deleted its hint at ${formatTimestamp(deletion.atMs)}`;
+  if (sent.some(({ reply }) => reply && between(atMs, deletion.atMs)(reply)))
     return `${when}, when owners had confirmed a copy without ${value}: is what was sent still what it has?`;
-  const lastMs = sent.findLast((exchange) => exchange.atMs < gone.atMs - 1)?.atMs ?? atMs;
-  return `${when}, ${formatSeconds(gone.atMs - atMs)} after it got it, and ${formatSeconds(gone.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
+  const lastMs = sent.findLast((exchange) => exchange.atMs < deletion.atMs - 1)?.atMs ?? atMs;
+  return `${when}, ${formatSeconds(deletion.atMs - atMs)} after it got it, and ${formatSeconds(deletion.atMs - lastMs)} after a request that no owner answered: what allows the deletion?`;
 }
 
 /** Explains a value that is no longer in any row. */
-function afterDeletion({ value, changes }: KeyTrace): string | undefined {
-  const gone = changes.at(-1);
+function explainDeletedRow({ value, changes }: KeyTrace): string | undefined {
+  const deletion = changes.at(-1);
   const before = changes.findLast(
-    (change) => change.node === gone?.node && change.row !== undefined,
+    (change) => change.node === deletion?.node && change.row !== undefined,
   );
-  return gone && gone.row === undefined && before && holds(value)(before)
-    ? `${gone.node} deleted a row that had ${value} at ${formatTimestamp(gone.atMs)}: which rows may be removed for their age?`
+  return deletion && deletion.row === undefined && before && containsValue(value)(before)
+    ? `${deletion.node} deleted a row that had ${value} at ${formatTimestamp(deletion.atMs)}: which rows may be removed for their age?`
     : undefined;
 }
 
 /** Explains why owners differ and anti-entropy does not repair them. */
-function notCompared(run: FailedRun, { key, value, changes, exchanges }: KeyTrace) {
+function explainDivergence(run: FailedRun, { key, value, changes, exchanges }: KeyTrace) {
   if (changes.some(({ row }) => row === undefined)) return undefined;
-  const since = exchanges
+  const laterExchanges = exchanges
     .filter(between((changes.at(-1)?.atMs ?? 0) + 1000))
     .filter(({ reply }) => reply);
   const owners = ownersIn(run);
   const lastRows = owners.flatMap((owner) => changes.findLast(({ node }) => node === owner) ?? []);
-  if (value !== null && !lastRows.some(holds(value))) return undefined;
-  const among = since.filter(({ from, to }) => owners.includes(from) && owners.includes(to));
-  if (since.length === 0) return 'the nodes have not talked since: what starts a comparison?';
-  if (among.length === 0)
+  if (value !== null && !lastRows.some(containsValue(value))) return undefined;
+  const ownerExchanges = laterExchanges.filter(
+    ({ from, to }) => owners.includes(from) && owners.includes(to),
+  );
+  if (laterExchanges.length === 0)
+    return 'the nodes have not talked since: what starts a comparison?';
+  if (ownerExchanges.length === 0)
     return `${owners.join(' and ')} have not talked to each other since: how does a node choose whom to compare with?`;
-  const sent = among.findLast(({ args }) => mentions(args, key));
+  const sent = ownerExchanges.findLast(({ args }) => mentions(args, key));
   return sent === undefined
-    ? `the owners have compared ${among.length} times, and never named ${key}: does its row go into their hashes, with its version, also after a boot?`
+    ? `the owners have compared ${ownerExchanges.length} times, and never named ${key}: does its row go into their hashes, with its version, also after a boot?`
     : `${sent.from} sends its old copy again and again, and never gets the ${value === null ? 'tombstone' : 'newer one'}: why does ${sent.to} not send it?`;
 }

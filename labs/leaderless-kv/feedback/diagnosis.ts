@@ -12,7 +12,7 @@ import {
   mentions,
   mergeRepeats,
 } from '../../kit/exchanges.ts';
-import { whyFailed } from './causes.ts';
+import { explainFailure } from './causes.ts';
 import { changesOf, firstWrongRow, type RowChange } from './rows.ts';
 
 /** Nodes that do the same thing within this time share a line. */
@@ -40,22 +40,27 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
         }
       : [],
   );
-  const named = calls.filter(({ value }) => value && mentions(finding.evidence, value));
+  const citedPuts = calls.filter(({ value }) => value && mentions(finding.evidence, value));
   const first =
-    named.at(-2) ?? named[0] ?? calls.findLast(({ key }) => mentions(finding.evidence, key));
+    citedPuts.at(-2) ??
+    citedPuts[0] ??
+    calls.findLast(({ key }) => mentions(finding.evidence, key));
   if (first === undefined) return undefined;
   const { key } = first;
   const values = calls.flatMap((call) => (call.key === key && call.value) || []);
   const valuesIn = (body: unknown) =>
     `[${values.filter((value) => mentions(body, value)).join(', ')}]`;
-  const isSince = between(first.atMs);
+  const isSinceFirstCall = between(first.atMs);
   const exchanges = exchangesOf(trace, () => true);
   const messages = exchanges
-    .filter((exchange) => isSince(exchange) && mentions([exchange.args, exchange.reply?.body], key))
+    .filter(
+      (exchange) =>
+        isSinceFirstCall(exchange) && mentions([exchange.args, exchange.reply?.body], key),
+    )
     .map((exchange): NodeEvent => {
-      const gist = (body: unknown) =>
+      const summarize = (body: unknown) =>
         typeof body === 'object' ? valuesIn(body) : formatValue(body);
-      const rest = `${exchange.method} ${gist(exchange.args)} ⇒ ${describeOutcome(exchange, gist)}`;
+      const rest = `${exchange.method} ${summarize(exchange.args)} ⇒ ${describeOutcome(exchange, summarize)}`;
       return {
         atMs: exchange.atMs,
         node: exchange.to,
@@ -64,41 +69,52 @@ export function diagnose(run: FailedRun): Diagnosis | undefined {
     });
   const changes = changesOf(trace, key);
   const rows = groupByNode(changes.map((change) => rowEvent(change, run.epochMs)));
-  const earlier = rows.filter((row) => !isSince(row)).slice(-2);
-  const quietMs = (messages.at(-1) ?? first).atMs + 1;
-  const instead =
-    finding.atMs - quietMs > QUIET_MS ? summariseTraffic(exchanges, quietMs, finding.atMs) : [];
+  const earlier = rows.filter((row) => !isSinceFirstCall(row)).slice(-2);
+  const quietSinceMs = (messages.at(-1) ?? first).atMs + 1;
+  const otherTraffic =
+    finding.atMs - quietSinceMs > QUIET_MS
+      ? summariseTraffic(exchanges, quietSinceMs, finding.atMs)
+      : [];
   const put = trace.findLast(
     ({ facts: { called } }) =>
-      called?.method === 'put' && called.args[2] && called.args[1] === named.at(-1)?.value,
+      called?.method === 'put' && called.args[2] && called.args[1] === citedPuts.at(-1)?.value,
   );
   const context = put
     ? [{ atMs: put.atMs, text: `${put.node} is given the context ${put.facts.called?.args[2]}` }]
     : [];
-  const moments = [...context, ...earlier, ...rows.filter(isSince), ...groupByNode(messages)];
+  const moments = [
+    ...context,
+    ...earlier,
+    ...rows.filter(isSinceFirstCall),
+    ...groupByNode(messages),
+  ];
   const title = `Rows with ${key}, and the values in messages that name it`;
-  const [marked] = finding.core ?? [];
+  const [culprit] = finding.core ?? [];
   const subject = calls.find(
-    ({ atMs, node, isPut }) => isPut && atMs === marked?.callAtMs && node === marked.client,
+    ({ atMs, node, isPut }) => isPut && atMs === culprit?.callAtMs && node === culprit.client,
   );
-  const cited = values.filter((value) => mentions(finding.evidence, value));
-  const wrongRow = firstWrongRow(trace, { key, changes, named: cited });
+  const citedValues = values.filter((value) => mentions(finding.evidence, value));
+  const wrongRow = firstWrongRow(trace, { key, changes, named: citedValues });
   if (wrongRow !== undefined) {
     const { change, lookAt } = wrongRow;
-    const soFar = changes.slice(0, changes.indexOf(change) + 1);
-    const lastOfEach = new Map(soFar.slice(0, -1).map((item) => [item.node, item]));
-    const last = soFar.filter((item) => item === change || lastOfEach.get(item.node) === item);
-    const got = messages.filter(({ node, atMs }) => node === change.node && atMs <= change.atMs);
+    const changesSoFar = changes.slice(0, changes.indexOf(change) + 1);
+    const lastChangeByNode = new Map(changesSoFar.slice(0, -1).map((item) => [item.node, item]));
+    const last = changesSoFar.filter(
+      (item) => item === change || lastChangeByNode.get(item.node) === item,
+    );
+    const received = messages.filter(
+      ({ node, atMs }) => node === change.node && atMs <= change.atMs,
+    );
     const args = context.filter(between(0, change.atMs));
-    const events = [...got.slice(-2), ...last.map((item) => rowEvent(item, run.epochMs))];
+    const events = [...received.slice(-2), ...last.map((item) => rowEvent(item, run.epochMs))];
     return { title, moments: [...args, ...groupByNode(events)], lookAt };
   }
   return {
     title,
-    moments: mergeRepeats([...moments, ...instead]),
-    lookAt: whyFailed(run, {
+    moments: mergeRepeats([...moments, ...otherTraffic]),
+    lookAt: explainFailure(run, {
       key,
-      value: (subject ?? named.at(-1))?.value ?? null,
+      value: (subject ?? citedPuts.at(-1))?.value ?? null,
       changes,
       exchanges,
     }),
@@ -113,14 +129,14 @@ function rowEvent({ atMs, node, table, row }: RowChange, epochMs: number): NodeE
 function groupByNode(events: readonly NodeEvent[]): TimelineEntry[] {
   const groups: (NodeEvent & { nodes: Set<string> })[] = [];
   for (const event of events) {
-    const same = groups
+    const group = groups
       .slice(-10)
       .findLast(
         ({ atMs, describe }) =>
           event.atMs - atMs < GROUP_WITHIN_MS && describe('') === event.describe(''),
       );
-    if (same === undefined) groups.push({ ...event, nodes: new Set([event.node]) });
-    else same.nodes.add(event.node);
+    if (group === undefined) groups.push({ ...event, nodes: new Set([event.node]) });
+    else group.nodes.add(event.node);
   }
   return groups.map(({ atMs, nodes, describe }) => ({
     atMs,

@@ -31,7 +31,7 @@ function callsOf(run: RunRecord, method: 'get' | 'put') {
   });
 }
 
-const siblings = question('siblings', (run) => {
+const siblingsQuestion = question('siblings', (run) => {
   const [first, second] = callsOf(run, 'get');
   if (!first || !second) return undefined;
   const puts = callsOf(run, 'put').filter(
@@ -45,7 +45,7 @@ const siblings = question('siblings', (run) => {
   };
 });
 
-const maybes = question('maybes', (run) => {
+const indeterminatePutsQuestion = question('maybes', (run) => {
   const failed = callsOf(run, 'put').filter(({ level, ok }) => level === 'all' && !ok);
   const returned = new Set(callsOf(run, 'get').flatMap(({ values }) => values));
   const read = failed.filter(({ value }) => returned.has(value));
@@ -59,21 +59,21 @@ const maybes = question('maybes', (run) => {
   };
 });
 
-const afterTheCut = question('after-the-cut', (run) => {
+const partitionSiblingsQuestion = question('after-the-cut', (run) => {
   const gets = callsOf(run, 'get').filter(({ level }) => level === 'quorum');
-  const [most] = gets.toSorted((a, b) => b.values.length - a.values.length);
+  const [largestGet] = gets.toSorted((a, b) => b.values.length - a.values.length);
   const failed = gets.find(({ ok }) => !ok);
-  if (!most || !failed) return undefined;
+  if (!largestGet || !failed) return undefined;
   const { node } = failed.begin;
   return {
     text: `With R=2 W=2, the gets on ${node} fail for the 12 rounds of the partition. Its client goes on to put a value in each round, with the last context that it got. What is the largest number of siblings that a get of this key returns afterwards?`,
-    fact: `${most.values.length}, at ${seconds(most.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
-    about: [most.begin, most.end],
-    answer: { number: most.values.length, tolerance: 2, unit: 'siblings' },
+    fact: `${largestGet.values.length}, at ${seconds(largestGet.end.atMs)}. Puts with the same context do not replace each other, so each one that ${node} kept is a sibling.`,
+    about: [largestGet.begin, largestGet.end],
+    answer: { number: largestGet.values.length, tolerance: 2, unit: 'siblings' },
   };
 });
 
-const staleWithoutFault = question('stale-without-fault', (run) => {
+const staleReadQuestion = question('stale-without-fault', (run) => {
   const stale = callsOf(run, 'get').find(({ values }) => values.length === 0);
   const put = callsOf(run, 'put').find(({ key }) => key === stale?.key);
   if (!stale || !put) return undefined;
@@ -90,24 +90,24 @@ const staleWithoutFault = question('stale-without-fault', (run) => {
   };
 });
 
-const putTimes =
+const putLatencies =
   (wanted: Level) =>
   (run: RunRecord): Measurement[] =>
     callsOf(run, 'put')
       .filter(({ level }) => level === wanted)
       .map(({ begin, end }) => ({ value: end.atMs - begin.atMs, about: [begin, end] }));
 
-const farOwnerDown = question('far-owner-down', async (run) => {
-  const [usual] = putTimes('quorum')(run);
-  const [without] = putTimes('quorum')(
+const farOwnerDownQuestion = question('far-owner-down', async (run) => {
+  const [baseline] = putLatencies('quorum')(run);
+  const [withOwnerDown] = putLatencies('quorum')(
     await run.rerun({ before: (cluster) => cluster.absent(cluster.ids.n3) }),
   );
-  if (!usual || !without) return undefined;
-  const tookMs = Math.round(without.value);
+  if (!baseline || !withOwnerDown) return undefined;
+  const tookMs = Math.round(withOwnerDown.value);
   return {
-    text: `With W=2, a put takes ${Math.round(usual.value)} ms. How many would it take if the far owner were down?`,
+    text: `With W=2, a put takes ${Math.round(baseline.value)} ms. How many would it take if the far owner were down?`,
     fact: `Run again: ${tookMs} ms. A quorum waits for the fastest owners. It need not know whether the last one is slow or dead.`,
-    about: usual.about,
+    about: baseline.about,
     answer: { number: tookMs, tolerance: 5, unit: 'ms' },
   };
 });
@@ -115,17 +115,17 @@ const farOwnerDown = question('far-owner-down', async (run) => {
 export const explain: readonly Explain[] = [
   {
     scenario: 'B4',
-    questions: [siblings, whichLine()],
+    questions: [siblingsQuestion, whichLine()],
   },
-  { scenario: 'F1', questions: [maybes, afterTheCut] },
+  { scenario: 'F1', questions: [indeterminatePutsQuestion, partitionSiblingsQuestion] },
   {
     scenario: 'F2',
     questions: [
-      staleWithoutFault,
-      farOwnerDown,
+      staleReadQuestion,
+      farOwnerDownQuestion,
       predict({
         id: 'half-the-distance',
-        of: putTimes('all'),
+        of: putLatencies('all'),
         is: (ms) => `With W=3, a put takes ${ms} ms.`,
         change: { latencyFactor: 0.5 },
         asks: 'How many would it take if every message took half as long?',

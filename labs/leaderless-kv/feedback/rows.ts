@@ -47,15 +47,15 @@ export function changesOf(trace: Trace, key: string): RowChange[] {
 function putsOf(trace: Trace, key: string): Put[] {
   const puts: Put[] = [];
   const keys = new Map<string, unknown>();
-  const seen = new Map<unknown, readonly string[]>();
+  const valuesByContext = new Map<unknown, readonly string[]>();
   for (const { atMs, node = '', facts } of trace) {
     const { called, answered, call } = facts;
     if (called) keys.set(`${node} ${call}`, called.args[0]);
     if (keys.get(`${node} ${call}`) !== key) continue;
     const result = answered?.method === 'get' ? (answered.value as GetResult) : undefined;
-    if (result?.ok) seen.set(result.context, result.values);
+    if (result?.ok) valuesByContext.set(result.context, result.values);
     if (called?.method !== 'put') continue;
-    const values = (called.args[2] !== '' && seen.get(called.args[2])) || [];
+    const values = (called.args[2] !== '' && valuesByContext.get(called.args[2])) || [];
     const older = puts.flatMap(({ value, replaces }) =>
       value !== null && values.includes(value) ? [...replaces] : [],
     );
@@ -79,29 +79,29 @@ export function firstWrongRow(
 ): WrongRow | undefined {
   const puts = putsOf(trace, key);
   const values = puts.flatMap(({ value }) => value ?? []);
-  const held = new Map<string, { atMs: number; values: readonly string[] }>();
+  const rowVersions = new Map<string, { atMs: number; values: readonly string[] }>();
   const crashes = trace.filter(({ kind }) => kind === 'crash');
   const wipedMs = trace.find(({ facts }) => facts.fault?.do === 'wipe')?.atMs ?? Infinity;
   const stored = new Set<Put>();
   for (const change of changes) {
     const { atMs, node, table, name, row } = change;
-    const last = held.get(`${node} ${table} ${name}`);
+    const last = rowVersions.get(`${node} ${table} ${name}`);
     // A crash may have undone the last change.
-    const isKept =
+    const isLastChangeIntact =
       last && !crashes.some((crash) => crash.node === node && between(last.atMs, atMs)(crash));
-    const before = isKept ? last.values : [];
+    const before = isLastChangeIntact ? last.values : [];
     const after = values.filter((value) => mentions(row, value));
-    held.set(`${node} ${table} ${name}`, { atMs, values: after });
+    rowVersions.set(`${node} ${table} ${name}`, { atMs, values: after });
     // After a deletion or a wipe, a reused dot is a likelier cause than a wrong merge.
     if (row === undefined || atMs >= wipedMs) break;
     const begun = puts.filter((put) => put.atMs <= atMs);
-    const own = begun.find(
+    const ownPut = begun.find(
       (put) =>
         put.node === node && !stored.has(put) && (put.value === null || after.includes(put.value)),
     );
-    if (own !== undefined) stored.add(own);
-    const step = own
-      ? `its own ${own.value === null ? 'delete' : `put of ${own.value}`}`
+    if (ownPut !== undefined) stored.add(ownPut);
+    const step = ownPut
+      ? `its own ${ownPut.value === null ? 'delete' : `put of ${ownPut.value}`}`
       : 'a copy that it got';
     const when = `${node} stored ${step} at ${formatTimestamp(atMs)}`;
     const lost = values.find(
@@ -113,24 +113,24 @@ export function firstWrongRow(
     if (lost !== undefined)
       return {
         change,
-        lookAt: `${when}, and dropped ${lost}, which no client had replaced: ${own ? 'which siblings may a put remove?' : whyDropped(trace, changes, change, lost)}`,
+        lookAt: `${when}, and dropped ${lost}, which no client had replaced: ${ownPut ? 'which siblings may a put remove?' : explainDroppedValue(trace, changes, change, lost)}`,
       };
-    const replacer = (value: string) =>
+    const replacingPutOf = (value: string) =>
       begun.find(
         (put) => put.value !== null && after.includes(put.value) && put.replaces.has(value),
       );
-    const kept = named.find((value) => after.includes(value) && replacer(value));
+    const kept = named.find((value) => after.includes(value) && replacingPutOf(value));
     if (kept !== undefined)
       return {
         change,
-        lookAt: `${when}, and has ${kept} beside ${replacer(kept)?.value}, which replaced it: ${whyKept(own, kept, before)}`,
+        lookAt: `${when}, and has ${kept} beside ${replacingPutOf(kept)?.value}, which replaced it: ${explainKeptValue(ownPut, kept, before)}`,
       };
   }
   return undefined;
 }
 
 /** Either the received copy's clock covered a value that the copy lacked, or the merge is wrong. */
-function whyDropped(
+function explainDroppedValue(
   trace: Trace,
   changes: readonly RowChange[],
   { node, atMs, name }: RowChange,
@@ -140,14 +140,20 @@ function whyDropped(
     ({ to, arrivedMs = Infinity, args }) =>
       to === node && arrivedMs <= atMs && mentions(args, name),
   );
-  const had = changes.findLast((change) => change.node === copy?.from && change.atMs < copy.atMs);
-  return mentions(had?.row, lost) && !mentions(copy?.args, lost)
+  const senderChange = changes.findLast(
+    (change) => change.node === copy?.from && change.atMs < copy.atMs,
+  );
+  return mentions(senderChange?.row, lost) && !mentions(copy?.args, lost)
     ? `${copy?.from} had it, and left it out: what must a copy hold of all that its clock covers?`
     : 'is a copy merged with the row as it is when it is stored, and which siblings does the merge keep?';
 }
 
-function whyKept(own: Put | undefined, kept: string, before: readonly string[]): string {
-  if (own?.replaces.has(kept))
+function explainKeptValue(
+  ownPut: Put | undefined,
+  kept: string,
+  before: readonly string[],
+): string {
+  if (ownPut?.replaces.has(kept))
     return `does the context cover ${kept}, as the get made it, and what does put remove by it?`;
   return before.includes(kept)
     ? 'how does the merge tell that a sibling of its own is replaced?'

@@ -12,8 +12,8 @@ const common = { nodes: 3, points: 3, seeds: LONG_RUN };
 
 /** Draws node names of which one is a prefix of the others, like `n1` and `n12`. */
 function drawNodes({ draw }: Cluster<LeaderlessContract>, count: number): NodeId[] {
-  const stem = `n${draw.int(1, 99)}`;
-  return draw.shuffle(Array.from({ length: count }, (_, i) => `${stem}${i || ''}`));
+  const prefix = `n${draw.int(1, 99)}`;
+  return draw.shuffle(Array.from({ length: count }, (_, i) => `${prefix}${i || ''}`));
 }
 
 /** The node that occurs most often. */
@@ -39,8 +39,8 @@ function expectAllUsed(
   });
 }
 
-const firstDifference = (some: readonly NodeId[][], others: readonly NodeId[][]) =>
-  some.findIndex((list, i) => String(list) !== String(others[i]));
+const firstDifference = (lists: readonly NodeId[][], otherLists: readonly NodeId[][]) =>
+  lists.findIndex((list, i) => String(list) !== String(otherLists[i]));
 
 export const ring: readonly Scenario<LeaderlessContract>[] = [
   {
@@ -53,12 +53,12 @@ export const ring: readonly Scenario<LeaderlessContract>[] = [
       for (const nodes of [drawNodes(cluster, 1), drawNodes(cluster, 4)]) {
         const lists = preferenceListsOf(cluster, keys, nodes);
         expectAllUsed(cluster, nodes, lists);
-        const again = preferenceListsOf(cluster, keys, nodes.toReversed());
-        const i = firstDifference(lists, again);
+        const reversedLists = preferenceListsOf(cluster, keys, nodes.toReversed());
+        const i = firstDifference(lists, reversedLists);
         cluster.expect(i < 0, {
           ruleId: 'rings-differ',
           rule: 'A list depends only on the key and the set of nodes (handout, The contract)',
-          evidence: `${keys[i]} has the list ${lists[i]} on a ring of ${nodes}, and ${again[i]} on a ring of ${nodes.toReversed()}`,
+          evidence: `${keys[i]} has the list ${lists[i]} on a ring of ${nodes}, and ${reversedLists[i]} on a ring of ${nodes.toReversed()}`,
         });
       }
     },

@@ -3,14 +3,14 @@
 import type { Scenario } from 'faultlab';
 import { powerFailure } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
-import { copiesOn, expectCurrent } from '../checks/copies.ts';
+import { copiesOn, expectUpToDate } from '../checks/copies.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { newKey } from '../checks/placement.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
-import { BOOT_MS, directedScenario } from '../checks/workload.ts';
+import { BOOT_MS, scriptedScenario } from '../checks/workload.ts';
 import { CONTEXT_MAX, SPREAD_MS } from '../contract.ts';
 
-const STRICT = ['one', 'all', 'quorum'] as const;
+const STRICT_LEVELS = ['one', 'all', 'quorum'] as const;
 const common = { nodes: 5, points: 3 };
 
 export const quorums: readonly Scenario<LeaderlessContract>[] = [
@@ -19,12 +19,12 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B1',
     title: 'a put reaches all owners at every level, and replaces what its client had read',
     lookAt: 'who is sent a put, and what does each of them do with the value that it had?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      for (const level of STRICT) {
+      for (const level of STRICT_LEVELS) {
         workload.update(cluster.draw.pick(owners), key, level);
         cluster.run(SPREAD_MS);
-        expectCurrent(cluster, copiesOn(cluster, key, owners), {
+        expectUpToDate(cluster, copiesOn(cluster, key, owners), {
           ruleId: 'not-spread',
           rule: 'Without faults, all owners have a put 300 ms after its ok (contract, SPREAD_MS)',
         });
@@ -36,11 +36,11 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B2',
     title: 'a quorum get sees the last quorum put, whichever owner is cut off',
     lookAt: 'two owners answer differently: how does the get know which value is the newer one?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      for (const away of [...owners, ...owners]) {
-        cluster.partition([away], without(cluster.nodes, away));
-        workload.update(cluster.draw.pick(without(owners, away)), key, 'quorum');
+      for (const isolated of [...owners, ...owners]) {
+        cluster.partition([isolated], without(cluster.nodes, isolated));
+        workload.update(cluster.draw.pick(without(owners, isolated)), key, 'quorum');
       }
       cluster.heal();
       for (const owner of owners) workload.get(owner, key, 'quorum');
@@ -51,14 +51,14 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B3',
     title: 'a call fails in time without enough owners, and succeeds when they are back',
     lookAt: 'what is known after a timeout, and what may be undone then?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners, others } = newKey(cluster);
       const [a, b, c] = owners;
       workload.put(a, key, 'all');
-      const over = workload.get(a, key, 'all');
+      const basedOn = workload.get(a, key, 'all');
       cluster.partition([a, ...others], [b, c]);
       workload.awaitAll([
-        workload.beginPut(a, key, 'quorum', { over }),
+        workload.beginPut(a, key, 'quorum', { basedOn }),
         workload.beginGet(a, key, 'quorum'),
       ]);
       workload.awaitAll([workload.beginPut(b, key, 'all'), workload.beginGet(c, key, 'all')]);
@@ -74,14 +74,14 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B4',
     title: 'concurrent values stay side by side, until a client that has seen them replaces them',
     lookAt: 'what had the client of each put seen, and what had only its node seen?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       cluster.partition();
       for (const owner of owners) workload.put(owner, key, 'one');
       cluster.heal();
-      const over = workload.get(c, key, 'all');
-      for (const owner of [a, a, b]) workload.put(owner, key, 'quorum', { over });
+      const basedOn = workload.get(c, key, 'all');
+      for (const owner of [a, a, b]) workload.put(owner, key, 'quorum', { basedOn });
       workload.update(c, key, 'quorum');
       cluster.disk(c, { fsyncMs: 20 });
       cluster.note('six puts begin in the same instant');
@@ -98,19 +98,19 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B5',
     title: 'two clients that write in turns leave two siblings and a short context',
     lookAt: 'a context covers one sibling and not the other: what tells the two apart?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
-      let over = workload.get(owners[0], key, 'quorum');
+      let basedOn = workload.get(owners[0], key, 'quorum');
       for (let turn = 0; turn < 100; turn++) {
         const node = turn < 4 ? owners[0] : cluster.draw.pick(owners);
         const otherClientGet = workload.get(node, key, 'quorum');
-        workload.put(node, key, 'quorum', { over });
-        over = otherClientGet;
-        cluster.expect(over.context.length <= CONTEXT_MAX, {
+        workload.put(node, key, 'quorum', { basedOn });
+        basedOn = otherClientGet;
+        cluster.expect(basedOn.context.length <= CONTEXT_MAX, {
           kind: 'contract',
           ruleId: 'long-context',
           rule: 'Without faults, a context has at most 400 characters (contract, CONTEXT_MAX)',
-          evidence: `after ${turn} puts it has ${over.context.length}: ${over.context.slice(0, 50)}…`,
+          evidence: `after ${turn} puts it has ${basedOn.context.length}: ${basedOn.context.slice(0, 50)}…`,
           lookAt:
             'what does a context gain with each put, and could one number stand for many puts?',
         });
@@ -122,13 +122,13 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B6',
     title: 'a put replaces what its client has seen, also on an owner that has not seen it',
     lookAt: 'the old value arrives after the put that replaced it: what remembers that it is old?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       cluster.partition();
       workload.put(a, key, 'one');
-      workload.put(b, key, 'one', { over: workload.get(a, key, 'one') });
-      workload.put(c, key, 'one', { over: workload.get(b, key, 'one') });
+      workload.put(b, key, 'one', { basedOn: workload.get(a, key, 'one') });
+      workload.put(c, key, 'one', { basedOn: workload.get(b, key, 'one') });
       cluster.partition([a, c]);
       workload.get(a, key, 'quorum');
       cluster.heal();
@@ -140,7 +140,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B7',
     title: 'a put that succeeded survives a power failure, and later puts are told from it',
     lookAt: 'what names a put, and can a node use that name again after a crash?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       const losePower = () => {
@@ -150,7 +150,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
       cluster.filter(() => 'duplicate');
       for (const owner of owners) cluster.onCrash(owner, 'lose');
       for (const owner of [b, c]) cluster.disk(owner, { fsyncMs: 20 });
-      for (const level of STRICT) {
+      for (const level of STRICT_LEVELS) {
         workload.put(a, key, level);
         losePower();
         workload.get(b, key, 'all');
@@ -169,7 +169,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B8',
     title: 'a put whose messages are late, doubled or unanswered is still one put',
     lookAt: 'what happens when a put arrives again after a client has replaced it?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       cluster.note(`${a} hears nobody; its messages are doubled, and those to ${c} are late`);
@@ -193,7 +193,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     id: 'B9',
     title: 'a get repairs the owners that it finds behind',
     lookAt: 'which of the answers differ from the result, and is the own copy one of them?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       // The stale copies are in turn: the other owner's, the reader's own, both, and all.
@@ -206,7 +206,7 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
         cluster.note(`a get on ${a} needs ${readers.join(', ')}`);
         workload.get(a, key, writers.includes(c) ? 'all' : 'quorum');
         cluster.run(SPREAD_MS);
-        expectCurrent(cluster, copiesOn(cluster, key, readers), {
+        expectUpToDate(cluster, copiesOn(cluster, key, readers), {
           ruleId: 'not-repaired',
           rule: '300 ms after a get, the owners that it needed have what it returned (contract, SPREAD_MS)',
         });
@@ -218,6 +218,6 @@ export const quorums: readonly Scenario<LeaderlessContract>[] = [
     title: 'through crashes, cuts and loss no value is lost, and none comes back',
     points: 5,
     lookAt: 'which copies of this key were merged, and what did each of them claim to have seen?',
-    ...randomScenario({ levels: ['quorum', ...STRICT] }),
+    ...randomScenario({ levels: ['quorum', ...STRICT_LEVELS] }),
   },
 ];

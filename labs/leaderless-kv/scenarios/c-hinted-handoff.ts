@@ -5,17 +5,17 @@
 
 import type { Scenario, WireMessage } from 'faultlab';
 import { crashAll, restartAll } from '../../kit/faults.ts';
-import { expectCurrent, expectHandedOff, expectNotStored } from '../checks/copies.ts';
+import { expectHandedOff, expectNotStored, expectUpToDate } from '../checks/copies.ts';
 import type { Put } from '../checks/history.ts';
 import { randomScenario } from '../checks/nemesis.ts';
 import { newKey } from '../checks/placement.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
-import { directedScenario } from '../checks/workload.ts';
+import { scriptedScenario } from '../checks/workload.ts';
 import { SETTLE_MS } from '../contract.ts';
 
 const common = { nodes: 5, points: 3 };
 
-const carries = ({ body }: WireMessage, { value }: Put) =>
+const carriesValueOf = ({ body }: WireMessage, { value }: Put) =>
   JSON.stringify([body]).includes(`${value}`);
 
 export const handoff: readonly Scenario<LeaderlessContract>[] = [
@@ -24,7 +24,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     id: 'C1',
     title: 'a sloppy call prefers the owners, succeeds with any two nodes, and fails with one',
     lookAt: 'what does a stand-in answer when it is asked for a key that it keeps for others?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const first = newKey(cluster);
       workload.areOwnersReachable = true;
       for (const node of cluster.nodes) workload.update(node, first.key, 'sloppy');
@@ -42,7 +42,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
           ][round] ?? [];
         cluster.partition([writer, reader]);
         workload.put(writer, key, 'sloppy');
-        expectCurrent(cluster, [workload.get(reader, key, 'sloppy')], {
+        expectUpToDate(cluster, [workload.get(reader, key, 'sloppy')], {
           ruleId: 'stand-in-silent',
           rule: 'Two nodes that reach only each other see their own sloppy puts (handout, The contract)',
         });
@@ -59,7 +59,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     id: 'C2',
     title: 'stand-ins hand what they took to the owners, and then remove it',
     lookAt: 'how does a stand-in learn that an owner is back, and when is its work done?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       for (const hasOwner of [false, true]) {
         const { key, owners, others } = newKey(cluster);
         const [a, b, c] = owners;
@@ -90,7 +90,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     id: 'C3',
     title: 'what only stand-ins have survives their crash, and handoffs that are lost',
     lookAt: 'what does a stand-in know after a restart, and what after a handoff without a reply?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners, others } = newKey(cluster);
       cluster.partition(owners, others);
       cluster.disk(others[1], { fsyncMs: 20 });
@@ -110,7 +110,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     title: 'a node that stands in again does not overwrite what it handed off before',
     lookAt:
       'how does a stand-in name a put when it has removed the earlier ones, and what does that name cover?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners, others } = newKey(cluster);
       for (let round = 0; round < 2; round++) {
         cluster.partition(owners, others);
@@ -126,7 +126,7 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
     id: 'C5',
     title: 'a put that arrives during a handoff is handed off, too',
     lookAt: 'the owner confirms what was sent: is that still what the stand-in has?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners, others } = newKey(cluster);
       const [d, e] = others;
       cluster.partition(owners, others);
@@ -136,8 +136,8 @@ export const handoff: readonly Scenario<LeaderlessContract>[] = [
       let second: Put | undefined;
       cluster.filter((message) => {
         if (!others.includes(message.from) || !owners.includes(message.to)) return undefined;
-        isInFlight ||= message.from === d && carries(message, first);
-        return second && carries(message, second) ? 'drop' : 70;
+        isInFlight ||= message.from === d && carriesValueOf(message, first);
+        return second && carriesValueOf(message, second) ? 'drop' : 70;
       });
       cluster.heal();
       cluster.runUntil(() => isInFlight, SETTLE_MS);

@@ -10,13 +10,13 @@ import { randomScenario } from '../checks/nemesis.ts';
 import { newKey, newKeys, preferenceListOf } from '../checks/placement.ts';
 import { MEASUREMENT } from '../checks/seeds.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
-import { BOOT_MS, directedScenario, workloadOf } from '../checks/workload.ts';
+import { BOOT_MS, scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { QUIET_BYTES_PER_SECOND, SETTLE_MS } from '../contract.ts';
 
 const MANY_KEYS = 200;
 
-/** Each key gets a value on all its owners. */
-function fill(cluster: Cluster<LeaderlessContract>, keys: readonly string[]): void {
+/** Puts a value for each key on all its owners. */
+function populate(cluster: Cluster<LeaderlessContract>, keys: readonly string[]): void {
   const workload = workloadOf(cluster);
   workload.expectSuccess(
     keys.map((key) => workload.beginPut(preferenceListOf(cluster, key)[0], key, 'all')),
@@ -24,15 +24,15 @@ function fill(cluster: Cluster<LeaderlessContract>, keys: readonly string[]): vo
 }
 
 /**
- * Updates a key and crashes the coordinator, leaving `witness` as the only live owner with the new
+ * Updates a key and crashes the coordinator, leaving `survivor` as the only live owner with the new
  * value.
  */
 function updateAndCrashWriter(
   cluster: Cluster<LeaderlessContract>,
   key: string,
-  [writer, witness]: readonly [NodeId, NodeId, ...NodeId[]],
+  [writer, survivor]: readonly [NodeId, NodeId, ...NodeId[]],
 ): void {
-  cluster.partition([writer, witness]);
+  cluster.partition([writer, survivor]);
   workloadOf(cluster).update(writer, key, 'quorum');
   cluster.crash(writer);
   cluster.heal();
@@ -52,7 +52,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     points: 3,
     nodes: 5,
     lookAt: 'who notices that two copies differ, and from what?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       workload.put(owners[0], key, 'all');
       cluster.run(3000);
@@ -66,10 +66,10 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     points: 3,
     nodes: 5,
     lookAt: 'what do the others remember about this node that it has forgotten itself?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a] = owners;
-      fill(cluster, newKeys(cluster, 12));
+      populate(cluster, newKeys(cluster, 12));
       workload.update(a, key, 'all');
       workload.update(a, key, 'all');
       cluster.run(2000);
@@ -88,7 +88,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     points: 3,
     nodes: 5,
     lookAt: 'do two owners with the same values compute the same hash, and over the same keys?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const keys = newKeys(cluster, MANY_KEYS).map(
         (key) => `${key}/of/a/customer/with/a/long/name`,
       );
@@ -98,7 +98,7 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
           .slice(1, 3)
           .map((node) => workload.beginPut(node, key, 'all')),
       );
-      fill(cluster, keys);
+      populate(cluster, keys);
       workload.expectSuccess(puts);
       cluster.run(SETTLE_MS);
       const before = cluster.count('bytes');
@@ -122,22 +122,23 @@ export const antiEntropy: readonly Scenario<LeaderlessContract>[] = [
     points: 3,
     nodes: 3,
     lookAt: 'the hashes over all keys differ: how can two nodes narrow down where?',
-    ...directedScenario((cluster) => {
+    ...scriptedScenario((cluster) => {
       const { key, owners } = newKey(cluster);
-      fill(cluster, [key, ...newKeys(cluster, MANY_KEYS - 1)]);
+      populate(cluster, [key, ...newKeys(cluster, MANY_KEYS - 1)]);
       cluster.run(SETTLE_MS);
-      const named = new Set<string>();
+      const mentionedKeys = new Set<string>();
       const untilMs = cluster.nowMs + SETTLE_MS;
       cluster.filter(({ body }) => {
         // The gets that check the copies afterwards do not count.
         if (cluster.nowMs < untilMs)
-          for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? []) named.add(name);
+          for (const name of JSON.stringify([body]).match(/cart\d{4}/g) ?? [])
+            mentionedKeys.add(name);
         return undefined;
       });
       updateAndCrashWriter(cluster, key, owners);
       expectConverged(cluster);
-      const evidence = `messages named ${named.size} of ${MANY_KEYS} keys to repair one`;
-      cluster.expect(named.size <= MANY_KEYS / 4, {
+      const evidence = `messages named ${mentionedKeys.size} of ${MANY_KEYS} keys to repair one`;
+      cluster.expect(mentionedKeys.size <= MANY_KEYS / 4, {
         kind: 'contract',
         ruleId: 'lists-all',
         rule: 'To repair one key of 200, messages name at most 50 keys (handout, The contract)',

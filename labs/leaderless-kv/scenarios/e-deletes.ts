@@ -7,12 +7,12 @@ import { randomScenario } from '../checks/nemesis.ts';
 import { newKey } from '../checks/placement.ts';
 import { LONG_RUN } from '../checks/seeds.ts';
 import type { LeaderlessContract } from '../checks/types.ts';
-import { directedScenario, workloadOf } from '../checks/workload.ts';
+import { scriptedScenario, workloadOf } from '../checks/workload.ts';
 import { AWAY_MS, FORGET_MS, SETTLE_MS } from '../contract.ts';
 
 const POLL_EVERY_MS = 1000;
 
-function expectForgotten(cluster: Cluster<LeaderlessContract>, key: string): void {
+function expectPurged(cluster: Cluster<LeaderlessContract>, key: string): void {
   expectNotStored(
     cluster,
     cluster.nodes.filter((node) => cluster.isUp(node)),
@@ -28,15 +28,15 @@ function expectForgotten(cluster: Cluster<LeaderlessContract>, key: string): voi
  * Deletes a key and returns as soon as the owners have dropped its tombstone, so that any
  * longer-lived old copy will resurface.
  */
-function deleteAndForget(
+function deleteAndAwaitPurge(
   cluster: Cluster<LeaderlessContract>,
   { key, owners }: ReturnType<typeof newKey>,
 ): void {
-  workloadOf(cluster).update(owners[0], key, 'all', { deletes: true });
+  workloadOf(cluster).update(owners[0], key, 'all', { isDelete: true });
   cluster.note(`${key} is deleted`);
   const isStored = () => owners.some((owner) => cluster.invoke(owner, 'rowWith', [key]));
   for (let ms = 0; ms < FORGET_MS && isStored(); ms += POLL_EVERY_MS) cluster.run(POLL_EVERY_MS);
-  expectForgotten(cluster, key);
+  expectPurged(cluster, key);
   cluster.note(`the owners have forgotten ${key}`);
 }
 
@@ -47,15 +47,15 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     points: 2,
     nodes: 5,
     lookAt: 'in what does a delete differ from any other put?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       workload.put(a, key, 'all');
-      const over = workload.get(a, key, 'quorum');
+      const basedOn = workload.get(a, key, 'quorum');
       workload.put(b, key, 'all');
-      workload.put(a, key, 'quorum', { over, deletes: true });
+      workload.put(a, key, 'quorum', { basedOn, isDelete: true });
       cluster.partition([a, b]);
-      workload.update(b, key, 'quorum', { deletes: true });
+      workload.update(b, key, 'quorum', { isDelete: true });
       cluster.partition([a, c]);
       workload.get(c, key, 'quorum');
       workload.put(a, key, 'quorum');
@@ -70,7 +70,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     nodes: 3,
     lookAt:
       'from when does each owner count the age of a tombstone, and who can still send it a copy?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b, c] = owners;
       workload.put(a, key, 'all');
@@ -78,7 +78,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       cluster.run(FORGET_MS);
       const backAtMs = cluster.nowMs + AWAY_MS;
       cluster.isolate(c);
-      workload.update(a, key, 'quorum', { deletes: true });
+      workload.update(a, key, 'quorum', { isDelete: true });
       cluster.note(`${key} is deleted`);
       crashAll(cluster, [a, b]);
       restartAll(cluster, [a, b]);
@@ -86,7 +86,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       cluster.heal();
       expectConverged(cluster);
       cluster.run(FORGET_MS);
-      expectForgotten(cluster, key);
+      expectPurged(cluster, key);
       workload.get(c, key, 'all');
     }),
     seeds: LONG_RUN,
@@ -97,17 +97,17 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     points: 2,
     nodes: 3,
     lookAt: 'the nodes have forgotten the names of the old puts: who has not?',
-    ...directedScenario((cluster, workload) => {
+    ...scriptedScenario((cluster, workload) => {
       const { key, owners } = newKey(cluster);
       const [a, b] = owners;
       workload.put(a, key, 'all');
-      const over = workload.get(b, key, 'all');
-      workload.update(a, key, 'all', { deletes: true });
+      const basedOn = workload.get(b, key, 'all');
+      workload.update(a, key, 'all', { isDelete: true });
       cluster.note(`${key} is deleted, and a minute passes`);
       cluster.run(FORGET_MS);
-      expectForgotten(cluster, key);
+      expectPurged(cluster, key);
       workload.put(a, key, 'all');
-      workload.put(b, key, 'all', { over });
+      workload.put(b, key, 'all', { basedOn });
       copiesOn(cluster, key, owners);
     }),
     seeds: LONG_RUN,
@@ -118,13 +118,13 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
     points: 2,
     nodes: 5,
     lookAt: 'which hints are sent, and can one be older than a tombstone gets?',
-    ...directedScenario((cluster, workload) => {
-      const placed = newKey(cluster);
-      const { key, owners, others } = placed;
+    ...scriptedScenario((cluster, workload) => {
+      const placement = newKey(cluster);
+      const { key, owners, others } = placement;
       workload.put(owners[0], key, 'all');
-      const over = workload.get(owners[0], key, 'all');
+      const basedOn = workload.get(owners[0], key, 'all');
       cluster.partition(owners, others);
-      workload.put(others[0], key, 'sloppy', { over, deletes: true });
+      workload.put(others[0], key, 'sloppy', { basedOn, isDelete: true });
       crashAll(cluster, others);
       restartAll(cluster, others);
       cluster.heal();
@@ -133,7 +133,7 @@ export const deletes: readonly Scenario<LeaderlessContract>[] = [
       workload.put(owners[0], key, 'sloppy');
       crashAll(cluster, others);
       cluster.heal();
-      deleteAndForget(cluster, placed);
+      deleteAndAwaitPurge(cluster, placement);
       restartAll(cluster, others);
       cluster.run(SETTLE_MS);
       copiesOn(cluster, key, owners);

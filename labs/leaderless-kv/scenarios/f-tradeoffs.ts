@@ -21,11 +21,11 @@ const common = { nodes: 3, points: 3, seeds: MEASUREMENT };
 
 const mean = (values: readonly number[]) =>
   Math.round(values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length));
-const percentOf = <Item>(items: readonly Item[], holds: (item: Item) => boolean) =>
-  mean(items.map((item) => (holds(item) ? 100 : 0)));
+const percentOf = <Item>(items: readonly Item[], predicate: (item: Item) => boolean) =>
+  mean(items.map((item) => (predicate(item) ? 100 : 0)));
 const isOk = ({ answer }: Call) => answer?.ok === true;
-const tookMs = ({ answer, callAtMs }: Call) => (answer?.atMs ?? callAtMs) - callAtMs;
-const row = (name: string, unit: string, read: () => number): ChartSeries => ({
+const latencyMsOf = ({ answer, callAtMs }: Call) => (answer?.atMs ?? callAtMs) - callAtMs;
+const levelSeries = (name: string, unit: string, read: () => number): ChartSeries => ({
   name,
   unit,
   of: 'level',
@@ -39,16 +39,16 @@ const percentStale = (cluster: Cluster<LeaderlessContract>, gets: readonly Get[]
     (get) => workloadOf(cluster).historyOf(get.key).missedBy(get).length > 0,
   );
 
-function expectPrompt(
+function expectLatencyBelow(
   cluster: Cluster<LeaderlessContract>,
   call: Call,
   limitMs = Number.POSITIVE_INFINITY,
 ): void {
-  cluster.expect(tookMs(call) < limitMs, {
+  cluster.expect(latencyMsOf(call) < limitMs, {
     kind: 'liveness',
     ruleId: 'waits-too-long',
     rule: 'A call does not wait for more owners than its level needs (handout, The contract)',
-    evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and took ${Math.round(tookMs(call))} ms; it has to take less than ${limitMs} ms`,
+    evidence: `${describeCall(call)} began at ${formatSeconds(call.callAtMs)} and took ${Math.round(latencyMsOf(call))} ms; it has to take less than ${limitMs} ms`,
   });
 }
 
@@ -57,63 +57,67 @@ function measurePartition(cluster: Cluster<LeaderlessContract>): void {
   const workload = workloadOf(cluster);
   const { nodes, ids } = cluster;
   const roundMs = 250;
-  const promptMs = 100;
+  const latencyLimitMs = 100;
   const trials = SETTINGS.map((setting) => ({
     ...setting,
     key: newKeys(cluster, 1).join(),
     puts: [] as Call[],
     gets: [] as Get[],
   }));
-  const last = <Item>(calls: readonly Item[], rounds = 1) => calls.slice(-rounds * nodes.length);
+  const lastRounds = <Item>(calls: readonly Item[], rounds = 1) =>
+    calls.slice(-rounds * nodes.length);
   cluster.chart(
     roundMs,
     trials.flatMap(({ name, puts, gets }) => [
-      row(`${name} puts ok`, '%', () => percentOf(last(puts), isOk)),
-      row(`${name} gets ok`, '%', () => percentOf(last(gets), isOk)),
-      row(`${name} stale`, '%', () => percentStale(cluster, last(gets))),
+      levelSeries(`${name} puts ok`, '%', () => percentOf(lastRounds(puts), isOk)),
+      levelSeries(`${name} gets ok`, '%', () => percentOf(lastRounds(gets), isOk)),
+      levelSeries(`${name} stale`, '%', () => percentStale(cluster, lastRounds(gets))),
     ]),
   );
-  const phase = () => {
+  const runPhase = () => {
     for (let round = 0; round < ROUNDS; round++) {
       cluster.run(BOOT_MS);
       for (const { key, put, puts, gets } of trials)
         for (const node of nodes) {
-          const over = gets.findLast((get) => get.node === node && isOk(get));
-          puts.push(workload.beginPut(node, key, put, { over }));
+          const basedOn = gets.findLast((get) => get.node === node && isOk(get));
+          puts.push(workload.beginPut(node, key, put, { basedOn }));
         }
-      cluster.run(roundMs - BOOT_MS - promptMs);
+      cluster.run(roundMs - BOOT_MS - latencyLimitMs);
       for (const { key, get, gets } of trials)
         gets.push(...nodes.map((node) => workload.beginGet(node, key, get)));
-      cluster.run(promptMs);
+      cluster.run(latencyLimitMs);
     }
-    return trials.flatMap(({ puts, gets }) => [...last(puts, ROUNDS), ...last(gets, ROUNDS)]);
+    return trials.flatMap(({ puts, gets }) => [
+      ...lastRounds(puts, ROUNDS),
+      ...lastRounds(gets, ROUNDS),
+    ]);
   };
   const canSucceed = ({ node, level }: Call) => NEEDED[level] <= (node === ids.n3 ? 1 : 2);
 
   cluster.network({ tailChance: 0 });
   // A call that is still pending when the partition begins may fail.
-  const before = phase().filter((call) => call.answer !== undefined || canSucceed(call));
+  const before = runPhase().filter((call) => call.answer !== undefined || canSucceed(call));
   cluster.markChart(`${ids.n3} is cut off from ${ids.n1} and ${ids.n2}`);
   cluster.isolate(ids.n3);
-  const during = phase();
+  const during = runPhase();
   const summary = trials.map(({ name, puts, gets }) => {
-    const [written, read] = [last(puts, ROUNDS), last(gets, ROUNDS)];
+    const [written, read] = [lastRounds(puts, ROUNDS), lastRounds(gets, ROUNDS)];
     return `${name} in the partition: puts ${percentOf(written, isOk)} % ok, gets ${percentOf(read, isOk)} % ok, ${percentStale(cluster, read)} % stale`;
   });
   cluster.markChart('the network is whole again');
   cluster.heal();
-  workload.expectSuccess([...before, ...during.filter(canSucceed), ...phase()]);
+  workload.expectSuccess([...before, ...during.filter(canSucceed), ...runPhase()]);
   workload.awaitAll(during);
-  for (const call of during.filter(canSucceed)) expectPrompt(cluster, call, promptMs);
+  for (const call of during.filter(canSucceed)) expectLatencyBelow(cluster, call, latencyLimitMs);
   for (const line of summary) cluster.reportMetric(line);
 }
 
 const NEAR_MS = 15;
 const FAR_MS = 70;
 /** The round trip to the nearest owner that a level does not need. */
-const NEEDLESS_MS: Partial<Record<Level, number>> = { one: 2 * NEAR_MS, quorum: 2 * FAR_MS };
+const LATENCY_LIMITS_MS: Partial<Record<Level, number>> = { one: 2 * NEAR_MS, quorum: 2 * FAR_MS };
 
-function setDistance(
+function setLinkLatency(
   cluster: Cluster<LeaderlessContract>,
   id: NodeId,
   other: NodeId,
@@ -128,26 +132,28 @@ function setDistance(
  * In each round a client writes a new key, and as soon as that has succeeded, another reads it on
  * the near node.
  */
-function measureDistance(cluster: Cluster<LeaderlessContract>): void {
+function measureLatency(cluster: Cluster<LeaderlessContract>): void {
   const workload = workloadOf(cluster);
   const { n1, n2, n3 } = cluster.ids;
   const roundMs = 500;
   const puts: Call[] = [];
   const gets: Get[] = [];
-  const meanMs = (calls: readonly Call[], rounds: number) => mean(calls.slice(-rounds).map(tookMs));
-  setDistance(cluster, n1, n2, NEAR_MS);
-  for (const node of [n1, n2]) setDistance(cluster, node, n3, FAR_MS);
+  const meanMs = (calls: readonly Call[], rounds: number) =>
+    mean(calls.slice(-rounds).map(latencyMsOf));
+  setLinkLatency(cluster, n1, n2, NEAR_MS);
+  for (const node of [n1, n2]) setLinkLatency(cluster, node, n3, FAR_MS);
   cluster.chart(roundMs, [
-    row('a put takes', 'ms', () => meanMs(puts, 1)),
-    { ...row('a get takes', 'ms', () => meanMs(gets, 1)), scaledAs: 'a put takes' },
-    row('stale gets', '%', () => percentStale(cluster, gets.slice(-1))),
+    levelSeries('a put takes', 'ms', () => meanMs(puts, 1)),
+    { ...levelSeries('a get takes', 'ms', () => meanMs(gets, 1)), scaledAs: 'a put takes' },
+    levelSeries('stale gets', '%', () => percentStale(cluster, gets.slice(-1))),
   ]);
   for (const [i, setting] of SETTINGS.entries()) {
     if (i > 0) cluster.markChart(`from ${SETTINGS[i - 1]?.name} to ${setting.name}`);
     for (const key of newKeys(cluster, ROUNDS)) {
       cluster.run(BOOT_MS);
       const [put, get] = [workload.put(n1, key, setting.put), workload.get(n2, key, setting.get)];
-      for (const call of [put, get]) expectPrompt(cluster, call, NEEDLESS_MS[call.level]);
+      for (const call of [put, get])
+        expectLatencyBelow(cluster, call, LATENCY_LIMITS_MS[call.level]);
       puts.push(put);
       gets.push(get);
       cluster.run(roundMs - (cluster.nowMs % roundMs));
@@ -171,6 +177,6 @@ export const tradeoffs: readonly Scenario<LeaderlessContract>[] = [
     id: 'F2',
     title: 'without a partition, a call waits only for the nearest owners that it needs',
     lookAt: 'are all owners asked at once, and which answer ends the wait?',
-    run: measureDistance,
+    run: measureLatency,
   },
 ];

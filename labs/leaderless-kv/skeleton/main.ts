@@ -32,7 +32,7 @@ export default class Program {
     return keys.map((key) => ring.preferenceList(key));
   }
 
-  /** The grader asks for a stored row in which one of these texts occurs. */
+  /** The grader asks for a stored row in which one of these strings occurs. */
   rowWith = (texts: readonly string[]) =>
     this.#storage.lines().find((line) => texts.some((text) => line.includes(text)));
 }

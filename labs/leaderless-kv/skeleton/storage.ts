@@ -2,7 +2,7 @@
 import type { Disk } from 'faultlab/node';
 import type { Storage, Table } from './contract.ts';
 
-/** Without a row, the key is deleted. */
+/** A line of the log. A change without a row deletes the key. */
 type Change = readonly [table: string, key: string, row?: unknown];
 
 const FILE = 'tables';
@@ -43,7 +43,7 @@ export class LogStorage implements Storage {
     return this.#lastWrite;
   }
 
-  /** One for each row of each table. */
+  /** Returns one log line for each row of each table. */
   lines(): string[] {
     return [...this.#tables].flatMap(([name, rows]) =>
       [...rows].map(([key, row]) => lineOf([name, key, row])),

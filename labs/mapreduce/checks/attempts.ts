@@ -10,7 +10,7 @@ import type { MapReduceCluster, MapReduceContract } from './types.ts';
 export interface TaskAttempt extends Run {
   readonly worker: NodeId;
   readonly fromMs: number;
-  /** Absent while it runs, and for ever when its worker has crashed. */
+  /** The end time. It is unset while the attempt runs, and stays unset if its worker crashes. */
   toMs?: number;
   hasCrashed?: true;
 }
@@ -24,8 +24,12 @@ export const attemptsOf = (run: MapReduceCluster | InvariantContext): TaskAttemp
 export const hasEnded = ({ toMs }: TaskAttempt) => toMs !== undefined;
 
 /** The tasks of one phase of a job that have been run to the end, on whichever worker. */
-export function endedTasks(runs: readonly TaskAttempt[], job: string, phase: Phase): Set<number> {
-  const ended = runs.filter((run) => run.job === job && run.phase === phase && hasEnded(run));
+export function endedTasks(
+  attempts: readonly TaskAttempt[],
+  job: string,
+  phase: Phase,
+): Set<number> {
+  const ended = attempts.filter((run) => run.job === job && run.phase === phase && hasEnded(run));
   return new Set(ended.map(({ task }) => task));
 }
 
@@ -35,13 +39,13 @@ export function attemptRecorder(): Invariant<MapReduceContract> {
     name: 'runs',
     onEmit(worker, name, value, context) {
       if (name !== 'begins' && name !== 'ends') return;
-      const runs = attemptsOf(context);
+      const attempts = attemptsOf(context);
       const { job, phase, task } = value ?? {};
-      if (name === 'begins') runs.push({ job, phase, task, worker, fromMs: context.nowMs });
+      if (name === 'begins') attempts.push({ job, phase, task, worker, fromMs: context.nowMs });
       if (name !== 'ends') return;
       const isSameTask = (run: TaskAttempt) =>
         run.worker === worker && run.job === job && run.phase === phase && run.task === task;
-      const run = runs.find(
+      const run = attempts.find(
         (attempt) => isSameTask(attempt) && !hasEnded(attempt) && !attempt.hasCrashed,
       );
       if (run) run.toMs = context.nowMs;

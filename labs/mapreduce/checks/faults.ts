@@ -7,7 +7,7 @@ import { cutBetween, healAll } from '../../kit/faults.ts';
 import { without } from '../../kit/nodes.ts';
 import { COORDINATOR, FILES, type Phase } from '../contract.ts';
 import { attemptsOf, hasEnded } from './attempts.ts';
-import { jobClient, usualInputs } from './job-client.ts';
+import { defaultInputs, jobClient } from './job-client.ts';
 import type { MapReduceCluster } from './types.ts';
 
 export const workersOf = ({ nodes }: MapReduceCluster): NodeId[] =>
@@ -52,7 +52,7 @@ function targetOf(cluster: MapReduceCluster, { role }: WorkerFault): NodeId {
   return found ?? cluster.draw.pick(workersOf(cluster));
 }
 
-/** An action on the worker in that role, for `forMs`. `begin` returns how the fault ends. */
+/** Makes an action that faults the worker in `role` for `forMs`. `begin` returns the undo. */
 const onWorker =
   <Args extends WorkerFault = WorkerFault>(
     begin: (cluster: MapReduceCluster, worker: NodeId, args: Args) => () => void,
@@ -63,7 +63,7 @@ const onWorker =
 const SLOW_CPU_SPEED = 0.05;
 
 export const actions = {
-  order: (cluster) => void jobClient(cluster).submit({ words: usualInputs(8), reduces: 5 }),
+  order: (cluster) => void jobClient(cluster).submit({ words: defaultInputs(8), reduces: 5 }),
   crashWorker: onWorker((cluster, worker) => {
     cluster.crash(worker);
     return () => cluster.restart(worker);

@@ -15,7 +15,7 @@ import {
 } from './job-client.ts';
 import type { MapReduceContract } from './types.ts';
 
-/** A reduce task gets pairs from all map tasks, so all of them have ended. */
+/** A reduce task needs pairs from all map tasks, so it must not begin before all have ended. */
 function phaseOrder(): Invariant<MapReduceContract> {
   return {
     name: 'phases',
@@ -25,13 +25,13 @@ function phaseOrder(): Invariant<MapReduceContract> {
       const submission = submittedJobsOf(context).find(({ job }) => job.id === id);
       if (phase !== 'reduce' || submission === undefined) return;
       const ended = endedTasks(attemptsOf(context), id, 'map');
-      const open = [...submission.job.inputs.keys()].filter((map) => !ended.has(map));
-      if (open.length === 0) return;
+      const unfinished = [...submission.job.inputs.keys()].filter((map) => !ended.has(map));
+      if (unfinished.length === 0) return;
       context.fail({
         kind: 'safety',
         ruleId: 'phases',
         rule: 'A reduce task needs the output of every map task, so it begins after all of them (MapReduce, §3.1)',
-        evidence: `reduce ${task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${open.join(', ')} to the end`,
+        evidence: `reduce ${task} began on ${worker} at ${formatSeconds(context.nowMs)}; no worker had run map ${unfinished.join(', ')} to the end`,
         lookAt: 'is a map task done when it was given to a worker?',
       });
     },
@@ -42,14 +42,14 @@ function phaseOrder(): Invariant<MapReduceContract> {
  * The output of map tasks stays on the workers. The file service holds inputs and outputs of jobs.
  */
 function mapOutputStaysLocal(): Invariant<MapReduceContract> {
-  const hasReduced = new Set<NodeId>();
+  const reducers = new Set<NodeId>();
   return {
     name: 'own disks',
     onEmit(node, name, value, context) {
-      if (name === 'begins' && value.phase === 'reduce') hasReduced.add(node);
+      if (name === 'begins' && value.phase === 'reduce') reducers.add(node);
       if (name !== 'holds') return;
       const { name: file, text, by } = value;
-      if (!by.startsWith('w') || hasReduced.has(by)) return;
+      if (!by.startsWith('w') || reducers.has(by)) return;
       context.fail({
         kind: 'contract',
         ruleId: 'map-output',
@@ -76,19 +76,19 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
       if (submission === undefined) return;
       const differenceFor = ({ job, expected }: SubmittedJob) =>
         differenceOf(expected[job.outputs.indexOf(file)] ?? '', text);
-      const isTaken = submission.doneMs !== undefined;
+      const isCollected = submission.doneMs !== undefined;
       const difference = differenceFor(submission);
-      if (!isTaken && difference === undefined) return;
-      const old = isTaken
+      if (!isCollected && difference === undefined) return;
+      const finishedJob = isCollected
         ? submission
         : writers.slice(0, -1).find((earlier) => !differenceFor(earlier));
-      if (old !== undefined && part !== 'B') {
-        const now = isTaken ? '' : `, where ${submission.job.id} is to write now`;
+      if (finishedJob !== undefined && part !== 'B') {
+        const currentJobText = isCollected ? '' : `, where ${submission.job.id} is to write now`;
         context.fail({
           kind: 'safety',
           ruleId: 'late-output',
           rule: 'When a job is done its output files belong to the caller, and no file appears there later (contract, CoordinatorLike.run)',
-          evidence: `${old.job.id} was done at ${formatSeconds(old.doneMs ?? 0)}, and its outputs were taken away; at ${formatSeconds(context.nowMs)} ${by} created ${file} again${now}`,
+          evidence: `${finishedJob.job.id} was done at ${formatSeconds(finishedJob.doneMs ?? 0)}, and its outputs were taken away; at ${formatSeconds(context.nowMs)} ${by} created ${file} again${currentJobText}`,
           lookAt:
             'which node renames the draft of an attempt, and what may have changed since it decided to?',
           picture: lastCalls(context, {
@@ -97,7 +97,7 @@ function atomicOutputs(part: string): Invariant<MapReduceContract> {
           }),
         });
       }
-      if (old !== undefined || difference === undefined) return;
+      if (finishedJob !== undefined || difference === undefined) return;
       const { description, isPartial } = difference;
       context.fail({
         kind: 'safety',

@@ -35,7 +35,7 @@ export interface SubmittedJob {
 }
 
 /** Input sizes for `maps` map tasks of the usual length, 200 ms. */
-export const usualInputs = (maps: number): number[] => Array.from({ length: maps }, () => 50);
+export const defaultInputs = (maps: number): number[] => Array.from({ length: maps }, () => 50);
 
 /** The hint for an output file that exists but is wrong. */
 export const WRONG_OUTPUT_HINT =
@@ -47,14 +47,14 @@ export const submittedJobsOf = (run: MapReduceCluster | InvariantContext): Submi
 
 export class JobClient {
   readonly #cluster: MapReduceCluster;
-  readonly #all: SubmittedJob[];
+  readonly #submissions: SubmittedJob[];
 
   constructor(cluster: MapReduceCluster) {
     this.#cluster = cluster;
-    this.#all = submittedJobsOf(cluster);
-    // A caller that waited when the coordinator crashed calls again.
+    this.#submissions = submittedJobsOf(cluster);
+    // If the coordinator crashed during a job, call `run` again once it has rebooted.
     cluster.onBoot((node) => {
-      const last = this.#all.at(-1);
+      const last = this.#submissions.at(-1);
       if (node === COORDINATOR && last && last.doneMs === undefined)
         cluster.after(50, () => this.#call(last));
     });
@@ -62,13 +62,13 @@ export class JobClient {
 
   /** The job that was submitted last. */
   get last(): SubmittedJob | undefined {
-    return this.#all.at(-1);
+    return this.#submissions.at(-1);
   }
 
   submit({ app = 'count', words, reduces, vocabulary = 200 }: JobSpec): SubmittedJob {
     const cluster = this.#cluster;
     const { draw } = cluster;
-    const number = this.#all.length + 1;
+    const number = this.#submissions.length + 1;
     const job: Job = {
       id: randomName(cluster, `job${number}`),
       app,
@@ -85,7 +85,7 @@ export class JobClient {
       submittedMs: cluster.nowMs,
       workMs: { map: 4 * words.reduce((a, b) => a + b, 0), reduce: pairs.flat().length },
     };
-    this.#all.push(submission);
+    this.#submissions.push(submission);
     for (const [i, input] of job.inputs.entries())
       cluster.invoke(FILES, 'put', input, texts[i] ?? '');
     this.#call(submission);
@@ -138,52 +138,52 @@ export class JobClient {
     });
   }
 
-  #runsOf(job: Job, task: number): TaskAttempt[] {
+  #reduceAttemptsOf(job: Job, task: number): TaskAttempt[] {
     return attemptsOf(this.#cluster).filter(
       (run) => run.job === job.id && run.phase === 'reduce' && run.task === task,
     );
   }
 
-  #hintFor(job: Job, task: number, isThere: boolean): { lookAt?: string } {
-    if (this.#runsOf(job, task).length === 0) return {};
+  #hintFor(job: Job, task: number, fileExists: boolean): { lookAt?: string } {
+    if (this.#reduceAttemptsOf(job, task).length === 0) return {};
     return {
-      lookAt: isThere
+      lookAt: fileExists
         ? WRONG_OUTPUT_HINT
         : 'what did the file service reply to each write, and to the rename?',
     };
   }
 
-  /** Where the reduce task ran. */
+  /** Describes on which workers a reduce task ran, and when. */
   #describeAttempts(job: Job, task: number): string {
-    const runs = this.#runsOf(job, task);
-    if (runs.length === 0) return '; that task never ran';
-    return `; it ran on ${runs.map(({ worker, fromMs }) => `${worker} from ${formatSeconds(fromMs)}`).join(', ')}`;
+    const attempts = this.#reduceAttemptsOf(job, task);
+    if (attempts.length === 0) return '; that task never ran';
+    return `; it ran on ${attempts.map(({ worker, fromMs }) => `${worker} from ${formatSeconds(fromMs)}`).join(', ')}`;
   }
 
   /**
-   * The last job must be done within `withinMs` from now. `limit` describes that bound in the rule.
+   * The last job must be done within `withinMs` from now. `limitText` describes the bound.
    */
-  expectDone(withinMs: number, limit: string, lookAt?: string): SubmittedJob {
+  expectDone(withinMs: number, limitText: string, lookAt?: string): SubmittedJob {
     const submission = this.last as SubmittedJob;
     const isDone = () => submission.doneMs !== undefined;
     if (this.#cluster.runUntil(isDone, withinMs)) return submission;
     return this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'not-done',
-      rule: `A job is done ${limit} (handout, The contract)`,
+      rule: `A job is done ${limitText} (handout, The contract)`,
       evidence: `${submission.job.id}, ordered at ${formatSeconds(submission.submittedMs)}, was not done at ${formatSeconds(this.#cluster.nowMs)}: ${this.#describeProgress(submission)}`,
       picture: ganttChart(this.#cluster, submission.submittedMs),
       ...(lookAt === undefined ? {} : { lookAt }),
     });
   }
 
-  /** What is missing, and what the coordinator says of it. */
+  /** Describes how many tasks have finished, and which ones the coordinator reports as open. */
   #describeProgress({ job }: SubmittedJob): string {
     const cluster = this.#cluster;
-    const runs = attemptsOf(cluster);
+    const attempts = attemptsOf(cluster);
     const counts = (['map', 'reduce'] as const).map((phase) => {
       const all = phase === 'map' ? job.inputs : job.outputs;
-      return `${endedTasks(runs, job.id, phase).size} of ${all.length} ${phase} tasks have run to the end`;
+      return `${endedTasks(attempts, job.id, phase).size} of ${all.length} ${phase} tasks have run to the end`;
     });
     const state = cluster.inspect(COORDINATOR);
     const stateText =
@@ -202,31 +202,32 @@ export interface Difference {
   readonly isPartial: boolean;
 }
 
-/** Undefined when the output is right. The order of its lines is free. */
+/** Compares an output with the expected one, in any line order. Returns undefined if equal. */
 export function differenceOf(expected: string, text: string | undefined): Difference | undefined {
   if (text === undefined) return { description: 'is not there', isPartial: false };
   const linesOf = (all: string) => all.split('\n').filter((line) => line !== '');
-  const [right, found] = [linesOf(expected), linesOf(text)];
+  const [expectedLines, actualLines] = [linesOf(expected), linesOf(text)];
   const left = new Map<string, number>();
-  for (const line of right) left.set(line, (left.get(line) ?? 0) + 1);
-  const extra = found.filter((line) => {
+  for (const line of expectedLines) left.set(line, (left.get(line) ?? 0) + 1);
+  const extra = actualLines.filter((line) => {
     const count = left.get(line) ?? 0;
     left.set(line, count - 1);
     return count <= 0;
   });
-  const [missing] = right.filter((line) => (left.get(line) ?? 0) > 0);
+  const [missing] = expectedLines.filter((line) => (left.get(line) ?? 0) > 0);
   if (missing === undefined && extra.length === 0) return undefined;
-  const count = `has ${found.length} lines instead of ${right.length}`;
+  const count = `has ${actualLines.length} lines instead of ${expectedLines.length}`;
   if (missing === undefined)
     return { description: `${count}: "${extra[0]}" is one too many`, isPartial: false };
   // The last line may have been cut off.
-  const isPartial = found.length <= right.length && extra.every((line) => text.endsWith(line));
+  const isPartial =
+    actualLines.length <= expectedLines.length && extra.every((line) => text.endsWith(line));
   if (isPartial) return { description: `${count}`, isPartial };
   const [key = ''] = missing.split(' ');
   const instead = extra.find((line) => line.startsWith(`${key} `));
   const lacks = instead ? `has "${instead}" instead of "${missing}"` : `lacks "${missing}"`;
   return {
-    description: found.length === right.length ? lacks : `${count}, and ${lacks}`,
+    description: actualLines.length === expectedLines.length ? lacks : `${count}, and ${lacks}`,
     isPartial,
   };
 }
@@ -238,7 +239,7 @@ export function jobClient(cluster: MapReduceCluster): JobClient {
 
 /** How long a job may take once the last fault is over. */
 export const RECOVERY_MS = 15_000;
-export const AFTER_RECOVERY = 'within 15 s once nothing fails any more';
+export const RECOVERY_LIMIT_TEXT = 'within 15 s once nothing fails any more';
 
 /**
  * How long a job may take when nothing fails: 1.5 times what its work takes on these workers, and a
@@ -249,4 +250,5 @@ export const faultFreeLimitMs = (
   workers: number,
 ): number => 1000 + 1.5 * Math.ceil((map + reduce) / workers);
 
-export const FAULT_FREE = 'on a calm cluster, within 1.5 times what its work takes, and 1 s';
+export const FAULT_FREE_LIMIT_TEXT =
+  'on a calm cluster, within 1.5 times what its work takes, and 1 s';

@@ -1,7 +1,7 @@
 /** Seed counts for `lab test` and for grading. */
 
 /** A scripted scenario: seeds vary only names and timing. */
-export const DIRECTED = { test: 3, grade: 20 };
+export const SCRIPTED = { test: 3, grade: 20 };
 /** A scenario with a random plan. */
 export const RANDOM = { test: 8, grade: 60 };
 /** A scenario of part A, which injects no faults. */

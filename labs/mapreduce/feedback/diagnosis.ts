@@ -13,7 +13,7 @@ const shapeOf = (value: unknown) =>
     ? Object.keys(value).join()
     : typeof value;
 
-const fileOf = ({ args }: Exchange) =>
+const fileArgsOf = ({ args }: Exchange) =>
   args as { name?: string; from?: string; at?: number; text?: string };
 
 export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
@@ -21,7 +21,7 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
     const recent = exchangesOf(trace, () => true).filter(
       between(finding.atMs - RECENT_MS, finding.atMs - 100),
     );
-    const kinds = new Map(
+    const lastOfEachKind = new Map(
       recent.map((exchange) => [
         `${exchange.method} ${shapeOf(exchange.args)} ${shapeOf(exchange.reply?.body)}`,
         exchange,
@@ -29,16 +29,16 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
     );
     return {
       title: `One request of each kind in the last ${RECENT_MS / 1000} s`,
-      moments: [...kinds.values()].slice(0, 8).map((exchange) => exchangeEntry(exchange)),
+      moments: [...lastOfEachKind.values()].slice(0, 8).map((exchange) => exchangeEntry(exchange)),
     };
   }
   if (finding.ruleId !== 'output' && finding.ruleId !== 'half-output') return undefined;
-  const done = exchangesOf(trace, (method) => method === 'write' || method === 'rename').filter(
+  const answered = exchangesOf(trace, (method) => method === 'write' || method === 'rename').filter(
     ({ reply }) => reply,
   );
-  const last = done.at(-1);
+  const last = answered.at(-1);
   if (last?.method !== 'rename') return undefined;
-  const writes = done.filter((exchange) => fileOf(exchange).name === fileOf(last).from);
+  const writes = answered.filter((exchange) => fileArgsOf(exchange).name === fileArgsOf(last).from);
   if (new Set(writes.map(({ from }) => from)).size < 2) return undefined;
   return {
     title: 'The last rename, and the writes to its file',
@@ -48,7 +48,7 @@ export function diagnose({ finding, trace }: FailedRun): Diagnosis | undefined {
         .map((exchange) =>
           exchangeEntry(
             exchange,
-            `write ${fileOf(exchange).text?.length} characters at ${fileOf(exchange).at}`,
+            `write ${fileArgsOf(exchange).text?.length} characters at ${fileArgsOf(exchange).at}`,
           ),
         ),
       exchangeEntry(last),

@@ -3,15 +3,15 @@ import type { Cluster } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf } from '../checks/attempts.ts';
 
-/** What fits beside the name of a worker in the panel of a page. */
+/** The width of the bars. With a worker's name, a line fits into a panel of the HTML page. */
 const COLUMNS = 52;
 
 /**
- * A line for each worker. `m3───` is a run of map task 3 and `r0` one of reduce task 0. A run that
+ * Draws a line per worker. `m3───` is a run of map task 3 and `r0` one of reduce task 0. A run that
  * ends with `✗` was ended by a crash, and one with `…` has not ended.
  */
 export function ganttChart(cluster: Cluster, fromMs: number): string[] {
-  const runs = attemptsOf(cluster).filter(({ toMs = cluster.nowMs }) => toMs >= fromMs);
+  const attempts = attemptsOf(cluster).filter(({ toMs = cluster.nowMs }) => toMs >= fromMs);
   const untilMs = Math.max(cluster.nowMs, fromMs + 1);
   const columnOf = (ms: number) =>
     Math.max(0, Math.floor(((ms - fromMs) / (untilMs - fromMs)) * (COLUMNS - 1)));
@@ -19,7 +19,7 @@ export function ganttChart(cluster: Cluster, fromMs: number): string[] {
     .filter((node) => node.startsWith('w'))
     .map((worker) => {
       const cells: string[] = Array.from({ length: COLUMNS }, () => ' ');
-      for (const { phase, task, fromMs, toMs, hasCrashed, ...run } of runs) {
+      for (const { phase, task, fromMs, toMs, hasCrashed, ...run } of attempts) {
         if (run.worker !== worker) continue;
         const [from, to] = [columnOf(fromMs), columnOf(toMs ?? cluster.nowMs)];
         const end = toMs !== undefined ? '' : hasCrashed ? '✗' : '…';

@@ -20,48 +20,48 @@ import {
 import { formatTask } from '../checks/attempts.ts';
 import { COORDINATOR, type Job, type Outputs, type Run } from '../contract.ts';
 
-const reported = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
+const taskEventsOf = (run: RunRecord, name: 'begins' | 'ends', node?: string) =>
   run
     .all('emit', node)
     .filter(({ facts }) => facts.emitted?.name === name)
     .map((event) => ({ event, ...(event.facts.emitted?.value as Run) }));
 
-const isRun = ({ kind, facts }: RunEvent) => kind === 'call' && facts.called?.method === 'run';
+const isRunCall = ({ kind, facts }: RunEvent) => kind === 'call' && facts.called?.method === 'run';
 
 /** The jobs of a run, in their order. */
 const jobsOf = (run: RunRecord) =>
-  run.events.filter(isRun).map(({ facts }) => facts.called?.args[0] as Job);
+  run.events.filter(isRunCall).map(({ facts }) => facts.called?.args[0] as Job);
 
-const isSame = (a: Run, b: Run) => a.job === b.job && a.phase === b.phase && a.task === b.task;
+const isSameTask = (a: Run, b: Run) => a.job === b.job && a.phase === b.phase && a.task === b.task;
 
-/** `map tasks 1 and 5`. */
+/** Formats task numbers, as in `map tasks 1 and 5`. */
 function formatMapTasks(numbers: readonly number[]): string {
   const sorted = [...new Set(numbers)].sort((a, b) => a - b).map(String);
   return `${sorted.length === 1 ? 'map task' : 'map tasks'} ${formatList(sorted)}`;
 }
 
-/** Which finished work a lost disk takes with it. */
+/** Asks which finished map tasks had to run again after a disk was lost. */
 const rerunQuestion = question('again', (run) => {
   const [crash] = run.all('crash');
   if (crash === undefined) return undefined;
   const isMap = ({ phase }: Run) => phase === 'map';
-  const before = reported(run, 'ends').filter(
+  const before = taskEventsOf(run, 'ends').filter(
     (other) => isMap(other) && other.event.number < crash.number,
   );
-  const after = reported(run, 'begins').filter(
+  const after = taskEventsOf(run, 'begins').filter(
     (other) => isMap(other) && other.event.number > crash.number,
   );
-  const twice = after.filter((other) => before.some((done) => isSame(done, other)));
-  if (twice.length === 0) return undefined;
+  const rerun = after.filter((other) => before.some((done) => isSameTask(done, other)));
+  if (rerun.length === 0) return undefined;
   const numbers = (list: readonly Run[]) => list.map(({ task }) => task);
   const onLostDisk = before.filter(({ event }) => event.node === crash.node);
   const onOtherDisks = before.filter(({ event }) => event.node !== crash.node);
   return {
     text: `${crash.node} crashes at ${seconds(crash.atMs)}, and its disk is lost. By then ${before.length} map tasks had been run to the end. Which of them were run again?`,
-    fact: `${twice.map(({ event, task }) => `map ${task} began again on ${event.node} at ${seconds(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
-    about: [crash, ...twice.map(({ event }) => event)],
+    fact: `${rerun.map(({ event, task }) => `map ${task} began again on ${event.node} at ${seconds(event.atMs)}`).join('; ')}. Their pairs were on the disk of ${crash.node}, and reduce tasks still needed them.`,
+    about: [crash, ...rerun.map(({ event }) => event)],
     answer: {
-      choice: formatMapTasks(numbers(twice)),
+      choice: formatMapTasks(numbers(rerun)),
       wrong: [
         'none of them: what was finished stays finished',
         `all of them: ${formatMapTasks(numbers(before))}`,
@@ -72,25 +72,27 @@ const rerunQuestion = question('again', (run) => {
   };
 });
 
-/** What had become of the task of a worker that was asleep. */
+/** Asks what happened to a worker's task while that worker was paused. */
 const pausedWorkerQuestion = question('asleep', (run) => {
   const [resume] = run.all('resume');
   const [pause] = run.all('pause');
   if (resume?.node === undefined || pause === undefined) return undefined;
-  const own = reported(run, 'begins', resume.node).findLast(
+  const pausedTask = taskEventsOf(run, 'begins', resume.node).findLast(
     ({ event }) => event.number < pause.number,
   );
-  const others = reported(run, 'ends').filter(
+  const others = taskEventsOf(run, 'ends').filter(
     ({ event }) => event.number > pause.number && event.number < resume.number,
   );
-  const done = own && others.find((other) => isSame(other, own));
-  if (own === undefined || done === undefined) return undefined;
+  const done = pausedTask && others.find((other) => isSameTask(other, pausedTask));
+  if (pausedTask === undefined || done === undefined) return undefined;
   const format = ({ event }: typeof done) =>
     `${event.node} had run it to the end at ${seconds(event.atMs)}`;
-  const wrong = others.filter((other) => !isSame(other, own) && other.phase === 'reduce');
+  const wrong = others.filter(
+    (other) => !isSameTask(other, pausedTask) && other.phase === 'reduce',
+  );
   return {
-    text: `${resume.node} falls asleep at ${seconds(pause.atMs)}, when it is at ${formatTask(own)}, and wakes up at ${seconds(resume.atMs)}. What had become of that task meanwhile?`,
-    fact: `${done.event.node} had run ${formatTask(own)} to the end at ${seconds(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
+    text: `${resume.node} falls asleep at ${seconds(pause.atMs)}, when it is at ${formatTask(pausedTask)}, and wakes up at ${seconds(resume.atMs)}. What had become of that task meanwhile?`,
+    fact: `${done.event.node} had run ${formatTask(pausedTask)} to the end at ${seconds(done.event.atMs)}. The output was made from that attempt; what ${resume.node} had made came too late.`,
     about: [pause, resume],
     answer: {
       choice: format(done),
@@ -110,7 +112,7 @@ const isOutput = ({ facts: { emitted } }: RunEvent, run: RunRecord) =>
 
 /** The time from the submission of a job until it is done. */
 function jobTimes(run: RunRecord): Measurement[] {
-  return run.events.filter(isRun).flatMap((call) => {
+  return run.events.filter(isRunCall).flatMap((call) => {
     const done = run.all('return').find(({ facts }) => facts.call === call.facts.call);
     return done ? [{ value: done.atMs - call.atMs, about: [call, done] }] : [];
   });

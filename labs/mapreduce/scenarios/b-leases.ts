@@ -12,8 +12,13 @@ import {
   workersOf,
   workerWithMapOutput,
 } from '../checks/faults.ts';
-import { AFTER_RECOVERY, jobClient, RECOVERY_MS, usualInputs } from '../checks/job-client.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import {
+  defaultInputs,
+  jobClient,
+  RECOVERY_LIMIT_TEXT,
+  RECOVERY_MS,
+} from '../checks/job-client.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 
 /**
@@ -30,20 +35,20 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'the tasks of a worker that crashes are done by others',
     points: 5,
     nodes: { m: 1, f: 1, w: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how is it noticed that a worker is gone, and which tasks does it leave?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      jobs.submit({ words: usualInputs(8), reduces: 3 });
+      jobs.submit({ words: defaultInputs(8), reduces: 3 });
       cluster.run(cluster.draw.int(30, 380));
       cluster.crash(workerRunning(cluster, 'map') ?? cluster.ids.w1);
-      // The first worker stays away, and its disk with it. The second comes back.
+      // The first crashed worker stays down, so its map output is lost. The second one restarts.
       cluster.runUntil(() => workerRunning(cluster, 'reduce') !== undefined, RECOVERY_MS);
       cluster.run(cluster.draw.int(0, 60));
       const second = workerRunning(cluster, 'reduce') ?? cluster.ids.w2;
       cluster.crash(second);
       cluster.after(cluster.draw.int(20, 1500), () => cluster.restart(second));
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -59,10 +64,10 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       setSweepCrashMode(cluster, workersOf(cluster));
       const jobs = jobClient(cluster);
       jobs.submit({ words: [60, 60], reduces: 1, vocabulary: 60 });
-      // A worker that crashes early is back soon. One that crashes late stays away.
+      // A worker that crashes early restarts soon. One that crashes late stays down.
       cluster.run(400);
       restartAll(cluster, workersOf(cluster));
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -70,20 +75,20 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'map tasks whose output was lost with a disk are run again',
     points: 6,
     nodes: { m: 1, f: 1, w: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'a map task is done, and its output cannot be fetched: which node notices, and which must know?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const { job } = jobs.submit({ words: usualInputs(8), reduces: 7 });
+      const { job } = jobs.submit({ words: defaultInputs(8), reduces: 7 });
       cluster.runUntil(() => endedTasks(attemptsOf(cluster), job.id, 'map').size === 8, 5000);
-      // Before the first reduce task has fetched anything, or before the next ones do.
+      // The disk is wiped before the first reduce task has fetched anything, or a little later.
       if (cluster.draw.chance(0.5)) cluster.run(cluster.draw.int(5, 100));
       const worker = workerWithMapOutput(cluster) ?? cluster.ids.w1;
       cluster.wipe(worker);
       if (cluster.seed % 2 === 0)
         cluster.after(cluster.draw.int(10, 500), () => cluster.restart(worker));
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -91,7 +96,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'after a power cut no worker serves an incomplete map output',
     points: 4,
     nodes: { m: 1, f: 1, w: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'what must be true of the disk when a worker reports a map task? (Disk, in faultlab/node)',
     run(cluster) {
@@ -101,7 +106,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
         cluster.onCrash(worker, 'torn');
         cluster.disk(worker, { writeMs: 1, fsyncMs: 15 });
       }
-      const { job } = jobs.submit({ words: usualInputs(8), reduces: 3 });
+      const { job } = jobs.submit({ words: defaultInputs(8), reduces: 3 });
       // Crash the workers whenever the output of a map task is on its way to the disk.
       for (let maps = 2; maps <= 8; maps += 2) {
         const hasMaps = () => endedTasks(attemptsOf(cluster), job.id, 'map').size >= maps;
@@ -111,7 +116,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
         cluster.run(10);
         restartAll(cluster, workers);
       }
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -119,26 +124,26 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
     title: 'a lost reply costs a message, and not the job',
     points: 4,
     nodes: { m: 1, f: 1, w: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'a rename is repeated, and the reply is no-file: what has happened? (contract, FileRpcs)',
     run(cluster) {
       const jobs = jobClient(cluster);
       // The first two renames to each output lose their request, or their reply.
-      const way = cluster.seed % 2 === 0 ? 'request' : 'reply';
-      const lost = new Map<string, number>();
+      const droppedKind = cluster.seed % 2 === 0 ? 'request' : 'reply';
+      const dropCounts = new Map<string, number>();
       cluster.filter(({ kind, method, args }) => {
         if (method !== 'rename')
           return kind === 'reply' && cluster.draw.chance(0.3) ? 'drop' : undefined;
         const { to } = args;
-        const times = lost.get(to) ?? 0;
-        if (kind !== way || times === 2) return undefined;
-        lost.set(to, times + 1);
+        const times = dropCounts.get(to) ?? 0;
+        if (kind !== droppedKind || times === 2) return undefined;
+        dropCounts.set(to, times + 1);
         return 'drop';
       });
       cluster.note('three in ten replies are lost');
-      jobs.submit({ words: usualInputs(6), reduces: 4 });
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.submit({ words: defaultInputs(6), reduces: 4 });
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -152,7 +157,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       const jobs = jobClient(cluster);
       for (let i = 0; i < JOBS; i++) {
         jobs.submit({ words: WORDS, reduces: 1 });
-        jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+        jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
       }
       for (const worker of workersOf(cluster)) {
         const bytes = cluster.diskBytes(worker);
@@ -177,7 +182,7 @@ export const leases: readonly Scenario<MapReduceContract>[] = [
       cluster.run(500);
       endAllFaults(cluster);
       if (jobClient(cluster).last === undefined) return;
-      jobClient(cluster).expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobClient(cluster).expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
 ];

@@ -5,15 +5,15 @@ import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, endedTasks, hasEnded, type TaskAttempt } from '../checks/attempts.ts';
 import { actions, randomPlan, workersOf } from '../checks/faults.ts';
 import {
-  AFTER_RECOVERY,
-  FAULT_FREE,
+  defaultInputs,
+  FAULT_FREE_LIMIT_TEXT,
   faultFreeLimitMs,
   jobClient,
+  RECOVERY_LIMIT_TEXT,
   RECOVERY_MS,
   type SubmittedJob,
-  usualInputs,
 } from '../checks/job-client.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { expectTwoJobsDone, runNextJob } from '../checks/steps.ts';
 import type { MapReduceCluster, MapReduceContract, MapReduceMessage } from '../checks/types.ts';
 import { COORDINATOR } from '../contract.ts';
@@ -23,7 +23,7 @@ const LATE_MS = 5000;
 const SLOWDOWN = 40;
 const SLOW_JOB_MS = 3000;
 /** How many extra attempts a job may take without faults. */
-const SPARE_ATTEMPTS = 3;
+const EXTRA_ATTEMPTS_MAX = 3;
 
 /**
  * The points in a reduce task at which a pause does the most harm. Each returns the worker to
@@ -33,25 +33,25 @@ const PAUSE_POINTS: readonly ((
   message: MapReduceMessage,
   hasWritten: ReadonlySet<NodeId>,
 ) => NodeId | undefined)[] = [
-  // Half of the output is written …
+  // The worker has written only part of its output.
   ({ kind, method, from }) => (kind === 'request' && method === 'write' ? from : undefined),
-  // … or all of it, and nobody knows …
+  // The worker's write is done, but it has not reported to the coordinator.
   ({ kind, method, to }, hasWritten) =>
     kind === 'reply' && method === 'write' && hasWritten.has(to) ? to : undefined,
-  // … or the coordinator has just been told …
+  // The worker has just sent its report to the coordinator.
   ({ from, to }, hasWritten) => (to === COORDINATOR && hasWritten.has(from) ? from : undefined),
-  // … or it has answered.
+  // The coordinator has just replied to that report.
   ({ from, to }, hasWritten) => (from === COORDINATOR && hasWritten.has(to) ? to : undefined),
 ];
 
 /** There is one more point: the function has ended, and none of its output has left the worker. */
-const PAUSES = PAUSE_POINTS.length + 1;
+const PAUSE_POINT_COUNT = PAUSE_POINTS.length + 1;
 
 /**
- * Pauses a worker at the point that the seed selects. The result names it, once that has happened.
+ * Pauses a worker at the point that the seed selects. Returns a getter for that worker.
  */
 function pauseAtPoint(cluster: MapReduceCluster): () => NodeId | undefined {
-  const workerToPause = PAUSE_POINTS[cluster.seed % PAUSES];
+  const workerToPause = PAUSE_POINTS[cluster.seed % PAUSE_POINT_COUNT];
   const hasWritten = new Set<NodeId>();
   let paused: NodeId | undefined;
   const pause = (worker: NodeId | undefined) => {
@@ -92,20 +92,20 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'a paused worker whose task was done by others changes nothing when it continues',
     points: 7,
     nodes: { m: 1, f: 1, w: 3 },
-    seeds: { test: 2 * PAUSES, grade: 6 * PAUSES },
+    seeds: { test: 2 * PAUSE_POINT_COUNT, grade: 6 * PAUSE_POINT_COUNT },
     lookAt:
       'the worker may be paused between any two lines of your code: which of the lines after it can do harm?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const paused = pauseAtPoint(cluster);
-      jobs.submit({ words: usualInputs(6), reduces: 4 });
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.submit({ words: defaultInputs(6), reduces: 4 });
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
       const resumeAll = () => {
         for (const worker of workersOf(cluster)) cluster.resume(worker);
       };
       cluster.note(`the outputs are taken away${paused() ? `; ${paused()} is still paused` : ''}`);
-      // Before the next job begins, or when it is under way.
-      if (Math.floor((cluster.seed - 1) / PAUSES) % 2 === 0) {
+      // Depending on the seed, the worker resumes before the next job begins or during it.
+      if (Math.floor((cluster.seed - 1) / PAUSE_POINT_COUNT) % 2 === 0) {
         resumeAll();
         cluster.run(1500);
       }
@@ -117,13 +117,13 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: `a worker that is ${SLOWDOWN} times slower does not delay the job`,
     points: 6,
     nodes: { m: 1, f: 1, w: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what could the workers do that have no task? (MapReduce, §3.6)',
     run(cluster) {
       const jobs = jobClient(cluster);
       cluster.cpu(cluster.draw.pick(workersOf(cluster)), { speed: 1 / SLOWDOWN });
       cluster.run(200);
-      const { submittedMs } = jobs.submit({ words: usualInputs(12), reduces: 4 });
+      const { submittedMs } = jobs.submit({ words: defaultInputs(12), reduces: 4 });
       const limit = `within ${SLOW_JOB_MS / 1000} s when one of four workers is ${SLOWDOWN} times slower`;
       const { doneMs = 0 } = jobs.expectDone(SLOW_JOB_MS, limit);
       cluster.reportMetric(`done after ${formatSeconds(doneMs - submittedMs)}`);
@@ -135,13 +135,13 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'a task that takes much longer than the others is completed',
     points: 5,
     nodes: { m: 1, f: 1, w: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does the coordinator tell a worker that is busy from one that is gone?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      // 8 s: longer than the coordinator should wait for a silent worker.
-      const { workMs } = jobs.submit({ words: [2000, ...usualInputs(4)], reduces: 2 });
-      jobs.expectDone(faultFreeLimitMs(workMs, 1), FAULT_FREE);
+      // The first map takes 8 s, longer than the coordinator should wait for a silent worker.
+      const { workMs } = jobs.submit({ words: [2000, ...defaultInputs(4)], reduces: 2 });
+      jobs.expectDone(faultFreeLimitMs(workMs, 1), FAULT_FREE_LIMIT_TEXT);
     },
   },
   {
@@ -149,15 +149,15 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'on a calm cluster hardly any task runs twice',
     points: 5,
     nodes: { m: 1, f: 1, w: 4 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which tasks are worth a second worker, and when?',
     run(cluster) {
       const jobs = jobClient(cluster);
       const words = Array.from({ length: 24 }, () => cluster.draw.int(35, 65));
       words[cluster.draw.int(0, 23)] = 150;
-      const order = jobs.submit({ words, reduces: 8 });
-      jobs.expectDone(faultFreeLimitMs(order.workMs, 3), FAULT_FREE);
-      expectFewAttempts(cluster, order);
+      const submission = jobs.submit({ words, reduces: 8 });
+      jobs.expectDone(faultFreeLimitMs(submission.workMs, 3), FAULT_FREE_LIMIT_TEXT);
+      expectFewAttempts(cluster, submission);
     },
   },
   {
@@ -165,7 +165,7 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
     title: 'late messages change nothing about a task or a job that is done',
     points: 4,
     nodes: { m: 1, f: 1, w: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'a message arrives after five seconds: which job, task and attempt is it about?',
     run(cluster) {
       const jobs = jobClient(cluster);
@@ -184,11 +184,11 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
       });
       cluster.note('some of what workers tell the coordinator takes up to 5 s');
       for (let round = 0; round < 2; round++) {
-        jobs.submit({ words: usualInputs(12), reduces: 2 });
-        jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+        jobs.submit({ words: defaultInputs(12), reduces: 2 });
+        jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
         cluster.run(cluster.draw.pick([100, LATE_MS]));
       }
-      cluster.run(LATE_MS); // the invariant `outputs` watches
+      cluster.run(LATE_MS); // Give late outputs time to appear; `atomicOutputs` catches them.
     },
   },
   {
@@ -208,15 +208,17 @@ export const zombies: readonly Scenario<MapReduceContract>[] = [
 ];
 
 function expectFewAttempts(cluster: MapReduceCluster, { job, submittedMs }: SubmittedJob): void {
-  const runs = attemptsOf(cluster).filter((run) => run.job === job.id);
+  const attempts = attemptsOf(cluster).filter((run) => run.job === job.id);
   const tasks = job.inputs.length + job.outputs.length;
-  const twice =
-    runs.length - endedTasks(runs, job.id, 'map').size - endedTasks(runs, job.id, 'reduce').size;
-  cluster.expect(twice <= SPARE_ATTEMPTS, {
+  const extraAttempts =
+    attempts.length -
+    endedTasks(attempts, job.id, 'map').size -
+    endedTasks(attempts, job.id, 'reduce').size;
+  cluster.expect(extraAttempts <= EXTRA_ATTEMPTS_MAX, {
     kind: 'contract',
     ruleId: 'needless-runs',
-    rule: `On a calm cluster a job of ${tasks} tasks costs at most ${tasks + SPARE_ATTEMPTS} runs (handout, The contract)`,
-    evidence: `no worker failed, and the ${tasks} tasks of ${job.id} were run ${runs.length} times`,
+    rule: `On a calm cluster a job of ${tasks} tasks costs at most ${tasks + EXTRA_ATTEMPTS_MAX} runs (handout, The contract)`,
+    evidence: `no worker failed, and the ${tasks} tasks of ${job.id} were run ${attempts.length} times`,
     picture: ganttChart(cluster, submittedMs),
   });
 }

@@ -4,8 +4,13 @@ import { planned, type Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { attemptsOf, formatTask, hasEnded } from '../checks/attempts.ts';
 import { actions, randomPlan, setSweepCrashMode, workersOf } from '../checks/faults.ts';
-import { AFTER_RECOVERY, jobClient, RECOVERY_MS, usualInputs } from '../checks/job-client.ts';
-import { DIRECTED, RANDOM } from '../checks/seeds.ts';
+import {
+  defaultInputs,
+  jobClient,
+  RECOVERY_LIMIT_TEXT,
+  RECOVERY_MS,
+} from '../checks/job-client.ts';
+import { RANDOM, SCRIPTED } from '../checks/seeds.ts';
 import { expectTwoJobsDone } from '../checks/steps.ts';
 import type { MapReduceContract } from '../checks/types.ts';
 import { COORDINATOR } from '../contract.ts';
@@ -20,11 +25,11 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     title: 'after a crash of the coordinator the job continues, and no finished task runs again',
     points: 7,
     nodes: { m: 1, f: 1, w: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what must the coordinator remember, and since when is it on its disk?',
     run(cluster) {
       const jobs = jobClient(cluster);
-      const { job, submittedMs } = jobs.submit({ words: usualInputs(15), reduces: 5 });
+      const { job, submittedMs } = jobs.submit({ words: defaultInputs(15), reduces: 5 });
       cluster.run(cluster.draw.int(800, 1500));
       const crashedMs = cluster.nowMs;
       const finished = attemptsOf(cluster).filter(
@@ -33,7 +38,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       cluster.crash(COORDINATOR);
       cluster.run(cluster.draw.int(50, 1000));
       cluster.restart(COORDINATOR);
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
       const repeated = attemptsOf(cluster).find(
         (run) =>
           run.job === job.id &&
@@ -62,12 +67,12 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
     run(cluster) {
       setSweepCrashMode(cluster, [COORDINATOR]);
       const jobs = jobClient(cluster);
-      const order = jobs.submit({ words: [30, 30], reduces: 2, vocabulary: 60 });
+      const submission = jobs.submit({ words: [30, 30], reduces: 2, vocabulary: 60 });
       const hasCrashed = () => !cluster.isUp(COORDINATOR);
-      cluster.runUntil(() => hasCrashed() || order.doneMs !== undefined, RECOVERY_MS);
+      cluster.runUntil(() => hasCrashed() || submission.doneMs !== undefined, RECOVERY_MS);
       if (hasCrashed()) cluster.run(100);
       cluster.restart(COORDINATOR);
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
     },
   },
   {
@@ -88,7 +93,7 @@ export const restarts: readonly Scenario<MapReduceContract>[] = [
       cluster.pause(slow);
       cluster.run(cluster.draw.int(20, 400));
       cluster.resume(slow);
-      jobs.expectDone(RECOVERY_MS, AFTER_RECOVERY);
+      jobs.expectDone(RECOVERY_MS, RECOVERY_LIMIT_TEXT);
       cluster.run(1000);
     },
   },

@@ -26,7 +26,7 @@ class AcknowledgementTracker {
   /** The latest epoch in which each replica received an append or snapshot. */
   readonly #highestEpochs = new Map<NodeId, Epoch>();
   /** The highest index that was delivered to each replica. */
-  readonly #reached = new Map<NodeId, LogIndex>();
+  readonly #highestDelivered = new Map<NodeId, LogIndex>();
   /** The last event on each replica that could explain a loss. */
   readonly #lastHazard = new Map<NodeId, { readonly what: string; readonly atMs: number }>();
 
@@ -50,11 +50,12 @@ class AcknowledgementTracker {
     const { entries = [], snapshot } = body as Partial<AppendArgs & InstallArgs>;
     const [first, last] = [entries[0], snapshot ?? entries.at(-1)];
     if (last === undefined) return;
-    const reached = this.#reached.get(to) ?? 0;
-    this.#reached.set(to, Math.max(reached, last.index));
+    const reached = this.#highestDelivered.get(to) ?? 0;
+    this.#highestDelivered.set(to, Math.max(reached, last.index));
     if (last.index > reached) return;
-    const which = !first || first === last ? `${last.index}` : `${first.index} to ${last.index}`;
-    const what = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${which} had come late, or again`;
+    const indexRange =
+      !first || first === last ? `${last.index}` : `${first.index} to ${last.index}`;
+    const what = `${method === 'install' ? 'a snapshot' : 'an append'} of index ${indexRange} had come late, or again`;
     this.#lastHazard.set(to, { what, atMs });
   }
 
@@ -80,18 +81,18 @@ class AcknowledgementTracker {
       // Another primary may have replaced the end of this log.
       if (!outcome.ok || !outcome.value || (this.#highestEpochs.get(node) ?? 0) > ack.epoch) return;
       const values = outcome.value;
-      const lost = this.#lostFrom(values, ack);
+      const lost = this.#findLostEntry(values, ack);
       if (lost === undefined) return;
       const { key, index } = lost;
       const found = key !== null && values[key];
       const last = this.#lastHazard.get(node);
-      const since = last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
+      const hazard = last && last.atMs >= ack.atMs - DUPLICATE_WITHIN_MS ? last.what : undefined;
       cluster.fail({
         kind: 'safety',
         ruleId: 'copy-forgotten',
         rule: 'A follower that has said ok has the log of the primary up to there, durably (contract, AppendReply)',
-        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${since === undefined ? '' : `; ${since}`}`,
-        lookAt: since?.endsWith('again')
+        evidence: `at ${formatSeconds(ack.atMs)} ${node} said that it had index ${ack.end} (epoch ${ack.epoch}); at ${formatSeconds(cluster.nowMs)} it no longer had ${key}=${lost.value} (index ${index}), but ${found ? `${found}, an older value` : 'nothing there'}${hazard === undefined ? '' : `; ${hazard}`}`,
+        lookAt: hazard?.endsWith('again')
           ? 'what does a follower do with what it has already, and with what follows that?'
           : 'where was this entry when the follower said ok, and what has become of it since?',
       });
@@ -99,7 +100,7 @@ class AcknowledgementTracker {
   }
 
   /** Finds a key's last entry for which the replica has no value, or an older one. */
-  #lostFrom(
+  #findLostEntry(
     values: Readonly<Record<string, string>>,
     { epoch, end }: Acknowledgement,
   ): Entry | undefined {
@@ -135,7 +136,10 @@ export function trackAcknowledgements(): Invariant<ReplicatedKvContract> {
 }
 
 /** For a scenario's message filter: checks a replica as soon as it answers an append or install. */
-export function checkReplier(cluster: Cluster<ReplicatedKvContract>, message: Message): void {
+export function checkReplicaOnReply(
+  cluster: Cluster<ReplicatedKvContract>,
+  message: Message,
+): void {
   if (message.kind !== 'reply' || !isLogMessage(message)) return;
   cluster.after(0, () => expectAcknowledgedEntries(cluster, message.from));
 }

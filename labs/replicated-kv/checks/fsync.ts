@@ -32,17 +32,17 @@ interface FsyncInterval {
 class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   readonly name = 'disks';
   /** The start times of the pending fsyncs, which complete in this order. */
-  readonly #begun = new Map<NodeId, number[]>();
+  readonly #pendingStartsMs = new Map<NodeId, number[]>();
   /** The last fsync of each node that succeeded. */
-  readonly #synced = new Map<NodeId, FsyncInterval>();
+  readonly #lastSucceeded = new Map<NodeId, FsyncInterval>();
   /** The last fsync of each node that failed. */
-  readonly #failed = new Map<NodeId, FsyncInterval>();
+  readonly #lastFailed = new Map<NodeId, FsyncInterval>();
   /** When an entry first reached a node, by node, index and epoch. */
-  readonly #entries = new Map<NodeId, Map<string, number>>();
+  readonly #entryArrivals = new Map<NodeId, Map<string, number>>();
   /** The snapshots that each node received. A snapshot delivers all entries up to its index. */
-  readonly #snapshots = new Map<NodeId, Arrival[]>();
+  readonly #snapshotArrivals = new Map<NodeId, Arrival[]>();
   /** When a node first heard of an epoch. */
-  readonly #epochs = new Map<NodeId, Arrival[]>();
+  readonly #epochArrivals = new Map<NodeId, Arrival[]>();
   /** When each put first reached any replica. It may be retried or forwarded later. */
   readonly #putArrivals = new Map<string, number>();
   readonly #primaries = new Map<Epoch, NodeId>();
@@ -54,22 +54,25 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   onFsync(node: NodeId, phase: 'begin' | 'done', { nowMs }: InvariantContext): void {
-    const begun = this.#begun.get(node) ?? [];
-    this.#begun.set(node, begun);
+    const begun = this.#pendingStartsMs.get(node) ?? [];
+    this.#pendingStartsMs.set(node, begun);
     if (phase === 'begin') begun.push(nowMs);
-    else this.#synced.set(node, { fromMs: begun.shift() ?? nowMs, toMs: nowMs });
+    else this.#lastSucceeded.set(node, { fromMs: begun.shift() ?? nowMs, toMs: nowMs });
   }
 
   onFsyncFailed(node: NodeId, { nowMs }: InvariantContext): void {
-    this.#failed.set(node, { fromMs: this.#begun.get(node)?.shift() ?? nowMs, toMs: nowMs });
+    this.#lastFailed.set(node, {
+      fromMs: this.#pendingStartsMs.get(node)?.shift() ?? nowMs,
+      toMs: nowMs,
+    });
   }
 
   onCrash(node: NodeId): void {
-    this.#begun.delete(node);
+    this.#pendingStartsMs.delete(node);
     // Whatever the next incarnation finds on its disk is durable, whenever it was written.
-    const entries = this.#entries.get(node) ?? new Map<string, number>();
+    const entries = this.#entryArrivals.get(node) ?? new Map<string, number>();
     for (const id of entries.keys()) entries.set(id, 0);
-    for (const arrivals of [this.#snapshots, this.#epochs]) {
+    for (const arrivals of [this.#snapshotArrivals, this.#epochArrivals]) {
       const last = arrivals.get(node)?.at(-1);
       arrivals.set(node, last === undefined ? [] : [{ ...last, atMs: 0 }]);
     }
@@ -77,7 +80,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
 
   onDeliver({ kind, method, to, body }: Message, { nowMs }: InvariantContext): void {
     if (kind === 'reply') {
-      if (method === 'view') recordArrival(this.#epochs, to, body.epoch, nowMs);
+      if (method === 'view') recordArrival(this.#epochArrivals, to, body.epoch, nowMs);
       return;
     }
     if (method === 'put') {
@@ -85,13 +88,13 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
       if (!this.#putArrivals.has(put)) this.#putArrivals.set(put, nowMs);
     }
     if (method !== 'append' && method !== 'install' && method !== 'fence') return;
-    recordArrival(this.#epochs, to, body.epoch, nowMs);
+    recordArrival(this.#epochArrivals, to, body.epoch, nowMs);
     if (method === 'install') {
-      recordArrival(this.#snapshots, to, body.snapshot.index, nowMs);
+      recordArrival(this.#snapshotArrivals, to, body.snapshot.index, nowMs);
     }
     if (method !== 'append') return;
-    const entries = this.#entries.get(to) ?? new Map<string, number>();
-    this.#entries.set(to, entries);
+    const entries = this.#entryArrivals.get(to) ?? new Map<string, number>();
+    this.#entryArrivals.set(to, entries);
     for (const entry of body.entries) {
       if (!entries.has(entryId(entry))) entries.set(entryId(entry), nowMs);
     }
@@ -105,7 +108,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   #checkPromise(from: NodeId, { epoch }: FenceArgs, context: InvariantContext): void {
-    const arrivedMs = firstArrivalMs(this.#epochs.get(from), epoch);
+    const arrivedMs = firstArrivalMs(this.#epochArrivals.get(from), epoch);
     if (this.#isSynced(from, arrivedMs)) return;
     context.fail({
       kind: 'safety',
@@ -134,8 +137,8 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
     const last = entries.at(-1);
     // A former primary wrote its own entries without receiving them in a message.
     if (last === undefined || this.#primaries.get(last.epoch) === from) return;
-    const asEntryMs = this.#entries.get(from)?.get(entryId(last));
-    const inSnapshotMs = firstArrivalMs(this.#snapshots.get(from), last.index);
+    const asEntryMs = this.#entryArrivals.get(from)?.get(entryId(last));
+    const inSnapshotMs = firstArrivalMs(this.#snapshotArrivals.get(from), last.index);
     const arrivedMs =
       asEntryMs === undefined ? undefined : Math.min(asEntryMs, inSnapshotMs ?? asEntryMs);
     const what = `index ${last.index} (epoch ${last.epoch})`;
@@ -143,7 +146,7 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
   }
 
   #isSynced(node: NodeId, arrivedMs: number | undefined): boolean {
-    return !arrivedMs || (this.#synced.get(node)?.fromMs ?? -1) >= arrivedMs;
+    return !arrivedMs || (this.#lastSucceeded.get(node)?.fromMs ?? -1) >= arrivedMs;
   }
 
   /** Checks that one of these nodes has begun and finished an fsync since `arrivedMs`. */
@@ -165,8 +168,8 @@ class FsyncInvariant implements Invariant<ReplicatedKvContract> {
 
   /** Describes a node's failed fsync since `arrivedMs`, or else its last successful one. */
   #describeLastFsync(node: NodeId, arrivedMs = 0): string {
-    const last = this.#synced.get(node);
-    const failed = this.#failed.get(node);
+    const last = this.#lastSucceeded.get(node);
+    const failed = this.#lastFailed.get(node);
     if (failed && failed.fromMs >= arrivedMs) {
       return `the fsync of ${node} from ${formatSeconds(failed.fromMs)} to ${formatSeconds(failed.toMs)} failed`;
     }
@@ -188,8 +191,8 @@ function recordArrival(
 }
 
 /** The time of the first arrival that covers `target`. */
-const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, what: number) =>
-  arrivals?.find(({ upTo }) => upTo >= what)?.atMs;
+const firstArrivalMs = (arrivals: readonly Arrival[] | undefined, target: number) =>
+  arrivals?.find(({ upTo }) => upTo >= target)?.atMs;
 
 const formatPut = ({ key, value }: PutArgs) => `${key}=${value}`;
 const entryId = ({ index, epoch }: Entry) => `${index} ${epoch}`;

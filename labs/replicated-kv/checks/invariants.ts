@@ -17,15 +17,15 @@ const formatEntry = ({ key, value, epoch }: Entry) =>
 function inOrder(): Invariant<ReplicatedKvContract> {
   const applied = new Map<NodeId, number>();
   /** The nodes that have neither applied nor restored anything since they booted. */
-  const isFresh = new Set<NodeId>();
+  const justBooted = new Set<NodeId>();
   return {
     name: 'in order',
     onBoot(node) {
       applied.set(node, 0);
-      isFresh.add(node);
+      justBooted.add(node);
     },
     onEmit(node, name, value, context) {
-      const isFirst = isFresh.delete(node);
+      const isFirst = justBooted.delete(node);
       if (name === 'restore') applied.set(node, value.index);
       if (name !== 'apply') return;
       const { index } = value;

@@ -5,14 +5,15 @@
 import type { Invariant } from 'faultlab';
 
 /**
- * Returns undefined, or a problem that continues a name: `.entries[3] is undefined, not an object`.
+ * Returns undefined for a valid value. Otherwise it describes the problem in a phrase that is
+ * appended to the value's name, such as `.entries[3] is undefined, not an object`.
  */
 type Check = (value: unknown) => string | undefined;
 
 const mustBe =
-  (what: string, isRight: (value: unknown) => boolean): Check =>
+  (what: string, isValid: (value: unknown) => boolean): Check =>
   (value) =>
-    isRight(value) ? undefined : ` is ${JSON.stringify(value)}, not ${what}`;
+    isValid(value) ? undefined : ` is ${JSON.stringify(value)}, not ${what}`;
 
 const isObject = (value: unknown) => typeof value === 'object' && value !== null;
 const object = mustBe('an object', isObject);
@@ -30,8 +31,8 @@ const objectWith =
     const problem = object(value);
     if (problem !== undefined) return problem;
     for (const [name, check] of Object.entries(fields)) {
-      const within = check((value as Record<string, unknown>)[name]);
-      if (within !== undefined) return `.${name}${within}`;
+      const innerProblem = check((value as Record<string, unknown>)[name]);
+      if (innerProblem !== undefined) return `.${name}${innerProblem}`;
     }
     return undefined;
   };
@@ -42,8 +43,8 @@ const listOf =
     const problem = list(value);
     if (problem !== undefined) return problem;
     for (const [i, item] of (value as unknown[]).entries()) {
-      const within = check(item);
-      if (within !== undefined) return `[${i}]${within}`;
+      const innerProblem = check(item);
+      if (innerProblem !== undefined) return `[${i}]${innerProblem}`;
     }
     return undefined;
   };

@@ -17,13 +17,13 @@ import {
 import { expectAcknowledgedEntries } from './acknowledgements.ts';
 import type { ReplicatedKvContract } from './types.ts';
 
-/** A call of a client ends within this time, whatever happens. */
+/** Every client call must end within this time, even under faults. */
 export const ANSWER_WITHIN_MS = 5000;
-/** On a calm network, with a primary, a put is acknowledged within this time. */
+/** On a fault-free network, with a primary, a put is acknowledged within this time. */
 export const PUT_WITHIN_MS = 500;
 /** After the loss of the primary, puts are acknowledged again within this time. */
 export const FAILOVER_WITHIN_MS = 3000;
-/** The same limit after replicas have rejoined or their disks work again. */
+/** After replicas rejoin or their disks recover, puts are acknowledged again within this time. */
 export const RECOVERY_WITHIN_MS = 4000;
 
 type Input =
@@ -40,13 +40,13 @@ interface PendingCall {
 
 export interface Put {
   /** The scenario's placeholder for the key. */
-  readonly name: string;
+  readonly keyPlaceholder: string;
   readonly key: string;
   readonly value: string;
   readonly client: NodeId;
   result: PutResult | undefined;
-  /** When it was answered. */
-  atMs: number;
+  /** The time of the reply, or 0 while the put is pending. */
+  answeredAtMs: number;
 }
 
 export class ReplicaWorkload {
@@ -55,8 +55,8 @@ export class ReplicaWorkload {
   /** All puts, in the order in which they were made. */
   readonly puts: Put[] = [];
   view: View | undefined;
-  #calls = 0;
-  #values = 0;
+  #callCount = 0;
+  #valueCount = 0;
 
   constructor(cluster: Cluster<ReplicatedKvContract>) {
     this.#cluster = cluster;
@@ -69,7 +69,7 @@ export class ReplicaWorkload {
   }
 
   /** The replicas, without the view service. */
-  get names(): readonly NodeId[] {
+  get replicas(): readonly NodeId[] {
     return this.#cluster.nodes.filter((node) => node.startsWith('n'));
   }
 
@@ -78,21 +78,28 @@ export class ReplicaWorkload {
   }
 
   others(...excluded: readonly NodeId[]): NodeId[] {
-    return this.names.filter((node) => !excluded.includes(node));
+    return this.replicas.filter((node) => !excluded.includes(node));
   }
 
-  begin(mode: Mode): void {
+  configureMode(mode: Mode): void {
     this.#cluster.invoke(VIEW_SERVICE, 'configure', mode);
     this.#cluster.run(150);
   }
 
   put(client: NodeId, name: string, then?: (put: Put) => void, value = this.newValue()): Put {
     const key = randomName(this.#cluster, name);
-    const put: Put = { name, key, value, client, result: undefined, atMs: 0 };
+    const put: Put = {
+      keyPlaceholder: name,
+      key,
+      value,
+      client,
+      result: undefined,
+      answeredAtMs: 0,
+    };
     this.puts.push(put);
     this.#invoke(client, { kind: 'put', key, value }, [key, value], (result) => {
       put.result = result as PutResult;
-      put.atMs = this.#cluster.nowMs;
+      put.answeredAtMs = this.#cluster.nowMs;
       if (then) this.#cluster.after(0, () => then(put));
     });
     return put;
@@ -100,7 +107,7 @@ export class ReplicaWorkload {
 
   /** A unique value of at least `length` characters. */
   newValue(length = 0): string {
-    return randomName(this.#cluster, `v${++this.#values}`).padEnd(length, '.');
+    return randomName(this.#cluster, `v${++this.#valueCount}`).padEnd(length, '.');
   }
 
   get(client: NodeId, name: string, then?: (result: ReadResult) => void): void {
@@ -119,7 +126,7 @@ export class ReplicaWorkload {
     // The method is chosen at run time, and its result is validated below.
     const cluster: Cluster = this.#cluster;
     const call: PendingCall = {
-      client: `${client}.${++this.#calls}`,
+      client: `${client}.${++this.#callCount}`,
       input,
       callAt: cluster.nowMs,
     };
@@ -139,10 +146,10 @@ export class ReplicaWorkload {
   expectValidResult(client: NodeId, what: 'put' | 'get' | 'read', result: unknown): void {
     const completed = result as Result | undefined;
     const errors = what === 'put' ? ['maybe', 'unavailable'] : ['behind', 'unavailable'];
-    const isKnown = completed?.ok
+    const isValid = completed?.ok
       ? Number.isInteger(completed.version) && (what === 'put' || 'value' in completed)
       : errors.includes(completed?.error ?? '');
-    this.#cluster.expect(isKnown, {
+    this.#cluster.expect(isValid, {
       kind: 'contract',
       ruleId: 'unknown-result',
       rule: 'A call of a client resolves to what the contract allows (contract, ClientLike)',
@@ -155,8 +162,8 @@ export class ReplicaWorkload {
     const startMs = this.#cluster.nowMs;
     const endMs = startMs + withinMs;
     let put = this.put(client, name);
-    const isOver = () => put.result !== undefined;
-    while (this.#cluster.runUntil(isOver, Math.max(0, endMs - this.#cluster.nowMs))) {
+    const hasResult = () => put.result !== undefined;
+    while (this.#cluster.runUntil(hasResult, Math.max(0, endMs - this.#cluster.nowMs))) {
       if (put.result?.ok) return put;
       // A refusal can be immediate, so check the deadline here too.
       if (this.#cluster.nowMs >= endMs) break;
@@ -194,13 +201,13 @@ export class ReplicaWorkload {
   }
 
   /** The acknowledged puts that this replica lacks. The puts must be to distinct keys. */
-  missing(node: NodeId, puts: readonly Put[] = this.puts): Put[] {
+  missingPuts(node: NodeId, puts: readonly Put[] = this.puts): Put[] {
     const contents = this.contents(node);
     return puts.filter(({ key, value, result }) => result?.ok && contents[key] !== value);
   }
 
-  /** `n3 has k1=v1, n1 has k1=v3`: the first key in which two replicas differ. */
-  #difference(id: NodeId, other: NodeId): string {
+  /** Describes the first key in which two replicas differ: `n3 has k1=v1, n1 has k1=v3`. */
+  #describeDifference(id: NodeId, other: NodeId): string {
     const [a, b] = [this.contents(id), this.contents(other)];
     const keys = [...new Set([...Object.keys(a), ...Object.keys(b)])].sort();
     const key = keys.find((name) => a[name] !== b[name]) ?? '';
@@ -210,40 +217,40 @@ export class ReplicaWorkload {
   }
 
   /** Checks that these replicas converge within `withinMs`. */
-  expectConverged(nodes: readonly NodeId[] = this.names, withinMs = 2000): void {
+  expectConverged(nodes: readonly NodeId[] = this.replicas, withinMs = 2000): void {
     const startMs = this.#cluster.nowMs;
     const text = (node: NodeId) => {
       const contents = this.contents(node);
       return JSON.stringify(Object.entries(contents).sort());
     };
-    const differs = () => nodes.find((node) => text(node) !== text(nodes[0] as NodeId));
-    while (differs() !== undefined && this.#cluster.nowMs < startMs + withinMs) {
+    const findDivergent = () => nodes.find((node) => text(node) !== text(nodes[0] as NodeId));
+    while (findDivergent() !== undefined && this.#cluster.nowMs < startMs + withinMs) {
       this.#cluster.run(50);
     }
-    const other = differs();
+    const other = findDivergent();
     if (other === undefined) return;
     this.#cluster.fail({
       kind: 'liveness',
       ruleId: 'not-caught-up',
       rule: 'All replicas in reach of the primary come to hold the same (handout, The contract)',
-      evidence: `${formatSeconds(withinMs)} after everything was mended, ${this.#difference(other, nodes[0] as NodeId)}; ${this.describe()}`,
+      evidence: `${formatSeconds(withinMs)} after everything was mended, ${this.#describeDifference(other, nodes[0] as NodeId)}; ${this.describe()}`,
       lookAt: 'what does the primary send to a follower whose log is not what it expected?',
     });
   }
 
   describe(): string {
     const { epoch, primary } = this.view ?? {};
-    const states = this.names.map((node) => {
+    const states = this.replicas.map((node) => {
       const state = this.#cluster.inspect(node);
       if (state === undefined) return `${node} is down`;
       const { role, lastIndex, commit } = state;
       return `${node} ${role} of epoch ${state.epoch}, log to ${lastIndex}, committed ${commit}`;
     });
-    return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.describeSilence(...this.names)}`;
+    return `view ${epoch}: ${primary}; ${states.join('; ')}${this.#cluster.describeSilence(...this.replicas)}`;
   }
 
   /** Waits until all calls have ended. */
-  settle(): void {
+  awaitPendingCalls(): void {
     const { nowMs } = this.#cluster;
     if (this.#cluster.runUntil(() => this.#history.pending.size === 0, ANSWER_WITHIN_MS)) {
       this.#cluster.run(1);
@@ -260,14 +267,14 @@ export class ReplicaWorkload {
   }
 
   /** Runs all clients in a closed loop of random puts and gets for `ms`. */
-  runRandomClients(ms: number, keys: number, restMs = 20): void {
+  runRandomClients(ms: number, keys: number, thinkTimeMs = 20): void {
     const { draw } = this.#cluster;
     const endMs = this.#cluster.nowMs + ms;
     for (const client of this.#cluster.clients) {
       const next = () => {
         if (this.#cluster.nowMs >= endMs) return;
         const key = `k${draw.int(1, keys)}`;
-        const again = () => this.#cluster.after(draw.int(0, restMs), next);
+        const again = () => this.#cluster.after(draw.int(0, thinkTimeMs), next);
         if (draw.chance(0.5)) this.get(client, key, again);
         else this.put(client, key, again);
       };

@@ -29,12 +29,12 @@ interface Acknowledgement {
 interface EpochPromise {
   readonly epoch: Epoch;
   /** Describes how the promise was made, as in `promised itself to epoch 2`. */
-  readonly how: string;
+  readonly description: string;
   /** The highest log index that the replica has reported in this epoch. */
   readonly upTo: LogIndex;
 }
 
-const NO_PROMISE: EpochPromise = { epoch: 0, how: '', upTo: 0 };
+const NO_PROMISE: EpochPromise = { epoch: 0, description: '', upTo: 0 };
 
 class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   readonly name = 'copies';
@@ -45,7 +45,7 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
   /** The highest acknowledgement of each replica in each epoch. */
   readonly #acks = new Map<string, Acknowledgement>();
   /** Each replica's acknowledgement in its latest epoch. */
-  readonly #latest = new Map<NodeId, Acknowledgement>();
+  readonly #latestAcks = new Map<NodeId, Acknowledgement>();
   /**
    * The receiver's promise when each request was delivered. The key is the request's arguments
    * object, which its reply shares.
@@ -91,8 +91,8 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     else if (kind === 'reply' && method === 'fence') this.#onFence(message, context);
   }
 
-  /** How many followers must have a copy in this epoch; in mode `async`, none. */
-  #needed(epoch: Epoch): number {
+  /** The number of followers that must have a copy in this epoch. It is 0 in mode `async`. */
+  #followersNeeded(epoch: Epoch): number {
     const modes = this.#modes.get(epoch);
     if (modes === undefined || modes.has('async')) return 0;
     const followers = this.#replicas.length - 1;
@@ -108,37 +108,37 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     if (!reply.ok) return;
     const end = endOf(method, args);
     const promised = this.#promiseAtDelivery.get(args) ?? NO_PROMISE;
-    // It may acknowledge entries that it already has, provided that the reply carries its new
-    // epoch.
+    // A replica may acknowledge entries of an old epoch that it already has, provided that the
+    // reply carries the newer epoch that it has promised.
     const known = this.#promised.get(from)?.upTo ?? 0;
-    const isTaken = end.index > known || reply.epoch < promised.epoch;
-    if (epoch < promised.epoch && isTaken) {
+    const hasAccepted = end.index > known || reply.epoch < promised.epoch;
+    if (epoch < promised.epoch && hasAccepted) {
       context.fail({
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced, and kept (contract, FenceReply)',
-        evidence: `${from} had ${promised.how}; at ${formatSeconds(context.nowMs)} it said ok to an ${method} of epoch ${epoch}`,
+        evidence: `${from} had ${promised.description}; at ${formatSeconds(context.nowMs)} it said ok to an ${method} of epoch ${epoch}`,
         lookAt: 'where is the promise, and who looks at it before anything is taken?',
       });
     }
-    const how = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
-    this.#promise(from, { epoch, how, upTo: end.index });
+    const description = `said ok to an ${method} of epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
+    this.#recordPromise(from, { epoch, description, upTo: end.index });
     const before = this.#acks.get(`${from} ${epoch}`);
     if (before === undefined || before.end.index <= end.index) {
       this.#acks.set(`${from} ${epoch}`, { epoch, end, atMs: context.nowMs });
     }
     const latest = this.#acks.get(`${from} ${epoch}`) as Acknowledgement;
-    if ((this.#latest.get(from)?.epoch ?? 0) <= epoch) this.#latest.set(from, latest);
-    const needed = this.#needed(epoch);
+    if ((this.#latestAcks.get(from)?.epoch ?? 0) <= epoch) this.#latestAcks.set(from, latest);
+    const needed = this.#followersNeeded(epoch);
     if (needed === 0) this.#committable = Number.POSITIVE_INFINITY;
     const ends = this.#replicas.map((node) => this.#acks.get(`${node} ${epoch}`)?.end.index ?? 0);
-    const common = ends.sort((a, b) => b - a)[needed - 1] ?? 0;
-    this.#committable = Math.max(this.#committable, common);
+    const replicatedIndex = ends.sort((a, b) => b - a)[needed - 1] ?? 0;
+    this.#committable = Math.max(this.#committable, replicatedIndex);
   }
 
   #checkCommit({ method, from, body }: RequestOf<LogMethod>, context: InvariantContext): void {
     const { epoch } = body;
-    if (this.#needed(epoch) === 0) this.#committable = Number.POSITIVE_INFINITY;
+    if (this.#followersNeeded(epoch) === 0) this.#committable = Number.POSITIVE_INFINITY;
     const commit = method === 'append' ? body.commit : body.snapshot.index;
     if (commit <= this.#committable) return;
     context.fail({
@@ -158,8 +158,10 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     const { key, value } = args;
     if (entry.key !== key || entry.value !== value) return; // reported by the rule `acknowledged`
     const primary = this.#primaries.get(entry.epoch);
-    const holders = this.#replicas.filter((node) => node !== primary && this.#has(node, entry));
-    if (holders.length >= this.#needed(entry.epoch)) return;
+    const holders = this.#replicas.filter(
+      (node) => node !== primary && this.#hasEntry(node, entry),
+    );
+    if (holders.length >= this.#followersNeeded(entry.epoch)) return;
     const mode = [...(this.#modes.get(entry.epoch) ?? [])].join(' or ');
     context.fail({
       kind: 'safety',
@@ -175,12 +177,12 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
    * Whether a replica is known to have this entry. A later primary shows that by sending it, and a
    * follower by acknowledging it.
    */
-  #has(node: NodeId, { epoch, index }: Entry): boolean {
+  #hasEntry(node: NodeId, { epoch, index }: Entry): boolean {
     return [...this.#modes.keys()].some((later) => {
       if (later < epoch) return false;
       const witnesses = this.#primaries.get(later) === node ? this.#replicas : [node];
       return witnesses.some(
-        (sayer) => (this.#acks.get(`${sayer} ${later}`)?.end.index ?? 0) >= index,
+        (witness) => (this.#acks.get(`${witness} ${later}`)?.end.index ?? 0) >= index,
       );
     });
   }
@@ -189,9 +191,9 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     const { epoch } = args;
     const { ok, last } = body;
     if (!ok) return;
-    const how = `promised itself to epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
-    this.#promise(from, { epoch, how, upTo: last.index });
-    const ack = this.#latest.get(from);
+    const description = `promised itself to epoch ${epoch} at ${formatSeconds(context.nowMs)}`;
+    this.#recordPromise(from, { epoch, description, upTo: last.index });
+    const ack = this.#latestAcks.get(from);
     if (!ack || (this.#highestEpochs.get(from) ?? 0) > ack.epoch || last.index >= ack.end.index)
       return;
     context.fail({
@@ -203,12 +205,12 @@ class ReplicationInvariant implements Invariant<ReplicatedKvContract> {
     });
   }
 
-  #promise(node: NodeId, promised: EpochPromise): void {
+  #recordPromise(node: NodeId, promised: EpochPromise): void {
     const before = this.#promised.get(node) ?? NO_PROMISE;
     if (promised.epoch < before.epoch) return;
-    const { epoch, how } = promised.epoch > before.epoch ? promised : before;
+    const { epoch, description } = promised.epoch > before.epoch ? promised : before;
     const upTo = Math.max(promised.upTo, promised.epoch > before.epoch ? 0 : before.upTo);
-    this.#promised.set(node, { epoch, how, upTo });
+    this.#promised.set(node, { epoch, description, upTo });
   }
 
   #describeCopies(epoch: Epoch, primary: NodeId | undefined): string {
@@ -229,14 +231,14 @@ function endOf(method: string, args: unknown): Place {
 
 /** No put is applied twice: a client may retry only after `not-primary`. */
 export function atMostOnce(): Invariant<ReplicatedKvContract> {
-  const done = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
+  const firstApplied = new Map<string, { entry: Entry; node: NodeId; atMs: number }>();
   return {
     name: 'once',
     onEmit(node, name, entry, context) {
       if (name !== 'apply' || entry.key === null) return;
       const put = `${entry.key}=${entry.value}`;
-      const first = done.get(put);
-      if (first === undefined) done.set(put, { entry, node, atMs: context.nowMs });
+      const first = firstApplied.get(put);
+      if (first === undefined) firstApplied.set(put, { entry, node, atMs: context.nowMs });
       else if (first.entry.index !== entry.index) {
         context.fail({
           kind: 'safety',

@@ -1,7 +1,7 @@
 /** How many seeds a scenario runs with, in `lab test` and in grading. */
 
 /** Scenarios that script their faults. */
-export const DIRECTED = { test: 3, grade: 20 };
+export const SCRIPTED = { test: 3, grade: 20 };
 /** Torn writes, bit rot and a full disk. */
 export const DISK_DAMAGE = { test: 4, grade: 30 };
 /** Crashes and failed fsyncs at random times. */

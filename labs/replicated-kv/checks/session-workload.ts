@@ -14,7 +14,7 @@ import type { ReplicatedKvContract } from './types.ts';
 /** The highest version that a client has put or seen, and by which call. */
 interface Observation {
   readonly version: number;
-  readonly how: string;
+  readonly source: string;
   readonly operation: DescribedOperation;
 }
 
@@ -39,10 +39,10 @@ export class SessionWorkload {
     return null;
   }
 
-  #observe(version: number, how: string, operation: DescribedOperation): void {
+  #observe(version: number, source: string, operation: DescribedOperation): void {
     const client = operation.client;
     if (version > (this.#observed.get(client)?.version ?? 0))
-      this.#observed.set(client, { version, how, operation });
+      this.#observed.set(client, { version, source, operation });
   }
 
   #describeOperation(client: NodeId, callAtMs: number, text: string): DescribedOperation {
@@ -112,7 +112,7 @@ export class SessionWorkload {
         kind: 'safety',
         ruleId: 'session',
         rule: 'A session reads its own writes, and never goes back (contract, ClientLike.read)',
-        evidence: `${client} knew of version ${observed.version} from ${observed.how}; ${replica} answered its read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}`,
+        evidence: `${client} knew of version ${observed.version} from ${observed.source}; ${replica} answered its read of ${key} with ${JSON.stringify(value)} of version ${version} at ${at}`,
         core: [observed.operation, { ...operation, isCulprit: true }],
         lookAt: 'what does the client remember, and what does the replica do with it?',
         picture: lastCallsOf(this.#cluster, client),
@@ -133,16 +133,16 @@ export class SessionWorkload {
   expectRead(client: NodeId, put: Put, replica: NodeId, situation: string): void {
     const startMs = this.#cluster.nowMs;
     let last: ReadResult | undefined;
-    const isRead = () => last?.ok === true && last.value === put.value;
-    const again = () => {
-      this.read(client, put.name, replica, (result) => {
+    const hasReadValue = () => last?.ok === true && last.value === put.value;
+    const retry = () => {
+      this.read(client, put.keyPlaceholder, replica, (result) => {
         last = result;
-        if (!isRead() && this.#cluster.nowMs < startMs + 1000) this.#cluster.after(10, again);
+        if (!hasReadValue() && this.#cluster.nowMs < startMs + 1000) this.#cluster.after(10, retry);
       });
     };
-    again();
-    this.#cluster.runUntil(isRead, 1000);
-    this.#cluster.expect(isRead(), {
+    retry();
+    this.#cluster.runUntil(hasReadValue, 1000);
+    this.#cluster.expect(hasReadValue(), {
       kind: 'liveness',
       ruleId: 'no-read',
       rule: 'A replica that is up to date answers reads (contract, ClientLike.read)',
@@ -153,6 +153,6 @@ export class SessionWorkload {
 }
 
 /** The session workload of a run, created on first use. */
-export function sessionsOf(cluster: Cluster<ReplicatedKvContract>): SessionWorkload {
+export function sessionWorkload(cluster: Cluster<ReplicatedKvContract>): SessionWorkload {
   return cluster.state('sessions', () => new SessionWorkload(cluster));
 }

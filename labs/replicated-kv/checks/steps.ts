@@ -22,7 +22,7 @@ export function healLink(cluster: Cluster<ReplicatedKvContract>, a: NodeId, b: N
 /** Configures the mode, waits for the first primary, and returns the workload. */
 export function startInMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode) {
   const workload = replicaWorkload(cluster);
-  workload.begin(mode);
+  workload.configureMode(mode);
   return workload;
 }
 
@@ -35,7 +35,7 @@ export function powerCycle(cluster: Cluster<ReplicatedKvContract>, node: NodeId)
 
 /** Power-cycles all replicas and isolates every node, so that each has only what is on its disk. */
 export function rebootAllIsolated(cluster: Cluster<ReplicatedKvContract>): void {
-  blackout(cluster);
+  powerCycleReplicas(cluster);
   cluster.partition();
 }
 
@@ -51,15 +51,15 @@ export function expectConsistent(cluster: Cluster<ReplicatedKvContract>): void {
 }
 
 /** Crashes all replicas, losing unsynced writes, and restarts them. */
-export function blackout(cluster: Cluster<ReplicatedKvContract>): void {
-  const { names } = replicaWorkload(cluster);
-  for (const node of names) cluster.onCrash(node, 'lose');
-  for (const node of names) cluster.crash(node);
-  for (const node of names) cluster.restart(node);
+export function powerCycleReplicas(cluster: Cluster<ReplicatedKvContract>): void {
+  const { replicas } = replicaWorkload(cluster);
+  for (const node of replicas) cluster.onCrash(node, 'lose');
+  for (const node of replicas) cluster.crash(node);
+  for (const node of replicas) cluster.restart(node);
 }
 
 /** Waits for the view after `epoch`. */
-export function nextView(cluster: Cluster<ReplicatedKvContract>, epoch: number): NodeId {
+export function awaitNextView(cluster: Cluster<ReplicatedKvContract>, epoch: number): NodeId {
   const workload = replicaWorkload(cluster);
   const isNew = () => (workload.view?.epoch ?? 0) > epoch;
   if (cluster.runUntil(isNew, FAILOVER_WITHIN_MS)) return workload.primary;

@@ -35,18 +35,18 @@ export class StoreWorkload {
   readonly #cluster: Cluster;
   /** The pending calls of each store. A crash ends them without a result. */
   readonly #pending = new Map<NodeId, Set<PendingCall>>();
-  readonly #done: CompletedOperation[] = [];
+  readonly #history: CompletedOperation[] = [];
   /** The acknowledged puts by store, key and value, and for each key the one that began last. */
   readonly #acknowledgedPuts = new Map<string, AcknowledgedPut>();
-  readonly #latest = new Map<string, AcknowledgedPut>();
+  readonly #latestPuts = new Map<string, AcknowledgedPut>();
   /** When an fsync was last made to fail, by store. */
   readonly #failedAt = new Map<NodeId, number>();
   /** The question to ask about lost data, if it differs from the scenario's own. */
   #lookAt: string | undefined;
-  #values = 0;
+  #valueCount = 0;
   /** Identifies the current schedule of fsync failures. Incrementing it cancels that schedule. */
   #failurePlan = 0;
-  #callers = 0;
+  #callCount = 0;
   /** Puts that were answered with ok. */
   acknowledged = 0;
   /** Puts that were answered with `disk`. */
@@ -55,12 +55,12 @@ export class StoreWorkload {
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
     for (const node of cluster.nodes) this.#pending.set(node, new Set());
-    cluster.onBoot((node) => this.#abandon(node));
+    cluster.onBoot((node) => this.#abandonPendingCalls(node));
   }
 
   /** A unique value of at least `length` characters, which includes a non-ASCII one. */
   newValue(length = 0): string {
-    return `${randomName(this.#cluster, `v${++this.#values}`)}·`.padEnd(length, '~');
+    return `${randomName(this.#cluster, `v${++this.#valueCount}`)}·`.padEnd(length, '~');
   }
 
   put(store: NodeId, name: string, then?: PendingCall['then'], value = this.newValue()): void {
@@ -81,10 +81,15 @@ export class StoreWorkload {
     then: PendingCall['then'] = () => {},
   ): void {
     const cluster = this.#cluster;
-    const open: PendingCall = { client: `${++this.#callers}`, input, callAt: cluster.nowMs, then };
-    this.#pending.get(store)?.add(open);
+    const pending: PendingCall = {
+      client: `${++this.#callCount}`,
+      input,
+      callAt: cluster.nowMs,
+      then,
+    };
+    this.#pending.get(store)?.add(pending);
     cluster.request(store, input.kind, args, (outcome) => {
-      this.#pending.get(store)?.delete(open);
+      this.#pending.get(store)?.delete(pending);
       const reply = (outcome.ok ? outcome.value : outcome.error) as StorePut | StoreGet;
       const what = input.kind === 'put' ? `put ${input.key}=${input.value}` : `get ${input.key}`;
       cluster.expect(isValidReply(input, outcome.ok, reply), {
@@ -94,12 +99,12 @@ export class StoreWorkload {
         evidence: `${what} on ${store} ended with ${JSON.stringify(reply)}${outcome.ok ? '' : outcome.where}`,
         lookAt: 'who catches the DiskError?',
       });
-      this.#recordReply(store, open, reply);
+      this.#recordReply(store, pending, reply);
       cluster.after(0, () => then(reply));
     });
   }
 
-  #recordReply(store: NodeId, open: PendingCall, reply: StorePut | StoreGet): void {
+  #recordReply(store: NodeId, pending: PendingCall, reply: StorePut | StoreGet): void {
     if (!reply.ok && reply.error === 'corrupt') {
       const hasFailed = this.#failedAt.has(store);
       this.#cluster.expect(this.#cluster.faultCount('rot') > 0, {
@@ -113,16 +118,16 @@ export class StoreWorkload {
       });
       return;
     }
-    if (open.input.kind === 'put') {
+    if (pending.input.kind === 'put') {
       if (reply.ok) this.acknowledged++;
       else this.refused++;
     }
     const value = reply.ok && 'value' in reply ? { value: reply.value ?? '' } : {};
-    const { client, callAt, input } = open;
+    const { client, callAt, input } = pending;
     if (input.kind === 'put' && reply.ok)
       this.#recordAcknowledged(store, input.key, input.value, callAt);
     if (reply.ok && 'value' in reply) this.#expectDurable(store, input.key, callAt, reply.value);
-    this.#done.push({
+    this.#history.push({
       client,
       callAt,
       input: { ...input, key: `${store} ${input.key}` },
@@ -135,13 +140,14 @@ export class StoreWorkload {
   #recordAcknowledged(store: NodeId, key: string, value: string, callAt: number): void {
     const put = { value, callAt, returnAt: this.#cluster.nowMs };
     this.#acknowledgedPuts.set(`${store} ${key} ${value}`, put);
-    const latest = this.#latest.get(`${store} ${key}`);
-    if (latest === undefined || latest.callAt < callAt) this.#latest.set(`${store} ${key}`, put);
+    const latest = this.#latestPuts.get(`${store} ${key}`);
+    if (latest === undefined || latest.callAt < callAt)
+      this.#latestPuts.set(`${store} ${key}`, put);
   }
 
   /** Reports simple cases of lost data clearly. The linearizability checker finds the rest. */
   #expectDurable(store: NodeId, key: string, callAt: number, value: string | null): void {
-    const latest = this.#latest.get(`${store} ${key}`);
+    const latest = this.#latestPuts.get(`${store} ${key}`);
     if (latest === undefined || latest.returnAt >= callAt) return;
     const found = this.#acknowledgedPuts.get(`${store} ${key} ${value}`);
     const isLost = value === null || (found !== undefined && found.returnAt < latest.callAt);
@@ -168,15 +174,15 @@ export class StoreWorkload {
   }
 
   /** Fails some of the store's next fsyncs: `[1, 3]` fails the first and the third. */
-  failFsyncs(store: NodeId, which: readonly number[]): void {
+  failFsyncs(store: NodeId, ordinals: readonly number[]): void {
     const before = this.#cluster.boundaryCount(store, 'fsync');
-    const last = Math.max(...which);
+    const last = Math.max(...ordinals);
     const plan = ++this.#failurePlan;
     let armed = 0;
     const poll = () => {
       const next = this.#cluster.boundaryCount(store, 'fsync') - before + 1;
       if (next > last || plan !== this.#failurePlan) return;
-      if (next > armed && which.includes(next)) {
+      if (next > armed && ordinals.includes(next)) {
         armed = next;
         this.failFsync(store);
       }
@@ -185,19 +191,19 @@ export class StoreWorkload {
     poll();
   }
 
-  /** The disk works again. */
+  /** Cancels all pending fsync failures and other armed faults of this store. */
   repairDisk(store: NodeId): void {
     this.#failurePlan++;
     this.#cluster.disarm(store);
   }
 
-  #abandon(store: NodeId): void {
-    const open = [...(this.#pending.get(store) ?? [])];
+  #abandonPendingCalls(store: NodeId): void {
+    const pending = [...(this.#pending.get(store) ?? [])];
     this.#pending.set(store, new Set());
-    for (const { client, callAt, input, then } of open) {
-      const on = { ...input, key: `${store} ${input.key}` };
+    for (const { client, callAt, input, then } of pending) {
+      const storeInput = { ...input, key: `${store} ${input.key}` };
       const returnAt = Number.POSITIVE_INFINITY;
-      this.#done.push({ client, callAt, input: on, outcome: 'unknown', returnAt });
+      this.#history.push({ client, callAt, input: storeInput, outcome: 'unknown', returnAt });
       this.#cluster.after(0, () => then(undefined));
     }
   }
@@ -206,7 +212,7 @@ export class StoreWorkload {
    * Runs `callers` closed loops until they have made `puts` puts, with a share `reads` of gets. If
    * the store crashes, it is restarted and all keys are read.
    */
-  work(
+  runClients(
     store: NodeId,
     options: {
       callers: number;
@@ -221,11 +227,11 @@ export class StoreWorkload {
     const { callers, puts, keys, reads = 0, repeats = 0, valueBytes = 0 } = options;
     const last = new Map<string, string>();
     const cluster = this.#cluster;
-    let left = puts;
-    let busy = callers;
+    let putsLeft = puts;
+    let activeCallers = callers;
     const next = (): void => {
-      if (left <= 0) {
-        busy--;
+      if (putsLeft <= 0) {
+        activeCallers--;
         return;
       }
       const key = `k${cluster.draw.int(1, keys)}`;
@@ -233,7 +239,7 @@ export class StoreWorkload {
         this.get(store, key, () => cluster.after(1, next));
         return;
       }
-      left--;
+      putsLeft--;
       const isRepeated = repeats > 0 && cluster.draw.chance(repeats);
       const value = (isRepeated && last.get(key)) || this.newValue(valueBytes);
       last.set(key, value);
@@ -241,19 +247,19 @@ export class StoreWorkload {
     };
     cluster.run(0.001);
     for (let i = 0; i < callers; i++) cluster.after(0.1 * i, next);
-    while (busy > 0) {
+    while (activeCallers > 0) {
       const { acknowledged, refused } = this;
-      const since = cluster.nowMs;
-      const moved = () => busy === 0 || !cluster.isUp(store);
-      cluster.runUntil(moved, ANSWER_WITHIN_MS);
+      const sinceMs = cluster.nowMs;
+      const isDoneOrCrashed = () => activeCallers === 0 || !cluster.isUp(store);
+      cluster.runUntil(isDoneOrCrashed, ANSWER_WITHIN_MS);
       if (!cluster.isUp(store)) {
         cluster.disarm(store);
         cluster.run(DOWN_MS);
         cluster.restart(store);
         // Later puts would hide what is lost.
         for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
-      } else if (busy > 0 && this.acknowledged + this.refused === acknowledged + refused) {
-        this.failStuck(store, since);
+      } else if (activeCallers > 0 && this.acknowledged + this.refused === acknowledged + refused) {
+        this.failStuck(store, sinceMs);
       }
     }
   }
@@ -270,10 +276,11 @@ export class StoreWorkload {
   }
 
   /** Waits until the store has answered all pending calls. */
-  settle(store: NodeId): void {
-    const since = this.#cluster.nowMs;
-    const open = () => this.#pending.get(store)?.size ?? 0;
-    if (!this.#cluster.runUntil(() => open() === 0, ANSWER_WITHIN_MS)) this.failStuck(store, since);
+  awaitPendingCalls(store: NodeId): void {
+    const sinceMs = this.#cluster.nowMs;
+    const pending = () => this.#pending.get(store)?.size ?? 0;
+    if (!this.#cluster.runUntil(() => pending() === 0, ANSWER_WITHIN_MS))
+      this.failStuck(store, sinceMs);
     this.#cluster.run(0.01);
   }
 
@@ -286,17 +293,17 @@ export class StoreWorkload {
   }
 
   /** Reads the first `keys` keys of the store, and checks the whole history. */
-  expectAll(store: NodeId, keys: number, lookAt?: string): void {
+  readAndCheckKeys(store: NodeId, keys: number, lookAt?: string): void {
     this.#lookAt = lookAt;
     for (let key = 1; key <= keys; key++) this.get(store, `k${key}`);
-    this.settle(store);
+    this.awaitPendingCalls(store);
     this.#lookAt = undefined;
     this.expectLinearizable();
   }
 
-  /** Nothing acknowledged is lost, nothing read is taken back, nothing is invented. */
+  /** Checks that no acknowledged or observed value is lost, and that no value is invented. */
   expectLinearizable(): void {
-    this.#cluster.expectLinearizable(kv, this.#done);
+    this.#cluster.expectLinearizable(kv, this.#history);
   }
 
   /** Checks that a put succeeds, since a store that acknowledges nothing is trivially durable. */
@@ -305,7 +312,7 @@ export class StoreWorkload {
     this.put(store, 'k1', (result) => {
       reply = result;
     });
-    this.settle(store);
+    this.awaitPendingCalls(store);
     this.#cluster.expect(reply?.ok === true, {
       kind: 'liveness',
       ruleId: 'no-puts',

@@ -21,10 +21,10 @@ const PUT_EVERY_MS = 50;
 
 export interface ModeMetrics {
   readonly mode: Mode;
-  /** Medians on a calm network, in virtual milliseconds. */
+  /** The median latencies on a fault-free network, in virtual milliseconds. */
   readonly putMs: number;
   readonly getMs: number;
-  /** Puts acknowledged during the partition, by the side of the old primary and by the other. */
+  /** Puts acknowledged during the partition, on the old primary's side and on the other side. */
   readonly minority: number;
   readonly majority: number;
   /** Puts that were acknowledged, but are missing after the partition has healed. */
@@ -33,7 +33,7 @@ export interface ModeMetrics {
 
 const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? 0;
 
-export function measure(cluster: Cluster<ReplicatedKvContract>, mode: Mode): ModeMetrics {
+export function measureMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): ModeMetrics {
   const workload = replicaWorkload(cluster);
   const { c1, c2 } = cluster.ids;
   changeMode(cluster, mode);
@@ -41,10 +41,10 @@ export function measure(cluster: Cluster<ReplicatedKvContract>, mode: Mode): Mod
   for (let i = 0; i < CALLS; i++) {
     let startMs = cluster.nowMs;
     const put = workload.expectPut(c1, `${mode}-calm-${i}`, `mode ${mode}, calm`);
-    puts.push(put.atMs - startMs);
+    puts.push(put.answeredAtMs - startMs);
     startMs = cluster.nowMs;
     let isDone = false;
-    workload.get(c1, put.name, () => {
+    workload.get(c1, put.keyPlaceholder, () => {
       isDone = true;
     });
     cluster.runUntil(() => isDone, 1000);
@@ -53,26 +53,29 @@ export function measure(cluster: Cluster<ReplicatedKvContract>, mode: Mode): Mod
   const { primary } = workload;
   cluster.partition([primary, c1], [...workload.others(primary), VIEW_SERVICE, c2]);
   const endMs = cluster.nowMs + PARTITION_MS;
-  const asked: Put[] = [];
+  const attempted: Put[] = [];
   for (let i = 0; cluster.nowMs < endMs; i++) {
     for (const client of cluster.clients) {
-      asked.push(workload.put(client, `${mode}-${client}-${i}`));
+      attempted.push(workload.put(client, `${mode}-${client}-${i}`));
     }
     cluster.run(PUT_EVERY_MS);
   }
-  const during = asked.filter(({ result, atMs }) => result?.ok && atMs <= endMs);
+  const acknowledged = attempted.filter(
+    ({ result, answeredAtMs }) => result?.ok && answeredAtMs <= endMs,
+  );
   cluster.heal();
-  workload.settle();
+  workload.awaitPendingCalls();
   workload.expectPut(c2, `${mode}-end`, `mode ${mode}, mended`, RECOVERY_WITHIN_MS);
   workload.expectConverged();
-  const by = (client: NodeId) => during.filter((put) => put.client === client).length;
+  const countAcknowledged = (client: NodeId) =>
+    acknowledged.filter((put) => put.client === client).length;
   return {
     mode,
     putMs: median(puts),
     getMs: median(gets),
-    minority: by(c1),
-    majority: by(c2),
-    lost: workload.missing(workload.primary, during).length,
+    minority: countAcknowledged(c1),
+    majority: countAcknowledged(c2),
+    lost: workload.missingPuts(workload.primary, acknowledged).length,
   };
 }
 
@@ -81,7 +84,7 @@ function changeMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
   const workload = replicaWorkload(cluster);
   const { c1, c2 } = cluster.ids;
   const epoch = workload.view?.epoch;
-  workload.begin(mode);
+  workload.configureMode(mode);
   if (epoch === undefined) return;
   const { primary } = workload;
   cluster.crash(primary);
@@ -91,7 +94,7 @@ function changeMode(cluster: Cluster<ReplicatedKvContract>, mode: Mode): void {
   workload.expectPut(c2, `${mode}-begin`, 'after a change of the primary', RECOVERY_WITHIN_MS);
 }
 
-/** A table for a terminal. */
+/** Formats the metrics as the lines of a plain-text table. */
 export function formatTable(metrics: readonly ModeMetrics[]): string[] {
   const line = (cells: readonly string[]) =>
     cells.map((cell, i) => (i === 0 ? cell.padEnd(8) : cell.padStart(13))).join('');
@@ -99,9 +102,9 @@ export function formatTable(metrics: readonly ModeMetrics[]): string[] {
     line(['mode', 'put', 'get', 'acked by', 'by the', 'of these']),
     line(['', 'calm', 'calm', 'the cut-off', 'others', 'lost']),
     ...metrics.map(({ mode, putMs, getMs, minority, majority, lost }) =>
-      line([mode, ms(putMs), ms(getMs), `${minority}`, `${majority}`, `${lost}`]),
+      line([mode, formatMs(putMs), formatMs(getMs), `${minority}`, `${majority}`, `${lost}`]),
     ),
   ];
 }
 
-const ms = (value: number) => `${value.toFixed(1)} ms`;
+const formatMs = (value: number) => `${value.toFixed(1)} ms`;

@@ -60,12 +60,12 @@ function diagnoseReplication(trace: Trace, node: NodeId | undefined): Diagnosis 
       .filter(({ arrivedMs, atMs }) => arrivedMs !== undefined || (atMs === endMs && node))
       .sort((a, b) => (a.arrivedMs ?? a.atMs) - (b.arrivedMs ?? b.atMs));
   const fences = arrived('fence').slice(-3);
-  const copies = arrived('append', 'install').filter(
+  const replicationRequests = arrived('append', 'install').filter(
     ({ from, to }) => node === undefined || from === node || to === node,
   );
   return {
     title: 'The last fences, appends and installs',
-    moments: mergeRepeats([...fences, ...copies.slice(-4)].map(messageEntry)),
+    moments: mergeRepeats([...fences, ...replicationRequests.slice(-4)].map(messageEntry)),
   };
 }
 
@@ -98,14 +98,14 @@ function diagnoseGet(trace: Trace, isDuring: ReturnType<typeof between>): Diagno
     (exchange) => isDuring(exchange) && exchange.reply && isDuring(exchange.reply),
   );
   if (get?.reply === undefined) return undefined;
-  const heard = trace
+  const replies = trace
     .filter(between(get.atMs, get.reply.atMs))
     .filter(
       ({ node, kind, facts }) =>
         node === get.to && kind === 'deliver' && facts.wire?.kind === 'reply',
     );
   const requests = exchangesOf(trace, () => true).filter(({ args }) =>
-    heard.some(({ facts }) => facts.wire?.args === args),
+    replies.some(({ facts }) => facts.wire?.args === args),
   );
   return {
     title: `The get, and the requests whose replies reached ${get.to} before it answered${requests.length === 0 ? ' (none)' : ''}`,

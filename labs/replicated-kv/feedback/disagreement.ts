@@ -11,7 +11,8 @@ type Event = Trace[number];
 
 const entryOf = ({ facts: { emitted } }: Event) =>
   emitted?.name === 'apply' ? (emitted.value as Entry) : undefined;
-const lastOf = ({ reply }: Exchange) => (reply?.body as FenceReply | undefined)?.last as Place;
+const reportedLogEndOf = ({ reply }: Exchange) =>
+  (reply?.body as FenceReply | undefined)?.last as Place;
 
 export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
   const [first, second] = firstDisagreement(trace) ?? [];
@@ -37,55 +38,60 @@ export function diagnoseDisagreement(trace: Trace): Diagnosis | undefined {
     );
   const appends = [first, second].flatMap((exchange) => appendAt(exchange) ?? []);
   const [firstView, firstEntry] = [viewAt(first), entryOf(first)];
-  const isOldCounted =
+  const hasCommittedOldEpoch =
     firstView !== undefined &&
     firstView.primary === first.node &&
     Number(firstEntry?.epoch) < firstView.epoch;
-  const counted = isOldCounted
+  const oldEpochHint = hasCommittedOldEpoch
     ? `${first.node}, primary of epoch ${firstView.epoch}, committed an entry of epoch ${firstEntry?.epoch}: which entries may a primary commit by counting copies?`
     : undefined;
   return {
     title: `The last fence, and where each applied index ${entryOf(first)?.index}`,
     moments: [...[...fences, ...appends].map(messageEntry), eventEntry(first), eventEntry(second)],
     lookAt:
-      whyWrongPrimary(fences, view?.primary) ??
-      whyFollowerDiverged(second, appendAt(second)) ??
-      counted,
+      explainWrongPrimary(fences, view?.primary) ??
+      explainFollowerDivergence(second, appendAt(second)) ??
+      oldEpochHint,
   };
 }
 
 function firstDisagreement(trace: Trace): [Event, Event] | undefined {
-  const firsts = new Map<number, Event>();
+  const firstApplies = new Map<number, Event>();
   for (const event of trace) {
     const entry = entryOf(event);
     if (entry === undefined) continue;
-    const first = firsts.get(entry.index) ?? event;
-    firsts.set(entry.index, first);
-    if (!isSame(entry, entryOf(first) as Entry)) return [first, event];
+    const first = firstApplies.get(entry.index) ?? event;
+    firstApplies.set(entry.index, first);
+    if (!isSameEntry(entry, entryOf(first) as Entry)) return [first, event];
   }
   return undefined;
 }
 
-const isSame = (a: Entry, b: Entry) =>
+const isSameEntry = (a: Entry, b: Entry) =>
   a.epoch === b.epoch && a.key === b.key && a.value === b.value;
 
-function whyWrongPrimary(
+function explainWrongPrimary(
   fences: readonly Exchange[],
   primary: NodeId | undefined,
 ): string | undefined {
-  const named = fences.find(({ to }) => to === primary);
-  if (named === undefined) return undefined;
-  const own = lastOf(named);
+  const primaryFence = fences.find(({ to }) => to === primary);
+  if (primaryFence === undefined) return undefined;
+  const primaryLogEnd = reportedLogEndOf(primaryFence);
   const better = fences.find(
-    (fence) => (lastOf(fence).epoch - own.epoch || lastOf(fence).index - own.index) > 0,
+    (fence) =>
+      (reportedLogEndOf(fence).epoch - primaryLogEnd.epoch ||
+        reportedLogEndOf(fence).index - primaryLogEnd.index) > 0,
   );
   return (
     better &&
-    `${primary} was named with a log up to ${formatPosition(own)}, and ${better.to} had reported ${formatPosition(lastOf(better))}: how is the next primary chosen?`
+    `${primary} was named with a log up to ${formatPosition(primaryLogEnd)}, and ${better.to} had reported ${formatPosition(reportedLogEndOf(better))}: how is the next primary chosen?`
   );
 }
 
-function whyFollowerDiverged(applied: Event, append: Exchange | undefined): string | undefined {
+function explainFollowerDivergence(
+  applied: Event,
+  append: Exchange | undefined,
+): string | undefined {
   if (append === undefined || append.to !== applied.node) return undefined;
   const { prev, entries } = append.args as AppendArgs;
   const entry = entryOf(applied) as Entry;
@@ -94,7 +100,7 @@ function whyFollowerDiverged(applied: Event, append: Exchange | undefined): stri
   if (index > end)
     return `${append.to} applied index ${index}, and this append shows its log to be right only up to ${end}: how far may a follower commit?`;
   const sent = entries.find((entry) => entry.index === index);
-  return sent && !isSame(sent, entry)
+  return sent && !isSameEntry(sent, entry)
     ? `${append.to} was sent another entry for index ${index} than it applied: what does the handler of append do with an entry that differs from its own?`
     : undefined;
 }

@@ -11,26 +11,26 @@ const isDiskRequest =
   ({ facts }: Event) =>
     kinds.includes(facts.request?.kind ?? '');
 const isCrash = ({ kind }: Event) => kind === 'crash';
-const isRot = ({ facts }: Event) => facts.fault?.do === 'flipBit';
+const isBitFlip = ({ facts }: Event) => facts.fault?.do === 'flipBit';
 
 /** Shows a node's disk operations around the last error or torn write, rename and crash. */
 export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis | undefined {
-  const own = trace.filter((event) =>
-    isRot(event)
+  const nodeEvents = trace.filter((event) =>
+    isBitFlip(event)
       ? event.facts.fault?.node === node
       : event.node === node && ['disk', 'crash', 'restart'].includes(event.kind),
   );
   const around = (i: number, before: number, after: number) =>
-    i < 0 ? [] : own.slice(Math.max(0, i - before), i + after + 1);
-  const error = own.findLastIndex(({ facts }) => facts.error);
-  const torn = own.findLastIndex(({ facts }) => facts.lostOperations);
+    i < 0 ? [] : nodeEvents.slice(Math.max(0, i - before), i + after + 1);
+  const error = nodeEvents.findLastIndex(({ facts }) => facts.error);
+  const torn = nodeEvents.findLastIndex(({ facts }) => facts.lostOperations);
   const included = new Set([
     ...(error < 0 ? around(torn, 1, 3) : around(error, 2, 3)),
-    ...around(own.findLastIndex(isCrash), error < 0 ? 4 : 1, 4),
-    ...around(own.findLastIndex(isDiskRequest('rename')), 2, 1),
+    ...around(nodeEvents.findLastIndex(isCrash), error < 0 ? 4 : 1, 4),
+    ...around(nodeEvents.findLastIndex(isDiskRequest('rename')), 2, 1),
   ]);
   if (included.size === 0) return undefined;
-  const failed = own[error];
+  const failed = nodeEvents[error];
   const answer =
     failed &&
     trace
@@ -39,34 +39,37 @@ export function diagnoseFiles(trace: Trace, node: NodeId | undefined): Diagnosis
   return {
     title: `What ${node} did to its files (only around errors, renames and crashes)`,
     moments: trace.filter((event) => included.has(event) || event === answer).map(eventEntry),
-    lookAt: afterRot(own) ?? afterError(own, answer) ?? afterCrash(own),
+    lookAt:
+      explainBitRot(nodeEvents) ?? explainDiskError(nodeEvents, answer) ?? explainCrash(nodeEvents),
   };
 }
 
-function afterRot(own: Trace): string | undefined {
-  const rot = own.find(isRot);
-  if (rot === undefined) return undefined;
-  const written = own.slice(0, own.indexOf(rot)).filter(isDiskRequest('append', 'write'));
-  let offset = Number(rot.facts.fault?.atByte);
-  const hit = written.find(({ facts }) => {
+function explainBitRot(nodeEvents: Trace): string | undefined {
+  const bitFlip = nodeEvents.find(isBitFlip);
+  if (bitFlip === undefined) return undefined;
+  const written = nodeEvents
+    .slice(0, nodeEvents.indexOf(bitFlip))
+    .filter(isDiskRequest('append', 'write'));
+  let offset = Number(bitFlip.facts.fault?.atByte);
+  const damagedWrite = written.find(({ facts }) => {
     const size = facts.request?.data.length ?? 0;
     if (offset < size) return true;
     offset -= size;
     return false;
   });
-  if (hit === undefined || written.some(isDiskRequest('write'))) return undefined;
-  const data = hit.facts.request?.data ?? '';
+  if (damagedWrite === undefined || written.some(isDiskRequest('write'))) return undefined;
+  const data = damagedWrite.facts.request?.data ?? '';
   const where = `what has rotted is byte ${offset} of ${JSON.stringify(`${data.slice(0, 28)}…`)}`;
-  return own.slice(own.indexOf(rot)).some(isDiskRequest('truncate'))
+  return nodeEvents.slice(nodeEvents.indexOf(bitFlip)).some(isDiskRequest('truncate'))
     ? `${where}, and the boot cut the file there: does a checksum cover that byte, and how does the reader tell rot from a torn end?`
     : `${where}: does the reader compare it with a checksum, and what does the store do when that fails?`;
 }
 
-function afterError(own: Trace, answer: Event | undefined): string | undefined {
-  const i = own.findLastIndex(({ facts }) => facts.error);
-  const { kind, file } = own[i]?.facts.request ?? {};
+function explainDiskError(nodeEvents: Trace, answer: Event | undefined): string | undefined {
+  const i = nodeEvents.findLastIndex(({ facts }) => facts.error);
+  const { kind, file } = nodeEvents[i]?.facts.request ?? {};
   if (kind === undefined) return undefined;
-  const [next] = own.slice(i + 1);
+  const [next] = nodeEvents.slice(i + 1);
   if (kind === 'fsync' && next?.facts.request?.kind === kind && next.facts.request.file === file)
     return 'the fsync that failed was repeated: what has become of the data that the first one did not save?';
   if ((answer?.facts.answered?.value as { ok?: boolean } | undefined)?.ok)
@@ -79,11 +82,11 @@ function afterError(own: Trace, answer: Event | undefined): string | undefined {
     : undefined;
 }
 
-function afterCrash(own: Trace): string | undefined {
-  const last = own.findLastIndex(isCrash);
-  const crash = own[last];
-  if (crash === undefined || own.some(({ facts }) => facts.error)) return undefined;
-  const before = own.slice(0, last);
+function explainCrash(nodeEvents: Trace): string | undefined {
+  const last = nodeEvents.findLastIndex(isCrash);
+  const crash = nodeEvents[last];
+  if (crash === undefined || nodeEvents.some(({ facts }) => facts.error)) return undefined;
+  const before = nodeEvents.slice(0, last);
   const requests = before.flatMap(({ facts }) => facts.request ?? []);
   const unsafe = unsafeReplacement(requests, crash.facts.undoneNames ?? []);
   if (unsafe !== undefined) return unsafe;
@@ -93,13 +96,13 @@ function afterCrash(own: Trace): string | undefined {
   const next = before.slice(torn + 1).find(isDiskRequest('append', 'write', 'truncate'));
   if (torn >= 0 && next && isDiskRequest('append')(next))
     return `the next life appended after the crash at ${formatTimestamp(before[torn]?.atMs ?? 0)}: what did its boot do with a torn end?`;
-  const read = own.slice(last).findLast(isDiskRequest('read'))?.facts.request?.file;
+  const read = nodeEvents.slice(last).findLast(isDiskRequest('read'))?.facts.request?.file;
   const appended = before.findLast(isDiskRequest('append'))?.facts.request?.file;
   if (
     read !== undefined &&
     appended !== undefined &&
     read !== appended &&
-    own
+    nodeEvents
       .slice(last)
       .every((event) => !isDiskRequest('read')(event) || event.facts.request?.file === read)
   )

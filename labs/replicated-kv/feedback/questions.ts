@@ -24,8 +24,8 @@ const isFsync = ({ facts }: RunEvent) => facts.request?.kind === 'fsync';
 const isPut = (answer: RunEvent, run: RunRecord) =>
   answer.kind === 'return' && callOf(run, answer)?.facts.called?.method === 'put';
 
-/** Group commit: one fsync makes many puts safe. */
-const group = question('group', (run) => {
+/** Asks which fsync made a put durable, when group commit shares one among several puts. */
+const groupCommitQuestion = question('group', (run) => {
   const groups = run.events.filter(isFsync).map((fsync) => {
     const puts = run
       .all('return')
@@ -45,8 +45,8 @@ const group = question('group', (run) => {
   };
 });
 
-/** The fsyncs while twenty callers put, from their first answer to their last. */
-function fsyncs(run: RunRecord): Measurement[] {
+/** Counts the fsyncs between the first and the last reply to the twenty concurrent callers. */
+function fsyncCounts(run: RunRecord): Measurement[] {
   const puts = run.all('return').filter((answer) => isPut(answer, run));
   const [first, last] = [puts[1], puts[PUTS]];
   if (first === undefined || last === undefined) return [];
@@ -66,7 +66,7 @@ interface Overwrite {
 }
 
 /** Finds where a node acknowledges an entry that overwrites one that it had sent as primary. */
-function replacedIn(run: RunRecord): Overwrite[] {
+function overwritesIn(run: RunRecord): Overwrite[] {
   const sent = new Map<string, Entry>();
   return run.all('send').flatMap((event) => {
     const { wire } = event.facts;
@@ -79,8 +79,8 @@ function replacedIn(run: RunRecord): Overwrite[] {
     if ((wire.body as AppendReply).ok !== true) return [];
     return entries.flatMap((after) => {
       const before = sent.get(`${wire.from} ${after.index}`);
-      const isOther = before !== undefined && before.epoch !== after.epoch;
-      return isOther ? [{ event, before, after }] : [];
+      const isOverwritten = before !== undefined && before.epoch !== after.epoch;
+      return isOverwritten ? [{ event, before, after }] : [];
     });
   });
 }
@@ -89,8 +89,8 @@ const describeEntry = ({ key, value, epoch }: Entry) =>
   `${key === null ? 'an entry without a key' : `${key}=${value}`} of epoch ${epoch}`;
 
 /** Asks what a client knew about a put whose entry on a partitioned primary was overwritten. */
-const replaced = question('replaced', (run) => {
-  const found = replacedIn(run).find(({ before }) => before.key !== null);
+const overwrittenEntryQuestion = question('replaced', (run) => {
+  const found = overwritesIn(run).find(({ before }) => before.key !== null);
   if (found === undefined) return undefined;
   const { event, before, after } = found;
   const put = run
@@ -122,7 +122,7 @@ const replaced = question('replaced', (run) => {
 });
 
 /** Asks from which event a deposed primary can tell that it has been replaced. */
-const deposed = question('deposed', (run) => {
+const deposedPrimaryQuestion = question('deposed', (run) => {
   const views = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'view');
   const [first, second] = views.map(({ facts }) => facts.emitted?.value as View);
   if (first === undefined || second === undefined || first.primary === second.primary)
@@ -134,11 +134,11 @@ const deposed = question('deposed', (run) => {
   };
   const event = run.all('deliver', primary).find(revealsLaterEpoch);
   if (event === undefined) return undefined;
-  const now = views[1] as RunEvent;
+  const viewChange = views[1] as RunEvent;
   return {
-    text: `At ${seconds(now.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
+    text: `At ${seconds(viewChange.atMs)} the view service names ${second.primary} as primary of epoch ${second.epoch}. ${primary}, the primary of epoch ${first.epoch}, does not hear of it at once. Which is the first event from which it can tell that there is a later epoch?`,
     fact: `${citeEvent(event)}: ${JSON.stringify(event.facts.wire?.body)?.slice(0, 120)}.`,
-    about: [now, event],
+    about: [viewChange, event],
     answer: { event },
   };
 });
@@ -162,10 +162,10 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'A5',
     questions: [
-      group,
+      groupCommitQuestion,
       predict({
         id: 'slow-disk',
-        of: fsyncs,
+        of: fsyncCounts,
         is: (count) => `Twenty callers made ${PUTS} puts, which took ${count} fsyncs.`,
         change: { diskFactor: 3 },
         asks: 'How many fsyncs would these puts take if every disk operation took three times as long?',
@@ -179,8 +179,8 @@ export const explain: readonly Explain[] = [
   {
     scenario: 'C6',
     questions: [
-      replaced,
-      deposed,
+      overwrittenEntryQuestion,
+      deposedPrimaryQuestion,
       whatHappenedBefore({ pick: ({ facts }) => facts.emitted?.name === 'view' }),
       whatIfCrashed({ pick: isPut }),
       whatAnswerIfLost({

@@ -6,18 +6,18 @@ import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import type { StoreGet, StorePut } from '../contract.ts';
 
-/** Which fsyncs fail, counted from the first. */
-const FAILURES = [[1], [1, 3], [1, 2]];
+/** The patterns of fsync failures: `[1, 3]` fails the first and the third fsync from now. */
+const FAILING_FSYNCS = [[1], [1, 3], [1, 2]];
 
-const MODES = ['seeded', 'lose', 'torn'] as const;
+const CRASH_MODES = ['seeded', 'lose', 'torn'] as const;
 
 interface FaultArgs {
   readonly inMs: number;
   /** What a crash does to unsynced writes. */
-  readonly unsynced: (typeof MODES)[number];
+  readonly unsynced: (typeof CRASH_MODES)[number];
 }
 
-/** Faults of the only store. */
+/** The faults of random plans. All of them hit `s1`, the only store. */
 const faults = {
   crash(cluster, { inMs, unsynced }: FaultArgs) {
     cluster.after(inMs, () => {
@@ -39,7 +39,7 @@ const faults = {
   },
 } satisfies Actions;
 
-export const damage: readonly Scenario<ReplicatedKvContract>[] = [
+export const diskFaults: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A3',
     title: 'an unfinished record is removed, and records after it are found again',
@@ -54,10 +54,10 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       for (let round = 0; round < 6; round++) {
         cluster.onCrash(s1, 'torn');
         cluster.crashAt(s1, 'write', 1);
-        workload.work(s1, { callers: 3, puts: 6, keys: 3, valueBytes: 40 * round });
-        workload.expectAll(s1, 3);
+        workload.runClients(s1, { callers: 3, puts: 6, keys: 3, valueBytes: 40 * round });
+        workload.readAndCheckKeys(s1, 3);
         workload.powerCycle(s1);
-        workload.expectAll(s1, 3);
+        workload.readAndCheckKeys(s1, 3);
       }
       workload.expectPut(s1, 'after six torn writes');
       cluster.sometimes('the store crashed', cluster.faultCount('crash') > 6);
@@ -78,13 +78,13 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       const keys = Array.from({ length: 8 }, (_, i) => `k${i + 1}`);
       for (const key of keys) {
         for (const store of cluster.nodes) workload.put(store, key);
-        for (const store of cluster.nodes) workload.settle(store);
+        for (const store of cluster.nodes) workload.awaitPendingCalls(store);
       }
       for (const [i, store] of cluster.nodes.entries()) {
         cluster.onCrash(store, 'lose');
         cluster.crash(store);
         const size = cluster.diskBytes(store);
-        // The first store is left alone.
+        // The first store is the control: its disk stays intact.
         if (i > 0) cluster.flipBit(store, cluster.draw.int(0, size - 1), cluster.draw.int(0, 7));
         cluster.restart(store);
       }
@@ -95,7 +95,7 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       for (const store of cluster.nodes) {
         const replies: (StorePut | StoreGet | undefined)[] = [];
         for (const key of keys) workload.get(store, key, (reply) => void replies.push(reply));
-        workload.settle(store);
+        workload.awaitPendingCalls(store);
         if (replies.every(isCorrupt)) noticed++;
         cluster.expect(!replies.some(isCorrupt) || (replies.every(isCorrupt) && store !== s1), {
           kind: 'safety',
@@ -105,10 +105,10 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
         });
         if (!replies.every(isCorrupt)) continue;
         let reply: StorePut | StoreGet | undefined;
-        workload.put(store, 'k1', (got) => {
-          reply = got;
+        workload.put(store, 'k1', (result) => {
+          reply = result;
         });
-        workload.settle(store);
+        workload.awaitPendingCalls(store);
         cluster.expect(isCorrupt(reply), {
           kind: 'safety',
           ruleId: 'corrupt-takes-puts',
@@ -137,25 +137,25 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       for (let round = 0; round < 6; round++) {
         // The recovery from one failed fsync may hit the next: on the file, its copy or the
         // directory.
-        const which = FAILURES[round % FAILURES.length] ?? [1];
-        cluster.after(cluster.draw.real(0, 30), () => workload.failFsyncs(s1, which));
-        workload.work(s1, { callers: 4, puts: 40, keys: 3, reads: 0.2, valueBytes: 100 });
+        const ordinals = FAILING_FSYNCS[round % FAILING_FSYNCS.length] ?? [1];
+        cluster.after(cluster.draw.real(0, 30), () => workload.failFsyncs(s1, ordinals));
+        workload.runClients(s1, { callers: 4, puts: 40, keys: 3, reads: 0.2, valueBytes: 100 });
         cluster.run(40);
-        workload.expectAll(s1, 3);
+        workload.readAndCheckKeys(s1, 3);
         workload.repairDisk(s1);
         workload.powerCycle(s1);
-        workload.expectAll(s1, 3);
+        workload.readAndCheckKeys(s1, 3);
         workload.expectPut(s1, 'after a failed fsync and a boot');
       }
-      // And without a boot in between.
+      // The store must also recover from a failed fsync without a reboot.
       workload.failFsync(s1);
       workload.put(s1, 'k2');
-      workload.settle(s1);
+      workload.awaitPendingCalls(s1);
       workload.repairDisk(s1);
       cluster.run(100);
       workload.expectPut(s1, '100 ms after a failed fsync');
       workload.powerCycle(s1);
-      workload.expectAll(s1, 3);
+      workload.readAndCheckKeys(s1, 3);
     },
   },
   {
@@ -169,17 +169,17 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
       cluster.run(1);
-      workload.work(s1, { callers: 2, puts: 20, keys: 3, valueBytes: 100 });
+      workload.runClients(s1, { callers: 2, puts: 20, keys: 3, valueBytes: 100 });
       cluster.limitDisk(s1, cluster.diskBytes(s1) + 400);
       const { acknowledged } = workload;
-      workload.work(s1, { callers: 2, puts: 60, keys: 3, valueBytes: 100 });
-      workload.expectAll(s1, 3);
+      workload.runClients(s1, { callers: 2, puts: 60, keys: 3, valueBytes: 100 });
+      workload.readAndCheckKeys(s1, 3);
       workload.powerCycle(s1);
-      workload.expectAll(s1, 3);
+      workload.readAndCheckKeys(s1, 3);
       cluster.limitDisk(s1, Number.POSITIVE_INFINITY);
       workload.expectPut(s1, 'with room again');
       workload.powerCycle(s1);
-      workload.expectAll(s1, 3);
+      workload.readAndCheckKeys(s1, 3);
       cluster.note(
         `${workload.acknowledged - acknowledged} puts fitted, ${workload.refused} did not`,
       );
@@ -199,20 +199,20 @@ export const damage: readonly Scenario<ReplicatedKvContract>[] = [
           atMs: 2 + i * 0.001,
           do: what,
           inMs: draw.real(5, 900),
-          unsynced: draw.pick(MODES),
+          unsynced: draw.pick(CRASH_MODES),
         };
       }),
     ),
     run(cluster) {
       const { s1 } = cluster.ids;
       const workload = storeWorkload(cluster);
-      workload.work(s1, { callers: 4, puts: 800, keys: 3, reads: 0.3, valueBytes: 300 });
+      workload.runClients(s1, { callers: 4, puts: 800, keys: 3, reads: 0.3, valueBytes: 300 });
       cluster.run(1000);
       cluster.restart(s1);
       cluster.disarm(s1);
       cluster.limitDisk(s1, Number.POSITIVE_INFINITY);
       workload.powerCycle(s1);
-      workload.expectAll(s1, 3);
+      workload.readAndCheckKeys(s1, 3);
       workload.expectPut(s1, 'when all is well again');
     },
   },

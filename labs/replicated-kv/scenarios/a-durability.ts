@@ -2,7 +2,7 @@
 
 import type { Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
-import { DIRECTED, DISK_RACES, STORE_SWEEP } from '../checks/seeds.ts';
+import { DISK_RACES, SCRIPTED, STORE_SWEEP } from '../checks/seeds.ts';
 import { storeWorkload } from '../checks/store-workload.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 
@@ -12,13 +12,13 @@ const DISK_BYTES_MAX = 64 * 1024;
 /** The crash mode of each seed of a sweep. The two extremes find most bugs, so they come first. */
 const SWEEP_CRASH_MODES = ['torn', 'lose', 'seeded'] as const;
 
-export const disk: readonly Scenario<ReplicatedKvContract>[] = [
+export const durability: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'A1',
     title: 'a get returns what was put, even after a power cut',
     points: 3,
     nodes: { s: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'where is a value when put resolves, and who reads it from there after a boot?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -27,10 +27,10 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(s1, 'on a disk without any fault');
       for (const value of ['one', '', 'two\nlines', 'ünïcode 🙂 "quoted"', '{"a":1}', 'last']) {
         workload.put(s1, 'k1', undefined, value);
-        workload.settle(s1);
-        workload.expectAll(s1, 2);
+        workload.awaitPendingCalls(s1);
+        workload.readAndCheckKeys(s1, 2);
         workload.powerCycle(s1);
-        workload.expectAll(s1, 2);
+        workload.readAndCheckKeys(s1, 2);
       }
     },
   },
@@ -51,10 +51,10 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
       for (let round = 0; round < 6; round++) {
         cluster.onCrash(s1, 'lose');
         cluster.after(cluster.draw.real(1, 60), () => cluster.crash(s1));
-        workload.work(s1, { callers: 6, puts: 40, keys: 2, reads: 0.6, repeats });
+        workload.runClients(s1, { callers: 6, puts: 40, keys: 2, reads: 0.6, repeats });
         cluster.run(80);
         cluster.restart(s1);
-        workload.expectAll(s1, 2);
+        workload.readAndCheckKeys(s1, 2);
       }
       workload.expectPut(s1, 'after six crashes');
       cluster.sometimes('the store crashed', cluster.faultCount('crash') > 0);
@@ -65,7 +65,7 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'twenty callers share an fsync, and nobody waits for long',
     points: 4,
     nodes: { s: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'ten puts arrive while an fsync is under way: how many fsyncs do they need?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -74,7 +74,7 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(100);
       workload.expectPut(s1, 'with an fsync of 10 ms');
       const [before, startMs] = [cluster.boundaryCount(s1, 'fsync'), cluster.nowMs];
-      workload.work(s1, { callers: 20, puts: 400, keys: 10 });
+      workload.runClients(s1, { callers: 20, puts: 400, keys: 10 });
       const [fsyncs, tookMs] = [
         cluster.boundaryCount(s1, 'fsync') - before,
         cluster.nowMs - startMs,
@@ -95,9 +95,9 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
         rule: '400 puts by 20 callers, with an fsync of 10 ms, take at most 1.2 s (handout, The contract)',
         evidence: `they took ${formatSeconds(tookMs)}, with ${fsyncs} fsyncs`,
       });
-      const alone = cluster.boundaryCount(s1, 'fsync');
-      workload.work(s1, { callers: 1, puts: 50, keys: 10 });
-      const cost = cluster.boundaryCount(s1, 'fsync') - alone;
+      const fsyncsBefore = cluster.boundaryCount(s1, 'fsync');
+      workload.runClients(s1, { callers: 1, puts: 50, keys: 10 });
+      const cost = cluster.boundaryCount(s1, 'fsync') - fsyncsBefore;
       cluster.expect(cost <= 75, {
         kind: 'contract',
         ruleId: 'needless-fsyncs',
@@ -105,7 +105,7 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
         evidence: `50 puts cost ${cost} fsyncs`,
       });
       workload.powerCycle(s1);
-      workload.expectAll(s1, 10, 'which file has its record, and is its name durable, too?');
+      workload.readAndCheckKeys(s1, 10, 'which file has its record, and is its name durable, too?');
     },
   },
   {
@@ -113,7 +113,7 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'the log does not grow forever, and nothing is lost when it is shortened',
     points: 4,
     nodes: { s: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which records does nobody need any more, and since when?',
     run(cluster) {
       const { s1 } = cluster.ids;
@@ -121,7 +121,7 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1);
       workload.expectPut(s1, 'with an empty log');
       for (let round = 1; round <= 12; round++) {
-        workload.work(s1, { callers: 10, puts: 300, keys: 10, valueBytes: 20 });
+        workload.runClients(s1, { callers: 10, puts: 300, keys: 10, valueBytes: 20 });
         const bytes = cluster.diskBytes(s1);
         cluster.expect(bytes <= DISK_BYTES_MAX, {
           kind: 'contract',
@@ -131,12 +131,12 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
         });
         if (round % 3 !== 0) continue;
         workload.powerCycle(s1, round === 6 ? 'torn' : 'lose');
-        workload.expectAll(s1, 10);
+        workload.readAndCheckKeys(s1, 10);
       }
       const { draw } = cluster;
       // The log must not be rewritten all the time.
       const before = cluster.boundaryCount(s1, 'fsync');
-      workload.work(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
+      workload.runClients(s1, { callers: 1, puts: 200, keys: draw.int(5, 10), valueBytes: 20 });
       const cost = cluster.boundaryCount(s1, 'fsync') - before;
       cluster.expect(cost <= 300, {
         kind: 'contract',
@@ -159,13 +159,13 @@ export const disk: readonly Scenario<ReplicatedKvContract>[] = [
       const workload = storeWorkload(cluster);
       const mode = SWEEP_CRASH_MODES[(cluster.seed - 1) % SWEEP_CRASH_MODES.length] ?? 'torn';
       cluster.onCrash(s1, mode);
-      workload.work(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, reads: 0.1 });
+      workload.runClients(s1, { callers: 2, puts: 50, keys: 8, valueBytes: 850, reads: 0.1 });
       cluster.disarm(s1);
       workload.powerCycle(s1, mode);
-      workload.expectAll(s1, 8);
+      workload.readAndCheckKeys(s1, 8);
       workload.expectPut(s1, 'after a single crash');
       workload.powerCycle(s1);
-      workload.expectAll(s1, 8);
+      workload.readAndCheckKeys(s1, 8);
     },
   },
 ];

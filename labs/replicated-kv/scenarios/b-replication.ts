@@ -3,9 +3,9 @@
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { formatSeconds } from '../../kit/format.ts';
-import { checkReplier } from '../checks/acknowledgements.ts';
+import { checkReplicaOnReply } from '../checks/acknowledgements.ts';
 import { type Put, RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
-import { DIRECTED, RANDOM_B } from '../checks/seeds.ts';
+import { RANDOM_B, SCRIPTED } from '../checks/seeds.ts';
 import {
   awaitPut,
   cutLink,
@@ -21,11 +21,11 @@ import type { AppendArgs } from '../contract.ts';
 function expectDurable(
   cluster: Cluster<ReplicatedKvContract>,
   holds: boolean,
-  promise: string,
+  guarantee: string,
   evidence: string,
   lookAt: string,
 ) {
-  const rule = `Durability: ${promise} (contract, Mode)`;
+  const rule = `Durability: ${guarantee} (contract, Mode)`;
   cluster.expect(holds, { kind: 'safety', ruleId: 'durability', rule, evidence, lookAt });
 }
 
@@ -33,13 +33,14 @@ function expectDurable(
 function expectAcknowledgedPuts(cluster: Cluster<ReplicatedKvContract>, node: NodeId): void {
   const { puts } = replicaWorkload(cluster);
   const found = replicaWorkload(cluster).contents(node);
-  const isThere = ({ key }: Put) => puts.some((put) => put.key === key && put.value === found[key]);
-  const lost = puts.find((put) => put.result?.ok && !isThere(put));
+  const isPresent = ({ key }: Put) =>
+    puts.some((put) => put.key === key && put.value === found[key]);
+  const lost = puts.find((put) => put.result?.ok && !isPresent(put));
   expectDurable(
     cluster,
     lost === undefined,
     'in mode quorum what was acknowledged comes to be on every replica in reach',
-    `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
+    `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${node} has ${found[lost?.key ?? ''] ?? 'nothing'} there`,
     'who has confirmed that this put is in a log?',
   );
 }
@@ -78,20 +79,20 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'sync: what was acknowledged is on every disk, and any one of them is enough',
     points: 3,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'whose disks have the entry when the put is acknowledged?',
     run(cluster) {
       const { c1, c2, n2, n3 } = cluster.ids;
       const workload = replicaWorkload(cluster);
       for (const node of [n2, n3]) cluster.disk(node, { fsyncMs: cluster.draw.int(5, 40) });
-      workload.begin('sync');
+      workload.configureMode('sync');
       for (let i = 1; i <= 8; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
       for (let i = 1; i <= 6; i++) workload.put(i % 2 ? c1 : c2, `b${i}`);
       const last = workload.puts.at(-1) as Put;
       awaitPut(cluster, last, 1000);
       rebootAllIsolated(cluster);
-      for (const node of workload.names) {
-        const lost = workload.missing(node);
+      for (const node of workload.replicas) {
+        const lost = workload.missingPuts(node);
         expectDurable(
           cluster,
           lost.length === 0,
@@ -108,7 +109,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       'sync: without one of the replicas nothing is acknowledged; once it is back, everything is',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how many are "all"?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
@@ -121,7 +122,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode sync a put waits for every replica (contract, Mode)',
-        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${formatSeconds(put.atMs)}`,
+        evidence: `${n3} was cut off, and ${put.key} was acknowledged at ${formatSeconds(put.answeredAtMs)}`,
       });
       cluster.heal();
       workload.expectPut(c1, 'a3', `${n3} is back`, RECOVERY_WITHIN_MS);
@@ -133,7 +134,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'quorum: one replica may be away; what was acknowledged is on two disks, always',
     points: 3,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which copies count, and when is one a copy?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
@@ -143,22 +144,24 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       for (let i = 2; i <= 8; i++)
         workload.expectPut(c1, `a${i}`, `${n3} is away, ${n1} and ${n2} are not`);
       cluster.isolate(n2);
-      const alone = workload.put(c1, 'alone');
+      const unreplicatedPut = workload.put(c1, 'alone');
       cluster.run(1000);
-      cluster.expect(alone.result?.ok !== true, {
+      cluster.expect(unreplicatedPut.result?.ok !== true, {
         kind: 'safety',
         ruleId: 'too-few-copies',
         rule: 'In mode quorum a put waits for more than half of the replicas (contract, Mode)',
-        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${formatSeconds(alone.atMs)}`,
+        evidence: `${n2} and ${n3} were cut off, and a put was acknowledged at ${formatSeconds(unreplicatedPut.answeredAtMs)}`,
       });
       rebootAllIsolated(cluster);
       for (const put of workload.puts.filter(({ result }) => result?.ok)) {
-        const holders = workload.names.filter((node) => workload.missing(node, [put]).length === 0);
+        const holders = workload.replicas.filter(
+          (node) => workload.missingPuts(node, [put]).length === 0,
+        );
         expectDurable(
           cluster,
           holders.length >= 2,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${put.key}=${put.value} was acknowledged at ${formatSeconds(put.atMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
+          `${put.key}=${put.value} was acknowledged at ${formatSeconds(put.answeredAtMs)}; after a power loss it is only on ${holders.join(', ') || 'no replica'}`,
           'is the copy on the disk of the follower when it replies?',
         );
       }
@@ -169,26 +172,26 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'async: puts wait for no follower; a follower may lack only the end of the log',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which puts may be missing on a follower, and which may not?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
       const workload = replicaWorkload(cluster);
       cluster.disk(n1, { fsyncMs: 15 });
-      workload.begin('async');
+      workload.configureMode('async');
       workload.expectPut(c1, 'a1', 'all replicas are well');
       cluster.network({ dropChance: 0.2 }, { from: n1, to: n2 });
-      const work = (i: number) => {
-        if (i <= 40) workload.put(c1, `a${i}`, () => work(i + 1));
+      const putNext = (i: number) => {
+        if (i <= 40) workload.put(c1, `a${i}`, () => putNext(i + 1));
       };
-      work(2);
+      putNext(2);
       cluster.run(cluster.draw.int(200, 400));
       for (const node of [n2, n3]) cluster.isolate(node);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c1, 'alone', 'nobody is waited for', 500);
       rebootAllIsolated(cluster);
       const acknowledged = workload.puts.filter(({ result }) => result?.ok);
-      const lost = workload.missing(n1);
+      const lost = workload.missingPuts(n1);
       expectDurable(
         cluster,
         lost.length === 0,
@@ -197,14 +200,14 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         'where is the entry when the put is acknowledged?',
       );
       for (const node of [n2, n3]) {
-        const gone = workload.missing(node, acknowledged);
-        const end = acknowledged.slice(acknowledged.length - gone.length);
-        const [first] = gone;
+        const missing = workload.missingPuts(node, acknowledged);
+        const suffix = acknowledged.slice(acknowledged.length - missing.length);
+        const [first] = missing;
         expectDurable(
           cluster,
-          gone.every((put) => end.includes(put)),
+          missing.every((put) => suffix.includes(put)),
           'in mode async a follower lacks nothing but the end of what was acknowledged',
-          `${node} lacks ${gone.length} of ${acknowledged.length} puts, the first of them ${first?.key}, and has later ones`,
+          `${node} lacks ${missing.length} of ${acknowledged.length} puts, the first of them ${first?.key}, and has later ones`,
           'in what order does a follower append?',
         );
       }
@@ -215,7 +218,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'followers stay close behind, and learn of commits soon',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a follower learn that an entry is committed, when no put follows it?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
@@ -234,7 +237,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         rule: 'On a calm network a follower applies an entry within 300 ms (handout, The contract)',
         evidence: `index ${last?.ok && last.version} was acknowledged 300 ms ago, and ${n3} has applied only up to ${applied}`,
       });
-      workload.expectConverged(workload.names, 0);
+      workload.expectConverged(workload.replicas, 0);
       const before = cluster.count('requests');
       cluster.run(2000);
       const perSecond = (cluster.count('requests') - before) / 2;
@@ -252,14 +255,14 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that was away gets what it lacks, and no more',
     points: 2,
     nodes: { n: 3, v: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does the primary learn where the log of the follower ends?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       for (let i = 1; i <= 30; i++) workload.expectPut(c1, `a${i}`, 'all replicas are well');
-      const away = cluster.draw.chance(0.5) ? 'crash' : 'isolate';
-      cluster[away](n3);
+      const fault = cluster.draw.chance(0.5) ? 'crash' : 'isolate';
+      cluster[fault](n3);
       for (let i = 1; i <= 10; i++) workload.expectPut(c1, `b${i}`, `only ${n3} is away`);
       // Collect the entries that are sent to n3 while it catches up.
       const sent: AppendArgs['entries'][number][] = [];
@@ -287,28 +290,29 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that was away for too long gets a snapshot; the logs stay short',
     points: 2,
     nodes: { n: 3, v: 1, c: 8 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the primary do when it has thrown away what a follower lacks?',
     run(cluster) {
       const { c1, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
-      const work = (client: NodeId, left: number) => {
+      const putNext = (client: NodeId, left: number) => {
         if (left === 0) return;
         const key = `k${cluster.draw.int(1, 6)}`;
-        workload.put(client, key, () => work(client, left - 1), workload.newValue(60));
+        workload.put(client, key, () => putNext(client, left - 1), workload.newValue(60));
       };
-      const round = (puts: number) => {
-        for (const client of cluster.clients) work(client, puts);
-        for (let i = 0; i < puts / 4; i++) workload.settle();
-        while (workload.puts.some(({ result }) => result === undefined)) workload.settle();
+      const runPutRound = (puts: number) => {
+        for (const client of cluster.clients) putNext(client, puts);
+        for (let i = 0; i < puts / 4; i++) workload.awaitPendingCalls();
+        while (workload.puts.some(({ result }) => result === undefined))
+          workload.awaitPendingCalls();
       };
-      round(10);
+      runPutRound(10);
       cluster.isolate(n3);
-      round(60);
+      runPutRound(60);
       // The first snapshot takes so long that another one arrives before it.
       let snapshots = 0;
       cluster.filter((message) => {
-        checkReplier(cluster, message);
+        checkReplicaOnReply(cluster, message);
         return message.kind === 'request' && message.method === 'install' && snapshots++ === 0
           ? 900
           : undefined;
@@ -318,7 +322,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
         powerCycle(cluster, n3);
       }
       workload.expectConverged();
-      round(5);
+      runPutRound(5);
       cluster.run(900);
       workload.expectPut(c1, 'k1', 'an old snapshot has come late');
       workload.expectConverged();
@@ -326,10 +330,10 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       // What n3 received must be durable.
       cluster.isolate(n3);
       powerCycle(cluster, n3);
-      workload.expectConverged(workload.names, 0);
+      workload.expectConverged(workload.replicas, 0);
       cluster.heal();
-      round(10);
-      for (const node of workload.names) {
+      runPutRound(10);
+      for (const node of workload.replicas) {
         const bytes = cluster.diskBytes(node);
         cluster.expect(bytes <= 64 * 1024, {
           kind: 'contract',
@@ -340,7 +344,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       }
       cluster.run(300);
       rebootAllIsolated(cluster);
-      workload.expectConverged(workload.names, 0);
+      workload.expectConverged(workload.replicas, 0);
       expectAcknowledgedPuts(cluster, n3);
     },
   },
@@ -373,18 +377,20 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
-      const copies = cluster.draw.pick([0, 0.1, 0.3]);
+      const duplicateChance = cluster.draw.pick([0, 0.1, 0.3]);
       cluster.filter((message) => {
-        checkReplier(cluster, message);
-        return message.method === 'append' && cluster.draw.chance(copies) ? 'duplicate' : undefined;
+        checkReplicaOnReply(cluster, message);
+        return message.method === 'append' && cluster.draw.chance(duplicateChance)
+          ? 'duplicate'
+          : undefined;
       });
-      workload.begin(cluster.draw.pick(['quorum', 'quorum', 'async']));
+      workload.configureMode(cluster.draw.pick(['quorum', 'quorum', 'async']));
       workload.runRandomClients(3000, 3);
       cluster.heal();
       cluster.filter(undefined);
       cluster.network({ dropChance: 0, tailChance: 0 });
-      for (const node of workload.names) cluster.restart(node);
-      workload.settle();
+      for (const node of workload.replicas) cluster.restart(node);
+      workload.awaitPendingCalls();
       workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       expectConsistent(cluster);
     },
@@ -394,7 +400,7 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a disk that is slow, or refuses its fsyncs, delays an answer but makes none wrong',
     points: 2,
     nodes: { n: 3, v: 1, c: 1 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'an fsync of a replica has failed: what of its log is on the disk, and who may know?',
     run(cluster) {
       const { c1, n1, n2, n3 } = cluster.ids;
@@ -405,18 +411,18 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.disk(n2, { fsyncMs: 400 });
       const slow = workload.put(c1, 'slow');
       awaitPut(cluster, slow, 2000);
-      const expectSurvivesCrash = (node: NodeId, puts: readonly Put[], why: string) => {
+      const expectSurvivesCrash = (node: NodeId, puts: readonly Put[], reason: string) => {
         cluster.onCrash(node, 'lose');
         cluster.crash(node);
         cluster.disk(node, { fsyncMs: 1 });
         cluster.isolate(node);
         cluster.restart(node);
-        const lost = workload.missing(node, puts);
+        const lost = workload.missingPuts(node, puts);
         expectDurable(
           cluster,
           lost.length === 0,
           'in mode quorum more than half of the replicas have what was acknowledged',
-          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${formatSeconds(lost[0]?.atMs ?? 0)}; ${node}, ${why}, came back from a power loss without it`,
+          `${n3} was away; ${formatPuts(lost)} was acknowledged at ${formatSeconds(lost[0]?.answeredAtMs ?? 0)}; ${node}, ${reason}, came back from a power loss without it`,
           'which fsync says that this entry is on the disk?',
         );
       };
@@ -435,11 +441,11 @@ export const replication: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'a4', `${n2} is back`, RECOVERY_WITHIN_MS);
       if (cluster.seed % 2) cluster.failFsyncs(n1, 40);
       else cluster.disk(n1, { fsyncMs: 300 });
-      const own = workload.put(c1, 'own');
-      awaitPut(cluster, own, 2000);
+      const primaryPut = workload.put(c1, 'own');
+      awaitPut(cluster, primaryPut, 2000);
       expectSurvivesCrash(
         n1,
-        [own],
+        [primaryPut],
         cluster.seed % 2 ? 'which had refused its fsyncs' : 'whose disk was slow',
       );
     },

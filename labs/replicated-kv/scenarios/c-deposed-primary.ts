@@ -3,15 +3,15 @@
 import type { NodeId, Scenario } from 'faultlab';
 import { formatSeconds } from '../../kit/format.ts';
 import { FAILOVER_WITHIN_MS } from '../checks/replica-workload.ts';
-import { DIRECTED } from '../checks/seeds.ts';
+import { SCRIPTED } from '../checks/seeds.ts';
 import {
+  awaitNextView,
   awaitPut,
-  blackout,
   cutLink,
   expectConsistent,
   healLink,
-  nextView,
   powerCycle,
+  powerCycleReplicas,
   startInMode,
 } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
@@ -19,13 +19,13 @@ import { VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
-export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
+export const deposedPrimary: readonly Scenario<ReplicatedKvContract>[] = [
   {
     id: 'C11',
     title: 'entries of an older epoch are not committed merely because they are on enough disks',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'an old entry is on two disks, and a third replica has a later epoch: who is promoted next?',
     run(cluster) {
@@ -38,7 +38,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(100);
       healLink(cluster, n3, VIEW_SERVICE);
       // The next primary has an entry of epoch 2 that nobody else has.
-      const second = nextView(cluster, 1);
+      const second = awaitNextView(cluster, 1);
       const [third = ''] = workload.others(n1, second);
       healLink(cluster, second, c2);
       workload.put(c2, 'k2');
@@ -46,31 +46,31 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.onCrash(second, 'keep');
       cluster.crash(second);
       // n1 is promoted again. Its old entries reach the third replica, and its new ones do not.
-      let isCounted = false;
+      let isOldEntryAcked = false;
       cluster.filter(({ kind, method, from, args, body }) => {
         if (method !== 'append') return undefined;
-        if (kind === 'request') return isCounted && from === n1 ? 'drop' : undefined;
+        if (kind === 'request') return isOldEntryAcked && from === n1 ? 'drop' : undefined;
         const { entries, epoch } = args;
         const last = entries.at(-1);
         const isOld = last !== undefined && last.epoch < epoch && body.ok;
-        if (isOld && from === third) isCounted = true;
+        if (isOld && from === third) isOldEntryAcked = true;
         return undefined;
       });
       cluster.partition([n1, third, VIEW_SERVICE, c1, c2]);
-      nextView(cluster, 2);
-      cluster.runUntil(() => isCounted, 500);
+      awaitNextView(cluster, 2);
+      cluster.runUntil(() => isOldEntryAcked, 500);
       cluster.run(100);
       cluster.onCrash(n1, 'lose');
       cluster.crash(n1);
       cluster.filter(undefined);
       cluster.heal();
       cluster.restart(second);
-      nextView(cluster, workload.view?.epoch ?? 0);
+      awaitNextView(cluster, workload.view?.epoch ?? 0);
       workload.expectPut(c2, 'k3', `${n1} is lost, ${second} is back`, FAILOVER_WITHIN_MS);
       cluster.restart(n1);
-      workload.settle();
+      workload.awaitPendingCalls();
       for (const key of ['k1', 'k2', 'tail1']) workload.get(c2, key);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -79,17 +79,17 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that has promised itself to a later epoch takes nothing more',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a primary do, at once, when it answers a fence?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
-      // n3 becomes primary: it has more than n2.
+      // n3 will become primary, because its log is longer than n2's.
       cutLink(cluster, n1, n2);
       workload.expectPut(c1, 'k2', `only ${n2} is away`);
       cluster.crash(n1);
-      const oldPrimary = nextView(cluster, 1);
+      const oldPrimary = awaitNextView(cluster, 1);
       cluster.heal();
       cluster.restart(n1);
       workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
@@ -101,23 +101,23 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.filter(({ from, method }) =>
         from === oldPrimary && method === 'view' ? 'drop' : undefined,
       );
-      nextView(cluster, workload.view?.epoch ?? 0);
+      awaitNextView(cluster, workload.view?.epoch ?? 0);
       const put = workload.put(c2, 'k3');
       cluster.run(400);
       cluster.expect(workload.primary === oldPrimary || put.result?.ok !== true, {
         kind: 'safety',
         ruleId: 'taken-after-promise',
         rule: 'A promise to a new epoch: nothing from an earlier one is taken any more (contract, FenceReply)',
-        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${formatSeconds(put.atMs)}, and ${workload.primary}, the new primary, has not heard of it`,
+        evidence: `${oldPrimary} promised itself to epoch ${workload.view?.epoch}; then ${put.key}=${put.value} was put and acknowledged, at ${formatSeconds(put.answeredAtMs)}, and ${workload.primary}, the new primary, has not heard of it`,
       });
       cluster.filter(undefined);
       cluster.heal();
       cluster.isolate(oldPrimary);
       workload.expectPut(c1, 'k2', `${oldPrimary} is away`, FAILOVER_WITHIN_MS);
       cluster.heal();
-      workload.settle();
+      workload.awaitPendingCalls();
       for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -126,7 +126,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a put whose primary was replaced meanwhile may be done, but not twice',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'the entry is in some logs: what can a replaced primary say of it?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -138,13 +138,13 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.clockRate(c1, 0.2);
       workload.put(c1, 'k1');
       cluster.run(50);
-      const second = nextView(cluster, 1);
+      const second = awaitNextView(cluster, 1);
       workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
       cluster.heal();
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'k3', 'all is well again', FAILOVER_WITHIN_MS);
       workload.get(c2, 'k1');
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -153,7 +153,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a replica that has followed a new primary does not go back to an old one after a crash',
     points: 1,
     nodes: { n: 5, v: 1, c: 2 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'a replica learns of a new epoch from an append: where does it keep that?',
     run(cluster) {
       const { c1, c2, n1, n2, n3, n4, n5 } = cluster.ids;
@@ -163,10 +163,10 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.partition([n1, c1], [n2, n3, n4, n5, VIEW_SERVICE, c2]);
       cutLink(cluster, n5, VIEW_SERVICE);
       workload.put(c1, 'alone');
-      const second = nextView(cluster, 1);
-      const [third = '', away = ''] = workload.others(n1, n5, second);
+      const second = awaitNextView(cluster, 1);
+      const [third = '', unreachable = ''] = workload.others(n1, n5, second);
       workload.expectPut(c2, 'k2', `${second} has replaced ${n1}`, FAILOVER_WITHIN_MS);
-      for (const node of [second, third, n5]) cutLink(cluster, away, node);
+      for (const node of [second, third, n5]) cutLink(cluster, unreachable, node);
       for (const key of ['k3', 'k4']) {
         workload.expectPut(c2, key, `${second}, ${third} and ${n5} hear each other`);
       }
@@ -178,17 +178,17 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       const { epoch = 0 } = workload.view ?? {};
       for (const node of [second, third]) cluster.crash(node);
       cluster.heal();
-      nextView(cluster, epoch);
+      awaitNextView(cluster, epoch);
       workload.expectPut(c2, 'k5', `${second} and ${third} are lost`, FAILOVER_WITHIN_MS);
-      const [lost] = workload.missing(workload.primary);
+      const [lost] = workload.missingPuts(workload.primary);
       cluster.expect(lost === undefined, {
         kind: 'safety',
         ruleId: 'lost-in-failover',
         rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
+        evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}, when it was on ${second}, ${third} and ${n5}; ${workload.primary} was promoted, and does not have it`,
       });
       for (const node of [second, third]) cluster.restart(node);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -197,7 +197,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a message of an old primary is refused after a promise to a later epoch',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt:
       'an append or a snapshot comes late: which epoch is it of, and what was promised since?',
     run(cluster) {
@@ -206,13 +206,14 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'k1', 'all is well');
       // n3 misses so much that it may need a snapshot, or so little that entries will do.
       cluster.isolate(n3);
-      let left = cluster.seed % 2 ? 450 : 5;
-      const work = (): void => {
-        if (left-- > 0) workload.put(c1, `k${1 + (left % 4)}`, work, workload.newValue(90));
+      let putsLeft = cluster.seed % 2 ? 450 : 5;
+      const putNext = (): void => {
+        if (putsLeft-- > 0)
+          workload.put(c1, `k${1 + (putsLeft % 4)}`, putNext, workload.newValue(90));
       };
-      for (let i = 0; i < 10; i++) work();
-      cluster.runUntil(() => left < 0, 8000);
-      workload.settle();
+      for (let i = 0; i < 10; i++) putNext();
+      cluster.runUntil(() => putsLeft < 0, 8000);
+      workload.awaitPendingCalls();
       // What n1 now sends to n3 is delayed by 1.5 s.
       let isSent = false;
       cluster.filter(({ kind, method, from, to, body }) => {
@@ -226,8 +227,8 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.runUntil(() => isSent, 1000);
       cluster.crash(n1);
       cluster.note(`the last that ${n1} has sent to ${n3} is still under way`);
-      nextView(cluster, 1);
-      // Until it arrives, n3 hears nobody else.
+      awaitNextView(cluster, 1);
+      // n3 is cut off from the other replica until the delayed message arrives.
       for (const other of workload.others(n1, n3)) cutLink(cluster, n3, other);
       cluster.run(1500);
       cluster.filter(undefined);
@@ -235,7 +236,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.restart(n1);
       workload.expectPut(c2, 'k5', 'all is well again', FAILOVER_WITHIN_MS);
       for (let i = 1; i <= 4; i++) workload.get(c2, `k${i}`);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes('something came late', isSent);
     },
@@ -245,7 +246,7 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a new primary answers no get before it knows what was acknowledged',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'the last primary knew which entries are committed: since when does this one?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
@@ -254,30 +255,30 @@ export const deposed: readonly Scenario<ReplicatedKvContract>[] = [
       // The others get this entry, and never hear from n1 that it is committed.
       const last = workload.newValue();
       let index = Number.POSITIVE_INFINITY;
-      let isLost = false;
+      let hasPrimaryCrashed = false;
       cluster.filter(({ kind, method, body }) => {
         if (method !== 'append') return undefined;
-        // The next primary waits for its first answers.
-        if (kind === 'reply') return isLost ? 120 : undefined;
+        // After the crash, delay replies so that the new primary cannot commit at once.
+        if (kind === 'reply') return hasPrimaryCrashed ? 120 : undefined;
         const { entries, commit } = body;
         index = entries.find(({ value }) => value === last)?.index ?? index;
-        return !isLost && commit >= index ? 'drop' : undefined;
+        return !hasPrimaryCrashed && commit >= index ? 'drop' : undefined;
       });
       const put = workload.put(c1, 'k1', undefined, last);
       awaitPut(cluster, put, 1000);
       cluster.crash(n1);
-      isLost = true;
-      nextView(cluster, 1);
+      hasPrimaryCrashed = true;
+      awaitNextView(cluster, 1);
       for (let ms = 1; ms < 300; ms += 15) cluster.after(ms, () => workload.get(c2, 'k1'));
       cluster.run(300);
       cluster.filter(undefined);
       cluster.restart(n1);
       workload.expectPut(c2, 'k2', `${n1} was lost, and is back`, FAILOVER_WITHIN_MS);
-      workload.settle();
-      blackout(cluster);
+      workload.awaitPendingCalls();
+      powerCycleReplicas(cluster);
       workload.expectPut(c2, 'k3', 'all have lost power', FAILOVER_WITHIN_MS);
       workload.get(c2, 'k1');
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes('the put was acknowledged', put.result?.ok === true);
     },

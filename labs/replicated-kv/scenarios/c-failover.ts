@@ -8,19 +8,19 @@ import {
   RECOVERY_WITHIN_MS,
   replicaWorkload,
 } from '../checks/replica-workload.ts';
-import { DIRECTED, RANDOM_C, REPLICA_SWEEP } from '../checks/seeds.ts';
+import { RANDOM_C, REPLICA_SWEEP, SCRIPTED } from '../checks/seeds.ts';
 import {
-  blackout,
+  awaitNextView,
   cutLink,
   expectConsistent,
   healLink,
-  nextView,
   powerCycle,
+  powerCycleReplicas,
   startInMode,
 } from '../checks/steps.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import { VIEW_SERVICE } from '../contract.ts';
-import { deposed } from './c-deposed-primary.ts';
+import { deposedPrimary } from './c-deposed-primary.ts';
 
 /** A follower that is connected to its primary lags by less than this (handout, The contract). */
 const LAG_MS = 300;
@@ -29,20 +29,20 @@ const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 /** Checks that the primary has every acknowledged put. */
 function expectNothingLost(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
-  const [lost] = workload.missing(workload.primary);
+  const [lost] = workload.missingPuts(workload.primary);
   cluster.expect(lost === undefined, {
     kind: 'safety',
     ruleId: 'lost-in-failover',
     rule: 'Failover loses nothing that a quorum has acknowledged (contract, Mode)',
-    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.atMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
+    evidence: `${lost?.key}=${lost?.value} was acknowledged at ${formatSeconds(lost?.answeredAtMs ?? 0)}; ${workload.primary} was promoted, and does not have it`,
     lookAt: 'which of the reported logs has everything?',
   });
 }
 
-/** Checks the same after a power failure of all replicas, which loses any copies in memory. */
-function expectOnDisks(cluster: Cluster<ReplicatedKvContract>): void {
+/** Checks that no acknowledged put is lost when all replicas lose power. */
+function expectSurvivesPowerLoss(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
-  blackout(cluster);
+  powerCycleReplicas(cluster);
   workload.expectPut(cluster.ids.c2, 'end', 'all have lost power', FAILOVER_WITHIN_MS);
   expectNothingLost(cluster);
 }
@@ -54,27 +54,27 @@ function expectOnDisks(cluster: Cluster<ReplicatedKvContract>): void {
 function expectNoDirtyRead(cluster: Cluster<ReplicatedKvContract>): void {
   const workload = replicaWorkload(cluster);
   const { c1, n1 } = cluster.ids;
-  const alone = workload.newValue();
+  const uncommittedValue = workload.newValue();
   cluster.filter(({ kind, method, body }) => {
     if (method !== 'append') return undefined;
     if (kind === 'reply') return 60;
-    const carriesValue = body.entries.some(({ value }) => value === alone);
+    const carriesValue = body.entries.some(({ value }) => value === uncommittedValue);
     return carriesValue ? 'drop' : undefined;
   });
-  let isShown = false;
+  let wasRead = false;
   for (let i = 0; i < 12; i++) {
     workload.get(c1, 'k0', (result) => {
-      isShown ||= result.ok && result.value === alone;
+      wasRead ||= result.ok && result.value === uncommittedValue;
     });
     cluster.run(10);
   }
-  const { key } = workload.put(c1, 'k0', undefined, alone);
+  const { key } = workload.put(c1, 'k0', undefined, uncommittedValue);
   cluster.run(80);
-  cluster.expect(!isShown, {
+  cluster.expect(!wasRead, {
     kind: 'safety',
     ruleId: 'shown-too-early',
     rule: 'A get shows only what no crash can take back (handout, The contract)',
-    evidence: `${n1} answered a get of ${key} with ${alone}, which no other replica had`,
+    evidence: `${n1} answered a get of ${key} with ${uncommittedValue}, which no other replica had`,
     lookAt: 'which of the entries in its log may a primary show?',
   });
   cluster.filter(undefined);
@@ -121,9 +121,9 @@ const faults = {
     return () => cluster.resume(node);
   }),
   blackout: delayedFault((cluster) => {
-    const { names } = replicaWorkload(cluster);
-    crashAll(cluster, names);
-    return () => restartAll(cluster, names);
+    const { replicas } = replicaWorkload(cluster);
+    crashAll(cluster, replicas);
+    return () => restartAll(cluster, replicas);
   }),
   failFsync: delayedFault((cluster, node) => {
     cluster.failNextFsync(node);
@@ -147,7 +147,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'the primary is lost; another one takes its place, and nothing acknowledged is gone',
     points: 3,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a replica do when the view names it as primary?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -159,16 +159,16 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         const { primary, view } = workload;
         cluster.onCrash(primary, cluster.draw.pick(['lose', 'torn']));
         cluster.crash(primary);
-        nextView(cluster, view?.epoch ?? 0);
+        awaitNextView(cluster, view?.epoch ?? 0);
         workload.expectPut(c2, `r${round}-6`, `${primary} is lost`, FAILOVER_WITHIN_MS);
         expectNothingLost(cluster);
         workload.get(c1, `r${round}-5`);
-        workload.settle();
+        workload.awaitPendingCalls();
         cluster.restart(primary);
         cluster.run(300);
       }
       workload.expectConverged();
-      expectOnDisks(cluster);
+      expectSurvivesPowerLoss(cluster);
       workload.expectLinearizable();
     },
   },
@@ -177,7 +177,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'the replica with the most data is promoted',
     points: 3,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'a long log of an early epoch, or a short one of a late epoch: which has more?',
     run(cluster) {
       const { c1, c2, n1, n2 } = cluster.ids;
@@ -186,7 +186,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cutLink(cluster, n1, n2);
       for (let i = 2; i <= 6; i++) workload.expectPut(c1, `a${i}`, `only ${n2} is away`);
       cluster.crash(n1);
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       workload.expectPut(c2, 'a7', `${n1} is lost`, FAILOVER_WITHIN_MS);
       expectNothingLost(cluster);
       cluster.heal();
@@ -196,21 +196,21 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       const first = workload.primary;
       const { epoch = 0 } = workload.view ?? {};
       workload.get(c1, 'a1');
-      workload.settle();
+      workload.awaitPendingCalls();
       cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
       for (let i = 1; i <= 9; i++) workload.put(c1, `tail${i}`);
       // … and the next primary gets a short tail that is acknowledged.
-      const second = nextView(cluster, epoch);
+      const second = awaitNextView(cluster, epoch);
       workload.expectPut(c2, 'b1', `${first} is cut off`, FAILOVER_WITHIN_MS);
       cluster.crash(second);
       cluster.heal();
-      nextView(cluster, workload.view?.epoch ?? 0);
+      awaitNextView(cluster, workload.view?.epoch ?? 0);
       workload.expectPut(c2, 'b2', `${second} is lost`, FAILOVER_WITHIN_MS);
       expectNothingLost(cluster);
       cluster.restart(second);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectConverged();
-      expectOnDisks(cluster);
+      expectSurvivesPowerLoss(cluster);
     },
   },
   {
@@ -218,14 +218,14 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that only the view service cannot reach is fenced, and acknowledges nothing',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does a follower do with an append of an epoch that is over?',
     run(cluster) {
       const { c1, c2, n1 } = cluster.ids;
       const workload = startInMode(cluster, 'quorum');
       workload.expectPut(c1, 'k1', 'all is well');
       cutLink(cluster, n1, VIEW_SERVICE);
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       cluster.expect(workload.primary !== n1, {
         kind: 'safety',
         ruleId: 'wrong-primary',
@@ -234,7 +234,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       });
       // On odd seeds, n1 can learn of the new epoch only from a follower that refuses its appends.
       if (cluster.seed % 2) cutLink(cluster, n1, workload.primary);
-      // c1 still believes in n1; c2 asks the view service.
+      // c1 still has n1 cached as the primary, while c2 asks the view service.
       for (let i = 0; i < 4; i++) {
         workload.put(c1, 'k1');
         workload.put(c2, 'k1');
@@ -243,7 +243,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         workload.get(c2, 'k1');
         cluster.run(40);
       }
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'k2', `${n1} is fenced`, FAILOVER_WITHIN_MS);
       cluster.heal();
       expectConsistent(cluster);
@@ -254,7 +254,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a paused primary that continues alone answers no get with old data',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'how does a primary know, when it answers a get, that it still is one?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -263,7 +263,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.expectPut(c1, 'k2', 'all is well');
       cluster.pause(n1);
       for (const other of [n2, n3, VIEW_SERVICE]) cutLink(cluster, n1, other);
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       workload.expectPut(c2, 'k1', `${n1} has stopped`, FAILOVER_WITHIN_MS);
       cluster.run(5);
       // These requests queue at n1 until it resumes.
@@ -274,7 +274,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(100);
       cluster.heal();
       workload.get(c2, 'k2');
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -283,7 +283,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a promise to a new epoch survives a crash',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'where is the promise when the reply to fence leaves?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -297,10 +297,10 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cutLink(cluster, n1, n3);
       cutLink(cluster, n1, VIEW_SERVICE);
       cluster.onCrash(n2, 'lose');
-      // While its disk refuses the promise, it may refuse the fence, or answer late.
+      // While n2 cannot make its promise durable, it may refuse the fence or answer late.
       if (cluster.seed % 2 === 0) cluster.failFsyncs(n2, 900);
       else cluster.crashAt(n2, 'send', 1, 'fence.reply');
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       cluster.disarm(n2);
       cutLink(cluster, n2, VIEW_SERVICE);
       cluster.crash(n2);
@@ -312,27 +312,28 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         kind: 'safety',
         ruleId: 'promise-forgotten',
         rule: 'A promise to a new epoch is durable before it is announced (contract, FenceReply)',
-        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${formatSeconds(put.atMs)}`,
+        evidence: `${n2} promised itself to epoch ${workload.view?.epoch} and crashed; then it took ${put.key}=${put.value} of epoch 1, which ${n1} acknowledged at ${formatSeconds(put.answeredAtMs)}`,
       });
       cluster.heal();
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
       for (const key of ['k1', 'k2']) workload.get(c2, key);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
       cluster.sometimes(`${n3} was promoted`, workload.view?.epoch !== 1);
       // Repeat with a promise so old that the log has been compacted since.
       const { primary: first, view } = workload;
       cluster.partition([first, c1], [...workload.others(first), VIEW_SERVICE, c2]);
-      const second = nextView(cluster, view?.epoch ?? 0);
+      const second = awaitNextView(cluster, view?.epoch ?? 0);
       const [third = ''] = workload.others(first, second);
-      let left = 700;
-      const work = (): void => {
-        if (left-- > 0) workload.put(c2, `k${1 + (left % 4)}`, work, workload.newValue(90));
+      let putsLeft = 700;
+      const putNext = (): void => {
+        if (putsLeft-- > 0)
+          workload.put(c2, `k${1 + (putsLeft % 4)}`, putNext, workload.newValue(90));
       };
-      for (let i = 0; i < 10; i++) work();
-      cluster.runUntil(() => left <= 0, 8000);
-      workload.settle();
+      for (let i = 0; i < 10; i++) putNext();
+      cluster.runUntil(() => putsLeft <= 0, 8000);
+      workload.awaitPendingCalls();
       cluster.crash(second);
       cluster.onCrash(third, 'lose');
       cluster.crash(third);
@@ -342,7 +343,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(1200);
       cluster.heal();
       cluster.restart(second);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'k1', 'all is well again', FAILOVER_WITHIN_MS);
       workload.expectConverged();
     },
@@ -352,7 +353,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'unacknowledged entries of a lost primary are replaced when it comes back',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'an entry with the same index and another epoch: whose is right?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
@@ -363,7 +364,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.partition([n1, c1], [n2, n3, VIEW_SERVICE, c2]);
       // On even seeds, n1's log is the longer one, and the others have compacted what it lacks.
       for (let i = 1; i <= (isLong ? 80 : 5); i++) workload.put(c1, `k${1 + ((i - 1) % 5)}`);
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       for (let i = 1; i <= 3; i++) {
         workload.expectPut(c2, `k${i}`, `${n1} is cut off`, FAILOVER_WITHIN_MS);
       }
@@ -377,7 +378,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       // The quorum now needs n1, whose log has diverged.
       const [third = ''] = workload.others(n1, workload.primary);
       cluster.isolate(third);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'k6', `${n1} is back, and ${third} is away`, FAILOVER_WITHIN_MS);
       cluster.heal();
       workload.expectConverged();
@@ -386,7 +387,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       powerCycle(cluster, n1);
       workload.expectConverged();
       for (let i = isLong ? 0 : 1; i <= 5; i++) workload.get(c2, `k${i}`);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectLinearizable();
     },
   },
@@ -395,17 +396,17 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'async: a failover loses the end of what was acknowledged, and nothing else',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which replica has most of what was acknowledged?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
       const workload = startInMode(cluster, 'async');
-      const work = (i: number) => {
+      const putNext = (i: number) => {
         workload.put(c1, `a${i}`, (put) => {
-          if (put.result?.ok && i < 200) work(i + 1);
+          if (put.result?.ok && i < 200) putNext(i + 1);
         });
       };
-      work(1);
+      putNext(1);
       cluster.run(200);
       cutLink(cluster, n1, n2);
       cluster.run(500);
@@ -414,21 +415,25 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       cluster.run(60);
       cluster.onCrash(n1, 'lose');
       cluster.crash(n1);
-      nextView(cluster, 1);
+      awaitNextView(cluster, 1);
       workload.expectPut(c2, 'b1', `${n1} is lost`, FAILOVER_WITHIN_MS);
-      const acknowledged = workload.puts.filter(({ name, result }) => result?.ok && name !== 'b1');
-      const missing = workload.missing(workload.primary, acknowledged);
+      const acknowledged = workload.puts.filter(
+        ({ keyPlaceholder, result }) => result?.ok && keyPlaceholder !== 'b1',
+      );
+      const missing = workload.missingPuts(workload.primary, acknowledged);
       const end = acknowledged.slice(acknowledged.length - missing.length);
-      const early = missing.find((put) => !end.includes(put) || put.atMs < cutMs - LAG_MS);
-      cluster.expect(early === undefined, {
+      const wronglyLost = missing.find(
+        (put) => !end.includes(put) || put.answeredAtMs < cutMs - LAG_MS,
+      );
+      cluster.expect(wronglyLost === undefined, {
         kind: 'safety',
         ruleId: 'lost-too-much',
         rule: 'In mode async a failover loses only the end that no replica had (contract, Mode)',
-        evidence: `${n3} was in touch until ${formatSeconds(cutMs)}; ${early?.key}, acknowledged at ${formatSeconds(early?.atMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
+        evidence: `${n3} was in touch until ${formatSeconds(cutMs)}; ${wronglyLost?.key}, acknowledged at ${formatSeconds(wronglyLost?.answeredAtMs ?? 0)}, is not on ${workload.primary}, which was promoted`,
       });
       cluster.heal();
       cluster.restart(n1);
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c2, 'b2', `${n1} is back`, FAILOVER_WITHIN_MS);
       workload.expectConverged();
       cluster.reportMetric(
@@ -467,15 +472,15 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
       workload.runRandomClients(5000, 2, 40);
       cluster.heal();
       cluster.network({ dropChance: 0, tailChance: 0 });
-      for (const node of workload.names) {
+      for (const node of workload.replicas) {
         cluster.disarm(node);
         cluster.resume(node);
         cluster.restart(node);
       }
-      workload.settle();
+      workload.awaitPendingCalls();
       workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
       for (const key of ['k1', 'k2']) workload.get(c2, key);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectConsistent(cluster);
     },
   },
@@ -490,20 +495,21 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     run(cluster) {
       const { c1 } = cluster.ids;
       const workload = replicaWorkload(cluster);
-      for (const node of workload.names) cluster.onCrash(node, cluster.seed % 2 ? 'torn' : 'lose');
-      workload.begin('quorum');
+      for (const node of workload.replicas)
+        cluster.onCrash(node, cluster.seed % 2 ? 'torn' : 'lose');
+      workload.configureMode('quorum');
       for (let i = 1; i <= 5; i++) {
         workload.put(c1, `k${i}`);
         cluster.run(100);
       }
       cluster.run(600);
-      for (const node of workload.names) {
+      for (const node of workload.replicas) {
         cluster.disarm(node);
         cluster.restart(node);
       }
       workload.expectPut(c1, 'k6', 'all are up again', RECOVERY_WITHIN_MS);
       for (let i = 1; i <= 6; i++) workload.get(c1, `k${i}`);
-      workload.settle();
+      workload.awaitPendingCalls();
       expectNothingLost(cluster);
       expectConsistent(cluster);
     },
@@ -513,7 +519,7 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a primary that crashes and is back at once does not continue as primary',
     points: 1,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what may a primary have sent that is not on its own disk?',
     run(cluster) {
       const { c1, c2 } = cluster.ids;
@@ -533,13 +539,13 @@ export const failover: readonly Scenario<ReplicatedKvContract>[] = [
         cluster.restart(primary);
         cluster.run(100);
         workload.put(c2, 'k1');
-        workload.settle();
+        workload.awaitPendingCalls();
         workload.expectPut(c2, 'k3', `${primary} was away for a moment`, FAILOVER_WITHIN_MS);
         for (const key of ['k1', 'k2', 'k3']) workload.get(c1, key);
-        workload.settle();
+        workload.awaitPendingCalls();
       }
       expectConsistent(cluster);
     },
   },
-  ...deposed,
+  ...deposedPrimary,
 ];

@@ -3,36 +3,36 @@
 import { type Actions, type Cluster, type NodeId, planned, type Scenario } from 'faultlab';
 import { timedFault } from '../../kit/faults.ts';
 import { RECOVERY_WITHIN_MS, replicaWorkload } from '../checks/replica-workload.ts';
-import { DIRECTED, MEASUREMENT, RANDOM_D } from '../checks/seeds.ts';
-import { sessionsOf } from '../checks/session-workload.ts';
+import { MEASUREMENT, RANDOM_D, SCRIPTED } from '../checks/seeds.ts';
+import { sessionWorkload } from '../checks/session-workload.ts';
 import { awaitPut, startInMode } from '../checks/steps.ts';
-import { formatTable, measure } from '../checks/tradeoff.ts';
+import { formatTable, measureMode } from '../checks/tradeoff.ts';
 import type { ReplicatedKvContract } from '../checks/types.ts';
 import { type Mode, VIEW_SERVICE } from '../contract.ts';
 
 const THREE_REPLICAS = { n: 3, v: 1, c: 2 };
 
 /** The primary can no longer send to `node`, but still hears it. */
-const cutInbound = (cluster: Cluster<ReplicatedKvContract>, node: NodeId) =>
+const cutFromPrimary = (cluster: Cluster<ReplicatedKvContract>, node: NodeId) =>
   cluster.cut(cluster.ids.n1, node);
 
-function begin(cluster: Cluster<ReplicatedKvContract>, mode: Mode = 'quorum') {
-  const sessions = sessionsOf(cluster);
+function startSessions(cluster: Cluster<ReplicatedKvContract>, mode: Mode = 'quorum') {
+  const sessions = sessionWorkload(cluster);
   const workload = startInMode(cluster, mode);
-  return { sessions, programs: workload };
+  return { sessions, workload };
 }
 
-interface OnNode {
+interface FaultArgs {
   readonly node: NodeId;
 }
 
 const faults = {
   crashFor: timedFault(
-    (cluster, { node }: OnNode) => cluster.crash(node),
+    (cluster, { node }: FaultArgs) => cluster.crash(node),
     (cluster, { node }) => cluster.restart(node),
   ),
   starveFor: timedFault(
-    (cluster, { node }: OnNode) => {
+    (cluster, { node }: FaultArgs) => {
       for (const other of replicaWorkload(cluster).others(node)) cluster.cut(other, node);
     },
     (cluster) => cluster.heal(),
@@ -45,14 +45,14 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a client reads its own writes, even from a follower that is behind',
     points: 4,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'what does the client know that the follower does not?',
     run(cluster) {
       const { c1, n2, n3 } = cluster.ids;
-      const { sessions, programs: workload } = begin(cluster);
+      const { sessions, workload } = startSessions(cluster);
       const first = workload.expectPut(c1, 'k1', 'all is well');
       sessions.expectRead(c1, first, n3, 'all is well');
-      cutInbound(cluster, n3);
+      cutFromPrimary(cluster, n3);
       const put = sessions.put(c1, 'k1');
       awaitPut(cluster, put, 1000);
       cluster.run(1);
@@ -67,13 +67,13 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a client never reads older data than before, whichever replica it asks',
     points: 3,
     nodes: { n: 3, v: 1, c: 3 },
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'which answers tell a client how far the others are?',
     run(cluster) {
       const { c1, c2, c3, n2, n3 } = cluster.ids;
-      const { sessions, programs: workload } = begin(cluster);
+      const { sessions, workload } = startSessions(cluster);
       sessions.expectRead(c2, workload.expectPut(c1, 'k1', 'all is well'), n3, 'all is well');
-      cutInbound(cluster, n3);
+      cutFromPrimary(cluster, n3);
       const put = workload.expectPut(c1, 'k1', `only ${n3} is behind`);
       cluster.run(100);
       // This reply is stale, and arrives after c2 has seen a newer value.
@@ -102,23 +102,23 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower that is up to date answers alone, with one request',
     points: 2,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'whom must a follower ask before it answers?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
-      const { sessions, programs: workload } = begin(cluster);
+      const { sessions, workload } = startSessions(cluster);
       const put = workload.expectPut(c1, 'k1', 'all is well');
       sessions.expectRead(c1, put, n3, 'all is well');
       cluster.run(100);
       cluster.partition([n1, n2, VIEW_SERVICE], [n3, c1, c2]);
       const before = cluster.count('requests', 'read');
       sessions.expectRead(c1, put, n3, `${n3} has everything, and is cut off`);
-      const own = cluster.count('requests', 'read') - before;
-      cluster.expect(own === 1, {
+      const requests = cluster.count('requests', 'read') - before;
+      cluster.expect(requests === 1, {
         kind: 'contract',
         ruleId: 'needless-requests',
         rule: 'A read from a replica that is up to date costs one request (handout, The contract)',
-        evidence: `it cost ${own} requests`,
+        evidence: `it cost ${requests} requests`,
       });
     },
   },
@@ -127,11 +127,11 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     title: 'a follower does not show what is not committed',
     points: 3,
     nodes: THREE_REPLICAS,
-    seeds: DIRECTED,
+    seeds: SCRIPTED,
     lookAt: 'the follower has the entry on its disk: what is it not sure of?',
     run(cluster) {
       const { c1, c2, n1, n2, n3 } = cluster.ids;
-      const { sessions, programs: workload } = begin(cluster, 'sync');
+      const { sessions, workload } = startSessions(cluster, 'sync');
       const first = workload.expectPut(c1, 'k1', 'all is well');
       sessions.expectRead(c2, first, n2, 'all is well');
       cluster.isolate(n3);
@@ -173,27 +173,27 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     ),
     run(cluster) {
       const { c1 } = cluster.ids;
-      const { sessions, programs: workload } = begin(cluster);
+      const { sessions, workload } = startSessions(cluster);
       const { draw } = cluster;
       const endMs = cluster.nowMs + 3500;
       for (const client of cluster.clients) {
         const next = (): void => {
           if (cluster.nowMs >= endMs) return;
           const key = `k${draw.int(1, 2)}`;
-          const again = () => cluster.after(draw.int(0, 20), next);
-          const what = draw.real(0, 1);
-          if (what < 0.3) sessions.put(client, key, again);
-          else if (what < 0.4) sessions.get(client, key, again);
-          else sessions.read(client, key, draw.pick(workload.names), again);
+          const scheduleNext = () => cluster.after(draw.int(0, 20), next);
+          const roll = draw.real(0, 1);
+          if (roll < 0.3) sessions.put(client, key, scheduleNext);
+          else if (roll < 0.4) sessions.get(client, key, scheduleNext);
+          else sessions.read(client, key, draw.pick(workload.replicas), scheduleNext);
         };
         next();
       }
       cluster.run(3500);
       cluster.heal();
-      for (const node of workload.names) cluster.restart(node);
-      workload.settle();
+      for (const node of workload.replicas) cluster.restart(node);
+      workload.awaitPendingCalls();
       const put = workload.expectPut(c1, 'k1', 'all is well again', RECOVERY_WITHIN_MS);
-      for (const node of workload.names) sessions.expectRead(c1, put, node, 'all is well again');
+      for (const node of workload.replicas) sessions.expectRead(c1, put, node, 'all is well again');
       cluster.sometimes('reads were answered', sessions.answered > 20);
     },
   },
@@ -205,7 +205,9 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
     seeds: MEASUREMENT,
     lookAt: 'which wait does a mode save, and with which loss does it pay for that?',
     run(cluster) {
-      const metrics = (['sync', 'quorum', 'async'] as const).map((mode) => measure(cluster, mode));
+      const metrics = (['sync', 'quorum', 'async'] as const).map((mode) =>
+        measureMode(cluster, mode),
+      );
       for (const row of formatTable(metrics)) cluster.reportMetric(row);
       const [sync, quorum, asynchronous] = metrics;
       if (!sync || !quorum || !asynchronous) return;
@@ -217,12 +219,12 @@ export const sessions: readonly Scenario<ReplicatedKvContract>[] = [
           evidence: `in mode ${mode} ${lost} acknowledged puts were gone after a partition`,
         });
       }
-      const slower = Math.min(sync.putMs, quorum.putMs);
-      cluster.expect(asynchronous.putMs < slower, {
+      const fastestOtherMs = Math.min(sync.putMs, quorum.putMs);
+      cluster.expect(asynchronous.putMs < fastestOtherMs, {
         kind: 'liveness',
         ruleId: 'async-waits',
         rule: 'In mode async a put does not wait for the network between replicas (contract, Mode)',
-        evidence: `the median put took ${asynchronous.putMs.toFixed(1)} ms, in the other modes ${slower.toFixed(1)} ms`,
+        evidence: `the median put took ${asynchronous.putMs.toFixed(1)} ms, in the other modes ${fastestOtherMs.toFixed(1)} ms`,
       });
       cluster.expect(quorum.majority > 0 && asynchronous.minority > 0, {
         kind: 'liveness',

@@ -17,7 +17,7 @@ export class Wal<Item> {
     this.#options = options;
   }
 
-  /** Reads what an earlier life has left. @throws {CorruptLog} */
+  /** Reads the records that were written before this boot. @throws {CorruptLog} */
   async open(): Promise<Item[]> {
     const { disk, file } = this.#options;
     // A worked example of a read: undefined when there is no such file.

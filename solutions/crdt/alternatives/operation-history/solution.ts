@@ -23,43 +23,43 @@ const pick = <T>(items: readonly T[]): T => items[Math.floor(Math.random() * ite
 
 // ── Part A ───────────────────────────────────────────────────────────────────────────────────────
 
-interface Step {
+interface Op {
   readonly id: string;
   readonly key: string;
   /** Null for a removal. */
   readonly value: string | number | null;
-  /** What this replaces. */
+  /** The ids of the operations that this one replaces. */
   readonly replaces: readonly string[];
 }
 
 /** Keeps every operation. The live ones are those that no other replaces. */
 class History {
-  readonly #steps = new Map<string, Step>();
+  readonly #ops = new Map<string, Op>();
 
-  append(key: string, value: string | number | null, isReplaced: (step: Step) => boolean): void {
+  append(key: string, value: string | number | null, isReplaced: (op: Op) => boolean): void {
     const replaces = this.live.filter(isReplaced).map(({ id }) => id);
     const id = crypto.randomUUID();
-    this.#steps.set(id, { id, key, value, replaces });
+    this.#ops.set(id, { id, key, value, replaces });
   }
 
-  get live(): readonly Step[] {
-    const gone = new Set([...this.#steps.values()].flatMap(({ replaces }) => replaces));
-    const steps = [...this.#steps.values()].filter(
-      ({ id, value }) => value !== null && !gone.has(id),
-    );
-    return steps.sort((a, b) => (a.id < b.id ? -1 : 1));
+  get live(): readonly Op[] {
+    const gone = new Set([...this.#ops.values()].flatMap(({ replaces }) => replaces));
+    const ops = [...this.#ops.values()].filter(({ id, value }) => value !== null && !gone.has(id));
+    // Sorting by id gives every replica the same order, whatever order the operations arrived in,
+    // so all replicas choose the same value among concurrent writes.
+    return ops.sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  state(): readonly Step[] {
-    return [...this.#steps.values()];
+  state(): readonly Op[] {
+    return [...this.#ops.values()];
   }
 
-  merge(steps: readonly Step[]): void {
-    for (const step of steps) this.#steps.set(step.id, step);
+  merge(ops: readonly Op[]): void {
+    for (const op of ops) this.#ops.set(op.id, op);
   }
 }
 
-export class HistoryCounter extends History implements CounterLike<readonly Step[]> {
+export class HistoryCounter extends History implements CounterLike<readonly Op[]> {
   add(amount: number): void {
     this.append('', amount, () => false);
   }
@@ -69,7 +69,7 @@ export class HistoryCounter extends History implements CounterLike<readonly Step
   }
 }
 
-export class HistorySet extends History implements SetLike<readonly Step[]> {
+export class HistorySet extends History implements SetLike<readonly Op[]> {
   add(element: string): void {
     this.append(element, element, () => false);
   }
@@ -87,7 +87,7 @@ export class HistorySet extends History implements SetLike<readonly Step[]> {
   }
 }
 
-export class HistoryRegister extends History implements RegisterLike<readonly Step[]> {
+export class HistoryRegister extends History implements RegisterLike<readonly Op[]> {
   write(value: string): void {
     this.append('', value, () => true);
   }
@@ -101,13 +101,13 @@ export class HistoryRegister extends History implements RegisterLike<readonly St
   }
 }
 
-export class HistoryMap extends History implements MapLike<readonly Step[]> {
+export class HistoryMap extends History implements MapLike<readonly Op[]> {
   set(key: string, value: string): void {
-    this.append(key, value, (step) => step.key === key);
+    this.append(key, value, (op) => op.key === key);
   }
 
   delete(key: string): void {
-    this.append(key, null, (step) => step.key === key);
+    this.append(key, null, (op) => op.key === key);
   }
 
   value(): Readonly<Record<string, string>> {
@@ -126,7 +126,7 @@ interface Vertex {
 
 interface GossipRpcs {
   push(args: { readonly vertices: readonly Vertex[] }): null;
-  /** All that the caller does not have, if it has these and what comes before them. */
+  /** Returns all operations other than the caller's `heads` and their ancestors. */
   pull(args: { readonly heads: readonly string[] }): readonly Vertex[];
 }
 
@@ -144,7 +144,7 @@ export class GraphGossip implements GossipLike {
       for (const vertex of this.#take(vertices)) this.#pushToPeers(vertex, 1);
       return null;
     });
-    node.serve('pull', ({ heads }) => this.#without(heads));
+    node.serve('pull', ({ heads }) => this.#verticesAfter(heads));
     void this.#pullPeriodically();
   }
 
@@ -168,11 +168,11 @@ export class GraphGossip implements GossipLike {
     }
   }
 
-  /** Returns what was new. */
+  /** Buffers these vertices, delivers all that are ready, and returns those that were new. */
   #take(vertices: readonly Vertex[]): readonly Vertex[] {
     const news = vertices.filter(({ id }) => !this.#delivered.has(id) && !this.#waiting.has(id));
     for (const vertex of news) this.#waiting.set(vertex.id, vertex);
-    for (let next = this.#ready(); next !== undefined; next = this.#ready()) {
+    for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {
       const { id, text, after } = next;
       this.#waiting.delete(id);
       this.#delivered.set(id, next);
@@ -182,20 +182,20 @@ export class GraphGossip implements GossipLike {
     return news;
   }
 
-  #ready(): Vertex | undefined {
+  #nextDeliverable(): Vertex | undefined {
     const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));
     return [...this.#waiting.values()].find(isReady);
   }
 
-  #without(heads: readonly string[]): readonly Vertex[] {
-    const had = new Set<string>();
+  #verticesAfter(heads: readonly string[]): readonly Vertex[] {
+    const ancestors = new Set<string>();
     const open = [...heads];
     for (let id = open.pop(); id !== undefined; id = open.pop()) {
-      if (had.has(id)) continue;
-      had.add(id);
+      if (ancestors.has(id)) continue;
+      ancestors.add(id);
       open.push(...(this.#delivered.get(id)?.after ?? []));
     }
-    return [...this.#delivered.values()].filter(({ id }) => !had.has(id));
+    return [...this.#delivered.values()].filter(({ id }) => !ancestors.has(id));
   }
 }
 
@@ -204,7 +204,7 @@ export class GraphGossip implements GossipLike {
 interface Leaf {
   readonly id: string;
   readonly text: string;
-  /** Null: the root. */
+  /** The id of the parent, or null for a child of the root. */
   readonly parent: string | null;
   readonly side: 'left' | 'right';
 }
@@ -214,7 +214,7 @@ type TreeEdit = { readonly leaves: readonly Leaf[] } | { readonly gone: readonly
 export class FugueText implements TextLike<TreeEdit> {
   readonly #incarnation = crypto.randomUUID();
   readonly #leaves = new Map<string, Leaf>();
-  readonly #gone = new Set<string>();
+  readonly #deleted = new Set<string>();
   #sequence = 0;
 
   value(): string {
@@ -226,7 +226,7 @@ export class FugueText implements TextLike<TreeEdit> {
   insert(at: number, text: string): TreeEdit {
     let before = this.#visible()[at - 1]?.id ?? null;
     const leaves = text.split('').map((letter) => {
-      const leaf = this.#leafBehind(before, letter);
+      const leaf = this.#newLeafAfter(before, letter);
       before = leaf.id;
       this.#leaves.set(leaf.id, leaf);
       return leaf;
@@ -234,7 +234,7 @@ export class FugueText implements TextLike<TreeEdit> {
     return { leaves };
   }
 
-  #leafBehind(before: string | null, text: string): Leaf {
+  #newLeafAfter(before: string | null, text: string): Leaf {
     const id = `${this.#incarnation} ${String(++this.#sequence).padStart(6, '0')}`;
     const hasRight = this.#children(before, 'right').length > 0;
     if (!hasRight) return { id, text, parent: before, side: 'right' };
@@ -252,12 +252,12 @@ export class FugueText implements TextLike<TreeEdit> {
   }
 
   apply(edit: TreeEdit): void {
-    if ('gone' in edit) for (const id of edit.gone) this.#gone.add(id);
+    if ('gone' in edit) for (const id of edit.gone) this.#deleted.add(id);
     else for (const leaf of edit.leaves) this.#leaves.set(leaf.id, leaf);
   }
 
   #visible(): readonly Leaf[] {
-    return this.#inOrder(null).filter(({ id }) => !this.#gone.has(id));
+    return this.#inOrder(null).filter(({ id }) => !this.#deleted.has(id));
   }
 
   #children(parent: string | null, side: Leaf['side']): readonly Leaf[] {
@@ -277,20 +277,20 @@ export class FugueText implements TextLike<TreeEdit> {
 
 // ── Part D ───────────────────────────────────────────────────────────────────────────────────────
 
-/** `r4.1a2b 17`: an addition. */
+/** The id of an addition: an incarnation and a sequence number, as in `r4.1a2b 17`. */
 type Tag = string;
 
 interface Delta {
-  /** By tag: what was added. */
+  /** The added elements, by tag. */
   readonly added: Readonly<Record<Tag, string>>;
-  /** All tags that this is about. Those that are not in `added` are gone. */
+  /** The tags that this delta covers. Those that are not in `added` have been removed. */
   readonly about: readonly Tag[];
-  /** The same for all tags of an incarnation up to a number. */
+  /** The delta also covers all tags of each incarnation up to this sequence number. */
   readonly upTo: Readonly<Record<string, number>>;
 }
 
 interface SharedRpcs {
-  /** Returns the number up to which it is now known here. */
+  /** Merges a delta, and returns its `number` as the acknowledgement. */
   take(args: { readonly life: string; readonly delta: Delta; readonly number: number }): number;
 }
 
@@ -299,10 +299,10 @@ export class DeltaSet implements SharedSetLike {
   readonly #incarnation: string;
   readonly #elements = new Map<Tag, string>();
   readonly #upTo: Record<string, number> = {};
-  readonly #beyond = new Set<Tag>();
-  /** The last deltas, by their numbers here. */
+  readonly #tagsAfterGap = new Set<Tag>();
+  /** The most recent deltas, by their local sequence number. */
   readonly #deltas = new Map<number, Delta>();
-  #number = 0;
+  #lastDelta = 0;
   #sequence = 0;
   readonly #acknowledged = new Map<NodeId, number>();
   readonly #incarnations = new Map<NodeId, string>();
@@ -312,7 +312,7 @@ export class DeltaSet implements SharedSetLike {
     this.#incarnation = `${node.id}.${crypto.randomUUID().slice(0, 6)}`;
     for (const peer of node.peers) this.#acknowledged.set(peer, -1);
     node.serve('take', ({ life, delta, number }, from) => {
-      // A newcomer, or one that has forgotten what it acknowledged.
+      // A new or restarted peer has none of our deltas, so it needs the full state.
       if (this.#incarnations.get(from) !== life) this.#acknowledged.set(from, -1);
       this.#incarnations.set(from, life);
       this.#join(delta);
@@ -339,21 +339,21 @@ export class DeltaSet implements SharedSetLike {
   }
 
   #knows(tag: Tag): boolean {
-    return isUpTo(this.#upTo, tag) || this.#beyond.has(tag);
+    return isUpTo(this.#upTo, tag) || this.#tagsAfterGap.has(tag);
   }
 
   #join(delta: Delta): void {
     const { added, about, upTo } = delta;
-    const isAbout = new Set(about);
+    const affected = new Set(about);
     let hasChanged = about.some((tag) => !this.#knows(tag));
     for (const tag of [...this.#elements.keys()]) {
-      if (tag in added || !(isAbout.has(tag) || isUpTo(upTo, tag))) continue;
+      if (tag in added || !(affected.has(tag) || isUpTo(upTo, tag))) continue;
       this.#elements.delete(tag);
       hasChanged = true;
     }
     for (const [tag, element] of Object.entries(added))
       if (!this.#knows(tag)) this.#elements.set(tag, element);
-    for (const tag of about) this.#beyond.add(tag);
+    for (const tag of about) this.#tagsAfterGap.add(tag);
     for (const [life, number] of Object.entries(upTo)) {
       if (number <= (this.#upTo[life] ?? 0)) continue;
       this.#upTo[life] = number;
@@ -361,15 +361,15 @@ export class DeltaSet implements SharedSetLike {
     }
     this.#compactTags();
     if (!hasChanged) return;
-    this.#deltas.set(++this.#number, delta);
-    this.#deltas.delete(this.#number - 50);
+    this.#deltas.set(++this.#lastDelta, delta);
+    this.#deltas.delete(this.#lastDelta - 50);
   }
 
   #compactTags(): void {
-    for (const tag of [...this.#beyond].sort((a, b) => numberOf(a) - numberOf(b))) {
+    for (const tag of [...this.#tagsAfterGap].sort((a, b) => numberOf(a) - numberOf(b))) {
       const life = incarnationOf(tag);
       if (numberOf(tag) === (this.#upTo[life] ?? 0) + 1) this.#upTo[life] = numberOf(tag);
-      if (isUpTo(this.#upTo, tag)) this.#beyond.delete(tag);
+      if (isUpTo(this.#upTo, tag)) this.#tagsAfterGap.delete(tag);
     }
   }
 
@@ -377,12 +377,12 @@ export class DeltaSet implements SharedSetLike {
     for (;;) {
       await sleep(150 + 100 * Math.random());
       for (const [peer, last] of this.#acknowledged)
-        if (last < this.#number) void this.#send(peer, last);
+        if (last < this.#lastDelta) void this.#send(peer, last);
     }
   }
 
   async #send(peer: NodeId, last: number): Promise<void> {
-    const args = { life: this.#incarnation, delta: this.#since(last), number: this.#number };
+    const args = { life: this.#incarnation, delta: this.#since(last), number: this.#lastDelta };
     const reply = await this.#node.call(peer, 'take', args, { timeoutMs: 140 }).catch(() => -1);
     const known = this.#acknowledged.get(peer) ?? -1;
     if (reply >= 0 && known <= last) this.#acknowledged.set(peer, reply);
@@ -390,28 +390,28 @@ export class DeltaSet implements SharedSetLike {
 
   #since(last: number): Delta {
     const missing: Delta[] = [];
-    for (let number = last + 1; number <= this.#number; number++) {
+    for (let number = last + 1; number <= this.#lastDelta; number++) {
       const delta = this.#deltas.get(number);
-      if (delta === undefined) return this.#all();
+      if (delta === undefined) return this.#fullState();
       missing.push(delta);
     }
-    if (last < 0) return this.#all();
-    // Joined: what is there still, and all that it is about.
+    if (last < 0) return this.#fullState();
+    // Join the deltas: all tags that they cover, and the elements that are still present.
     const about = [...new Set(missing.flatMap((delta) => delta.about))];
     const upTo: Record<string, number> = {};
     for (const delta of missing) Object.assign(upTo, delta.upTo);
-    if (Object.keys(upTo).length > 0) return this.#all();
-    return { added: this.#among(about), about, upTo };
+    if (Object.keys(upTo).length > 0) return this.#fullState();
+    return { added: this.#elementsByTag(about), about, upTo };
   }
 
-  #among(tags: readonly Tag[]): Readonly<Record<Tag, string>> {
-    const there = tags.filter((tag) => this.#elements.has(tag));
-    return Object.fromEntries(there.map((tag) => [tag, this.#elements.get(tag) as string]));
+  #elementsByTag(tags: readonly Tag[]): Readonly<Record<Tag, string>> {
+    const present = tags.filter((tag) => this.#elements.has(tag));
+    return Object.fromEntries(present.map((tag) => [tag, this.#elements.get(tag) as string]));
   }
 
-  #all(): Delta {
+  #fullState(): Delta {
     const added = Object.fromEntries(this.#elements);
-    return { added, about: [...this.#beyond], upTo: this.#upTo };
+    return { added, about: [...this.#tagsAfterGap], upTo: this.#upTo };
   }
 }
 
@@ -422,13 +422,13 @@ const isUpTo = (upTo: Readonly<Record<string, number>>, tag: Tag) =>
 
 // ── Part E ───────────────────────────────────────────────────────────────────────────────────────
 
-/** `name account`, of all accounts that were ever given a name; the first in the alphabet owns it. */
+/** All granted claims, as `name account`. The alphabetically first account owns the name. */
 type Claims = readonly string[];
 
 export class ClaimSetNames implements NamesLike<Claims> {
   readonly #lost: Lost;
   readonly #claims = new Set<string>();
-  /** Those that were given here, and are not lost yet. */
+  /** The claims that this leader granted and that have not been lost yet. */
   readonly #own = new Set<string>();
 
   constructor(_leader: string, lost: Lost) {

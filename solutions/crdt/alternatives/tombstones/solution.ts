@@ -59,8 +59,8 @@ export class TombstoneSet implements SetLike<Tags> {
   }
 
   value(): readonly string[] {
-    const there = [...this.#added].filter(([tag]) => !this.#removed.has(tag));
-    return [...new Set(there.map(([, element]) => element))];
+    const present = [...this.#added].filter(([tag]) => !this.#removed.has(tag));
+    return [...new Set(present.map(([, element]) => element))];
   }
 
   state(): Tags {
@@ -84,12 +84,12 @@ interface Sibling {
 const covers = (a: Version, b: Version) =>
   Object.entries(b).every(([life, number]) => (a[life] ?? 0) >= number);
 
-/** Those that no other item covers, each once. */
+/** The distinct versions that no other version covers. */
 function siblingsAmong(all: readonly Sibling[]): readonly Sibling[] {
   const isSame = (a: Sibling, b: Sibling) =>
     covers(a.version, b.version) && covers(b.version, a.version);
-  const once = all.filter((item, i) => all.findIndex((other) => isSame(item, other)) === i);
-  return once.filter((item) => !once.some((o) => o !== item && covers(o.version, item.version)));
+  const unique = all.filter((item, i) => all.findIndex((other) => isSame(item, other)) === i);
+  return unique.filter((a) => !unique.some((b) => b !== a && covers(b.version, a.version)));
 }
 
 class Siblings {
@@ -145,11 +145,11 @@ export class SiblingMap implements MapLike<Keys> {
   readonly #keys = new Map<string, Siblings>();
 
   set(key: string, value: string): void {
-    this.#of(key).write(value);
+    this.#siblingsOf(key).write(value);
   }
 
   delete(key: string): void {
-    this.#of(key).write(null);
+    this.#siblingsOf(key).write(null);
   }
 
   value(): Readonly<Record<string, string>> {
@@ -164,10 +164,10 @@ export class SiblingMap implements MapLike<Keys> {
   }
 
   merge(state: Keys): void {
-    for (const [key, all] of Object.entries(state)) this.#of(key).merge(all);
+    for (const [key, all] of Object.entries(state)) this.#siblingsOf(key).merge(all);
   }
 
-  #of(key: string): Siblings {
+  #siblingsOf(key: string): Siblings {
     const siblings = this.#keys.get(key) ?? new Siblings();
     this.#keys.set(key, siblings);
     return siblings;
@@ -176,7 +176,7 @@ export class SiblingMap implements MapLike<Keys> {
 
 // ── Part B ───────────────────────────────────────────────────────────────────────────────────────
 
-interface Numbered {
+interface LogEntry {
   readonly id: string;
   readonly text: string;
 }
@@ -185,7 +185,7 @@ interface Rpcs {
   /**
    * A slice of the caller's log. Returns the callee's incarnation, and how much of that log it has.
    */
-  log(args: { readonly life: string; readonly from: number; readonly part: readonly Numbered[] }): {
+  log(args: { readonly life: string; readonly from: number; readonly part: readonly LogEntry[] }): {
     readonly life: string;
     readonly has: number;
   };
@@ -197,11 +197,11 @@ export class LogPushGossip implements GossipLike {
   readonly #node: GossipContext<Rpcs>;
   readonly #deliver: (operation: string) => void;
   readonly #incarnation = crypto.randomUUID();
-  readonly #log: Numbered[] = [];
+  readonly #log: LogEntry[] = [];
   readonly #ids = new Set<string>();
   /** How much of our log others have, and how much of theirs we have. */
-  readonly #theyHave = new Map<NodeId, { readonly life: string; readonly has: number }>();
-  readonly #has = new Map<string, number>();
+  readonly #peerAcks = new Map<NodeId, { readonly life: string; readonly has: number }>();
+  readonly #received = new Map<string, number>();
   /** All incarnations that have sent anything. */
   readonly #incarnations = new Set<string>();
 
@@ -209,16 +209,16 @@ export class LogPushGossip implements GossipLike {
     this.#node = node;
     this.#deliver = deliver;
     node.serve('log', ({ life, from, part }, sender) => {
-      const has = this.#has.get(life) ?? 0;
-      // A part that begins later has others before it that are missing here.
+      const has = this.#received.get(life) ?? 0;
+      // Ignore a slice that would leave a gap in the sender's log.
       if (from <= has) {
         for (const item of part) this.#take(item);
-        this.#has.set(life, Math.max(has, from + part.length));
+        this.#received.set(life, Math.max(has, from + part.length));
       }
       // A new incarnation has lost all that its predecessor had.
-      if (!this.#incarnations.has(life)) this.#theyHave.delete(sender);
+      if (!this.#incarnations.has(life)) this.#peerAcks.delete(sender);
       this.#incarnations.add(life);
-      return { life: this.#incarnation, has: this.#has.get(life) ?? 0 };
+      return { life: this.#incarnation, has: this.#received.get(life) ?? 0 };
     });
     for (const peer of node.peers) void this.#push(peer);
     void this.#runGossip();
@@ -228,7 +228,7 @@ export class LogPushGossip implements GossipLike {
     this.#take({ id: crypto.randomUUID(), text });
   }
 
-  #take(item: Numbered): void {
+  #take(item: LogEntry): void {
     if (this.#ids.has(item.id)) return;
     this.#ids.add(item.id);
     this.#log.push(item);
@@ -239,7 +239,7 @@ export class LogPushGossip implements GossipLike {
     for (;;) {
       await sleep(PERIOD_MS * (0.5 + Math.random()));
       const behind = this.#node.peers.filter(
-        (peer) => (this.#theyHave.get(peer)?.has ?? -1) < this.#log.length,
+        (peer) => (this.#peerAcks.get(peer)?.has ?? -1) < this.#log.length,
       );
       const peer = behind[Math.floor(Math.random() * behind.length)];
       if (peer !== undefined) void this.#push(peer);
@@ -247,21 +247,21 @@ export class LogPushGossip implements GossipLike {
   }
 
   async #push(peer: NodeId): Promise<void> {
-    const from = this.#theyHave.get(peer)?.has ?? 0;
+    const from = this.#peerAcks.get(peer)?.has ?? 0;
     const args = { life: this.#incarnation, from, part: this.#log.slice(from) };
     const incarnationCount = this.#incarnations.size;
     const reply = await this.#node.call(peer, 'log', args, { timeoutMs: 600 }).catch(() => null);
-    const known = this.#theyHave.get(peer);
+    const known = this.#peerAcks.get(peer);
     // The reply may come from an incarnation that has since crashed.
     if (this.#incarnations.size > incarnationCount) return;
     if (reply === null || (known?.life === reply.life && known.has > reply.has)) return;
-    this.#theyHave.set(peer, reply);
+    this.#peerAcks.set(peer, reply);
   }
 }
 
 // ── Part C ───────────────────────────────────────────────────────────────────────────────────────
 
-interface Cause {
+interface TreeNode {
   readonly id: string;
   /** Greater than that of all characters that its replica had seen. */
   readonly time: number;
@@ -270,12 +270,12 @@ interface Cause {
 }
 
 interface Edit {
-  readonly typed: readonly Cause[];
+  readonly typed: readonly TreeNode[];
   readonly deleted: readonly string[];
 }
 
 export class CausalTreeText implements TextLike<Edit> {
-  readonly #causes = new Map<string, Cause>();
+  readonly #causes = new Map<string, TreeNode>();
   readonly #deleted = new Set<string>();
 
   value(): string {
@@ -308,11 +308,11 @@ export class CausalTreeText implements TextLike<Edit> {
     for (const id of deleted) this.#deleted.add(id);
   }
 
-  #visible(): readonly Cause[] {
-    const behind = new Map<string | null, Cause[]>();
+  #visible(): readonly TreeNode[] {
+    const behind = new Map<string | null, TreeNode[]>();
     for (const cause of this.#causes.values())
       behind.set(cause.behind, [...(behind.get(cause.behind) ?? []), cause]);
-    const from = (id: string | null): Cause[] => {
+    const from = (id: string | null): TreeNode[] => {
       const next = behind.get(id) ?? [];
       next.sort((a, b) => b.time - a.time || (a.id < b.id ? -1 : 1));
       return next.flatMap((cause) => [cause, ...from(cause.id)]);

@@ -21,7 +21,7 @@ import {
 type Ranges = [first: number, last: number][];
 type State = { values: Record<number, string>; gone: Ranges; atMs: number };
 type States = Record<string, State>;
-/** The keys whose hashes leave this remainder. */
+/** The set of keys for which `hash(key) % modulus === remainder`. */
 type HashClass = { modulus: number; remainder: number };
 type Message =
   | { kind: 'read'; key: string }
@@ -85,17 +85,17 @@ export class Replica {
       gone: JSON.parse(context || '[]'),
       atMs: Date.now(),
     };
-    const replies = await this.#poll(key, level, { kind: 'write', states: { [key]: state } });
+    const replies = await this.#gather(key, level, { kind: 'write', states: { [key]: state } });
     return replies === undefined ? { ok: false, error: 'maybe' } : { ok: true };
   }
 
   async get(key: string, level: Level) {
-    const replies = await this.#poll(key, level, { kind: 'read', key });
+    const replies = await this.#gather(key, level, { kind: 'read', key });
     if (replies === undefined) return { ok: false, error: 'unavailable' };
     const states = replies.map((reply) => reply?.[key] ?? EMPTY);
     const state = states.reduce(sum);
     if (new Set(states.map(fingerprintOf)).size > 1)
-      void this.#poll(key, 'all', { kind: 'write', states: { [key]: state } });
+      void this.#gather(key, 'all', { kind: 'write', states: { [key]: state } });
     const returned: Ranges = Object.keys(state.values).map((id) => [+id, +id]);
     return {
       ok: true,
@@ -104,7 +104,7 @@ export class Replica {
     };
   }
 
-  #poll(key: string, level: Level, message: Message): Promise<(States | null)[] | undefined> {
+  #gather(key: string, level: Level, message: Message): Promise<(States | null)[] | undefined> {
     const nodes = this.#ring.preferenceList(key);
     const replies: (States | null)[] = [];
     return new Promise((done) => {
@@ -148,7 +148,7 @@ export class Replica {
         }
         return null;
       case 'compare': {
-        const { rows, total } = this.#within(from, message.half);
+        const { rows, total } = this.#rowsInClass(from, message.half);
         if (total === message.sum) return {};
         return rows.length > 20 ? null : Object.fromEntries(rows);
       }
@@ -172,7 +172,7 @@ export class Replica {
   #ownedBy = (node: NodeId) =>
     this.#states.entries().filter(([, row]) => row.owners.includes(node));
 
-  #within(peer: NodeId, { modulus, remainder }: HashClass) {
+  #rowsInClass(peer: NodeId, { modulus, remainder }: HashClass) {
     const rows = this.#ownedBy(peer).filter(
       ([key, { owners }]) => owners.includes(this.#node.id) && hash(key) % modulus === remainder,
     );
@@ -183,7 +183,7 @@ export class Replica {
     const states = await this.#send(peer, {
       kind: 'compare',
       half,
-      sum: this.#within(peer, half).total,
+      sum: this.#rowsInClass(peer, half).total,
     });
     if (states !== null) return void this.#add(states);
     for (const remainder of [half.remainder, half.remainder + half.modulus])

@@ -1,6 +1,6 @@
 /**
  * An alternative solution, written from the handout alone. A worker returns a result and gets its
- * next task with each request. It stores pairs as lines, in each file per reduce task. The
+ * next task with each request. It stores pairs as lines, in one file per reduce task. The
  * coordinator keeps a log of facts and derives everything else from it. Attempts have random names,
  * called tickets.
  */
@@ -40,11 +40,11 @@ interface Result {
 }
 
 interface Messages extends FileRpcs {
-  /** A worker hands in a result, if it has each, and gets the next task, if there is each. */
+  /** A worker hands in a result, if it has one, and gets the next task, if there is one. */
   next(args: { readonly result: Result | null }): Task | null;
-  /** The worker still has this ticket. */
+  /** A heartbeat: the worker is still running the attempt with this ticket. */
   alive(args: { readonly ticket: string }): null;
-  /** The pairs of a map task for each reduce task, as lines. Null: they are not here. */
+  /** The pairs of a map task for one reduce task, as lines, or null if this worker lacks them. */
   part(args: { readonly ticket: string; readonly reduce: number }): string | null;
 }
 
@@ -82,14 +82,14 @@ export class FactLogWorker {
     const timer = setInterval(() => {
       this.#node.call(COORDINATOR, 'alive', { ticket }).catch(() => {});
     }, 400);
-    const about = { ticket, job: job.id, phase, task: task.task };
+    const identity = { ticket, job: job.id, phase, task: task.task };
     try {
       const missing = await (phase === 'map' ? this.#map(task) : this.#reduce(task));
-      return { ...about, missing, isDone: missing.length === 0 };
+      return { ...identity, missing, isDone: missing.length === 0 };
     } catch (error) {
       this.#node.log(`gives up ${phase} ${task.task}: ${error}`);
       await sleep(300);
-      return { ...about, missing: [], isDone: false };
+      return { ...identity, missing: [], isDone: false };
     } finally {
       clearInterval(timer);
     }
@@ -161,10 +161,10 @@ interface Ticket extends Omit<Done, 'is' | 'ticket'> {
 
 export class FactLogCoordinator implements CoordinatorLike {
   readonly #node: Context;
-  /** The facts about the current job. The first each is the job itself. */
+  /** The facts about the current job. The first one is the job itself. */
   #facts: Fact[] = [];
   readonly #tickets = new Map<string, Ticket>();
-  /** The output files that have their names. */
+  /** The output files that have been renamed to their final names. */
   readonly #committed = new Set<string>();
   #waiting: (() => void)[] = [];
   readonly #recovered: Promise<void>;
@@ -216,7 +216,7 @@ export class FactLogCoordinator implements CoordinatorLike {
     return first?.is === 'job' ? first.job : undefined;
   }
 
-  /** How a task was done, unless its pairs were lost. */
+  /** The attempt that completed a task, unless its output has been lost. */
   #doneBy(phase: Phase, task: number): Done | undefined {
     const isLost = ({ ticket }: Done) =>
       this.#facts.some((fact) => fact.is === 'lost' && fact.ticket === ticket);
@@ -253,12 +253,12 @@ export class FactLogCoordinator implements CoordinatorLike {
       if (nowMs - heardMs > 2000) this.#tickets.delete(name);
     const ticketsOf = (task: number) =>
       [...this.#tickets.values()].filter((each) => each.phase === phase && each.task === task);
-    const takesLong = (task: number) => {
+    const isStraggler = (task: number) => {
       const [first, second] = ticketsOf(task);
       return first !== undefined && !second && nowMs - first.sinceMs > 700;
     };
     const open = this.#open(phase);
-    const task = open.find((each) => ticketsOf(each).length === 0) ?? open.find(takesLong);
+    const task = open.find((each) => ticketsOf(each).length === 0) ?? open.find(isStraggler);
     if (task === undefined) return null;
     const ticket = `${job.id}@${crypto.randomUUID()}`;
     this.#tickets.set(ticket, { phase, task, worker, sinceMs: nowMs, heardMs: nowMs });
@@ -279,13 +279,13 @@ export class FactLogCoordinator implements CoordinatorLike {
     if (phase === 'reduce') void this.#commit(done);
   }
 
-  /** A request without a reply may still arrive, so it is repeated until there is each. */
+  /** A request without a reply may still arrive, so it is repeated until it is answered. */
   async #commit({ task, ticket: from }: Done): Promise<void> {
     const job = this.#job;
     const to = job?.outputs[task] as string;
     const call = () => this.#node.call(FILES, 'rename', { from, to }, TIMEOUT);
     while (!(await call().catch(() => null)));
-    // After a restart this may be about the last job, when the next each has begun.
+    // After a restart this rename may belong to the previous job, while the next one has begun.
     if (this.#job === job) this.#committed.add(to);
     for (const resolve of this.#waiting.splice(0)) resolve();
   }

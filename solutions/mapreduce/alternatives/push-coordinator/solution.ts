@@ -1,7 +1,7 @@
 /**
  * An alternative solution, written from the handout alone. The coordinator pushes tasks to workers,
  * which send heartbeats. Map output stays in memory. A reducer sends its text to the coordinator,
- * which alone writes outputs. The coordinator's durable state is each file that is replaced as a
+ * which alone writes outputs. The coordinator's durable state is one file that is replaced as a
  * whole.
  */
 import { type NodeContext, type NodeId, sleep } from 'faultlab/node';
@@ -41,7 +41,7 @@ interface Report extends Pick<Assignment, 'attempt' | 'phase' | 'task'> {
 }
 
 interface Rpcs extends FileRpcs {
-  /** What the worker is busy with. */
+  /** A heartbeat with the attempt that the worker is running, or null if it is idle. */
   hello(args: { readonly doing: string | null }): null;
   start(assignment: Assignment): null;
   tell(report: Report): null;
@@ -51,7 +51,7 @@ interface Rpcs extends FileRpcs {
 type Node = NodeContext<Rpcs, Outputs>;
 
 const HELLO_MS = 150;
-/** The most that a worker may be silent: a long pause is cheaper than doing its work again. */
+/** A worker that is silent for this long loses its task. Waiting is cheaper than redoing work. */
 const SILENT_MS = 2500;
 /** How long an assignment may be in flight before its worker reports that it is running it. */
 const ASSIGNMENT_MS = 400;
@@ -84,8 +84,8 @@ export class PushWorker {
   async #runTask(assignment: Assignment): Promise<void> {
     const { attempt, job, phase, task } = assignment;
     this.#doing = attempt;
-    const made = await (phase === 'map' ? this.#map(assignment) : this.#reduce(assignment));
-    const report = { attempt, job: job.id, phase, task, ...made };
+    const result = await (phase === 'map' ? this.#map(assignment) : this.#reduce(assignment));
+    const report = { attempt, job: job.id, phase, task, ...result };
     // The next assignment may come before the answer.
     this.#doing = null;
     this.#reporting = attempt;
@@ -133,9 +133,9 @@ export class PushWorker {
 interface DurableState {
   lives: number;
   job: Job | null;
-  /** By map task: who has its pairs. */
+  /** For each map task, the location of its output. */
   places: (Location | null)[];
-  /** By reduce task: the name of the draft that becomes its output. */
+  /** For each reduce task, the name of the draft that becomes its output. */
   drafts: (string | null)[];
 }
 
@@ -302,7 +302,7 @@ export class PushCoordinator implements CoordinatorLike {
       const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };
       while (!(await answered(this.#node.call(FILES, 'write', piece, { timeoutMs: 300 }))));
     }
-    // The same report may have come twice, or each about another attempt.
+    // The same report may have come twice, or another attempt may have been chosen meanwhile.
     if (this.#durable.job !== job || drafts[task] !== null) return;
     drafts[task] = name;
     await this.#save();
@@ -317,7 +317,7 @@ export class PushCoordinator implements CoordinatorLike {
   }
 }
 
-/** Undefined when there was no answer in time. */
+/** Resolves to the reply (true for a null reply), or to undefined after a timeout. */
 async function answered<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return (await call) ?? (true as T);

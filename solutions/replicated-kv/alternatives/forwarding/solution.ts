@@ -67,9 +67,9 @@ interface Follower {
   /** The next index to send, or undefined if the follower needs a snapshot. */
   next: LogIndex | undefined;
   /** The highest index that it has acknowledged. */
-  copied: LogIndex;
-  /** It is not sent any entries until it has answered. */
-  answers: boolean;
+  matched: LogIndex;
+  /** Whether the follower answered the last request. If not, it is sent no entries. */
+  isReachable: boolean;
 }
 
 /** The state of this replica while it is primary. */
@@ -95,7 +95,7 @@ export default class Replica implements ReplicaLike {
   /** The last committed entry. Entries are applied as soon as they are committed. */
   #applied: Place = { index: 0, epoch: 0 };
   readonly #values = new Map<string, string>();
-  /** Durable. Nothing of an earlier epoch is taken. */
+  /** The durably promised epoch. Requests from earlier epochs are refused. */
   #promised: Epoch = 0;
 
   #primaryState: PrimaryState | undefined;
@@ -275,7 +275,7 @@ export default class Replica implements ReplicaLike {
     }
     const followers = view.replicas
       .filter((id) => id !== this.#node.id)
-      .map((id) => ({ id, next: first + 1, copied: 0, answers: false }));
+      .map((id) => ({ id, next: first + 1, matched: 0, isReachable: false }));
     const primary = { view, first, followers };
     this.#primaryState = primary;
     this.#advanceCommit(primary);
@@ -298,7 +298,7 @@ export default class Replica implements ReplicaLike {
     while (this.#primaryState === primary) {
       const begunMs = performance.now();
       await this.#sendTo(follower, primary);
-      const isDone = !follower.answers || (follower.next ?? 0) > this.#last().index;
+      const isDone = !follower.isReachable || (follower.next ?? 0) > this.#last().index;
       if (isDone) await sleep(Math.max(1, begunMs + HEARTBEAT_MS - performance.now()));
     }
   }
@@ -315,28 +315,28 @@ export default class Replica implements ReplicaLike {
         upTo = snapshot.index;
         reply = await this.#node.call(follower.id, 'install', { epoch, snapshot }, options);
       } else {
-        const entries = follower.answers ? this.#after(prev.index) : [];
+        const entries = follower.isReachable ? this.#after(prev.index) : [];
         upTo = prev.index + entries.length;
         const position = { index: prev.index, epoch: prev.epoch };
         const args = { epoch, prev: position, entries, commit: this.#applied.index };
         reply = await this.#node.call(follower.id, 'append', args, options);
       }
       if (this.#primaryState !== primary) return;
-      follower.answers = true;
+      follower.isReachable = true;
       if (reply.epoch > epoch) this.#stepDown();
       else if (reply.ok) {
-        follower.copied = Math.max(follower.copied, upTo);
+        follower.matched = Math.max(follower.matched, upTo);
         follower.next = upTo + 1;
         this.#advanceCommit(primary);
       } else follower.next = this.#has(reply.agreed) ? reply.agreed.index + 1 : undefined;
     } catch {
-      follower.answers = false;
+      follower.isReachable = false;
     }
   }
 
   /** Commits the entries that are on enough disks, but only with an entry of this epoch. */
   #advanceCommit({ view, first, followers }: PrimaryState): void {
-    const copies = [this.#last().index, ...followers.map(({ copied }) => copied)];
+    const copies = [this.#last().index, ...followers.map(({ matched }) => matched)];
     copies.sort((a, b) => b - a);
     const needed = { async: 1, quorum: Math.floor(copies.length / 2) + 1, sync: copies.length };
     const index = view.mode === 'async' ? this.#last().index : (copies[needed[view.mode] - 1] ?? 0);
@@ -383,7 +383,7 @@ export default class Replica implements ReplicaLike {
         if (this.#primaryState === primary) this.#advanceCommit(primary);
         else if (primary.view.mode === 'async') this.#abandonPending();
       } catch {
-        // It may be found on the disk after a crash.
+        // The write failed, but its entries may still be found on the disk after a crash.
         for (const { answer } of puts) answer({ ok: false, error: 'maybe' });
       }
     }

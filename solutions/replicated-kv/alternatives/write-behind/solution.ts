@@ -53,7 +53,7 @@ interface Follower {
   /** The next entry to be sent. */
   next: LogIndex;
   /** Whether it answered the last request, so that entries are worth sending. */
-  answers: boolean;
+  isReachable: boolean;
   /** The newest round in which it has confirmed this primary. */
   confirmed: number;
   wake: () => void;
@@ -206,12 +206,12 @@ export default class Replica implements ReplicaLike {
       this.#primaryState?.waiting.delete(entry.index);
     }
     // Compact the log from time to time.
-    const spare = this.#commit - this.#base.index;
-    if (spare > 2 * RETAINED_ENTRIES) {
+    const retained = this.#commit - this.#base.index;
+    if (retained > 2 * RETAINED_ENTRIES) {
       const values = new Map(Object.entries(this.#base.values));
-      const gone = this.#log.splice(0, spare - RETAINED_ENTRIES);
-      for (const entry of gone) put(values, entry);
-      const { index, epoch } = gone.at(-1) as Entry;
+      const compacted = this.#log.splice(0, retained - RETAINED_ENTRIES);
+      for (const entry of compacted) put(values, entry);
+      const { index, epoch } = compacted.at(-1) as Entry;
       this.#base = { index, epoch, values: Object.fromEntries(values) };
     }
   }
@@ -270,7 +270,7 @@ export default class Replica implements ReplicaLike {
     try {
       const view = await this.#node.call(VIEW_SERVICE, 'view', { epoch }, { timeoutMs: 100 });
       if (this.#primaryState && view.epoch > this.#primaryState.epoch) this.#stepDown();
-      if (view.primary === this.#node.id && view.epoch > this.#served) await this.#begin(view);
+      if (view.primary === this.#node.id && view.epoch > this.#served) await this.#promote(view);
     } catch {
       this.#node.log('the view service does not answer');
     }
@@ -280,7 +280,7 @@ export default class Replica implements ReplicaLike {
    * Becomes primary at most once per epoch: an earlier incarnation may have sent entries that are
    * not on this disk.
    */
-  async #begin(view: View): Promise<void> {
+  async #promote(view: View): Promise<void> {
     const { epoch } = view;
     if (this.#promised > epoch) return;
     this.#promised = epoch;
@@ -299,7 +299,7 @@ export default class Replica implements ReplicaLike {
           id,
           matched: 0,
           next: first,
-          answers: false,
+          isReachable: false,
           confirmed: 0,
           wake: () => {},
           refuted: undefined,
@@ -311,7 +311,7 @@ export default class Replica implements ReplicaLike {
     };
     this.#primaryState = primary;
     this.#node.log('primary of epoch', epoch);
-    for (const follower of primary.followers) void this.#lead(primary, follower);
+    for (const follower of primary.followers) void this.#replicate(primary, follower);
     void this.#add(primary, null, '');
   }
 
@@ -347,7 +347,7 @@ export default class Replica implements ReplicaLike {
   }
 
   /** Keeps one follower up to date, with one request at a time. */
-  async #lead(primary: PrimaryState, follower: Follower): Promise<void> {
+  async #replicate(primary: PrimaryState, follower: Follower): Promise<void> {
     while (this.#primaryState === primary) {
       const round = primary.round;
       const sentAt = performance.now();
@@ -355,16 +355,16 @@ export default class Replica implements ReplicaLike {
         const reply = await this.#send(primary, follower);
         if (this.#primaryState !== primary) return;
         if (reply.epoch > primary.epoch) return this.#stepDown();
-        follower.answers = true;
+        follower.isReachable = true;
         follower.confirmed = Math.max(follower.confirmed, round);
         this.#confirm(primary);
         this.#advance(primary);
       } catch {
-        follower.answers = false;
+        follower.isReachable = false;
       }
       if (this.#primaryState !== primary) return;
       const hasMore =
-        follower.answers &&
+        follower.isReachable &&
         (follower.matched < this.#last.index || follower.confirmed < primary.round);
       if (!hasMore) {
         const rest = HEARTBEAT_MS - (performance.now() - sentAt);
@@ -391,7 +391,7 @@ export default class Replica implements ReplicaLike {
       }
       return reply;
     }
-    const entries = follower.answers
+    const entries = follower.isReachable
       ? this.#log.slice(prev.index - this.#base.index).slice(0, MAX_BATCH)
       : [];
     const args = { epoch, prev, entries, commit: this.#commit };
