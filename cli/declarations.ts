@@ -1,4 +1,4 @@
-/** The declarations of all commands, in the order of `lab --help`. */
+/** Loads the declarations of all commands, in the order of `lab --help`. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Declaration } from './command.ts';
 import { commands } from './commands/index.ts';

@@ -13,7 +13,10 @@ import { VERSION } from './version.ts';
 
 export { collectDeclarations } from './declarations.ts';
 
-/** Runs one command and returns the exit code: 0 passed, 1 failed, 2 usage. Faults are thrown. */
+/**
+ * Runs one command and returns the exit code: 0 passed, 1 failed, 2 usage. Internal errors are
+ * thrown.
+ */
 export async function main(
   argv: readonly string[],
   write: { out(text: string): void; err(text: string): void } = {
@@ -24,11 +27,8 @@ export async function main(
   let code = 0;
   const program = buildProgram(await loadDeclarations(), async (name, args) => {
     const load: () => Promise<{ command: AnyCommand }> = commands[name as keyof typeof commands];
-    const [{ command }, { createUi: makeUi }] = await Promise.all([
-      load(),
-      import('./terminal/ui.ts'),
-    ]);
-    code = await command.run(makeUi(), args);
+    const [{ command }, { createUi }] = await Promise.all([load(), import('./terminal/ui.ts')]);
+    code = await command.run(createUi(), args);
   });
   program.configureOutput({
     writeOut: write.out,

@@ -61,7 +61,7 @@ function ownLabsHash(): string {
   return `+${hash.digest('hex').slice(0, 12)}`;
 }
 
-/** Identifies the choice of seeds in one word, which is stored with each result. */
+/** Returns a short id for the choice of seeds, which is stored with each result. */
 export function seedChoiceId(seeds: SeedChoice): string {
   if ('from' in seeds) return commitmentOf({ version: 1, name: '-', seeds: [...seeds.from] });
   if ('list' in seeds) return seeds.list.join(',');
@@ -103,8 +103,8 @@ export async function isolationLines(
   const name = `Isolation "${isolation}"`;
   const lines: string[] = [];
   if (labs?.some(isSimulated) ?? true) {
-    const { remoteIsolationGaps: gapsOfRemote } = await import('../../grader/realm/remote.ts');
-    const gaps = isolation === 'official' ? gapsOfRemote() : [];
+    const { remoteIsolationGaps } = await import('../../grader/realm/remote.ts');
+    const gaps = isolation === 'official' ? remoteIsolationGaps() : [];
     lines.push(...wrap(`${name} ${GUARANTEES[isolation]}.`, 80));
     lines.push(...gaps.flatMap((gap) => wrap(`On this machine ${gap}.`, 80)));
   }

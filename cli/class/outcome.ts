@@ -68,62 +68,68 @@ export function reportBatch(
   ui.out(
     `${graded.length} submissions of ${students.length} students graded; grades: ${displayPath(grades)}`,
   );
-  const groups = GROUPS.map((group) => ({ ...group, members: results.filter(group.includes) }));
-  for (const { members, heading, text, todo } of groups.filter(
+  const groups = RESULT_GROUPS.map((group) => ({
+    ...group,
+    members: results.filter(group.includes),
+  }));
+  for (const { members, heading, describe, todo } of groups.filter(
     ({ members }) => members.length > 0,
   )) {
     ui.out(`${members.length} ${heading}:`);
     for (const result of members) {
-      const [first = '', ...rest] = wrap(`- ${sanitizeLine(result.student)}: ${text(result)}`, 76);
+      const [first = '', ...rest] = wrap(
+        `- ${sanitizeLine(result.student)}: ${describe(result)}`,
+        76,
+      );
       ui.out(`  ${first}`, ...rest.map((line) => `    ${line}`));
     }
     if (todo !== undefined) ui.out(`  do: ${todo}`);
   }
-  return Math.max(...groups.map(({ members, code }) => (members.length > 0 ? code : 0)));
+  return Math.max(...groups.map(({ members, exitCode }) => (members.length > 0 ? exitCode : 0)));
 }
 
-interface Group {
+interface ResultGroup {
   readonly heading: string;
   readonly includes: (result: ResultLine) => boolean;
-  readonly text: (result: ResultLine) => string;
+  readonly describe: (result: ResultLine) => string;
   readonly todo?: string;
   /** The exit code of a batch in which this group is not empty. */
-  readonly code: number;
+  readonly exitCode: number;
 }
 
 /** The results that need attention. A submission that was graded and failed is not among them. */
-const GROUPS: readonly Group[] = [
+const RESULT_GROUPS: readonly ResultGroup[] = [
   {
     heading: 'with files that no lab can use, which were left out',
     includes: ({ leftOut }) => leftOut !== undefined,
-    text: ({ leftOut = [] }) => sanitizeLine(leftOut.join(', '), 200),
-    code: 0,
+    describe: ({ leftOut = [] }) => sanitizeLine(leftOut.join(', '), 200),
+    exitCode: 0,
   },
   {
     heading: 'without a submission',
     includes: ({ report, cause }) => !report && cause === 'absent',
-    text: describeMissingPoints,
-    code: 0,
+    describe: describeMissingPoints,
+    exitCode: 0,
   },
   {
     heading: 'could not be graded, and have no points yet',
     includes: ({ report, cause = 'submission' }) => !report && cause === 'submission',
-    text: describeMissingPoints,
-    code: 2,
+    describe: describeMissingPoints,
+    exitCode: 2,
   },
   {
     heading: 'not graded through a fault of the grader or the machine',
     includes: ({ report, cause }) => !report && cause === 'grader',
-    text: describeMissingPoints,
+    describe: describeMissingPoints,
     todo: 'run the same command again',
-    code: 3,
+    exitCode: 3,
   },
   {
     heading: 'undecided, through no fault of their own',
     includes: ({ report }) => report?.verdict === 'undecided',
-    text: describeMissingPoints,
+    describe: describeMissingPoints,
     todo: 'run the same command with --redo undecided',
-    code: 3,
+    exitCode: 3,
   },
 ];
 

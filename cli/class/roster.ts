@@ -41,25 +41,25 @@ export const ROSTER_OPTIONS = {
   },
 } as const;
 
-interface RosterChoices extends ValuesOf<typeof ROSTER_OPTIONS> {
+interface RosterOptions extends ValuesOf<typeof ROSTER_OPTIONS> {
   readonly lab?: string;
   readonly submissions?: string;
 }
 
 /** @throws {UsageError} if the roster is unreadable, or ambiguous in a way that affects grades */
-export function loadRoster(path: string, options: RosterChoices): Roster {
+export function loadRoster(path: string, options: RosterOptions): Roster {
   const { timezone, ...choices } = options;
   if (timezone !== undefined && !isZone(timezone)) {
     const zones = Intl.supportedValuesOf('timeZone');
     const city = timezone.split('/').at(-1)?.replaceAll(' ', '_') ?? '';
-    const near = zones.filter((zone) => zone.toLowerCase().endsWith(`/${city.toLowerCase()}`));
+    const sameCity = zones.filter((zone) => zone.toLowerCase().endsWith(`/${city.toLowerCase()}`));
     throw new UsageError({
       what: `--timezone got ${JSON.stringify(timezone)}`,
-      allowed: near.length > 0 ? near : nearest(timezone, zones),
+      allowed: sameCity.length > 0 ? sameCity : nearest(timezone, zones),
       todo: 'give a name such as Europe/Berlin, or an offset such as +01:00',
     });
   }
-  const dateOrder = dateOrderFrom(options.dateOrder);
+  const dateOrder = parseDateOrder(options.dateOrder);
   try {
     return readRoster(path, { ...choices, timezone, dateOrder });
   } catch (error) {
@@ -76,7 +76,7 @@ export function loadRoster(path: string, options: RosterChoices): Roster {
 
 const DATE_ORDERS = ['day-first', 'month-first'] as const;
 
-function dateOrderFrom(text: string | undefined): DateOrder | undefined {
+function parseDateOrder(text: string | undefined): DateOrder | undefined {
   const order = DATE_ORDERS.find((known) => known === text);
   if (order !== undefined || text === undefined) return order;
   const what = `--date-order got ${JSON.stringify(text)}`;
@@ -85,9 +85,9 @@ function dateOrderFrom(text: string | undefined): DateOrder | undefined {
 
 /** Formats the summary of a roster for 80 columns. */
 export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
-  return summary.flatMap(([about, text]) =>
+  return summary.flatMap(([label, text]) =>
     wrap(sanitizeLine(text, 800), 69).map(
-      (line, i) => `${(i === 0 ? about : '').padEnd(10)} ${line}`,
+      (line, i) => `${(i === 0 ? label : '').padEnd(10)} ${line}`,
     ),
   );
 }
@@ -96,14 +96,15 @@ export function formatRosterSummary(summary: readonly SummaryLine[]): string[] {
  * Rejects a roster if no student's folder was found, or if several folders hold submissions.
  * Grading would then only hand out zeros.
  */
-export function requireStudentFolders(
-  path: string,
-  { students, ambiguousBases: several }: Roster,
-): void {
+export function requireStudentFolders(path: string, { students, ambiguousBases }: Roster): void {
   const todo = 'name the folder that holds them with --submissions, or add a column dir';
-  if (several) {
+  if (ambiguousBases) {
     const what = 'several folders hold submissions of this class';
-    throw new UsageError({ what, allowed: several.map((folder) => displayPath(folder)), todo });
+    throw new UsageError({
+      what,
+      allowed: ambiguousBases.map((folder) => displayPath(folder)),
+      todo,
+    });
   }
   if (students.some(({ folder, unclear }) => unclear || existsSync(folder))) return;
   const what = `no student of ${JSON.stringify(path)} has a folder`;

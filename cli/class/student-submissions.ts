@@ -40,12 +40,12 @@ export async function findStudentSubmissions(
 export async function exportForSimilarityTool(
   ui: Ui,
   students: readonly Student[],
-  { lab, out, exportFor: wanted }: { lab?: string; out: string; exportFor: string },
+  { lab, out, exportFor: toolName }: { lab?: string; out: string; exportFor: string },
 ): Promise<number> {
-  const tool = TOOLS.find((known) => known === wanted);
+  const tool = TOOLS.find((known) => known === toolName);
   if (tool === undefined) {
-    const what = `--export-for got ${JSON.stringify(wanted)}`;
-    throw new UsageError({ what, value: wanted, allowed: TOOLS, todo: 'give one of these' });
+    const what = `--export-for got ${JSON.stringify(toolName)}`;
+    throw new UsageError({ what, value: toolName, allowed: TOOLS, todo: 'give one of these' });
   }
   const submissions: StudentSubmission[] = [];
   for (const student of students) {

@@ -36,8 +36,10 @@ export async function submissionsIn(path: string, slug?: string): Promise<readon
 }
 
 const abbreviateList = (names: readonly string[], max = 3) => {
-  const some = names.slice(0, max).map((name) => sanitizeLine(name, 60));
-  return names.length > max ? `${some.join(', ')} and ${names.length - max} more` : some.join(', ');
+  const listed = names.slice(0, max).map((name) => sanitizeLine(name, 60));
+  return names.length > max
+    ? `${listed.join(', ')} and ${names.length - max} more`
+    : listed.join(', ');
 };
 
 function describeSearchFailure(
@@ -46,8 +48,8 @@ function describeSearchFailure(
   wanted?: Lab,
 ) {
   if (search.type === 'unclear') {
-    const which = search.folder === '.' ? name : `${sanitizeLine(search.folder)} in ${name}`;
-    const what = `${which} could belong to several labs: ${search.labs.join(', ')}`;
+    const location = search.folder === '.' ? name : `${sanitizeLine(search.folder)} in ${name}`;
+    const what = `${location} could belong to several labs: ${search.labs.join(', ')}`;
     return { what, todo: `say which with --lab, such as --lab ${search.labs[0]}` };
   }
   if (search.type === 'twice') {
@@ -60,14 +62,14 @@ function describeSearchFailure(
   }
   const { files, links } = search;
   const archive = files.find((file) => /\.(zip|t?gz|tar|7z|rar)$/i.test(file));
-  const lacks = wanted === undefined ? 'holds no lab' : `has no ${wanted.entry}`;
+  const problem = wanted === undefined ? 'holds no lab' : `has no ${wanted.entry}`;
   if (links.length > 0) {
-    const what = `${name} ${lacks}, but links, which are not followed: ${abbreviateList(links)}`;
+    const what = `${name} ${problem}, but links, which are not followed: ${abbreviateList(links)}`;
     return { what, todo: 'hand in the files themselves' };
   }
-  const instead = files.length === 0 ? 'it has no files' : `it has ${abbreviateList(files)}`;
+  const contents = files.length === 0 ? 'it has no files' : `it has ${abbreviateList(files)}`;
   return {
-    what: `${name} ${lacks}: ${instead}`,
+    what: `${name} ${problem}: ${contents}`,
     todo: archive
       ? `unpack ${sanitizeLine(archive)} first`
       : 'give a folder that holds the files of a lab, such as raft.ts',

@@ -63,7 +63,7 @@ export const command = defineCommand({
   async run(ui, { roster: path, ...options }) {
     const roster = loadRoster(path, options);
     const allStudents = roster.students;
-    const students = options.shard ? shardOf(allStudents, shardFrom(options.shard)) : allStudents;
+    const students = options.shard ? shardOf(allStudents, parseShard(options.shard)) : allStudents;
     const { lab, withReference, jobs, out } = options;
     ui.err(...formatRosterSummary([...roster.summary, ...roster.folderSummary]));
     requireStudentFolders(path, roster);
@@ -91,7 +91,7 @@ export const command = defineCommand({
         out,
         seeds,
         conditions: { grader: graderId(), seeds: seedChoiceId(seeds) },
-        redo: redoFrom(options.redo),
+        redo: parseRedo(options.redo),
         isolation,
         jobs,
         signal: interrupt.signal,
@@ -110,7 +110,8 @@ export const command = defineCommand({
 });
 
 /**
- * The references of `--with-reference` that this lab uses. The option covers all labs of a class.
+ * Returns the references of `--with-reference` that this lab uses. The option may name others,
+ * because it applies to every lab in the batch.
  */
 function referencesIn(lab: Parameters<typeof referencesOf>[0], option = 'none') {
   const wanted = option.split(',').filter((slug) => lab.uses?.includes(slug));
@@ -136,14 +137,14 @@ function progressLine(
   return `${count}  ${parts.join('  ')}`.trimEnd().slice(0, 160);
 }
 
-function shardFrom(text: string): { index: number; count: number } {
+function parseShard(text: string): { index: number; count: number } {
   const [, index, count] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
   if (index && count && index <= count) return { index, count };
   const what = `--shard got ${JSON.stringify(text)}`;
   throw new UsageError({ what, todo: 'give the part and how many there are, such as --shard 1/4' });
 }
 
-function redoFrom(text = ''): RegradeOptions {
+function parseRedo(text = ''): RegradeOptions {
   const items = text.split(',').filter(Boolean);
   const students = items.flatMap((item) => (item.startsWith('student=') ? item.slice(8) : []));
   const [invalid] = items.filter((item) => !/^(failed|undecided|student=.+)$/.test(item));

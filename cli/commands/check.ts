@@ -43,7 +43,8 @@ export const command = defineCommand({
     const entry = findLab(slug);
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
     const types = await typeProblems(slug);
-    // Types come before loading the lab, because the compiler explains its errors best.
+    // Types are checked before the lab is loaded, because the compiler's errors are clearer than a
+    // load error.
     if (types !== undefined)
       printRequirement(ui, { claim: 'the types are right', problems: types });
     if (types !== undefined && types.length > 0) {
@@ -89,14 +90,18 @@ function printRequirement(ui: Ui, { claim, problems }: Requirement): void {
 
 /** The type errors in the lab and its solution; undefined if TypeScript is not installed. */
 async function typeProblems(slug: string): Promise<readonly string[] | undefined> {
-  const home = baseFolderOf(slug);
-  const files = [labFolder(slug), join(home, 'solutions', slug)].flatMap((folder) =>
-    filesIn(home, relative(home, folder)).filter((name) => /(?<!\.test)\.ts$/.test(name)),
+  const baseFolder = baseFolderOf(slug);
+  const files = [labFolder(slug), join(baseFolder, 'solutions', slug)].flatMap((folder) =>
+    filesIn(baseFolder, relative(baseFolder, folder)).filter((name) =>
+      /(?<!\.test)\.ts$/.test(name),
+    ),
   );
-  const lines = await typeErrors(home, files);
+  const lines = await typeErrors(baseFolder, files);
   // An import of another lab's submission, such as `../raft/raft.ts`, resolves only in grading.
-  const own = lines?.filter((line) => !/TS2307: Cannot find module '\.\.\/[a-z0-9-]+\//.test(line));
-  return own?.map((line) => line.replace(/^(\S+)\((\d+),(\d+)\): error TS\d+/, '$1:$2:$3'));
+  const relevant = lines?.filter(
+    (line) => !/TS2307: Cannot find module '\.\.\/[a-z0-9-]+\//.test(line),
+  );
+  return relevant?.map((line) => line.replace(/^(\S+)\((\d+),(\d+)\): error TS\d+/, '$1:$2:$3'));
 }
 
 /** Runs every mutant against every scenario. Returns 1 if some mutant survives all of them. */

@@ -1,4 +1,7 @@
-/** `lab compare <before> <after>`: what a change of the grader, or of the seeds, did to a class. */
+/**
+ * `lab compare <before> <after>`: shows how a change of the grader or the seeds affected the grades
+ * of a class.
+ */
 import { compareResults, hasLosses } from '../../grader/course/compare.ts';
 import { loadResults } from '../class/outcome.ts';
 import { defineCommand } from '../command.ts';

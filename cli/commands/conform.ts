@@ -1,6 +1,6 @@
 /**
- * `lab conform <lab>`: is each event in the runs of a submission a step that the specification
- * allows?
+ * `lab conform <lab>`: checks that each event in the runs of a submission is a step that the
+ * specification allows.
  */
 
 import { type CatalogEntry, course, outages, syllabus } from '../../grader/lab/catalog.ts';
@@ -76,7 +76,7 @@ async function conform(
     ui.out(...problemLines(submission.problems, ui.style));
     return 1;
   }
-  const { colours, command: program } = ui.style;
+  const { colours, command: commandName } = ui.style;
   const session = await openLoaded(lab, submission.loaded);
   const verdicts = new Set<string>();
   try {
@@ -92,7 +92,7 @@ async function conform(
       const head = `${scenario.id.padEnd(4)}seed ${seed}: ${plural(steps, 'step')} allowed`;
       if (deviation !== undefined) {
         const untilMs = Math.ceil(deviation.event.atMs);
-        const replayCommand = `${program} ${replay} --from ${Math.max(0, untilMs - REPLAY_LEAD_MS)} --until ${untilMs}`;
+        const replayCommand = `${commandName} ${replay} --from ${Math.max(0, untilMs - REPLAY_LEAD_MS)} --until ${untilMs}`;
         ui.out(
           `${colours.red('✗')} ${head}, and the next is not`,
           ...deviationLines(deviation, submission.loaded),
@@ -115,7 +115,7 @@ async function conform(
   ui.out(
     '',
     'The specification says what may happen, not what has to.',
-    `${program} test ${lab.slug} says why a scenario fails.`,
+    `${commandName} test ${lab.slug} says why a scenario fails.`,
   );
   return 1;
 }

@@ -1,4 +1,4 @@
-/** The versions of Node that the grader supports. */
+/** Tests which versions of Node the grader accepts. */
 import { expect, test } from 'vitest';
 import { isNodeSupported } from './doctor.ts';
 

@@ -8,11 +8,11 @@ export const command = defineCommand({
   arguments: { lab: { type: 'optional' } },
   async run(ui, { lab: slug }) {
     const root = findWorkspace();
-    const all = slug === undefined ? listClusters(root) : [findCluster(root, slug)];
-    if (all.length === 0) ui.out('No cluster is up.');
-    for (const up of all) {
-      await stopDaemon(root, up);
-      ui.out(`${up.lab} is down; nothing is left of it`);
+    const clusters = slug === undefined ? listClusters(root) : [findCluster(root, slug)];
+    if (clusters.length === 0) ui.out('No cluster is up.');
+    for (const cluster of clusters) {
+      await stopDaemon(root, cluster);
+      ui.out(`${cluster.lab} is down; nothing is left of it`);
     }
     return 0;
   },

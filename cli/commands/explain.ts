@@ -1,4 +1,7 @@
-/** `lab explain [lab]`: questions about the student's own runs, answered by the simulation. */
+/**
+ * `lab explain [lab]`: asks questions about the student's own runs, and checks the answers against
+ * the simulation.
+ */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { Lab, SimulatedLab } from '../../grader/lab/lab.ts';
 import { type AnswersFile, judgeAnswers } from '../../grader/questions/answers.ts';
@@ -91,7 +94,7 @@ export const command = defineCommand({
       ? referencesOf(lab, lab.uses?.join(','))
       : rememberedReferences(root, lab);
     // A damaged answers file is reported before the slow part.
-    const before = isReference ? undefined : readAnswers(submission, lab.slug);
+    const storedAnswers = isReference ? undefined : readAnswers(submission, lab.slug);
     rejectConflictingOptions(options);
     const answerArgs = [
       ...(options.answers === undefined ? [] : readAnswerFile(options.answers)),
@@ -105,10 +108,10 @@ export const command = defineCommand({
       const sheet = await withSession(target, (session) => makeSheet(session, lab, text));
       if (options.write && !isReference) return showWriteUp(ui, lab, submission, sheet);
       const quiz: Quiz = { lab, root, folder: submission, sheet };
-      if (before === undefined) return printAnswerKey(ui, quiz);
-      if (answerArgs.length > 0) return answerAll(ui, quiz, before, answerArgs);
-      if (options.list || !ui.interactive) return list(ui, quiz, before);
-      return askAll(ui, quiz, before);
+      if (storedAnswers === undefined) return printAnswerKey(ui, quiz);
+      if (answerArgs.length > 0) return answerAll(ui, quiz, storedAnswers, answerArgs);
+      if (options.list || !ui.interactive) return listQuestions(ui, quiz, storedAnswers);
+      return askAll(ui, quiz, storedAnswers);
     } catch (error) {
       if (!(error instanceof SubmissionProblems)) throw error;
       ui.out(...problemLines(error.problems, ui.style));
@@ -117,8 +120,8 @@ export const command = defineCommand({
   },
 });
 
-const eventsCommand = (ui: Ui, { slug }: Lab, look: string) =>
-  `${ui.command} explain ${slug} --events ${look}`;
+const eventsCommand = (ui: Ui, { slug }: Lab, eventFilterArgs: string) =>
+  `${ui.command} explain ${slug} --events ${eventFilterArgs}`;
 
 function rejectConflictingOptions(options: ValuesOf<typeof OPTIONS>): void {
   const { events, write, list, answer, answers } = options;
@@ -150,7 +153,7 @@ function printHeading(ui: Ui, { lab, sheet }: Quiz): void {
 const VERDICT_MARKS = { right: '✓', wrong: '✗', open: ' ', outdated: ' ' } as const;
 
 /** Prints all questions with their verdicts. A fact is shown only once it has been answered. */
-function list(ui: Ui, quiz: Quiz, answers: AnswersFile): number {
+function listQuestions(ui: Ui, quiz: Quiz, answers: AnswersFile): number {
   printHeading(ui, quiz);
   const { sheet } = quiz;
   const results = judgeAnswers(sheet, answers);
@@ -187,9 +190,14 @@ function resultLines(
 }
 
 /** Handles `--answer q1=b`. All answers are validated before any is saved. */
-function answerAll(ui: Ui, quiz: Quiz, before: AnswersFile, answerArgs: readonly string[]): number {
+function answerAll(
+  ui: Ui,
+  quiz: Quiz,
+  storedAnswers: AnswersFile,
+  answerArgs: readonly string[],
+): number {
   const parsed = answerArgs.map((text) => parseAnswer(text, quiz.sheet.questions));
-  let answers = before;
+  let answers = storedAnswers;
   for (const { question, answer } of parsed) {
     answers = saveTry(quiz.folder, quiz.lab.slug, question, answer);
     printResult(ui, quiz, answers, question);
@@ -206,9 +214,9 @@ function printResult(ui: Ui, quiz: Quiz, answers: AnswersFile, question: Questio
 }
 
 /** Asks the open questions in turn, and saves each answer immediately. */
-async function askAll(ui: Ui, quiz: Quiz, before: AnswersFile): Promise<number> {
+async function askAll(ui: Ui, quiz: Quiz, storedAnswers: AnswersFile): Promise<number> {
   printHeading(ui, quiz);
-  let answers = before;
+  let answers = storedAnswers;
   for (const [i, question] of quiz.sheet.questions.entries()) {
     const { verdict } = judgeAnswers(quiz.sheet, answers)[i] as AnsweredQuestion;
     if (verdict === 'right') continue;

@@ -1,4 +1,4 @@
-/** `lab export <folder>`: the course as students get it. */
+/** `lab export <folder>`: writes a copy of the course for students, without solutions. */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { studentFiles } from '../../grader/authoring/export.ts';
@@ -9,7 +9,7 @@ import { requireInstructorCopy } from '../workspace/root.ts';
 import { findLab } from '../workspace/select.ts';
 import { displayPath } from '../workspace/workspace.ts';
 
-const split = (list: string | undefined) => (list ?? '').split(',').filter(Boolean);
+const splitCommas = (list: string | undefined) => (list ?? '').split(',').filter(Boolean);
 
 export const command = defineCommand({
   summary: 'write the course for students, without solutions or hidden parts',
@@ -29,8 +29,9 @@ export const command = defineCommand({
       const what = `${JSON.stringify(folder)} is not empty`;
       throw new UsageError({ what, todo: 'give a new folder, or one with nothing but .git' });
     }
-    const labs = options.labs === undefined ? course.map(({ slug }) => slug) : split(options.labs);
-    const references = split(options.keepReference);
+    const labs =
+      options.labs === undefined ? course.map(({ slug }) => slug) : splitCommas(options.labs);
+    const references = splitCommas(options.keepReference);
     const all = await Promise.all([...labs, ...references].map((slug) => findLab(slug).load()));
     for (const lab of all.slice(0, labs.length)) {
       const missing = (lab.uses ?? []).filter((slug) => !labs.includes(slug));

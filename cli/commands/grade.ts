@@ -77,7 +77,7 @@ export const command = defineCommand({
     const seeds = seedsOf(options);
     const detail = detailOf(options);
     const isolation = isolationOf(options);
-    const targets = targetsOf(options.report ?? []);
+    const targets = parseReportTargets(options.report ?? []);
     const found = await Promise.all(paths.map((path) => submissionsIn(path, options.lab)));
     const submissions = found.flat();
     const silent = options.json ?? false;
@@ -93,10 +93,10 @@ export const command = defineCommand({
       reports.push(report);
     }
     if (stopToken && !silent) ui.out(...withCommandsStopped([], stopToken).slice(1));
-    const about = aboutOf(ui, options, submissions);
-    if (stopToken && !silent) ui.out(...annotations(reports, about));
+    const metadata = reportMetadataOf(ui, options, submissions);
+    if (stopToken && !silent) ui.out(...annotations(reports, metadata));
     if (silent) ui.out(JSON.stringify(reports.length === 1 ? reports[0] : reports, null, 2));
-    writeReports(ui, targets, reports, about);
+    writeReports(ui, targets, reports, metadata);
     const code = exitCodeOf({ verdict: worstOf(reports.map((report) => report.verdict)) });
     return code === 1 && targets.some(({ format }) => format.needsExitCodeZero) ? 0 : code;
   },
@@ -116,11 +116,11 @@ function writeReports(
   ui: Ui,
   targets: readonly ReportTarget[],
   reports: readonly Report[],
-  about: ReportMetadata,
+  metadata: ReportMetadata,
 ): void {
   const failed = targets.flatMap(({ format, file }) => {
     try {
-      writeAtomically(file, format.write(reports, about));
+      writeAtomically(file, format.write(reports, metadata));
       ui.err(`${format.name}: ${displayPath(file)}`);
       return [];
     } catch (error) {
@@ -128,16 +128,16 @@ function writeReports(
     }
   });
   if (failed.length === 0) return;
-  const isMissingFact = ({ error }: (typeof failed)[number]) =>
+  const isMissingMetadata = ({ error }: (typeof failed)[number]) =>
     error instanceof MissingMetadataError;
   const isUsage = failed.every(
     (failure) =>
-      isMissingFact(failure) ||
+      isMissingMetadata(failure) ||
       BAD_PATH_CODES.test(String((failure.error.cause as { code?: string })?.code)),
   );
   const what = failed.map(({ format, error }) => `--report ${format.name}: ${error.message}`);
   if (!isUsage) throw new Error(what.join('; '));
-  const todo = failed.every(isMissingFact)
+  const todo = failed.every(isMissingMetadata)
     ? 'set them, or choose another format'
     : 'give another file: --report <format=file>';
   throw new UsageError({ what: what.join('\n'), todo });
@@ -158,8 +158,8 @@ async function gradeOne(
 ): Promise<Report> {
   const references = referencesOf(lab, options.withReference);
   const jobs = options.jobs === undefined ? {} : { jobs: options.jobs };
-  const report = await withSubmissionCopy(lab, folder, references, (taken) => {
-    const { folder, uses, problems, leftOut } = taken;
+  const report = await withSubmissionCopy(lab, folder, references, (copy) => {
+    const { folder, uses, problems, leftOut } = copy;
     if (!silent) ui.err(...leftOutLines(leftOut));
     if (problems.length > 0) return Promise.resolve(problemReport(lab, problems));
     const ignored = changedGivenFiles(lab, folder);
@@ -181,8 +181,8 @@ function changedGivenFiles({ slug, given }: Lab, folder: string): readonly strin
   });
 }
 
-const headingOf = ({ lab, folder }: Submission, isLater: boolean) => [
-  ...(isLater ? [''] : []),
+const headingOf = ({ lab, folder }: Submission, needsBlankLine: boolean) => [
+  ...(needsBlankLine ? [''] : []),
   `== ${lab.title} (${sanitizeLine(displayPath(folder))})`,
 ];
 
@@ -192,7 +192,7 @@ interface ReportTarget {
 }
 
 /** Parses `junit` or `junit=build/tests.xml`, so that mistakes are found before grading starts. */
-function targetsOf(specs: readonly string[]): ReportTarget[] {
+function parseReportTargets(specs: readonly string[]): ReportTarget[] {
   return specs.map((spec) => {
     const [name = '', ...rest] = spec.split('=');
     const format = formats.find((candidate) => candidate.name === name);
@@ -203,7 +203,11 @@ function targetsOf(specs: readonly string[]): ReportTarget[] {
   });
 }
 
-function aboutOf(ui: Ui, options: GradeArgs, submissions: readonly Submission[]): ReportMetadata {
+function reportMetadataOf(
+  ui: Ui,
+  options: GradeArgs,
+  submissions: readonly Submission[],
+): ReportMetadata {
   const { env } = process;
   const [only] = submissions.length === 1 ? submissions : [];
   return {

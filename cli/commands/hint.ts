@@ -1,4 +1,7 @@
-/** `lab hint [lab] [scenario] [stage]`: a hint on the broken rule, then ever more concrete ones. */
+/**
+ * `lab hint [lab] [scenario] [stage]`: shows the hint for the broken rule first, and a more
+ * concrete hint on each later call.
+ */
 import { defineCommand } from '../command.ts';
 import { showHint } from '../grading/show-hint.ts';
 import { labOrLast } from '../workspace/select.ts';

@@ -12,19 +12,19 @@ import { command as status } from './status.ts';
 
 export const command = defineCommand({
   async run(ui) {
-    const all = await syllabusRows(findWorkspace());
+    const rows = await syllabusRows(findWorkspace());
     if (!ui.interactive) {
-      ui.out(...syllabusLines(all, ui), '', `${ui.command} start <lab>   ${ui.command} --help`);
+      ui.out(...syllabusLines(rows, ui), '', `${ui.command} start <lab>   ${ui.command} --help`);
       return 0;
     }
     const { default: enquirer } = await import('enquirer');
-    const choices = all.map((row) => ({
+    const choices = rows.map((row) => ({
       name: row.slug,
       message: `${row.slug.padEnd(SLUG_COLUMNS)}${row.title}  (${formatProgress(row)})`,
     }));
     const question = { type: 'select', name: 'lab', message: 'Which lab?', choices };
     const answer = await enquirer.prompt<{ lab: string }>(question).catch(() => undefined);
-    const row = all.find((r) => r.slug === answer?.lab);
+    const row = rows.find((r) => r.slug === answer?.lab);
     if (row === undefined) return 0;
     return row.started ? status.run(ui, { lab: row.slug }) : start.run(ui, { lab: row.slug });
   },

@@ -82,10 +82,10 @@ test('an invalid hunt is rejected with a suggestion', async () => {
 test('all hunts get about the same number of events, however long their runs are', () => {
   const [light, heavy] = ['H1', 'H2'].map((id) => ({ ...scenarioOf({ run: () => {} }), id }));
   if (light === undefined || heavy === undefined) throw new Error('no hunts');
-  const turns = seedBatchesOf([light, { ...heavy, sweep: ['write'] }], 7);
+  const seedBatches = seedBatchesOf([light, { ...heavy, sweep: ['write'] }], 7);
   const batches: string[] = [];
   for (let i = 0, events = 0; i < 14; i++) {
-    const { scenario, seeds } = turns.next(events).value;
+    const { scenario, seeds } = seedBatches.next(events).value;
     events = scenario === light ? 100 : 500;
     batches.push(`${scenario.id}:${seeds[0]}`);
   }

@@ -1,6 +1,6 @@
 /**
- * `lab hunt [lab] [hunts]`: random runs beyond those of `lab test`, until one fails or the time is
- * over.
+ * `lab hunt [lab] [hunts]`: tries random seeds beyond those of `lab test`, until one fails or time
+ * runs out.
  */
 import { type HuntOutcome, type HuntProgress, hunt } from '../../grader/grading/hunt.ts';
 import { findScenario, huntsOf, pointsOfPart, type SimulatedLab } from '../../grader/lab/lab.ts';
@@ -104,19 +104,16 @@ interface HuntReport {
   readonly isReference: boolean;
 }
 
-function printOutcome(
-  ui: Ui,
-  { root, lab, outcome: found, startedMs, isReference: isOurs }: HuntReport,
-): number {
-  if (found.type === 'unusable') {
-    ui.out(...problemLines(found.problems, ui.style));
+function printOutcome(ui: Ui, { root, lab, outcome, startedMs, isReference }: HuntReport): number {
+  if (outcome.type === 'unusable') {
+    ui.out(...problemLines(outcome.problems, ui.style));
     return 1;
   }
-  const { undecided } = found.progress;
+  const { undecided } = outcome.progress;
   const undecidedNote = undecided === 0 ? '' : `; ${plural(undecided, 'run')} could not be judged`;
-  const summary = `${formatProgress(found.progress, startedMs)}${undecidedNote}`;
-  if (found.type === 'nothing') {
-    const { lost } = found;
+  const summary = `${formatProgress(outcome.progress, startedMs)}${undecidedNote}`;
+  if (outcome.type === 'nothing') {
+    const { lost } = outcome;
     if (lost !== undefined) {
       const huntCommand = `${ui.command} hunt ${lab.slug} ${lost.scenario} --seed ${lost.seed}`;
       ui.out(`A failure was being shrunk. To find it again: ${huntCommand}`);
@@ -127,12 +124,12 @@ function printOutcome(
       'That is no proof, but each further hunt looks elsewhere.',
     );
     // If most runs are undecided, the machine or the grader is at fault.
-    return 2 * undecided > found.progress.seeds ? 3 : 0;
+    return 2 * undecided > outcome.progress.seeds ? 3 : 0;
   }
-  const { result } = found;
-  const style = isOurs ? { ...ui.style, replayArguments: '--solution' } : ui.style;
+  const { result } = outcome;
+  const style = isReference ? { ...ui.style, replayArguments: '--solution' } : ui.style;
   ui.out('', ...failureLines(lab.slug, result, style), '', `Found in ${summary}.`);
-  if (isOurs) return 1;
+  if (isReference) return 1;
   const file = saveSchedule(root, lab.slug, result);
   changeState(root, (state) => recordFailures(labState(state, lab.slug), [result]));
   if (file !== undefined)

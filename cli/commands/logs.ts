@@ -1,6 +1,6 @@
 /** `lab logs [lab] [node]`: prints the last lines of the logs of a running cluster. */
 import { defineCommand } from '../command.ts';
-import { findCluster, operate } from '../servers/daemons.ts';
+import { findCluster, runNodeOperation } from '../servers/daemons.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
 export const command = defineCommand({
@@ -15,10 +15,10 @@ export const command = defineCommand({
     },
   },
   async run(ui, { lab: slug, node, lines = 20 }) {
-    const up = findCluster(findWorkspace(), slug);
-    const names = node === undefined ? up.nodes.map((n) => n.name) : [node];
+    const cluster = findCluster(findWorkspace(), slug);
+    const names = node === undefined ? cluster.nodes.map((n) => n.name) : [node];
     for (const name of names) {
-      const text = (await operate(up, name, 'logTail', lines)) as string;
+      const text = (await runNodeOperation(cluster, name, 'logTail', lines)) as string;
       if (names.length > 1) ui.out(ui.style.colours.bold(name));
       ui.out(text);
     }

@@ -1,4 +1,4 @@
-/** `lab pack gradescope <lab>`: an autograder to upload. */
+/** `lab pack gradescope <lab>`: builds an autograder zip file to upload to Gradescope. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { type Zippable, zipSync } from 'fflate';
 import { gradescopeFiles } from '../../grader/authoring/gradescope.ts';
@@ -38,7 +38,7 @@ export const command = defineCommand({
       throw new UsageError({ what: `${JSON.stringify(out)} already exists`, todo: 'give --out' });
     }
     const lab = await findLab(slug).load();
-    // Rejects now any seed set that `lab grade` would reject on the platform.
+    // Validate the seed set now, so that `lab grade` does not reject it later on the platform.
     seedsOf(options);
     const references = Object.keys(referencesOf(lab, options.withReference));
     const { seedSet } = options;

@@ -20,9 +20,9 @@ import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 import { findWorkspace } from '../workspace/workspace.ts';
 
-const NOT_SMALLER = 'Nothing smaller than the run as drawn breaks the same rule.';
-const NOTHING_BROKEN = 'No rule is broken in this run: there is nothing to shrink.';
-const PASSES_NOW = 'This schedule no longer breaks any rule.';
+const CANNOT_SHRINK_MESSAGE = 'Nothing smaller than the run as drawn breaks the same rule.';
+const NO_FAILURE_MESSAGE = 'No rule is broken in this run: there is nothing to shrink.';
+const PASSES_NOW_MESSAGE = 'This schedule no longer breaks any rule.';
 
 export const command = defineCommand({
   summary: 'repeat one run, event by event',
@@ -70,9 +70,9 @@ export const command = defineCommand({
         ui.out(...laneLines(filterEvents(trace, options), replayed.nodes, options));
       else ui.out(...traceLines(trace, options));
       ui.out('', ...outcomeLines(replayed, ui));
-      if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW);
+      if (run.shrunk && result.verdict === 'passed') ui.out(PASSES_NOW_MESSAGE);
       if (options.shrunk && run.shrunk === undefined)
-        ui.out(result.verdict === 'passed' ? NOTHING_BROKEN : NOT_SMALLER);
+        ui.out(result.verdict === 'passed' ? NO_FAILURE_MESSAGE : CANNOT_SHRINK_MESSAGE);
       if (options.mutant === undefined && options.solution !== true)
         compareWithLastReplay(ui, run, trace);
       return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;

@@ -1,5 +1,6 @@
 /**
- * `lab seed-set`: hidden seeds from a secret, and the hash that is published before the deadline.
+ * `lab seed-set`: derives hidden seeds from a secret, and prints the hash that is published before
+ * the deadline.
  */
 import { readFileSync } from 'node:fs';
 import {

@@ -9,7 +9,12 @@ import type { ShellSpec } from '../../grader/servers/system.ts';
 import { loadSystem } from '../../grader/servers/systems.ts';
 import { defineCommand } from '../command.ts';
 import { checkArgumentCount, formatHelp, splitWords } from '../servers/command-line.ts';
-import { findCluster, injectFault, operate, type RunningCluster } from '../servers/daemons.ts';
+import {
+  findCluster,
+  injectFault,
+  type RunningCluster,
+  runNodeOperation,
+} from '../servers/daemons.ts';
 import { openPsql, showRows } from '../servers/psql.ts';
 import { nearest, UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
@@ -19,7 +24,7 @@ type Node = RunningCluster['nodes'][number];
 /** The terminal, the cluster and the node of one `lab shell`. */
 interface ShellContext {
   readonly ui: Ui;
-  readonly up: RunningCluster;
+  readonly cluster: RunningCluster;
   readonly node: Node;
 }
 
@@ -54,24 +59,29 @@ the data directory. On other systems, all other words go to the client:
   lab shell postgres-pitr n1 set restore_command 'cp ARCHIVE/%f %p'
   lab shell etcd n1 member list`,
   async run(ui, { lab: slug, node: name, command: words }) {
-    const up = findCluster(findWorkspace(), slug);
-    const context = { ui, up, node: nodeOf(up, name ?? up.nodes[0]?.name ?? '') };
-    return words.length === 0 && !hasPsql(up) ? prompt(context) : execute(context, words);
+    const cluster = findCluster(findWorkspace(), slug);
+    const context = {
+      ui,
+      cluster,
+      node: nodeOf(cluster, name ?? cluster.nodes[0]?.name ?? ''),
+    };
+    return words.length === 0 && !usesPsql(cluster) ? prompt(context) : execute(context, words);
   },
 });
 
-function nodeOf(up: RunningCluster, name: string): Node {
-  const node = up.nodes.find((n) => n.name === name);
+function nodeOf(cluster: RunningCluster, name: string): Node {
+  const node = cluster.nodes.find((n) => n.name === name);
   if (node) return node;
-  const allowed = up.nodes.map((n) => n.name);
-  const what = `${up.lab} has no node ${JSON.stringify(name)}`;
+  const allowed = cluster.nodes.map((n) => n.name);
+  const what = `${cluster.lab} has no node ${JSON.stringify(name)}`;
   throw new UsageError({ what, value: name, allowed, todo: 'give one of these' });
 }
 
 /** psql takes over the terminal with its own prompt. Other clients run once for each line. */
-const hasPsql = ({ system = 'postgres' }: RunningCluster) => system === 'postgres';
+const usesPsql = ({ system = 'postgres' }: RunningCluster) => system === 'postgres';
 
-const commandOf = ({ ui, up, node }: ShellContext) => `${ui.command} shell ${up.lab} ${node.name}`;
+const commandOf = ({ ui, cluster, node }: ShellContext) =>
+  `${ui.command} shell ${cluster.lab} ${node.name}`;
 
 async function prompt(context: ShellContext): Promise<number> {
   context.ui.err('help says what a node can do; exit quits');
@@ -100,16 +110,16 @@ async function prompt(context: ShellContext): Promise<number> {
 
 /** Resolves to the exit code. @throws {UsageError} */
 async function execute(context: ShellContext, words: readonly string[]): Promise<number> {
-  const { ui, up, node } = context;
+  const { ui, cluster, node } = context;
   const [first] = words;
   try {
-    if (hasPsql(up) && (first === undefined || first === 'psql' || first.startsWith('-'))) {
+    if (usesPsql(cluster) && (first === undefined || first === 'psql' || first.startsWith('-'))) {
       const options = first === 'psql' ? words.slice(1) : words;
-      return (await checkRunning(context)) ? await openPsql(ui, up, node, options) : 1;
+      return (await checkRunning(context)) ? await openPsql(ui, cluster, node, options) : 1;
     }
     const expand = (word: string) =>
       word
-        .replace(/\bARCHIVE\b/g, (name) => up.archiveDir || name)
+        .replace(/\bARCHIVE\b/g, (name) => cluster.archiveDir || name)
         .replaceAll('$PGDATA', () => node.dataDir);
     return await runOperation(context, words.map(expand));
   } catch (error) {
@@ -122,9 +132,9 @@ async function execute(context: ShellContext, words: readonly string[]): Promise
 
 /** Whether the node is running. If not, prints why and what to do. */
 async function checkRunning(context: ShellContext): Promise<boolean> {
-  const { ui, up, node } = context;
-  if (await operate(up, node.name, 'isRunning')) return true;
-  const files = (await operate(up, node.name, 'list').catch(() => [])) as string[];
+  const { ui, cluster, node } = context;
+  if (await runNodeOperation(cluster, node.name, 'isRunning')) return true;
+  const files = (await runNodeOperation(cluster, node.name, 'list').catch(() => [])) as string[];
   if (files.length === 0) ui.err(`lab: ${node.name} is down, and its data directory is gone`);
   else ui.err(`lab: ${node.name} is down`, `  do: ${commandOf(context)} start`);
   return false;
@@ -132,16 +142,17 @@ async function checkRunning(context: ShellContext): Promise<boolean> {
 
 /** Runs a command such as `stop immediate`, `kill` or `pg_controldata …`. */
 async function runOperation(context: ShellContext, words: readonly string[]): Promise<number> {
-  const { ui, up } = context;
+  const { ui, cluster } = context;
   const node = context.node.name;
   const [op = '', ...args] = words;
-  if (LIFECYCLE_COMMANDS.includes(op)) return print(ui, await operate(up, node, op, ...args));
-  if (op === 'sql' && hasPsql(up)) return showRows(ui, up, node, args.join(' '));
+  if (LIFECYCLE_COMMANDS.includes(op))
+    return print(ui, await runNodeOperation(cluster, node, op, ...args));
+  if (op === 'sql' && usesPsql(cluster)) return showRows(ui, cluster, node, args.join(' '));
   if (isFault(op)) {
     checkArgumentCount(words, FAULTS[op], commandOf(context));
-    return print(ui, await injectFault(up, { type: 'fault', fault: op, node, others: args }));
+    return print(ui, await injectFault(cluster, { type: 'fault', fault: op, node, others: args }));
   }
-  const { shell } = await loadSystem(up.system ?? 'postgres');
+  const { shell } = await loadSystem(cluster.system ?? 'postgres');
   if (op === 'help') {
     const clientHelp = {
       [shell.example]: { usage: '', help: `and all else that ${shell.client} takes` },
@@ -154,7 +165,7 @@ async function runOperation(context: ShellContext, words: readonly string[]): Pr
   const systemCommand = Object.hasOwn(shell.commands, op) ? shell.commands[op] : undefined;
   if (systemCommand) {
     checkArgumentCount(words, systemCommand, commandOf(context));
-    return print(ui, await operate(up, node, ...systemCommand.request(args)));
+    return print(ui, await runNodeOperation(cluster, node, ...systemCommand.request(args)));
   }
   return runTool(context, words).catch((error) => {
     if (error instanceof ProgramNotFoundError) return runWithClient(context, shell, words);
@@ -162,8 +173,16 @@ async function runOperation(context: ShellContext, words: readonly string[]): Pr
   });
 }
 
-async function runTool({ ui, up, node }: ShellContext, words: readonly string[]): Promise<number> {
-  const { exitCode, output } = (await operate(up, node.name, 'run', ...words)) as ToolResult;
+async function runTool(
+  { ui, cluster, node }: ShellContext,
+  words: readonly string[],
+): Promise<number> {
+  const { exitCode, output } = (await runNodeOperation(
+    cluster,
+    node.name,
+    'run',
+    ...words,
+  )) as ToolResult;
   print(ui, output);
   return exitCode === 0 ? 0 : 1;
 }
@@ -173,8 +192,9 @@ async function runWithClient(
   { client, commands }: ShellSpec,
   words: readonly string[],
 ): Promise<number> {
-  const { ui, up } = context;
-  if (!hasPsql(up)) return (await checkRunning(context)) ? runTool(context, [client, ...words]) : 1;
+  const { ui, cluster } = context;
+  if (!usesPsql(cluster))
+    return (await checkRunning(context)) ? runTool(context, [client, ...words]) : 1;
   ui.err(
     ...describeUnknownCommand(words, commandOf(context), [...Object.keys(commands), 'sql', client]),
   );

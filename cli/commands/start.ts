@@ -1,4 +1,4 @@
-/** `lab start <lab>`: fills `work/<lab>/`. */
+/** `lab start <lab>`: copies the skeleton of a lab into `work/<lab>/`. */
 import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { isOnServers, isSpecification, type Lab } from '../../grader/lab/lab.ts';
@@ -48,8 +48,8 @@ export const command = defineCommand({
     const folder = workFolder(root, slug);
     ui.out(ui.style.colours.bold(lab.title));
     if (created.length > 0) ui.out(...labelled('new', created.join(', ')));
-    const yours = '(yours; nothing was overwritten)';
-    if (existing.length > 0) ui.out(...labelled('kept', `${existing.join(', ')} ${yours}`));
+    const keptNote = '(yours; nothing was overwritten)';
+    if (existing.length > 0) ui.out(...labelled('kept', `${existing.join(', ')} ${keptNote}`));
     if (hasLaunchFile) ui.out('  debugger .vscode/launch.json');
     if (installedIn(ROOT) === root && relative(root, process.cwd()).startsWith('..')) {
       const warning = `your work is in ${root}, where an earlier version put it, and npm may remove it: `;
@@ -57,12 +57,12 @@ export const command = defineCommand({
         ...labelled('note', `${warning}move its folders work and .lab to a place of your own`),
       );
     }
-    const absent: string[] = [];
-    for (const used of lab.uses ?? []) {
-      const usedFolder = workFolder(root, used);
-      if (!existsSync(usedFolder)) absent.push(used);
+    const missingLabs: string[] = [];
+    for (const dependency of lab.uses ?? []) {
+      const dependencyFolder = workFolder(root, dependency);
+      if (!existsSync(dependencyFolder)) missingLabs.push(dependency);
       ui.out(
-        `  on       ${displayPath(usedFolder)} (yours${existsSync(usedFolder) ? '' : '; not there yet'})`,
+        `  on       ${displayPath(dependencyFolder)} (yours${existsSync(dependencyFolder) ? '' : '; not there yet'})`,
       );
     }
     const [first = lab.entry, ...others] = new Set(todosIn(folder, lab).map(({ file }) => file));
@@ -73,12 +73,14 @@ export const command = defineCommand({
       helpLineFor(lab, folder, ui.command),
       `  then     ${ui.command} test ${slug} --watch`,
     );
-    if (absent.length > 0) {
-      const hasReferences = absent.every((used) => existsSync(solutionFolder(used)));
+    if (missingLabs.length > 0) {
+      const hasReferences = missingLabs.every((dependency) =>
+        existsSync(solutionFolder(dependency)),
+      );
       ui.out(
         hasReferences
-          ? `           with --with-reference ${absent.join(',')}: uses ours until yours is there`
-          : `           after ${ui.command} start ${absent[0]}: this lab is built on it`,
+          ? `           with --with-reference ${missingLabs.join(',')}: uses ours until yours is there`
+          : `           after ${ui.command} start ${missingLabs[0]}: this lab is built on it`,
       );
     }
     return 0;

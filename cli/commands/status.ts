@@ -36,21 +36,21 @@ export const command = defineCommand({
       return 0;
     }
     const lab = await labOrLast(root, slug).load();
-    const up = isOnServers(lab)
+    const cluster = isOnServers(lab)
       ? (await import('../servers/daemons.ts'))
           .listClusters(root)
-          .find((each) => each.lab === lab.slug)
+          .find((candidate) => candidate.lab === lab.slug)
       : undefined;
-    if (up === undefined) {
+    if (cluster === undefined) {
       showProgress(ui, root, lab);
       return 0;
     }
-    // A repair by hand needs no `lab start`.
+    // The work folder may not exist, because a manual repair needs no `lab start`.
     if (existsSync(join(workFolder(root, lab.slug), lab.entry))) {
       showProgress(ui, root, lab);
       ui.out('');
     }
-    ui.out(ui.style.colours.bold(`${up.scenario} is up, variant ${up.seed}`));
+    ui.out(ui.style.colours.bold(`${cluster.scenario} is up, variant ${cluster.seed}`));
     return showCluster(ui, root, { slug: lab.slug });
   },
 });
@@ -85,10 +85,10 @@ function showProgress(ui: Ui, root: string, lab: Lab): void {
   }
   const last = state?.lastFailure;
   if (last) {
-    const [which, again] = isSimulated(lab)
+    const [seedNote, rerunCommand] = isSimulated(lab)
       ? [` with seed ${last.seed}`, `replay ${lab.slug} ${last.scenario} --seed ${last.seed}`]
       : ['', `test ${lab.slug} ${last.scenario}`];
-    ui.out('', `Last failure: ${last.scenario}${which}   ${ui.command} ${again}`);
+    ui.out('', `Last failure: ${last.scenario}${seedNote}   ${ui.command} ${rerunCommand}`);
   }
   ui.out('', `Next: ${ui.command} ${nextStep(lab, root)}`);
 }
@@ -100,11 +100,11 @@ async function showCluster(
 ): Promise<number> {
   const { findCluster, fetchStatus } = await import('../servers/daemons.ts');
   const { formatStatus, follow } = await import('../servers/status-table.ts');
-  const up = findCluster(root, options.slug);
-  if (options.follow) await follow(ui, up);
+  const cluster = findCluster(root, options.slug);
+  if (options.follow) await follow(ui, cluster);
   else {
-    const status = await fetchStatus(up);
-    ui.out(...(status ? formatStatus(status) : [`${up.lab} is down`]));
+    const status = await fetchStatus(cluster);
+    ui.out(...(status ? formatStatus(status) : [`${cluster.lab} is down`]));
   }
   return 0;
 }
@@ -113,12 +113,14 @@ async function showCluster(
 function nextStep(lab: Lab, root: string): string {
   const { labs } = readState(root);
   const { best, explain } = labs[lab.slug] ?? {};
-  const left = lab.parts.filter((part) => (best?.parts[part.id] ?? 0) < pointsOfPart(part));
-  if (left.some(({ scenarios }) => scenarios.length > 0)) return `test ${lab.slug}`;
+  const unfinishedParts = lab.parts.filter(
+    (part) => (best?.parts[part.id] ?? 0) < pointsOfPart(part),
+  );
+  if (unfinishedParts.some(({ scenarios }) => scenarios.length > 0)) return `test ${lab.slug}`;
   const hasAnsweredAll =
     explain !== undefined && explain.asked > 0 && explain.right === explain.asked;
-  // Points for answers are awarded by a run of the whole lab.
-  if (left.length > 0) return `${hasAnsweredAll ? 'test' : 'explain'} ${lab.slug}`;
+  // Points for answers are awarded only when the whole lab is tested, so `lab test` comes last.
+  if (unfinishedParts.length > 0) return `${hasAnsweredAll ? 'test' : 'explain'} ${lab.slug}`;
   if (hasQuestions(lab) && !hasAnsweredAll) return `explain ${lab.slug}`;
   const index = course.findIndex(({ slug }) => slug === lab.slug);
   const next = course.slice(index + 1).find(({ slug }) => labs[slug] === undefined);

@@ -66,7 +66,7 @@ export const command = defineCommand({
     const seeds = selectSeeds('test', options);
     const uses = rememberedReferences(root, lab, options.withReference);
     if (!options.json) ui.out(...referenceLines(uses));
-    const { jobs, shrinkBudget: thousands } = options;
+    const { jobs, shrinkBudget: shrinkBudgetThousands } = options;
     const request = {
       submission,
       seeds,
@@ -74,7 +74,9 @@ export const command = defineCommand({
       only,
       recordsIn: displayPath(join(root, '.lab', 'servers')),
       jobs,
-      ...(thousands === undefined ? {} : { shrinkBudget: 1000 * thousands }),
+      ...(shrinkBudgetThousands === undefined
+        ? {}
+        : { shrinkBudget: 1000 * shrinkBudgetThousands }),
     };
     if (options.inspect) {
       const { inspect } = await import('../grading/inspect.ts');
@@ -131,7 +133,10 @@ function nextStepLines(ui: Ui, root: string, lab: Lab): string[] {
   ];
 }
 
-/** Printed on every run, because it is easy to forget that `--with-reference` is remembered. */
+/**
+ * This notice is printed on every run, because it is easy to forget that `--with-reference` is
+ * remembered.
+ */
 function referenceLines(uses: Readonly<Record<string, string>>): string[] {
   const labs = Object.keys(uses);
   return labs.length === 0

@@ -10,7 +10,7 @@ import { defineCommand } from '../command.ts';
 import { openInBrowser } from '../terminal/browser.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { type JobOutput, OPTIONS, type TlaJob } from '../tla/job.ts';
+import { CHECK_OPTIONS, type JobOutput, type TlaJob } from '../tla/job.ts';
 import { runInWorker } from '../tla/run-in-worker.ts';
 import { isFile } from '../tla/sources.ts';
 import { validateOptions } from '../tla/validate-options.ts';
@@ -26,7 +26,7 @@ export const command = defineCommand({
     task: { type: 'required', help: 'check, explore or translate' },
     spec: { type: 'required', help: 'Spec.tla, with its configuration in Spec.cfg' },
   },
-  options: { ...OPTIONS, ...TRANSLATE_OPTIONS },
+  options: { ...CHECK_OPTIONS, ...TRANSLATE_OPTIONS },
   moreHelp: `
 check explores all states that the specification can reach, and says what is
 violated, with the shortest way to it.

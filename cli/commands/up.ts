@@ -45,7 +45,7 @@ export const command = defineCommand({
         const what = 'a healthy cluster has neither a scenario nor a seed';
         throw new UsageError({ what, todo: `lab up ${system} --healthy` });
       }
-      return bringUp(ui, root, { healthy: system }, (state) =>
+      return startCluster(ui, root, { healthy: system }, (state) =>
         describeHealthyCluster(ui, system, state),
       );
     }
@@ -57,7 +57,9 @@ export const command = defineCommand({
     const scenario = chooseScenario(lab, id);
     const recordDir = join(root, '.lab', 'servers', `${lab.slug}-${scenario.id}-hand`);
     const options = { lab: lab.slug, scenario: scenario.id, seed: seed ?? 1, recordDir };
-    return bringUp(ui, root, options, (state) => describeScenarioCluster(ui, lab, scenario, state));
+    return startCluster(ui, root, options, (state) =>
+      describeScenarioCluster(ui, lab, scenario, state),
+    );
   },
 });
 
@@ -72,7 +74,7 @@ function requireSystem(name: string | undefined): SystemName {
   });
 }
 
-async function bringUp(
+async function startCluster(
   ui: Ui,
   root: string,
   options: DaemonOptions,

@@ -42,7 +42,7 @@ test.each(['verify', 'logs'])('lab %s without a cluster says how to start one', 
 testOnServers('lab verify passes a repair by hand, and judges only once', LONG, async () => {
   const lab = createWorkspace();
   expect(await lab('up', 'postgres-lag', 'B1')).toMatchObject(exitWith(0, 'stdout', 'verify'));
-  // With seed 1, n2 is late by accident and n3 on purpose.
+  // With seed 1, n2 lags by accident, and n3 is delayed on purpose.
   await lab('shell', 'postgres-lag', 'n2', 'sql', 'SELECT pg_wal_replay_resume()');
   await lab('shell', 'postgres-lag', 'n2', 'set', 'recovery_min_apply_delay');
 

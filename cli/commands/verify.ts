@@ -12,23 +12,26 @@ export const command = defineCommand({
   summary: 'check your manual repair, as the grader would',
   arguments: { lab: { type: 'optional' } },
   async run(ui, { lab: slug }) {
-    const up = findCluster(findWorkspace(), slug);
-    if (up.lab === up.system) {
-      const what = `this cluster of ${up.lab} belongs to no lab, so nothing judges it`;
-      throw new UsageError({ what, todo: `lab status ${up.lab} says whether writes are lost` });
+    const cluster = findCluster(findWorkspace(), slug);
+    if (cluster.lab === cluster.system) {
+      const what = `this cluster of ${cluster.lab} belongs to no lab, so nothing judges it`;
+      throw new UsageError({
+        what,
+        todo: `lab status ${cluster.lab} says whether writes are lost`,
+      });
     }
-    if (!up.byHand) {
-      const what = `${up.scenario} of ${up.lab} judges code, not work done by hand`;
-      throw new UsageError({ what, todo: `lab test ${up.lab} ${up.scenario}` });
+    if (!cluster.byHand) {
+      const what = `${cluster.scenario} of ${cluster.lab} judges code, not work done by hand`;
+      throw new UsageError({ what, todo: `lab test ${cluster.lab} ${cluster.scenario}` });
     }
-    const lab = await findLab(up.lab).load();
+    const lab = await findLab(cluster.lab).load();
     const scenario = isOnServers(lab)
-      ? lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === up.scenario)
+      ? lab.parts.flatMap((p) => p.scenarios).find((s) => s.id === cluster.scenario)
       : undefined;
     ui.err('lab: checking, and putting the repair to the test with what comes next …');
-    const response = await sendToDaemon(up, { type: 'check' });
+    const response = await sendToDaemon(cluster, { type: 'check' });
     if (response.type !== 'verdict' || scenario === undefined) {
-      ui.err(`lab: the cluster is gone`, `  do: lab up ${up.lab}`);
+      ui.err(`lab: the cluster is gone`, `  do: lab up ${cluster.lab}`);
       return 3;
     }
     const { result: reported, again: isRepeated } = response;
@@ -56,10 +59,10 @@ export const command = defineCommand({
       ui.out(...resultLines(outcome, ui.style), '');
       ui.out(
         'Repaired by hand. To earn the points, write it into runbook.ts:',
-        `  ${ui.command} test ${up.lab} ${id}`,
+        `  ${ui.command} test ${cluster.lab} ${id}`,
       );
-    } else ui.out(...failureLines(up.lab, outcome, ui.style));
-    const restart = `${ui.command} down ${up.lab}, then up again`;
+    } else ui.out(...failureLines(cluster.lab, outcome, ui.style));
+    const restart = `${ui.command} down ${cluster.lab}, then up again`;
     ui.out('', 'The servers are as the check left them; to begin anew:', `  ${restart}`);
     return result.verdict === 'passed' ? 0 : result.verdict === 'failed' ? 1 : 3;
   },

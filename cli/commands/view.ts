@@ -1,4 +1,4 @@
-/** `lab view <lab> <scenario>`: one run as a page, opened in the browser. */
+/** `lab view <lab> <scenario>`: renders one run as an HTML page, and opens it in the browser. */
 import { resolve } from 'node:path';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';

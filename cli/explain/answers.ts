@@ -58,8 +58,8 @@ function openAnswers(folder: string, lab: string): OpenedAnswers {
   const empty: AnswersFile = { version: 1, lab, answers: {} };
   if (!existsSync(file)) return { answers: empty, damage: [] };
   const text = readText(file);
-  const read = parseAnswers(text, lab);
-  if ('answers' in read) return { answers: read.answers, damage: [] };
+  const parseResult = parseAnswers(text, lab);
+  if ('answers' in parseResult) return { answers: parseResult.answers, damage: [] };
   const { value, damage } = parseLenient(text);
   const { answers: stored, ...rest } = { ...empty, ...(value as Partial<AnswersFile> | undefined) };
   const parseWith = (answers: unknown) => parseAnswers(JSON.stringify({ ...rest, answers }), lab);
@@ -69,7 +69,7 @@ function openAnswers(folder: string, lab: string): OpenedAnswers {
     throw new UsageError({ what: `${displayPath(file)} ${envelope.wrong}`, todo });
   }
   const answers: Record<string, StoredAnswer> = {};
-  if (typeof stored !== 'object') damage.push(`it ${read.wrong}`);
+  if (typeof stored !== 'object') damage.push(`it ${parseResult.wrong}`);
   for (const [id, value] of Object.entries(typeof stored === 'object' ? stored : {})) {
     const parsed = parseWith({ [id]: value });
     if ('answers' in parsed) answers[id] = value;
@@ -100,9 +100,9 @@ export function parseAnswer(
     const what = `there is no question ${JSON.stringify(name)}`;
     throw new UsageError({ what, value: name, allowed, todo: 'lab explain --list' });
   }
-  const why = answerProblemOf(question, answer);
-  if (why === undefined) return { question, answer };
-  const what = `${JSON.stringify(answer)} is no answer to ${name}: ${why}`;
+  const problem = answerProblemOf(question, answer);
+  if (problem === undefined) return { question, answer };
+  const what = `${JSON.stringify(answer)} is no answer to ${name}: ${problem}`;
   throw new UsageError({ what, todo: `read the question again: lab explain --list` });
 }
 

@@ -18,7 +18,7 @@ import type { SkippedFile } from '../../grader/submission/collect.ts';
 import { ProgressLine } from '../terminal/progress.ts';
 import type { Ui } from '../terminal/ui.ts';
 
-/** Later failures are often the same bug again. */
+/** Only this many failures are shown in full, because later ones are often the same bug. */
 export const FAILURES_SHOWN = 3;
 
 export interface PrintOptions {
@@ -27,7 +27,7 @@ export interface PrintOptions {
   readonly detail?: Detail;
 }
 
-/** Grades, with progress on stderr and results on stdout. */
+/** Grades a submission, printing progress on stderr and results on stdout. */
 export async function gradeAndPrint(
   ui: Ui,
   lab: Lab,
@@ -85,8 +85,8 @@ export function showOutcome(ui: Ui, report: Report, failuresMax = Number.POSITIV
   const ruleOf = (result: ScenarioResult) => result.firstBad?.finding?.ruleId ?? result.id;
   const isFirst = (result: ScenarioResult) =>
     notPassed.find((other) => ruleOf(other) === ruleOf(result)) === result;
-  const all = failuresMax === Number.POSITIVE_INFINITY;
-  const printed = notPassed.filter((result) => all || isFirst(result)).slice(0, failuresMax);
+  const printsAll = failuresMax === Number.POSITIVE_INFINITY;
+  const printed = notPassed.filter((result) => printsAll || isFirst(result)).slice(0, failuresMax);
   for (const result of printed) ui.out('', ...failureLines(report.lab, result, ui.style));
   const hidden = notPassed.filter((result) => !printed.includes(result)).map(({ id }) => id);
   if (hidden.length > 0) {

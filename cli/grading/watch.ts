@@ -28,7 +28,7 @@ import { resultWithin, showTypeErrors, typecheck } from './typecheck.ts';
 
 type WatchRequest = Pick<GradeOptions, 'submission' | 'uses' | 'seeds' | 'only' | 'jobs'>;
 
-/** Editors write a file in several steps. */
+/** Changes are debounced, because editors write a file in several steps. */
 const DEBOUNCE_MS = 40;
 
 export async function watch(
@@ -51,7 +51,7 @@ class WatchSession {
   readonly #lab: Lab;
   readonly #request: WatchRequest;
   readonly #watcher;
-  #focus: string | undefined;
+  #focusedScenario: string | undefined;
   #running: AbortController | undefined;
   #saveTimer: NodeJS.Timeout | undefined;
   #quit: (code: number) => void = () => {};
@@ -65,7 +65,7 @@ class WatchSession {
     this.#request = request;
     const last = readState(root).labs[lab.slug]?.lastFailure?.scenario;
     const isWanted = last !== undefined && (request.only?.includes(last) ?? true);
-    this.#focus = isWanted ? last : undefined;
+    this.#focusedScenario = isWanted ? last : undefined;
     this.#watcher = watchFiles(request.submission, {
       ignoreInitial: true,
       ignored: (path) => path.includes('node_modules'),
@@ -80,7 +80,7 @@ class WatchSession {
     this.#watcher.on('all', (event, path) => {
       if (!isSource(path) || event === 'addDir' || event === 'unlinkDir') return;
       clearTimeout(this.#saveTimer);
-      this.#saveTimer = setTimeout(() => this.#test(this.#focus), DEBOUNCE_MS);
+      this.#saveTimer = setTimeout(() => this.#test(this.#focusedScenario), DEBOUNCE_MS);
     });
     this.#watcher.on('error', this.#fail);
     process.once('SIGINT', this.#onSignal);
@@ -114,7 +114,7 @@ class WatchSession {
   readonly #onKey = (_: string | undefined, key: { name?: string; ctrl?: boolean }): void => {
     if ((key.ctrl && key.name === 'c') || key.name === 'q') this.#quit(0);
     else if (key.name === 'a') this.#test(undefined);
-    else if (key.name === 'return' || key.name === 'enter') this.#test(this.#focus);
+    else if (key.name === 'return' || key.name === 'enter') this.#test(this.#focusedScenario);
     else if (key.name === 'h') this.#printHint();
   };
 
@@ -142,17 +142,18 @@ class WatchSession {
         recordFailures(labState(state, this.#lab.slug), [{ id, verdict }]),
       );
     }
-    await this.#replaySavedSchedule(scenario ?? this.#focus);
+    await this.#replaySavedSchedule(scenario ?? this.#focusedScenario);
     if (signal.aborted) return;
     const only = scenario === undefined ? {} : { only: [scenario] };
-    const first = scenario === undefined && this.#focus ? { first: [this.#focus] } : {};
+    const first =
+      scenario === undefined && this.#focusedScenario ? { first: [this.#focusedScenario] } : {};
     const options = { ...this.#request, ...only, ...first, signal };
     const report = await gradeAndPrint(ui, this.#lab, options);
     const errors = await resultWithin(types, 500);
     if (signal.aborted) return;
     this.#running = undefined;
-    const counts = countsAsScore(this.#lab, this.#request.seeds);
-    changeState(this.#root, (state) => recordReport(state, report, counts));
+    const isScored = countsAsScore(this.#lab, this.#request.seeds);
+    changeState(this.#root, (state) => recordReport(state, report, isScored));
     updateSavedSchedules(this.#root, report, this.#request.seeds);
     showTypeErrors(ui, report, errors ?? [], displayPath(this.#request.submission));
     if (report.problems.length > 0 || report.verdict !== 'passed' || scenario === undefined) {
@@ -174,7 +175,7 @@ class WatchSession {
     const plan = planFor(saved, this.#lab);
     const options = { lab: this.#lab.slug, submission, scenario, seed, plan };
     const { result } = await replay({ ...options, ...(uses ? { uses } : {}) }).catch((error) => {
-      // Grading will say why it does not build.
+      // Build problems are ignored here, because the grading that follows reports them.
       if (error instanceof SubmissionProblems) return { result: undefined };
       throw error;
     });
@@ -196,18 +197,18 @@ class WatchSession {
     const firstNotPassed = report.parts
       .flatMap((p) => p.scenarios)
       .find((s) => s.verdict !== 'passed');
-    this.#focus = firstNotPassed?.id;
+    this.#focusedScenario = firstNotPassed?.id;
   }
 
   #printFooter(passesNow: boolean): void {
     const ui = this.#ui;
-    const what = this.#focus ?? 'all';
+    const what = this.#focusedScenario ?? 'all';
     if (passesNow)
       ui.out('', ui.style.colours.green(`${what} passes now. Press a to test all scenarios.`));
     const keys = [
       `enter ${what} again`,
-      this.#focus ? 'a all' : '',
-      this.#focus ? 'h hint' : '',
+      this.#focusedScenario ? 'a all' : '',
+      this.#focusedScenario ? 'h hint' : '',
       'q quit',
     ];
     const line = ui.interactive ? keys.filter(Boolean).join(' · ') : 'Ctrl-C quits';
@@ -215,7 +216,7 @@ class WatchSession {
   }
 
   #printHint(): void {
-    const scenario = this.#focus;
+    const scenario = this.#focusedScenario;
     if (scenario === undefined || this.#running) return;
     try {
       showHint(this.#ui, this.#root, this.#lab, { scenario });

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { defaultMemoryLimitMb } from '../../grader/os/limits.ts';
 import { ROOT } from '../../grader/os/root.ts';
 import { runInThread } from '../../grader/os/worker-thread.ts';
-import { type CheckHistoryOptions, type HistoryOutput, undecided } from './request.ts';
+import { type CheckHistoryOptions, type HistoryOutput, undecidedOutput } from './request.ts';
 import type { HistoryJob } from './thread.ts';
 
 /** The memory that a thread needs before it has read anything. */
@@ -28,5 +28,5 @@ export async function checkInWorker(
     outcome.limit === 'memory'
       ? [`${memoryMb} MB`, '--memory']
       : [`${timeoutSeconds} s`, '--timeout'];
-  return undecided(`${limit} were not enough; ${option} raises that limit`, options);
+  return undecidedOutput(`${limit} were not enough; ${option} raises that limit`, options);
 }

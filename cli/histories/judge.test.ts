@@ -17,7 +17,7 @@ function check(text: string, options: CheckHistoryOptions): string {
   return [...output.lines, `exit ${output.code}`].join('\n');
 }
 
-const operation = (more: object) =>
+const operation = (overrides: object) =>
   JSON.stringify({
     client: 'c1',
     f: 'get',
@@ -27,7 +27,7 @@ const operation = (more: object) =>
     outcome: 'ok',
     callAt: 1,
     returnAt: 2,
-    ...more,
+    ...overrides,
   });
 
 test('in a Jepsen log of etcd, a failed compare-and-set has observed another value', () => {

@@ -13,16 +13,16 @@ import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { MalformedHistory } from '../../grader/checkers/transactions/check.ts';
 import { UsageError } from '../terminal/errors.ts';
 import { reportObjects } from './objects.ts';
-import { type CheckHistoryOptions, type HistoryOutput, undecided } from './request.ts';
+import { type CheckHistoryOptions, type HistoryOutput, undecidedOutput } from './request.ts';
 import { reportTransactions } from './transactions.ts';
 
 /** Detects Jepsen's etcd logs of 2014, where a failed compare-and-set observed another value. */
 const isEtcdLog = (text: string) => /^INFO\s+jepsen\.util - /m.test(text.slice(0, 2000));
 
-const OBJECTS = ['kv', 'register', 'cas', 'mutex', 'counter', 'set', 'queue'];
-const TRANSACTIONS = ['list-append', 'rw-register'];
-const MODELS = [...OBJECTS, ...TRANSACTIONS];
-const WITH_INITIAL = ['kv', 'register', 'cas', 'rw-register'];
+const OBJECT_MODELS = ['kv', 'register', 'cas', 'mutex', 'counter', 'set', 'queue'];
+const TRANSACTION_MODELS = ['list-append', 'rw-register'];
+const MODELS = [...OBJECT_MODELS, ...TRANSACTION_MODELS];
+const MODELS_WITH_INITIAL = ['kv', 'register', 'cas', 'rw-register'];
 /** The initial states of the models that do not accept --initial. */
 const FIXED_INITIAL_STATES: Readonly<Record<string, string>> = {
   mutex: 'a lock begins free',
@@ -42,7 +42,7 @@ export function judgeFile(file: string, options: CheckHistoryOptions): HistoryOu
     if (error instanceof UsageError) return { problem: error.message };
     // An array, a string or the stack has outgrown the limits of the engine.
     if (error instanceof RangeError)
-      return undecided(`it is too large for this program (${error.message})`, options);
+      return undecidedOutput(`it is too large for this program (${error.message})`, options);
     throw error;
   }
 }
@@ -56,8 +56,8 @@ function judge(
     const what = `there is no model ${JSON.stringify(model)}`;
     throw new UsageError({ what, value: model, allowed: MODELS, todo: 'give one of these' });
   }
-  if (initial !== undefined && !WITH_INITIAL.includes(model)) {
-    const what = `--initial is for ${WITH_INITIAL.join(', ')}: ${FIXED_INITIAL_STATES[model]}`;
+  if (initial !== undefined && !MODELS_WITH_INITIAL.includes(model)) {
+    const what = `--initial is for ${MODELS_WITH_INITIAL.join(', ')}: ${FIXED_INITIAL_STATES[model]}`;
     throw new UsageError({ what, todo: 'leave --initial out, or give another --model' });
   }
   const bytes = readBytes(file);
@@ -111,8 +111,8 @@ function withHistoryErrors(file: string, judge: () => number): number {
   try {
     return judge();
   } catch (error) {
-    const isHistory = error instanceof HistoryError || error instanceof MalformedHistory;
-    if (!isHistory) throw error;
+    const isHistoryError = error instanceof HistoryError || error instanceof MalformedHistory;
+    if (!isHistoryError) throw error;
     const where = error instanceof HistoryError ? `${file}:${error.line}` : file;
     const todo = 'fix this line, or choose another --model';
     throw new UsageError({ what: `${where}: ${error.message}`, todo });

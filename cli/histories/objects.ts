@@ -7,7 +7,7 @@ import { wrapIndented } from '../../grader/results/text.ts';
 import {
   type CheckRequest,
   chooseLevel,
-  EXIT,
+  EXIT_CODES,
   formatJudgement,
   reportNoSuccess,
 } from './request.ts';
@@ -35,21 +35,21 @@ export function reportObjects<State, Input, Output>(
   }
   const operations = readOperations(reader, raw);
   if (!operations.some(({ outcome }) => outcome === 'ok')) return reportNoSuccess(history);
-  const isLog = !raw.some(({ hasTimestamps }) => hasTimestamps);
-  const showTime = isLog ? (time: number) => `#${time + 1}` : String;
+  const isUntimed = !raw.some(({ hasTimestamps }) => hasTimestamps);
+  const showTime = isUntimed ? (time: number) => `#${time + 1}` : String;
   const { model } = reader;
   const judgement = judgeHistory(operations, { model, consistency, stepsMax, width, showTime });
   const { verdict, grounds } = judgement;
   if (json) {
     const fields = jsonFieldsOf(grounds, operations.length);
     out(JSON.stringify({ verdict: JSON_VERDICTS[verdict], ...fields }, null, 2));
-    return EXIT[verdict];
+    return EXIT_CODES[verdict];
   }
   out(...formatJudgement(judgement, width));
   if (grounds.type === 'limit') out(...wrapIndented(LIMIT_ADVICE[consistency], width));
-  if (grounds.type === 'contradiction' && isLog)
+  if (grounds.type === 'contradiction' && isUntimed)
     out('  Times are events of the file, counted from #1.');
-  return EXIT[verdict];
+  return EXIT_CODES[verdict];
 }
 
 function jsonFieldsOf(grounds: ObjectEvidence<unknown, unknown>, operations: number): object {

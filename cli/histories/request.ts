@@ -66,14 +66,14 @@ export interface CheckRequest {
   readonly stepsMax?: number;
 }
 
-export const EXIT = { ok: 0, violated: 1, undecided: 3 } as const;
-const MARK = { ok: '✓', violated: '✗', undecided: '?' } as const;
+export const EXIT_CODES = { ok: 0, violated: 1, undecided: 3 } as const;
+const VERDICT_MARKS = { ok: '✓', violated: '✗', undecided: '?' } as const;
 
 export function formatJudgement(
   { verdict, summary, lines }: Judgement<unknown>,
   width: number,
 ): string[] {
-  return [...wrap(`${MARK[verdict]} ${summary}`, width), ...lines];
+  return [...wrap(`${VERDICT_MARKS[verdict]} ${summary}`, width), ...lines];
 }
 
 /** The level that `consistency` names; by default, the first of `levels`. */
@@ -89,16 +89,16 @@ export function chooseLevel<Level extends string>(
 }
 
 /** The output for an `undecided` verdict, with its reason. */
-export function undecided(why: string, { json }: { readonly json?: boolean }) {
+export function undecidedOutput(why: string, { json }: { readonly json?: boolean }) {
   const verdict = 'undecided';
   const text = json ? JSON.stringify({ verdict, why }, null, 2) : `? ${verdict}: ${why}`;
-  return { lines: text.split('\n'), code: EXIT[verdict] };
+  return { lines: text.split('\n'), code: EXIT_CODES[verdict] };
 }
 
 /** Reports a history in which no operation succeeded. Any system could have produced it. */
 export function reportNoSuccess({ out, raw, json }: CheckRequest): number {
   const why = `none of the ${plural(raw.length, 'operation')} succeeded, so there is nothing to judge`;
-  const { lines, code } = undecided(why, { json });
+  const { lines, code } = undecidedOutput(why, { json });
   out(...lines);
   return code;
 }

@@ -18,13 +18,13 @@ import { UsageError } from '../terminal/errors.ts';
 import {
   type CheckRequest,
   chooseLevel,
-  EXIT,
+  EXIT_CODES,
   formatJudgement,
   reportNoSuccess,
 } from './request.ts';
 
-const WEAK = Object.keys(WEAK_MODELS) as WeakModel[];
-const ALL: readonly (Level | WeakModel)[] = [...LEVELS.toReversed(), ...WEAK];
+const WEAK_MODEL_NAMES = Object.keys(WEAK_MODELS) as WeakModel[];
+const ALL_LEVELS: readonly (Level | WeakModel)[] = [...LEVELS.toReversed(), ...WEAK_MODEL_NAMES];
 
 /** Other tools' names for our levels. */
 const ALIASES: Readonly<Record<string, Level>> = { 'strong-serializable': 'strict-serializable' };
@@ -35,7 +35,7 @@ export function reportTransactions(
 ): number {
   const { out, raw, json, consistency, stepsMax, width } = history;
   const supported = supportedLevels(raw);
-  const requested = chooseLevel(ALL, ALIASES[consistency ?? ''] ?? consistency);
+  const requested = chooseLevel(ALL_LEVELS, ALIASES[consistency ?? ''] ?? consistency);
   const level = consistency === undefined ? supported.levels[0]! : requested;
   if (!supported.levels.includes(level)) {
     const what = `${level} cannot be judged: ${supported.why}`;
@@ -47,8 +47,8 @@ export function reportTransactions(
   const initial = values.of(initialValue);
   const claim = { model, consistency: level, initial, provable: supported.levels, stepsMax, width };
   const judgement = judgeHistory(transactions, claim);
-  const isMeasured = isWeak(level) && model === 'rw-register';
-  const staleness = isMeasured ? stalenessOf(transactions, initial) : undefined;
+  const measuresStaleness = isWeak(level) && model === 'rw-register';
+  const staleness = measuresStaleness ? stalenessOf(transactions, initial) : undefined;
   if (json) out(JSON.stringify(jsonFieldsOf(judgement.grounds, transactions, staleness), null, 2));
   else {
     out(...formatJudgement(judgement, width));
@@ -56,20 +56,23 @@ export function reportTransactions(
     if (supported.why !== '')
       out(...wrap(`Stronger levels were not judged: ${supported.why}.`, width));
   }
-  return EXIT[judgement.verdict];
+  return EXIT_CODES[judgement.verdict];
 }
 
-/** The levels that the file has enough information for, strongest first, and why others are out. */
+/**
+ * The levels that the file has enough information for, strongest first, and why the others cannot
+ * be checked.
+ */
 function supportedLevels(raw: readonly RawOperation[]): {
   readonly levels: readonly (Level | WeakModel)[];
   readonly why: string;
 } {
   const hasTimestamps = !raw.some(({ lacksInvocation }) => lacksInvocation);
-  if (hasTimestamps) return { levels: ALL, why: '' };
+  if (hasTimestamps) return { levels: ALL_LEVELS, why: '' };
   const hasProcesses = !raw.some(({ lacksProcess }) => lacksProcess);
   const needs = (level: Level | WeakModel, order: string) =>
     !isWeak(level) && anomaliesForbiddenBy(level).some((name) => name.endsWith(order));
-  const untimed = ALL.filter((level) => !needs(level, '-realtime'));
+  const untimed = ALL_LEVELS.filter((level) => !needs(level, '-realtime'));
   const why = 'the file has no :invoke events, so it does not say what was over when';
   if (hasProcesses) return { levels: untimed, why };
   return {

@@ -91,7 +91,7 @@ function eventLines({ atMs, node, text, facts }: TraceRecord): string[] {
 function locationsOf(
   { event, request }: Deviation,
   loaded: LoadedBundle,
-): [label: string, places: readonly string[]] {
+): [label: string, locations: readonly string[]] {
   const { stack, emitted, wire = request?.facts.wire } = event.facts;
   if (stack?.stack !== undefined) return ['Sent at', framesOf(loaded)(stack.stack)];
   if (emitted !== undefined) return ['Emitted at', callSitesOf(loaded, 'emit', emitted.name)];

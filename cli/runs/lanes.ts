@@ -26,7 +26,7 @@ const SYMBOLS: Readonly<Record<string, string>> = {
   emit: '◆',
 };
 
-/** `full` includes timers and disk operations. */
+/** Returns the lines of the diagram. With `full`, timers and disk operations are drawn too. */
 export function laneLines(
   trace: readonly TraceLine[],
   nodes: readonly string[],

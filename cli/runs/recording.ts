@@ -43,7 +43,8 @@ export function describeDifference(
 }
 
 /**
- * Undefined if the file is missing or damaged. That is harmless, as each replay writes a new one.
+ * Returns undefined if the file is missing or damaged. That is harmless, as each replay writes a
+ * new one.
  */
 function readRecording(file: string): readonly string[] | undefined {
   try {

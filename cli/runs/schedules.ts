@@ -106,28 +106,28 @@ export function planFor(
   if (!byPlace || !isSimulated(lab)) return plan;
   const nodes = findScenario(lab, id)?.nodes ?? 0;
   const ids: Record<string, string> = nodeIdsOf(nodes, namesFor(nodes, seed, lab.randomize?.names));
-  const renamed = (_: string, value: unknown) =>
+  const renameNode = (_: string, value: unknown) =>
     typeof value === 'string' && Object.hasOwn(ids, value) ? ids[value] : value;
-  return JSON.parse(JSON.stringify(plan), renamed);
+  return JSON.parse(JSON.stringify(plan), renameNode);
 }
 
 /** The saved schedule of a scenario; undefined if it is missing or damaged. */
 export function savedSchedule(root: string, lab: string, scenario: string): Schedule | undefined {
   const file = scheduleFile(root, lab, scenario);
   if (!existsSync(file)) return undefined;
-  const read = tryReadSchedule(file);
-  if ('schedule' in read) return read.schedule;
+  const parsed = tryReadSchedule(file);
+  if ('schedule' in parsed) return parsed.schedule;
   const todo = `nothing, or find it again: lab test ${lab} ${scenario}`;
-  warnOfDamage(file, [read.wrong], { effect: 'this shrunk run is not used', todo });
+  warnOfDamage(file, [parsed.wrong], { effect: 'this shrunk run is not used', todo });
   return undefined;
 }
 
 /** @throws {UsageError} when the file holds no schedule */
 export function readSchedule(file: string): Schedule {
-  const read = tryReadSchedule(file);
-  if ('schedule' in read) return read.schedule;
+  const parsed = tryReadSchedule(file);
+  if ('schedule' in parsed) return parsed.schedule;
   const todo = 'give a file that lab test wrote to .lab/failures, or a lab and a scenario';
-  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${read.wrong}`, todo });
+  throw new UsageError({ what: `${displayPath(file)} is no schedule: ${parsed.wrong}`, todo });
 }
 
 /** Any damage invalidates the whole file, because a plan with a missing step is a different run. */

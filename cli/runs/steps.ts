@@ -4,7 +4,7 @@ import { formatBareSeconds } from '../../grader/results/text.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
 
-/** Enter, space or → for the next event, n for the next of the same node, q to end. */
+/** Enter, space or → shows the next event, n shows the next event of the same node, and q quits. */
 export async function stepThrough(ui: Ui, trace: readonly TraceLine[]): Promise<void> {
   if (!ui.interactive) {
     const what = '--step waits for keys, and this is not a terminal';
@@ -38,8 +38,8 @@ const eventLine = ({ atMs, node = '', kind, text }: TraceLine) =>
 /** The changes in the result of `inspect` that event `i` caused. */
 function changesAfter(trace: readonly TraceLine[], i: number): string[] {
   const changes: string[] = [];
-  for (let at = i + 1; trace[at]?.kind === 'change'; at++)
-    changes.push(`${' '.repeat(15)}${trace[at]?.node}: ${trace[at]?.text}`);
+  for (let next = i + 1; trace[next]?.kind === 'change'; next++)
+    changes.push(`${' '.repeat(15)}${trace[next]?.node}: ${trace[next]?.text}`);
   return changes;
 }
 

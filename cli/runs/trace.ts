@@ -59,13 +59,13 @@ export function filterEvents<Line extends TraceLine>(
 
 /** Matches whole words only: `x` does not match `index`, and 7 does not match 17. */
 function wordPattern(text: string): RegExp {
-  const plain = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`(?<![\\w.])${plain}(?![\\w.])`, 'i');
+  const escaped = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  return new RegExp(`(?<![\\w.])${escaped}(?![\\w.])`, 'i');
 }
 
 /**
- * A scenario's final checks may repeat a call many times. The filter passes each one once per
- * instant.
+ * A scenario's final checks may repeat a call many times. The filter drops repeats of the same call
+ * at the same virtual time.
  */
 function createRepeatFilter(): (line: TraceLine) => boolean {
   const seen = new Set<string>();
@@ -96,11 +96,11 @@ export function traceLines(trace: readonly TraceLine[], filter: TraceFilter): st
     ].filter(Boolean);
     return [`None of the ${trace.length} events ${conditions.join(' and ')}.`];
   }
-  const chosen = [filter.from, filter.until, filter.node, filter.follow, filter.without];
-  const isFiltered = chosen.some((criterion) => criterion !== undefined);
-  const all = full || isFiltered;
+  const criteria = [filter.from, filter.until, filter.node, filter.follow, filter.without];
+  const isFiltered = criteria.some((criterion) => criterion !== undefined);
+  const printsAll = full || isFiltered;
   const notable = matching.slice(0, -TAIL_LENGTH).filter((event) => NOTABLE_KINDS.has(event.kind));
-  const printed = all
+  const printed = printsAll
     ? matching
     : [...notable.slice(-NOTABLE_MAX), ...matching.slice(-TAIL_LENGTH)];
   const indices = new Map(matching.map((event, i) => [event, i]));

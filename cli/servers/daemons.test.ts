@@ -1,4 +1,6 @@
-/** A daemon that no command could find again must exit. Skipped without a local PostgreSQL. */
+/**
+ * Tests that a daemon exits if no later command could find it. Skipped without a local PostgreSQL.
+ */
 import { fork } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,19 +27,19 @@ afterAll(() => {
 });
 
 test('listing clusters keeps temporary files, and a mistyped lab gets a suggestion', () => {
-  const up = join(folder, '.lab', 'up');
-  mkdirSync(up, { recursive: true });
+  const stateFolder = join(folder, '.lab', 'up');
+  mkdirSync(stateFolder, { recursive: true });
   const state = {
     lab: 'postgres-lag',
     nodes: [],
     pid: process.pid,
     startedAt: startTimeOf(process.pid),
   };
-  writeFileSync(join(up, 'postgres-lag.json'), JSON.stringify(state));
-  writeFileSync(join(up, 'damaged.json'), '{}');
-  writeFileSync(join(up, '.1.part'), '{"lab":');
+  writeFileSync(join(stateFolder, 'postgres-lag.json'), JSON.stringify(state));
+  writeFileSync(join(stateFolder, 'damaged.json'), '{}');
+  writeFileSync(join(stateFolder, '.1.part'), '{"lab":');
   expect(listClusters(folder)).toEqual([state]);
-  expect(readdirSync(up).sort()).toEqual(['.1.part', 'postgres-lag.json']);
+  expect(readdirSync(stateFolder).sort()).toEqual(['.1.part', 'postgres-lag.json']);
   expect(() => findCluster(folder, 'postgres-lga')).toThrow('did you mean postgres-lag?');
 });
 

@@ -36,8 +36,8 @@ export interface RunningCluster extends ClusterInfo {
   readonly startedAt: string;
 }
 
-const upFolder = (root: string) => join(root, '.lab', 'up');
-const stateFile = (root: string, lab: string) => join(upFolder(root), `${lab}.json`);
+const stateFolder = (root: string) => join(root, '.lab', 'up');
+const stateFile = (root: string, lab: string) => join(stateFolder(root), `${lab}.json`);
 
 /** Starts a daemon, and resolves once the scenario has broken the cluster. @throws {Error} */
 export async function startDaemon(
@@ -63,7 +63,7 @@ export async function startDaemon(
   const startedAt = startTimeOf(info.pid) ?? '';
   const state: RunningCluster = { ...info, lab, scenario, seed, startedAt };
   try {
-    mkdirSync(upFolder(root), { recursive: true });
+    mkdirSync(stateFolder(root), { recursive: true });
     writeAtomically(stateFile(root, lab), `${JSON.stringify(state, null, 2)}\n`);
   } catch (error) {
     // Without its state file, no command could ever stop this cluster.
@@ -81,11 +81,11 @@ export async function startDaemon(
 
 /** The running clusters. Removes the state files of daemons that have exited. */
 export function listClusters(root: string): RunningCluster[] {
-  if (!existsSync(upFolder(root))) return [];
+  if (!existsSync(stateFolder(root))) return [];
   // Other files may be temporary files of a concurrent `lab up`.
-  const names = readdirSync(upFolder(root)).filter((name) => name.endsWith('.json'));
+  const names = readdirSync(stateFolder(root)).filter((name) => name.endsWith('.json'));
   return names.flatMap((name) => {
-    const file = join(upFolder(root), name);
+    const file = join(stateFolder(root), name);
     try {
       const state = JSON.parse(readFileSync(file, 'utf8')) as RunningCluster;
       if (state.startedAt && startTimeOf(state.pid) === state.startedAt) return [state];
@@ -101,9 +101,10 @@ export function listClusters(root: string): RunningCluster[] {
 export function findCluster(root: string, lab?: string): RunningCluster {
   const all = listClusters(root);
   const [only] = all;
-  const found = lab === undefined && all.length === 1 ? only : all.find((up) => up.lab === lab);
+  const found =
+    lab === undefined && all.length === 1 ? only : all.find((cluster) => cluster.lab === lab);
   if (found) return found;
-  const allowed = all.map((up) => up.lab);
+  const allowed = all.map((cluster) => cluster.lab);
   const isNode = all.some(({ nodes }) => nodes.some(({ name }) => name === lab));
   if ((lab === undefined || isNode) && all.length > 0) {
     const what = all.length > 1 ? 'several clusters are up' : `${lab} is a node, not a lab`;
@@ -116,11 +117,11 @@ export function findCluster(root: string, lab?: string): RunningCluster {
 }
 
 /** Stops a cluster, and resolves once its daemon has cleaned up and exited. */
-export async function stopDaemon(root: string, up: RunningCluster): Promise<void> {
-  await sendToDaemon(up, { type: 'down' }).catch(() => undefined);
-  const isGone = () => startTimeOf(up.pid) !== up.startedAt;
+export async function stopDaemon(root: string, cluster: RunningCluster): Promise<void> {
+  await sendToDaemon(cluster, { type: 'down' }).catch(() => undefined);
+  const isGone = () => startTimeOf(cluster.pid) !== cluster.startedAt;
   await waitFor('the cluster to end', isGone, { withinMs: EXIT_WITHIN_MS });
-  removeStateFile(root, up.lab);
+  removeStateFile(root, cluster.lab);
 }
 
 function removeStateFile(root: string, lab: string): void {
@@ -128,9 +129,12 @@ function removeStateFile(root: string, lab: string): void {
 }
 
 /** Sends one request to a daemon and waits for the response. */
-export function sendToDaemon(up: RunningCluster, message: DaemonRequest): Promise<DaemonResponse> {
+export function sendToDaemon(
+  cluster: RunningCluster,
+  message: DaemonRequest,
+): Promise<DaemonResponse> {
   return new Promise((resolve, reject) => {
-    const client = connect(up.socket);
+    const client = connect(cluster.socket);
     client.on('error', reject);
     client.on('close', () => resolve({ type: 'gone' }));
     createInterface({ input: client })
@@ -144,32 +148,32 @@ export function sendToDaemon(up: RunningCluster, message: DaemonRequest): Promis
 }
 
 /** Performs an operation on a node. @throws {Error} the error that the node reports */
-export async function operate(
-  up: RunningCluster,
+export async function runNodeOperation(
+  cluster: RunningCluster,
   node: string,
   op: string,
   ...args: readonly unknown[]
 ): Promise<unknown> {
-  return unwrapReply(await sendToDaemon(up, { type: 'op', node, op, args }));
+  return unwrapReply(await sendToDaemon(cluster, { type: 'op', node, op, args }));
 }
 
 /** Injects a fault, and resolves to a description of its effect. @throws {ServerError} */
 export async function injectFault(
-  up: RunningCluster,
+  cluster: RunningCluster,
   fault: Extract<DaemonRequest, { type: 'fault' }>,
 ): Promise<unknown> {
-  requireCurrent(up);
-  return unwrapReply(await sendToDaemon(up, fault));
+  requireCurrentVersion(cluster);
+  return unwrapReply(await sendToDaemon(cluster, fault));
 }
 
 /** Resolves to undefined if the cluster is gone. */
-export async function fetchStatus(up: RunningCluster): Promise<ClusterStatus | undefined> {
-  requireCurrent(up);
-  const response = await sendToDaemon(up, { type: 'look' }).catch(() => undefined);
+export async function fetchStatus(cluster: RunningCluster): Promise<ClusterStatus | undefined> {
+  requireCurrentVersion(cluster);
+  const response = await sendToDaemon(cluster, { type: 'look' }).catch(() => undefined);
   return response?.type === 'overview' ? response.overview : undefined;
 }
 
-function requireCurrent({ system, lab }: RunningCluster): void {
+function requireCurrentVersion({ system, lab }: RunningCluster): void {
   if (system !== undefined) return;
   const what = `an older version has started this cluster of ${lab}`;
   throw new UsageError({ what, todo: `lab down ${lab}, then up again` });

@@ -9,20 +9,20 @@ import type { SqlResult } from '../../grader/servers/systems/postgres/api.ts';
 import { findBinFolders } from '../../grader/servers/systems/postgres/bin-folders.ts';
 import { UsageError } from '../terminal/errors.ts';
 import type { Ui } from '../terminal/ui.ts';
-import { operate, type RunningCluster } from './daemons.ts';
+import { type RunningCluster, runNodeOperation } from './daemons.ts';
 
 /** Runs psql on the terminal with these options, and resolves to the command's exit code. */
 export async function openPsql(
   ui: Ui,
-  up: RunningCluster,
+  cluster: RunningCluster,
   node: RunningCluster['nodes'][number],
   options: readonly string[],
 ): Promise<number> {
   const psql = await findPsql();
-  const { passFile } = up;
+  const { passFile } = cluster;
   if (psql === undefined) {
     if (options.length === 0) return prompt(ui, node, passFile);
-    return showRows(ui, up, node.name, parseStatementOption(options));
+    return showRows(ui, cluster, node.name, parseStatementOption(options));
   }
   const args = ['-h', '127.0.0.1', '-p', `${node.port}`, '-U', 'postgres', ...options];
   const child = spawn(psql, args, {
@@ -42,11 +42,13 @@ export async function openPsql(
 /** Runs one statement without psql, and prints its rows. */
 export async function showRows(
   ui: Ui,
-  up: RunningCluster,
+  cluster: RunningCluster,
   node: string,
   statement: string,
 ): Promise<number> {
-  ui.out(formatTable((await operate(up, node, 'sql', statement)) as SqlResult['rows']));
+  ui.out(
+    formatTable((await runNodeOperation(cluster, node, 'sql', statement)) as SqlResult['rows']),
+  );
   return 0;
 }
 

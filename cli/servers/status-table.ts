@@ -8,7 +8,7 @@ import type { WriteStats } from '../../grader/servers/harness/cluster/traffic.ts
 import type { Ui } from '../terminal/ui.ts';
 import { fetchStatus, type RunningCluster } from './daemons.ts';
 
-const EVERY_MS = 1000;
+const REFRESH_INTERVAL_MS = 1000;
 
 function formatNodes(nodes: readonly NodeHealth[]): string[] {
   const columns = [...new Set(nodes.flatMap(({ figures }) => Object.keys(figures)))];
@@ -40,11 +40,11 @@ function formatWriteStats({
   const losses = lost
     .filter(({ count }) => count > 0)
     .map(({ node, count }) => `${count} LOST on ${node}`);
-  const found = lost.length === 0 ? 'no read works' : losses.join(', ') || 'none lost';
+  const lossSummary = lost.length === 0 ? 'no read works' : losses.join(', ') || 'none lost';
   const gap = `longest gap ${(longestGapMs / 1000).toFixed(1)} s`;
   const end = isWriting ? '' : '; the clients have finished';
   return wrap(
-    `${acknowledged} acknowledged (${found}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
+    `${acknowledged} acknowledged (${lossSummary}), ${refused} refused, ${unknown} unknown; ${gap}${end}`,
     80,
   );
 }
@@ -58,13 +58,13 @@ export function formatStatus({ nodes, tally }: ClusterStatus): string[] {
  * history stays on the screen. In between, a terminal has its last table redrawn, and a pipe gets
  * only the write statistics.
  */
-export async function follow(ui: Ui, up: RunningCluster): Promise<void> {
+export async function follow(ui: Ui, cluster: RunningCluster): Promise<void> {
   let [lastRoles, since, height] = ['', '', 0];
-  for (let status = await fetchStatus(up); status; status = await fetchStatus(up)) {
+  for (let status = await fetchStatus(cluster); status; status = await fetchStatus(cluster)) {
     const roles = JSON.stringify(status.nodes.map(({ role, remarks }) => [role, remarks]));
     const hasChanged = roles !== lastRoles;
     if (hasChanged) since = new Date().toTimeString().slice(0, 8);
-    const lines = ['', `${up.lab}, since ${since}`, ...formatStatus(status)];
+    const lines = ['', `${cluster.lab}, since ${since}`, ...formatStatus(status)];
     const { isTTY, columns } = process.stdout;
     if (isTTY && !hasChanged) process.stdout.write(`\x1b[${height}F\x1b[J`);
     if (isTTY || hasChanged) ui.out(...lines);
@@ -74,7 +74,7 @@ export async function follow(ui: Ui, up: RunningCluster): Promise<void> {
       0,
     );
     lastRoles = roles;
-    await sleep(EVERY_MS);
+    await sleep(REFRESH_INTERVAL_MS);
   }
-  ui.out('', `${up.lab} is down`);
+  ui.out('', `${cluster.lab} is down`);
 }

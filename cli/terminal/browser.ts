@@ -2,7 +2,8 @@
 import { spawn } from 'node:child_process';
 
 /**
- * Uses the desktop's default program. Errors are ignored, because the caller also prints the path.
+ * Opens the file with the desktop's default program. Errors are ignored, because the caller also
+ * prints the path.
  */
 export function openInBrowser(file: string): void {
   const commands: Partial<Record<NodeJS.Platform, string[]>> = {

@@ -5,12 +5,12 @@
 import { wrap } from '../../grader/results/text.ts';
 
 export interface UsageProblem {
-  /** One sentence with the value in it: `there is no lab "rft"`. */
+  /** What went wrong, in one sentence that quotes the value: `there is no lab "rft"`. */
   readonly what: string;
   /** The value that was given, to find the nearest allowed one. */
   readonly value?: string;
   readonly allowed?: readonly string[];
-  /** A command or an action. */
+  /** What the user should do next: a command to run, or an instruction. */
   readonly todo: string;
 }
 
@@ -42,12 +42,12 @@ export function nearest(name: string, names: readonly string[]): string[] {
   const near = names
     .map((candidate) => {
       const lower = candidate.toLowerCase();
-      const begins = wanted.length > 1 && lower.startsWith(wanted);
-      return { candidate, distance: begins ? 0.5 : editDistance(wanted, lower) };
+      const isPrefix = wanted.length > 1 && lower.startsWith(wanted);
+      return { candidate, distance: isPrefix ? 0.5 : editDistance(wanted, lower) };
     })
     .filter(({ distance }) => distance <= distanceMax)
     .sort((a, b) => a.distance - b.distance);
-  // What is clearly farther than the best is noise.
+  // Candidates that are clearly farther away than the best one are not suggested.
   const limit = (near[0]?.distance ?? 0) + 0.5;
   return near
     .flatMap(({ candidate, distance }) => (distance <= limit ? candidate : []))

@@ -28,7 +28,10 @@ export class StatusLine {
     this.#lastMs = target.isTTY ? Number.NEGATIVE_INFINITY : nowMs();
   }
 
-  /** May be called at any rate. `inLog` is the text for a target that is not a terminal. */
+  /**
+   * Shows the text, unless the line was drawn too recently. `inLog` is the text for a target that
+   * is not a terminal.
+   */
   show(text: () => string, { atOnce = false, inLog = text } = {}): void {
     const nowMs = this.#nowMs();
     const { isTTY } = this.#target;

@@ -4,14 +4,14 @@ import type { Style } from '../../grader/report/terminal.ts';
 import { commandName } from './command-name.ts';
 
 export interface Ui {
-  /** Results: stdout. */
+  /** Prints results on stdout. */
   out(...lines: readonly string[]): void;
-  /** Progress and warnings: stderr. */
+  /** Prints progress and warnings on stderr. */
   err(...lines: readonly string[]): void;
   /** Whether a user is there to answer prompts and press keys. */
   readonly interactive: boolean;
   readonly style: Style;
-  /** How this command was called, for commands to paste. */
+  /** How the user invoked the CLI, so that suggested commands can be pasted. */
   readonly command: string;
 }
 
@@ -29,7 +29,7 @@ export function createUi(): Ui {
   };
 }
 
-/** Asks for a yes; Ctrl-C and Escape count as no. */
+/** Asks a yes/no question; Ctrl-C and Escape count as no. */
 export async function confirm(message: string): Promise<boolean> {
   const { default: enquirer } = await import('enquirer');
   try {

@@ -29,7 +29,7 @@ const hashOf = (before: Buffer, bytes: Buffer | string): Buffer =>
 
 export class CheckpointFile implements CheckpointStore {
   /** How many states the file had when it was opened. */
-  statesFound = 0;
+  restoredStates = 0;
   readonly #path: string;
   readonly #identity: () => string;
   #modelHash: Buffer | undefined;
@@ -50,12 +50,12 @@ export class CheckpointFile implements CheckpointStore {
     try {
       const { size } = fstatSync(handle);
       let offset = 0;
-      const take = (count: number) => {
+      const readBytes = (count: number) => {
         const bytes = Buffer.alloc(Math.min(count, size - offset));
         offset += readSync(handle, bytes, 0, bytes.length, offset);
         return bytes;
       };
-      const format = take(FORMAT.length);
+      const format = readBytes(FORMAT.length);
       if (!format.includes(FORMAT_NAME))
         this.#refuse('is no checkpoint', 'give --checkpoint the name of a new file');
       if (!format.equals(FORMAT))
@@ -63,7 +63,7 @@ export class CheckpointFile implements CheckpointStore {
           'is a checkpoint of another version of faultlab',
           'go on with that version, or delete the file to begin again',
         );
-      if (!take(HASH_BYTES).equals(this.#modelHash))
+      if (!readBytes(HASH_BYTES).equals(this.#modelHash))
         this.#refuse(
           'is the checkpoint of another specification, configuration or seed',
           'delete it to begin again, or give --checkpoint another file',
@@ -71,13 +71,13 @@ export class CheckpointFile implements CheckpointStore {
       this.#hash = this.#modelHash;
       let validBytes = offset;
       while (size - offset > HASH_BYTES + LENGTH_BYTES) {
-        const hash = take(HASH_BYTES);
-        const bytes = take(take(LENGTH_BYTES).readUInt32LE());
+        const hash = readBytes(HASH_BYTES);
+        const bytes = readBytes(readBytes(LENGTH_BYTES).readUInt32LE());
         if (!hash.equals(hashOf(this.#hash, bytes))) break;
         this.#hash = hash;
         validBytes = offset;
         const checkpoint: Checkpoint = deserialize(bytes);
-        if (isFirst) this.statesFound = checkpoint.counts.distinct;
+        if (isFirst) this.restoredStates = checkpoint.counts.distinct;
         yield checkpoint;
       }
       ftruncateSync(handle, validBytes);

@@ -5,7 +5,7 @@
 import type { TlaPageData } from '../../grader/viewer/tla/data.ts';
 import type { ValuesOf } from '../command.ts';
 
-export const OPTIONS = {
+export const CHECK_OPTIONS = {
   config: {
     type: 'text',
     value: 'file',
@@ -37,7 +37,7 @@ export interface TlaJob {
   readonly file: string;
   readonly config: string;
   readonly memoryMb: number;
-  readonly options: ValuesOf<typeof OPTIONS>;
+  readonly options: ValuesOf<typeof CHECK_OPTIONS>;
 }
 
 export interface JobOutput {

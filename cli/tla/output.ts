@@ -20,24 +20,24 @@ import type { JobOutput, TlaJob } from './job.ts';
 import type { Sources } from './sources.ts';
 
 export function outputOf(
-  answer: CheckSummary & { readonly coverage?: readonly ActionCoverage[] },
+  summary: CheckSummary & { readonly coverage?: readonly ActionCoverage[] },
   job: TlaJob,
   sources: Sources,
 ): JobOutput {
   const { options } = job;
-  const coverage = options.coverage ? answer.coverage : undefined;
+  const coverage = options.coverage ? summary.coverage : undefined;
   const lines = options.json
     ? [
         JSON.stringify(
-          { ...resultJson(answer), coverage: coverage && coverageJson(coverage) },
+          { ...resultJson(summary), coverage: coverage && coverageJson(coverage) },
           null,
           2,
         ),
       ]
-    : [...formatResult(answer), ...(coverage?.length ? ['', ...formatCoverage(coverage)] : [])];
-  const output = { lines, code: exitCode(answer) };
+    : [...formatResult(summary), ...(coverage?.length ? ['', ...formatCoverage(coverage)] : [])];
+  const output = { lines, code: exitCode(summary) };
   if (options.page === undefined) return output;
-  return { ...output, page: pageData(pageModel(answer.variables, job, sources), answer) };
+  return { ...output, page: pageData(pageModel(summary.variables, job, sources), summary) };
 }
 
 /** The output of `lab tla explore`: a page of the model, without a verdict. */
@@ -69,12 +69,12 @@ function pageModel(variables: readonly string[], job: TlaJob, sources: Sources):
   return { specification, config, modules, variables, seed: job.options.seed };
 }
 
-function pageData(model: PageModel, answer: CheckSummary): TlaPageData {
-  const { outcome, notes } = answer;
+function pageData(model: PageModel, summary: CheckSummary): TlaPageData {
+  const { outcome, notes } = summary;
   const common = {
     model,
-    title: formatHeadline(answer).replace(/^holds: /, ''),
-    counts: formatCounts(answer),
+    title: formatHeadline(summary).replace(/^holds: /, ''),
+    counts: formatCounts(summary),
     details: notes,
   };
   if (outcome.kind !== 'found') return { ...common, verdict: outcome.kind, steps: [] };

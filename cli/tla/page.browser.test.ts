@@ -1,4 +1,6 @@
-/** The page in a real browser. Skipped where there is none, and the title says so. */
+/**
+ * Tests the page in a real browser. Without a browser the test is skipped, and its title says so.
+ */
 import { expect, onTestFinished, test } from 'vitest';
 import { CHROMIUM, launch, NO_CHROMIUM } from '../../grader/testing/chromium.ts';
 import { check } from '../../grader/tla/index.ts';

@@ -27,8 +27,9 @@ function formatProgress(progress: Progress, requestedWorkers = 1): string {
     distinct === 0
       ? `${formatCount(generated)} states looked at`
       : `${formatCount(distinct)} distinct states, ${formatCount(waiting)} of them to go on from`;
-  const fewer = workers < requestedWorkers ? `, ${workers} of ${requestedWorkers} workers` : '';
-  return `${states}, depth ${depth}, ${seconds.toFixed(0)} s${fewer}`;
+  const workersNote =
+    workers < requestedWorkers ? `, ${workers} of ${requestedWorkers} workers` : '';
+  return `${states}, depth ${depth}, ${seconds.toFixed(0)} s${workersNote}`;
 }
 
 function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
@@ -60,8 +61,8 @@ function runCheck(job: TlaJob, emit: (event: CheckerEvent) => void): JobOutput {
     simulation: simulate === undefined ? undefined : { runs: simulate, depth, seed },
   });
   const notes = [...result.notes];
-  if (file?.statesFound)
-    notes.push(`went on from ${formatCount(file.statesFound)} states in ${checkpoint}`);
+  if (file?.restoredStates)
+    notes.push(`went on from ${formatCount(file.restoredStates)} states in ${checkpoint}`);
   if (result.outcome.kind !== 'undecided') file?.discard();
   else if (file !== undefined) notes.push(`to go on, check again with --checkpoint ${checkpoint}`);
   return outputOf({ ...result, notes }, job, sources);

@@ -123,8 +123,8 @@ function argumentsOf({ file, config, options, memoryMb }: TlaJob, folder: string
 function outputOfTlc(job: TlaJob, messages: readonly TlcMessage[]): JobOutput | undefined {
   const sources = sourcesOf(job);
   try {
-    const answer = summaryOf(messages, sources);
-    return answer && outputOf(answer, job, sources);
+    const summary = summaryOf(messages, sources);
+    return summary && outputOf(summary, job, sources);
   } catch (error) {
     throw new UsageError(explainError(asTlaError(error)).join('\n'));
   }

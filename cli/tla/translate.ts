@@ -27,18 +27,18 @@ export function tlaTranslate(ui: Ui, file: string, options: TlaTranslateOptions)
   for (const { label, at, why } of addedLabels)
     ui.out(`  added the label ${label} to line ${at.line}, as ${why}`);
   const config = file.replace(/\.tla$/, '.cfg');
-  const configured = existsSync(config) ? readFileSync(config, 'utf8') : '';
-  const missing = configuration.filter((line) => !hasStatement(configured, line));
+  const configText = existsSync(config) ? readFileSync(config, 'utf8') : '';
+  const missing = configuration.filter((line) => !hasStatement(configText, line));
   if (missing.length > 0)
     ui.out(`  ${basename(config)} needs:`, ...missing.map((line) => `      ${line}`));
   return 0;
 }
 
 /** Whether the configuration has this statement. INIT counts as an alternative to SPECIFICATION. */
-function hasStatement(configured: string, line: string): boolean {
+function hasStatement(configText: string, line: string): boolean {
   const name = line.split(' ')[1] ?? '';
   const keywords = line.startsWith('SPECIFICATION') ? ['SPECIFICATION', 'INIT'] : [name];
-  return keywords.some((word) => new RegExp(`\\b${word}\\b`).test(configured));
+  return keywords.some((word) => new RegExp(`\\b${word}\\b`).test(configText));
 }
 
 /** Reads UTF-8, or else Latin-1, so that writing the file back preserves all untouched bytes. */

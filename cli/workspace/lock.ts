@@ -37,11 +37,11 @@ export function withFileLock<T>(file: string, action: () => T, staleAfterMs = ST
     }
     sleep(Math.random() * RETRY_DELAY_MAX_MS);
   }
-  const own = holderOf(lock);
+  const ownHolder = holderOf(lock);
   try {
     return action();
   } finally {
-    release(lock, own);
+    release(lock, ownHolder);
   }
 }
 

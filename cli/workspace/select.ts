@@ -75,7 +75,10 @@ export function requireScenario(lab: Lab, id: string): AnyScenario {
   });
 }
 
-/** Ids for `--part A,B` and `--scenario A1,B,elect`; undefined means all. */
+/**
+ * Returns the scenario ids that `--part A,B` and `--scenario A1,B,elect` select; undefined means
+ * all.
+ */
 export function selectScenarios(
   lab: Lab,
   { part, scenario }: { part?: string; scenario?: string },
@@ -107,7 +110,7 @@ export function selectScenarios(
   return scenariosOf(lab).flatMap((s) => (chosen.has(s) ? [s.id] : []));
 }
 
-/** A part of questions alone has nothing to run. */
+/** Rejects a part that has only questions, because it has no scenarios to run. */
 function rejectQuestionsOnly({ slug }: Lab, { id, scenarios }: Part): void {
   if (scenarios.length > 0) return;
   const what = `part ${id} of ${slug} has no scenarios, only questions to answer`;

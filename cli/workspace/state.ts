@@ -94,13 +94,13 @@ const emptyState = (): State => ({ version: 1, labs: {} });
 
 /** @throws {UsageError} for a file that cannot be read, or that a later version wrote */
 export function readState(root: string): State {
-  const { state, damage } = stateOf(root);
+  const { state, damage } = loadStateOrEmpty(root);
   const todo = 'correct it, or go on: before it is written again, a copy is kept beside it';
   warnOfDamage(stateFile(root), damage, { todo });
   return state;
 }
 
-function stateOf(root: string): ReturnType<typeof openState> {
+function loadStateOrEmpty(root: string): ReturnType<typeof openState> {
   const file = stateFile(root);
   try {
     return openState(file);
@@ -134,7 +134,7 @@ export function changeState(root: string, change: (state: State) => void): State
 export function saveState(root: string, change: (state: State) => void): State {
   const file = stateFile(root);
   return withFileLock(file, () => {
-    const { state, damage } = stateOf(root);
+    const { state, damage } = loadStateOrEmpty(root);
     if (damage.length > 0) backUpDamagedFile(file);
     change(state);
     writeAtomically(file, `${JSON.stringify(state, null, 2)}\n`);

@@ -55,7 +55,7 @@ export function parseLenient(text: string): { value: unknown; damage: string[] }
 
 function parseDamaged(text: string): { value: unknown; damage: string[] } {
   const errors: ParseError[] = [];
-  // A number at the very end may have lost digits.
+  // A number at the very end of a truncated file may have lost digits, so it is dropped.
   const value: unknown = parse(text.replace(/[\w.+-]+\s*$/, ''), errors, {
     allowTrailingComma: true,
     disallowComments: true,
@@ -64,11 +64,11 @@ function parseDamaged(text: string): { value: unknown; damage: string[] } {
     const isCutOff = printParseErrorCode(error) === 'UnexpectedEndOfString';
     if (isCutOff && isJsonObject(value)) remove(value, getLocation(text, offset).path);
   }
-  // One mistake can be reported twice.
-  const first = errors.filter(
+  // The parser can report one mistake twice, so only the first error at each offset is kept.
+  const distinctErrors = errors.filter(
     ({ offset }, i) => errors.findIndex((e) => e.offset === offset) === i,
   );
-  const damage = first.map(({ error, offset }) => {
+  const damage = distinctErrors.map(({ error, offset }) => {
     const before = text.slice(0, offset).split('\n');
     const message = printParseErrorCode(error)
       .replaceAll(/\B[A-Z]/g, ' $&')
@@ -99,7 +99,7 @@ function salvage<T>(schema: z.ZodType<T>, value: JsonObject, damage: string[]): 
 const isJsonObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Undefined if the path does not exist. */
+/** Returns undefined if the path does not exist. */
 function valueAt(value: unknown, jsonPath: JsonPath): unknown {
   return jsonPath.reduce<unknown>((at, name) => (at as JsonObject | undefined)?.[name], value);
 }

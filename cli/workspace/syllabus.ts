@@ -56,16 +56,16 @@ export const formatProgress = (row: SyllabusRow) =>
   row.started || row.earned > 0 ? `${row.earned}/${row.points} points` : 'not started';
 
 /** Outages and custom labs get their own headings. */
-export function syllabusLines(all: readonly SyllabusRow[], { style }: Ui): string[] {
-  const firstAddition = all.find(({ slug }) => additions.some((own) => own.slug === slug))?.slug;
+export function syllabusLines(rows: readonly SyllabusRow[], { style }: Ui): string[] {
+  const firstCustomSlug = rows.find(({ slug }) => additions.some((own) => own.slug === slug))?.slug;
   const margin = ' '.repeat(SLUG_COLUMNS + 2);
-  return all.flatMap((row) => {
+  return rows.flatMap((row) => {
     const mark = row.earned === row.points ? '✓' : row.started ? '>' : ' ';
     const [title = '', ...more] = wrap(row.title, 78 - margin.length);
     const summary = wrap(row.summary, 78 - margin.length);
     return [
       ...(row.slug === outages[0]?.slug ? ['', 'Outages in miniature'] : []),
-      ...(row.slug === firstAddition ? ['', 'Labs of your own'] : []),
+      ...(row.slug === firstCustomSlug ? ['', 'Labs of your own'] : []),
       `${mark} ${style.colours.bold(row.slug.padEnd(SLUG_COLUMNS))}${title}`,
       ...[...more, ...summary].map((line) => margin + line),
       `${margin}${formatProgress(row)}, ${row.hours} hours`,

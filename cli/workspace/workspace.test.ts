@@ -6,9 +6,9 @@ import { backUp, filesIn, resetLab, startedFolder, startLab, workFolder } from '
 
 const lab = { slug: 'toy', given: ['contract.ts'], entry: 'toy.ts' };
 let root: string;
-let from: string;
+let labDir: string;
 
-const put = (path: string, text: string) => {
+const writeFile = (path: string, text: string) => {
   mkdirSync(join(path, '..'), { recursive: true });
   writeFileSync(path, text);
 };
@@ -17,34 +17,34 @@ const work = (name: string) => join(workFolder(root, 'toy'), name);
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'faultlab-workspace-'));
-  from = join(root, 'labs', 'toy');
-  put(join(from, 'skeleton', 'toy.ts'), 'skeleton');
-  put(join(from, 'skeleton', 'sub', 'log.ts'), 'log');
-  put(join(from, 'skeleton', 'contract.ts'), 're-export');
-  put(join(from, 'contract.ts'), 'contract');
+  labDir = join(root, 'labs', 'toy');
+  writeFile(join(labDir, 'skeleton', 'toy.ts'), 'skeleton');
+  writeFile(join(labDir, 'skeleton', 'sub', 'log.ts'), 'log');
+  writeFile(join(labDir, 'skeleton', 'contract.ts'), 're-export');
+  writeFile(join(labDir, 'contract.ts'), 'contract');
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
 it('start fills the folder, with the given files', () => {
-  const { created, existing } = startLab(root, lab, from);
+  const { created, existing } = startLab(root, lab, labDir);
   expect(created.sort()).toEqual(['contract.ts', 'sub/log.ts', 'toy.ts']);
   expect(existing).toEqual([]);
   expect(textOf(work('contract.ts'))).toBe('contract');
 });
 
 it('start never overwrites', () => {
-  put(work('toy.ts'), 'mine');
-  const { created, existing } = startLab(root, lab, from);
+  writeFile(work('toy.ts'), 'mine');
+  const { created, existing } = startLab(root, lab, labDir);
   expect(existing).toEqual(['toy.ts']);
   expect(created).toContain('contract.ts');
   expect(textOf(work('toy.ts'))).toBe('mine');
 });
 
 it('reset begins again and keeps everything in a backup', () => {
-  startLab(root, lab, from);
-  put(work('toy.ts'), 'mine');
-  put(work('notes/own.md'), 'notes');
-  const backup = resetLab(root, lab, from);
+  startLab(root, lab, labDir);
+  writeFile(work('toy.ts'), 'mine');
+  writeFile(work('notes/own.md'), 'notes');
+  const backup = resetLab(root, lab, labDir);
   expect(textOf(work('toy.ts'))).toBe('skeleton');
   expect(filesIn(workFolder(root, 'toy'))).not.toContain('notes/own.md');
   expect(textOf(join(backup, 'toy.ts'))).toBe('mine');
@@ -52,7 +52,7 @@ it('reset begins again and keeps everything in a backup', () => {
 });
 
 it('two backups in the same second get different folders', () => {
-  startLab(root, lab, from);
+  startLab(root, lab, labDir);
   const now = new Date('2026-11-24T10:00:00Z');
   expect(backUp(root, 'toy', now)).not.toBe(backUp(root, 'toy', now));
   expect(readdirSync(join(root, '.lab', 'backups')).sort()).toEqual([

@@ -24,19 +24,21 @@ export function workFolder(root: string, slug: string): string {
   return join(root, 'work', slug);
 }
 
-/** A path as a user would type it. */
+/**
+ * Formats a path as a user would type it: relative if it is below `cwd`, and otherwise unchanged.
+ */
 export function displayPath(path: string, cwd = process.cwd()): string {
   const short = relative(cwd, path);
   return short === '' ? '.' : short.startsWith('..') ? path : short;
 }
 
 /** All files below a folder, relative to it, sorted; without node_modules and hidden files. */
-export function filesIn(folder: string, below = ''): string[] {
-  if (!existsSync(join(folder, below))) return [];
-  return readdirSync(join(folder, below), { withFileTypes: true })
+export function filesIn(folder: string, subfolder = ''): string[] {
+  if (!existsSync(join(folder, subfolder))) return [];
+  return readdirSync(join(folder, subfolder), { withFileTypes: true })
     .filter((e) => !e.name.startsWith('.') && e.name !== 'node_modules')
     .flatMap((e) => {
-      const path = join(below, e.name);
+      const path = join(subfolder, e.name);
       return e.isDirectory() ? filesIn(folder, path) : [path];
     })
     .sort();
@@ -45,25 +47,25 @@ export function filesIn(folder: string, below = ''): string[] {
 type LabFiles = Pick<Lab, 'slug' | 'given'>;
 
 /** The source path of each initial file, by name. For a given file, the grader's own copy wins. */
-function startingFiles(lab: LabFiles, from: string): Map<string, string> {
-  const skeleton = join(from, 'skeleton');
+function startingFiles(lab: LabFiles, labDir: string): Map<string, string> {
+  const skeleton = join(labDir, 'skeleton');
   const files = new Map(filesIn(skeleton).map((name) => [name, join(skeleton, name)]));
   for (const name of lab.given) {
-    if (existsSync(join(from, name))) files.set(name, join(from, name));
+    if (existsSync(join(labDir, name))) files.set(name, join(labDir, name));
   }
   return files;
 }
 
-/** Fills `work/<lab>/`; existing files are kept as they are. */
+/** Copies the skeleton into `work/<lab>/`; existing files are kept as they are. */
 export function startLab(
   root: string,
   lab: LabFiles,
-  from = labFolder(lab.slug),
+  labDir = labFolder(lab.slug),
 ): { created: string[]; existing: string[] } {
   const created: string[] = [];
   const existing: string[] = [];
   const folder = workFolder(root, lab.slug);
-  for (const [name, source] of startingFiles(lab, from)) {
+  for (const [name, source] of startingFiles(lab, labDir)) {
     const target = join(folder, name);
     mkdirSync(dirname(target), { recursive: true });
     try {
@@ -94,11 +96,11 @@ export function backUp(root: string, slug: string, now = new Date()): string {
 /**
  * Backs up the folder and restores the skeleton. The folder itself stays, as a shell may be in it.
  */
-export function resetLab(root: string, lab: LabFiles, from = labFolder(lab.slug)): string {
+export function resetLab(root: string, lab: LabFiles, labDir = labFolder(lab.slug)): string {
   const folder = workFolder(root, lab.slug);
   const backup = backUp(root, lab.slug);
   for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
-  startLab(root, lab, from);
+  startLab(root, lab, labDir);
   return backup;
 }
 

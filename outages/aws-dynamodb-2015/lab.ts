@@ -1,11 +1,11 @@
 /** Amazon DynamoDB, 20 September 2015, in miniature: a retry storm that outlives its cause. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { RetryStormContract } from './checks/types.ts';
 import { questions } from './feedback/questions.ts';
 import { normalOperation, oneServerCutOff, recoversFromCut } from './scenarios/f-fix.ts';
-import { capacityAlone, pauseAndCapacity, staysDown } from './scenarios/r-reproduce.ts';
+import { capacityAloneFails, pauseAndCapacityRecover, staysDown } from './scenarios/r-reproduce.ts';
 
 const REGION = { s: 100, m: 1 };
 const DOUBLE_SIZE = { s: 200, m: 1 };
@@ -43,7 +43,7 @@ export default defineOutage<RetryStormContract>({
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'how many questions arrive a second, and how many can be answered in time?',
-      run: capacityAlone,
+      run: capacityAloneFails,
     },
     {
       id: 'R3',
@@ -52,7 +52,7 @@ export default defineOutage<RetryStormContract>({
       nodes: REGION,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the region down when nothing is broken?',
-      run: pauseAndCapacity,
+      run: pauseAndCapacityRecover,
     },
   ],
   fix: [
@@ -120,7 +120,7 @@ export default defineOutage<RetryStormContract>({
         'in a cut of four minutes all servers stop serving in time, and are back a minute after it',
       points: 4,
       nodes: REGION,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what grows while a server gets no answer, and what limits it?',
       run: recoversFromCut({ forMs: 240_000 }),
     },

@@ -1,4 +1,5 @@
-// This lab as tests in an editor, one for each scenario. It grades work/aws-dynamodb-dns-2025.
+// Exposes each scenario of this lab as a test for the editor. The tests grade
+// work/aws-dynamodb-dns-2025.
 import { labAsTests } from 'faultlab/vitest';
 
 await labAsTests('aws-dynamodb-dns-2025');

@@ -2,7 +2,7 @@
  * Amazon DynamoDB's DNS, 19 October 2025, in miniature: a control-plane race that empties a record.
  */
 import { defineOutage } from 'faultlab';
-import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { DnsRaceContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -15,7 +15,7 @@ import {
   repairsRecords,
   survivesLateChanges,
   survivesLongStall,
-  survivesLoss,
+  survivesLostEnactor,
   survivesStalledRepair,
   survivesStalls,
   survivesTwoStalls,
@@ -102,7 +102,7 @@ export default defineOutage<DnsRaceContract>({
       points: 5,
       nodes: NODES,
       lookAt: 'what if the enactor that your repair relies on is the one that is gone?',
-      run: survivesLoss,
+      run: survivesLostEnactor,
     },
     {
       id: 'F6',
@@ -126,7 +126,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'an enactor that stalls before a repair does no harm when it continues',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'is the record still empty when the repair arrives?',
       run: survivesStalledRepair,
     },
@@ -135,7 +135,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'without new plans the last one gets everywhere, and stays; then a deleted plan',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'which part of your repair relies on the next plan?',
       run: survivesWithoutPlanner,
     },
@@ -144,7 +144,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'enactors that were all away for five minutes catch up; then a deleted plan',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what does the first round after a long pause find?',
       run: catchesUp,
     },
@@ -153,7 +153,7 @@ export default defineOutage<DnsRaceContract>({
       title: 'a change that arrives long after it was sent does no harm',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'who can still stop a change once it has been sent?',
       run: survivesLateChanges,
     },

@@ -9,13 +9,13 @@ import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
-  badNetwork,
   bareMajority,
   deafLeader,
   failedCandidate,
+  formerLeaderNeeded,
   leadersDie,
   longestLogIsOld,
-  neededAgain,
+  lossyNetwork,
   noWrites,
   ownRaft,
   starTopology,
@@ -122,7 +122,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'how many lost messages make a leader give up?',
-      run: badNetwork,
+      run: lossyNetwork,
     },
     {
       id: 'F7',
@@ -158,7 +158,7 @@ export default defineOutage<PartialPartitionContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does a member remember of its failures?',
-      run: neededAgain,
+      run: formerLeaderNeeded,
     },
     {
       id: 'F11',

@@ -39,7 +39,7 @@ export interface Health {
   /** About half of the visitors are bots. */
   readonly passed: number;
   readonly blocked: number;
-  /** Without an answer: the edge was down. */
+  /** Requests that got no answer because the edge was down. */
   readonly failed: number;
 }
 
@@ -61,7 +61,7 @@ export interface EdgeOutputs {
     readonly rightly: number;
     readonly botsPassed: number;
     readonly peopleBlocked: number;
-    /** Without an answer. */
+    /** Requests that got no answer. */
     readonly failed: number;
   };
   /** Loading a file, or judging a request, threw. */

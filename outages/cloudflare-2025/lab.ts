@@ -3,7 +3,7 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { FeatureFileContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -13,11 +13,11 @@ import {
   foreignFeatures,
   judgesByEffect,
   noFeatures,
+  oversizedWeight,
   survivesBadFiles,
   survivesDuplicates,
   survivesLostEdges,
   survivesRestarts,
-  tooHeavy,
 } from './scenarios/f-fix.ts';
 import { flapsThenStaysDown, oldFileHelps } from './scenarios/r-reproduce.ts';
 
@@ -89,7 +89,7 @@ export default defineOutage<FeatureFileContract>({
       points: 6,
       nodes: NETWORK,
       lookAt: 'what does one feature of twelve weigh, and who shows it?',
-      run: survivesBadFiles('a weight is a million', tooHeavy),
+      run: survivesBadFiles('a weight is a million', oversizedWeight),
     },
     {
       id: 'F4',
@@ -129,7 +129,7 @@ export default defineOutage<FeatureFileContract>({
         'a file that blocks everybody affects few visitors, and a good one with twenty features is used',
       points: 3,
       nodes: NETWORK,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'by what do you tell a bad file from one that is only unusual?',
       run: judgesByEffect,
     },
@@ -138,7 +138,7 @@ export default defineOutage<FeatureFileContract>({
       title: 'edges that are gone keep no file from the others',
       points: 3,
       nodes: NETWORK,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what does your rollout do when an edge does not answer?',
       run: survivesLostEdges,
     },

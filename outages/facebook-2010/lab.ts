@@ -1,8 +1,8 @@
 /** Facebook, 23 September 2010, in miniature: a cache that is kept empty by those who repair it. */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
-import { keysOf } from './checks/site.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
+import { makeKeys } from './checks/site.ts';
 import type { CacheRepairContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -13,7 +13,7 @@ import {
   survivesInvalidValue,
   survivesLongFault,
 } from './scenarios/f-fix.ts';
-import { capacityAlone, staysDown, withoutVisitors } from './scenarios/r-reproduce.ts';
+import { capacityAloneFails, recoversWithoutVisitors, staysDown } from './scenarios/r-reproduce.ts';
 
 const SITE = { w: 100, m: 1, d: 1 };
 const DOUBLE_SIZE = { w: 200, m: 1, d: 1 };
@@ -58,7 +58,7 @@ export default defineOutage<CacheRepairContract>({
       nodes: SITE,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'how many queries arrive a second, and how long is the line?',
-      run: capacityAlone,
+      run: capacityAloneFails,
     },
     {
       id: 'R3',
@@ -67,7 +67,7 @@ export default defineOutage<CacheRepairContract>({
       nodes: SITE,
       seeds: REPRODUCE_SEEDS,
       lookAt: 'what keeps the site down when all values are valid?',
-      run: withoutVisitors,
+      run: recoversWithoutVisitors,
     },
   ],
   fix: [
@@ -93,7 +93,7 @@ export default defineOutage<CacheRepairContract>({
       points: 6,
       nodes: SITE,
       lookAt: 'what does your repair limit for each key, and what for all of them?',
-      run: survivesInvalidValue({ settings: { keys: keysOf(20) }, inCache: false }),
+      run: survivesInvalidValue({ settings: { keys: makeKeys(20) }, inCache: false }),
     },
     {
       id: 'F4',
@@ -141,7 +141,7 @@ export default defineOutage<CacheRepairContract>({
         'an invalid value stays for minutes, the database stops meanwhile, and no visitor notices',
       points: 4,
       nodes: SITE,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what does your repair conclude from an error, or from the time that has passed?',
       run: survivesLongFault,
     },

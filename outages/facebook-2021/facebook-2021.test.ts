@@ -1,4 +1,4 @@
-// This lab as tests in an editor, one for each scenario. It grades work/facebook-2021.
+// Exposes each scenario of this lab as a test for the editor. The tests grade work/facebook-2021.
 import { labAsTests } from 'faultlab/vitest';
 
 await labAsTests('facebook-2021');

@@ -4,19 +4,19 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { BackboneContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
-  aloneAmongSilentOthers,
+  aloneAmongSilentPeers,
   fewWithdraw,
   normalOperation,
-  othersChange,
+  peersChange,
   survivesCommand,
   survivesGradualCut,
   withOneDataCentre,
-  withSilentOthers,
+  withSilentPeers,
 } from './scenarios/f-fix.ts';
 import { allWithdraw, toolsAreGone } from './scenarios/r-reproduce.ts';
 
@@ -100,7 +100,7 @@ export default defineOutage<BackboneContract>({
       nodes: SITES,
       lookAt:
         'how many sites can say that they are cut off, and how many would you like to hear from?',
-      run: withSilentOthers,
+      run: withSilentPeers,
     },
     {
       id: 'F6',
@@ -108,7 +108,7 @@ export default defineOutage<BackboneContract>({
       points: 6,
       nodes: SITES,
       lookAt: 'what does it mean that a site does not answer?',
-      run: aloneAmongSilentOthers,
+      run: aloneAmongSilentPeers,
     },
     {
       id: 'F7',
@@ -123,7 +123,7 @@ export default defineOutage<BackboneContract>({
       title: 'with one data centre left, only a site that is cut off withdraws; then all of them',
       points: 4,
       nodes: SITES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'how many data centres does a site need to be of use?',
       run: withOneDataCentre,
     },
@@ -132,9 +132,9 @@ export default defineOutage<BackboneContract>({
       title: 'sites stay when nobody answers, and decide anew when the others change',
       points: 5,
       nodes: SITES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what does a site remember of the others, and for how long is that true?',
-      run: othersChange,
+      run: peersChange,
     },
   ],
 });

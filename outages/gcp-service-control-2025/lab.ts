@@ -3,7 +3,7 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, REPRODUCE_SEEDS } from './checks/seeds.ts';
+import { REPRODUCE_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { ServiceControlContract } from './checks/types.ts';
 import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
@@ -114,7 +114,7 @@ export default defineOutage<ServiceControlContract>({
       title: 'tasks start with a blank policy, and follow its corrections, even a quota of 0',
       points: 4,
       nodes: REGION,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'on which ways does a policy get into a task, and which values make sense?',
       run: blankIsCorrected,
     },
@@ -124,7 +124,7 @@ export default defineOutage<ServiceControlContract>({
         'a region is back after a crash with a silent datastore, and after another that loses waiting tasks',
       points: 4,
       nodes: REGION,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt:
         'what is left over from a question without an answer, an earlier start, or a task that is gone?',
       run: recoversTwice,

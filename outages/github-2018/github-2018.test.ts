@@ -1,4 +1,4 @@
-// This lab as tests in an editor, one for each scenario. It grades work/github-2018.
+// Exposes each scenario of this lab as a test for the editor. The tests grade work/github-2018.
 import { labAsTests } from 'faultlab/vitest';
 
 await labAsTests('github-2018');

@@ -6,13 +6,13 @@ import { diagnose } from './feedback/diagnosis.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
 import {
-  controllerAlone,
+  controllerCutOff,
   eastDies,
-  flaps,
+  flappingNetwork,
   longCut,
-  oneAfterAnother,
   primaryDies,
-  primaryDiesLateReplica,
+  primaryDiesWithLaggingReplica,
+  successiveFailovers,
   survivesCut,
 } from './scenarios/f-fix.ts';
 import { noWayBack, repairedByHand } from './scenarios/r-reproduce.ts';
@@ -97,7 +97,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'which of the replicas has what was acknowledged?',
-      run: primaryDiesLateReplica,
+      run: primaryDiesWithLaggingReplica,
     },
     {
       id: 'F5',
@@ -125,7 +125,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does your failover remember of the last cut?',
-      run: flaps,
+      run: flappingNetwork,
     },
     {
       id: 'F8',
@@ -134,7 +134,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'whom else can a controller ask?',
-      run: controllerAlone,
+      run: controllerCutOff,
     },
     {
       id: 'F9',
@@ -143,7 +143,7 @@ export default defineOutage<RegionFailoverContract>({
       nodes: NODES,
       seeds: SEEDS,
       lookAt: 'what does your failover assume that is true only the first time?',
-      run: oneAfterAnother,
+      run: successiveFailovers,
     },
   ],
 });

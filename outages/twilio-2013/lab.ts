@@ -4,7 +4,7 @@
  */
 import { defineOutage } from 'faultlab';
 import { recordCalls } from '../../labs/kit/calls.ts';
-import { DIRECTED_SEEDS, RANDOM_SEEDS } from './checks/seeds.ts';
+import { RANDOM_SEEDS, SCRIPTED_SEEDS } from './checks/seeds.ts';
 import type { BillingContract } from './checks/types.ts';
 import { outputFormatters } from './feedback/format.ts';
 import { questions } from './feedback/questions.ts';
@@ -15,7 +15,7 @@ import {
   normalOperation,
   restartsBetweenSteps,
   restartsEmpty,
-  restartsOld,
+  restartsWithStaleData,
   storeIsSlow,
   storeUnreachable,
   survives,
@@ -89,7 +89,7 @@ export default defineOutage<BillingContract>({
       points: 5,
       nodes: NODES,
       lookAt: 'what does a wrong balance that is not 0 look like?',
-      run: restartsOld,
+      run: restartsWithStaleData,
     },
     {
       id: 'F3',
@@ -148,7 +148,7 @@ export default defineOutage<BillingContract>({
       title: 'a gateway that is silent for two minutes gives nobody money, and takes none twice',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'what do you know about a charge without an answer?',
       run: survives(gatewayIsSilent),
     },
@@ -157,7 +157,7 @@ export default defineOutage<BillingContract>({
       title: 'a store that restarts between two steps of a usage costs nobody anything',
       points: 3,
       nodes: NODES,
-      seeds: DIRECTED_SEEDS,
+      seeds: SCRIPTED_SEEDS,
       lookAt: 'which step relies on the store being as it was at the step before?',
       run: survives(restartsBetweenSteps),
     },

@@ -1,4 +1,4 @@
-// This lab as tests in an editor, one for each scenario. It grades work/twilio-2013.
+// Exposes each scenario of this lab as a test for the editor. The tests grade work/twilio-2013.
 import { labAsTests } from 'faultlab/vitest';
 
 await labAsTests('twilio-2013');

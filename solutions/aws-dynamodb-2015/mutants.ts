@@ -1,16 +1,17 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not. Each
- * repair was somebody's first idea; each is exposed by one dimension of the region.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong. Each repair is a natural first idea, and fails when one parameter of the region
+ * changes.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const CUT = "{ do: 'cut-network', share: 0.5, atMs: 60_000, forMs: 5000 }";
 
-const plantRenewal = mutantsIn('renew.ts');
-const plantAdmission = mutantsIn('admit.ts');
+const mutateRenewal = mutantsIn('renew.ts');
+const mutateAdmission = mutantsIn('admit.ts');
 
-/** The pause after the n-th failure in a row, in place of the reference's. */
+/** The lines of the reference solution that the mutants replace. */
 const LOOP = 'for (let limitMs = PAUSE_MIN_MS; ; limitMs = Math.min(2 * limitMs, PAUSE_MAX_MS)) {';
 const PAUSE = 'await sleep(Math.random() * limitMs);';
 const CHECK = 'if (waitedMs + ANSWER_MS <= question.waitMs) return question;';
@@ -49,36 +50,36 @@ function repair(
   return { name, killedBy, bug, edit, ...more };
 }
 
-const LEAVES = 'this.#server.leave();';
-const OFFERS = 'this.#queue.push(question);';
+const LEAVE_CALL = 'this.#server.leave();';
+const ENQUEUE = 'this.#queue.push(question);';
 const QUEUE = 'readonly #queue: Q[] = [];';
 
 export default defineMutants([
-  plantTrigger('few-servers', {
+  mutateTrigger('few-servers', {
     bug: 'A tenth of the servers lose the network: the line is short, and they all come back.',
     by: 'R1',
     find: CUT,
     put: "{ do: 'cut-network', share: 0.1, atMs: 60_000, forMs: 5000 }",
   }),
-  plantTrigger('for-good', {
+  mutateTrigger('for-good', {
     bug: 'The network is down for an hour: an outage, but not one that outlives its cause.',
     by: 'R1',
     find: CUT,
     put: "{ do: 'cut-network', share: 0.5, atMs: 60_000, forMs: 3_600_000 }",
   }),
-  plantTrigger('again-and-again', {
+  mutateTrigger('again-and-again', {
     bug: 'Ten cuts in a row: each alone would be harmless.',
     by: 'R1',
     find: CUT,
     put: "...Array.from({ length: 10 }, (_, i) => ({ do: 'cut-network' as const, share: 0.1, atMs: 60_000 + 3000 * i, forMs: 2000 }))",
   }),
-  plantTrigger('metadata-stopped', {
+  mutateTrigger('metadata-stopped', {
     bug: 'The metadata service is switched off and on: the same storm, but another cause.',
     by: 'R1',
     find: CUT,
     put: "{ do: 'stop-metadata', atMs: 60_000, forMs: 60_000 }",
   }),
-  plantTrigger('larger-memberships', {
+  mutateTrigger('larger-memberships', {
     bug: 'Memberships are six times as large for a minute: the same storm, but another cause.',
     by: 'R1',
     find: CUT,
@@ -131,42 +132,42 @@ export default defineMutants([
     { file: 'renew.ts', find: 'Math.min(2 * limitMs', replace: 'Math.min(4 * limitMs' },
     pauseMax(600_000),
   ]),
-  plantRenewal('never-leaves', {
+  mutateRenewal('never-leaves', {
     bug: 'A server without a confirmed membership continues to serve.',
     by: 'F6',
     find: 'this.#server.leave();',
     put: '',
     common: true,
   }),
-  plantRenewal('gives-up', {
+  mutateRenewal('gives-up', {
     bug: 'After three failures a server waits for somebody else to wake it up.',
     by: 'F6',
     find: LOOP,
     put: 'for (let limitMs = PAUSE_MIN_MS; ; limitMs *= 2) {\n      if (limitMs > 8000) await new Promise(() => {});',
   }),
-  plantRenewal('asks-twice', {
+  mutateRenewal('asks-twice', {
     bug: 'Each question is asked twice, in case one is lost.',
     by: 'F7',
     find: 'await this.#server.ask(WAIT_MS);',
     put: 'await Promise.any([this.#server.ask(WAIT_MS), this.#server.ask(WAIT_MS)]);',
   }),
-  plantAdmission('newest-waits', {
+  mutateAdmission('newest-waits', {
     bug: 'A question is answered only when six more have come: nobody is served at once.',
     by: 'F7',
     find: 'const question = this.#queue.shift();',
     put: 'const question = this.#queue.length > 6 ? this.#queue.shift() : undefined;',
   }),
-  plantRenewal('leaves-when-too-old', {
+  mutateRenewal('leaves-when-too-old', {
     bug: 'A server looks at the age of its membership only after a failure, and sleeps past the limit.',
     by: 'F6',
-    find: LEAVES,
-    put: `if (this.#server.ageMs >= this.#server.maxAgeMs) ${LEAVES}`,
+    find: LEAVE_CALL,
+    put: `if (this.#server.ageMs >= this.#server.maxAgeMs) ${LEAVE_CALL}`,
   }),
-  plantRenewal('leaves-after-six-failures', {
+  mutateRenewal('leaves-after-six-failures', {
     bug: 'A server leaves after six failures in a row, however long these have taken.',
     by: 'F8',
-    find: LEAVES,
-    put: `if (limitMs === PAUSE_MAX_MS) ${LEAVES}`,
+    find: LEAVE_CALL,
+    put: `if (limitMs === PAUSE_MAX_MS) ${LEAVE_CALL}`,
   }),
   {
     name: 'grace-from-the-first-failure',
@@ -176,24 +177,24 @@ export default defineMutants([
       { file: 'renew.ts', find: LOOP, replace: `const beganAtMs = Date.now();\n${LOOP}` },
       {
         file: 'renew.ts',
-        find: LEAVES,
-        replace: `if (Date.now() - beganAtMs > this.#server.maxAgeMs - PAUSE_MAX_MS) ${LEAVES}`,
+        find: LEAVE_CALL,
+        replace: `if (Date.now() - beganAtMs > this.#server.maxAgeMs - PAUSE_MAX_MS) ${LEAVE_CALL}`,
       },
     ],
   },
-  plantRenewal('leaves-before-it-asks', {
+  mutateRenewal('leaves-before-it-asks', {
     bug: 'A server leaves before every question, to be safe.',
     by: 'F7',
     find: LOOP,
-    put: `${LEAVES}\n${LOOP}`,
+    put: `${LEAVE_CALL}\n${LOOP}`,
   }),
-  plantRenewal('timer-not-cancelled', {
+  mutateRenewal('timer-not-cancelled', {
     bug: 'A timer takes the server out of service at the limit, even when it has been confirmed since.',
     by: 'F1',
-    find: LEAVES,
+    find: LEAVE_CALL,
     put: 'setTimeout(() => this.#server.leave(), this.#server.maxAgeMs - this.#server.ageMs - 100);',
   }),
-  plantRenewal('pauses-without-a-limit', {
+  mutateRenewal('pauses-without-a-limit', {
     bug: 'Pauses are random and double without a limit: the longer the cut, the later a server is back.',
     by: 'F8',
     find: 'Math.min(2 * limitMs, PAUSE_MAX_MS)',
@@ -214,25 +215,25 @@ export default defineMutants([
     killedBy: 'F6',
     edit: [wait(60_000)],
   },
-  plantRenewal('skips-periods', {
+  mutateRenewal('skips-periods', {
     bug: 'To spare the service, a server asks only when its membership is older than a period.',
     by: 'F7',
     find: LOOP,
     put: `if (this.#server.inService && this.#server.ageMs < this.#server.renewEveryMs) return;\n${LOOP}`,
   }),
-  plantRenewal('breaker-for-two-minutes', {
+  mutateRenewal('breaker-for-two-minutes', {
     bug: 'After four failures in a row a server asks nothing for two minutes.',
     by: 'F5',
     find: PAUSE,
     put: 'await sleep(limitMs === 8000 ? 120_000 : Math.random() * limitMs);',
   }),
-  plantRenewal('waits-for-the-next-period', {
+  mutateRenewal('waits-for-the-next-period', {
     bug: 'A server that gets no answer leaves, and does not ask again before its next period.',
     by: 'F4',
     find: PAUSE,
     put: 'return;',
   }),
-  plantAdmission('wrong-clock', {
+  mutateAdmission('wrong-clock', {
     bug: 'The time of arrival is compared with another clock, so no question is ever late.',
     by: 'F4',
     find: 'Date.now()',
@@ -245,8 +246,8 @@ export default defineMutants([
     edit: [
       {
         file: 'admit.ts',
-        find: OFFERS,
-        replace: `if (Date.now() - question.arrivedAtMs < question.waitMs) ${OFFERS}`,
+        find: ENQUEUE,
+        replace: `if (Date.now() - question.arrivedAtMs < question.waitMs) ${ENQUEUE}`,
       },
       answersAll,
     ],
@@ -258,8 +259,8 @@ export default defineMutants([
     edit: [
       {
         file: 'admit.ts',
-        find: OFFERS,
-        replace: `if (!this.#queue.some(({ from }) => from === question.from)) ${OFFERS}`,
+        find: ENQUEUE,
+        replace: `if (!this.#queue.some(({ from }) => from === question.from)) ${ENQUEUE}`,
       },
       answersAll,
     ],
@@ -272,8 +273,8 @@ export default defineMutants([
       { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\nreadonly #listed = new Set<string>();` },
       {
         file: 'admit.ts',
-        find: OFFERS,
-        replace: `if (!this.#listed.has(question.from)) ${OFFERS}\nthis.#listed.add(question.from);`,
+        find: ENQUEUE,
+        replace: `if (!this.#listed.has(question.from)) ${ENQUEUE}\nthis.#listed.add(question.from);`,
       },
       {
         file: 'admit.ts',
@@ -291,8 +292,8 @@ export default defineMutants([
       { file: 'admit.ts', find: QUEUE, replace: `${QUEUE}\n#takenAtMs: number[] = [];` },
       {
         file: 'admit.ts',
-        find: OFFERS,
-        replace: `this.#takenAtMs = this.#takenAtMs.filter((atMs) => Date.now() - atMs < 1000);\nif (this.#takenAtMs.length >= 5) return;\nthis.#takenAtMs.push(Date.now());\n${OFFERS}`,
+        find: ENQUEUE,
+        replace: `this.#takenAtMs = this.#takenAtMs.filter((atMs) => Date.now() - atMs < 1000);\nif (this.#takenAtMs.length >= 5) return;\nthis.#takenAtMs.push(Date.now());\n${ENQUEUE}`,
       },
     ],
   },

@@ -1,61 +1,61 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them make the window smaller, which is of no use to a process that may stop for any length of
- * time.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them make the window smaller, which is of no use to a process that may
+ * stop for any length of time.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const STALL =
   "{ do: 'stall-enactor', enactor: 1, afterChanges: 2, generations: 11, atMs: 60_000 },";
 
-const plant = mutantsIn('enact.ts');
+const mutate = mutantsIn('enact.ts');
 const CHANGE = 'const change = { endpoint, plan: newest, ifPlan: current };';
 const UNCONDITIONAL = 'const change = { endpoint, plan: newest };';
 const CHECK = 'if (current >= newest) return current;';
 const PLANS = 'const plans = await this.#dns.plans();';
-const KEPT = 'const GENERATIONS_KEPT = 10;';
+const GENERATIONS_KEPT_LINE = 'const GENERATIONS_KEPT = 10;';
 
-const MEMBER = 'readonly #dns: Dns;';
-const WRITES = 'const outcome = await this.#dns.change(change);';
-const REPAIRS =
+const FIELD_DECLARATION = 'readonly #dns: Dns;';
+const CHANGE_CALL = 'const outcome = await this.#dns.change(change);';
+const REPAIR_CALL =
   "if (outcome === 'inconsistent') await this.#dns.change({ ...change, repair: true });";
 const IS_OLD = 'plan < newest - GENERATIONS_KEPT && !inUse.has(plan)';
 const NEWEST = 'const newest = plans.at(-1) ?? 0;';
 
 export default defineMutants([
-  plantTrigger('too-early', {
+  mutateTrigger('too-early', {
     bug: 'The enactor goes on one generation earlier: its plan is old, but not yet due for removal.',
     by: 'R1',
     find: STALL,
     put: STALL.replace('11', '10'),
   }),
-  plantTrigger('too-late', {
+  mutateTrigger('too-late', {
     bug: 'The enactor goes on two generations later: its plan is gone, and its changes are refused.',
     by: 'R1',
     find: STALL,
     put: STALL.replace('11', '13'),
   }),
-  plantTrigger('killed', {
+  mutateTrigger('killed', {
     bug: 'The enactor is killed and started again: it has forgotten its plan.',
     by: 'R1',
     find: STALL,
     put: "{ do: 'crash-enactor', enactor: 1, atMs: 60_000, forMs: 60_000 },",
   }),
-  plantTrigger('planner-stopped', {
+  mutateTrigger('planner-stopped', {
     bug: 'There are no new plans for two minutes: records grow old, but stay.',
     by: 'R1',
     find: STALL,
     put: "{ do: 'stop-planner', atMs: 60_000, forMs: 120_000 },",
   }),
-  plantTrigger('deleted-by-hand', {
+  mutateTrigger('deleted-by-hand', {
     bug: 'Somebody deletes the plan in use: the records are empty, but no race has emptied them.',
     by: 'R1',
     find: STALL,
     put: "{ do: 'delete-plan', atMs: 60_000 },",
   }),
 
-  plant('looks-before-it-writes', {
+  mutate('looks-before-it-writes', {
     bug: 'An enactor checks before each change that its plan is newer, and then changes unconditionally.',
     by: 'F1',
     find: CHANGE,
@@ -88,7 +88,7 @@ export default defineMutants([
     ],
     common: true,
   },
-  plant('lock-for-good', {
+  mutate('lock-for-good', {
     bug: 'The first enactor takes a lease that never ends: the others are of no use.',
     by: 'F5',
     find: PLANS,
@@ -99,48 +99,48 @@ export default defineMutants([
     bug: 'A hundred generations are kept, so that no stall is long enough; old plans pile up.',
     killedBy: 'F7',
     edit: [
-      { file: 'enact.ts', find: KEPT, replace: 'const GENERATIONS_KEPT = 100;' },
+      { file: 'enact.ts', find: GENERATIONS_KEPT_LINE, replace: 'const GENERATIONS_KEPT = 100;' },
       { file: 'enact.ts', find: CHANGE, replace: UNCONDITIONAL },
     ],
   },
-  plant('no-clean-up', {
+  mutate('no-clean-up', {
     bug: 'No plan is ever removed.',
     by: 'F7',
     find: 'await this.#dns.remove(plan);',
     put: 'continue;',
   }),
-  plant('no-repair', {
+  mutate('no-repair', {
     bug: 'A change that is refused as inconsistent is repeated without a change, again and again.',
     by: 'F6',
     find: "if (outcome === 'inconsistent') await this.#dns.change({ ...change, repair: true });",
     put: 'void outcome;',
     common: true,
   }),
-  plant('asks-without-end', {
+  mutate('asks-without-end', {
     bug: 'Before each change the list of plans is read once more for every endpoint.',
     by: 'F7',
     find: 'const { plan: current } = await this.#dns.record(endpoint);',
     put: 'await Promise.all(this.#dns.endpoints.map(() => this.#dns.plans()));\n    const { plan: current } = await this.#dns.record(endpoint);',
   }),
-  plant('condition-without-order', {
+  mutate('condition-without-order', {
     bug: 'Each change has a condition, but is made whenever the plan differs, even to an older one.',
     by: 'F1',
     find: CHECK,
     put: 'if (current === newest) return current;',
   }),
-  plant('insists', {
+  mutate('insists', {
     bug: 'A change whose condition fails is repeated with a fresh condition, without comparing the plans again.',
     by: 'F1',
-    find: REPAIRS,
-    put: `${REPAIRS}\nif (outcome === 'changed') await this.#dns.change({ ...change, ifPlan: (await this.#dns.record(endpoint)).plan });`,
+    find: REPAIR_CALL,
+    put: `${REPAIR_CALL}\nif (outcome === 'changed') await this.#dns.change({ ...change, ifPlan: (await this.#dns.record(endpoint)).plan });`,
   }),
-  plant('repairs-without-condition', {
+  mutate('repairs-without-condition', {
     bug: 'Ordinary changes have a condition, but the repair of an empty record has none.',
     by: 'F8',
     find: '{ ...change, repair: true }',
     put: '{ endpoint, plan: newest, repair: true }',
   }),
-  plant('repair-alone', {
+  mutate('repair-alone', {
     bug: 'Every change is a repair, and has no condition: records are still set back, but do not stay empty.',
     by: 'F1',
     find: CHANGE,
@@ -151,7 +151,11 @@ export default defineMutants([
     bug: 'In place of a condition, a round ends when it has taken more than ten seconds.',
     killedBy: 'F11',
     edit: [
-      { file: 'enact.ts', find: MEMBER, replace: `${MEMBER}\n#beganAtMs = 0;` },
+      {
+        file: 'enact.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#beganAtMs = 0;`,
+      },
       { file: 'enact.ts', find: PLANS, replace: `this.#beganAtMs = Date.now();\n${PLANS}` },
       {
         file: 'enact.ts',
@@ -174,7 +178,7 @@ export default defineMutants([
       },
     ],
   },
-  plant('lease-of-a-minute', {
+  mutate('lease-of-a-minute', {
     bug: 'The lease lasts a minute: while its holder stalls, nobody may work.',
     by: 'F3',
     find: PLANS,
@@ -185,7 +189,11 @@ export default defineMutants([
     bug: 'An enactor that is refused the lease goes on, and its changes carry no token.',
     killedBy: 'F1',
     edit: [
-      { file: 'enact.ts', find: MEMBER, replace: `${MEMBER}\n#token: number | undefined;` },
+      {
+        file: 'enact.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#token: number | undefined;`,
+      },
       {
         file: 'enact.ts',
         find: PLANS,
@@ -206,8 +214,8 @@ export default defineMutants([
     edit: [
       {
         file: 'enact.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #seenAtMs = new Map<Plan, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #seenAtMs = new Map<Plan, number>();`,
       },
       {
         file: 'enact.ts',
@@ -234,13 +242,13 @@ export default defineMutants([
       { file: 'enact.ts', find: IS_OLD, replace: 'plan !== newest && !inUse.has(plan)' },
     ],
   },
-  plant('cleans-up-first', {
+  mutate('cleans-up-first', {
     bug: 'A round begins by removing all plans but the last ten, before the endpoints have left them.',
     by: 'F10',
     find: NEWEST,
     put: `${NEWEST}\nfor (const plan of plans.slice(0, -GENERATIONS_KEPT)) await this.#dns.remove(plan);`,
   }),
-  plant('removes-one-a-generation', {
+  mutate('removes-one-a-generation', {
     bug: 'Clean-up removes only the plan that has just become too old: those that nobody was there for stay.',
     by: 'F10',
     find: IS_OLD,
@@ -253,8 +261,8 @@ export default defineMutants([
     edit: [
       {
         file: 'enact.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #wrote = new Map<string, Plan>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #wrote = new Map<string, Plan>();`,
       },
       {
         file: 'enact.ts',
@@ -264,30 +272,30 @@ export default defineMutants([
       },
       {
         file: 'enact.ts',
-        find: WRITES,
-        replace: `${WRITES}\nif (outcome === 'done') this.#wrote.set(endpoint, newest);`,
+        find: CHANGE_CALL,
+        replace: `${CHANGE_CALL}\nif (outcome === 'done') this.#wrote.set(endpoint, newest);`,
       },
     ],
   },
-  plant('first-speaks-for-all', {
+  mutate('first-speaks-for-all', {
     bug: 'A round is skipped when the first endpoint has the newest plan: nobody finishes what another began.',
     by: 'F9',
     find: NEWEST,
     put: `${NEWEST}\nif ((await this.#dns.record('endpoint-1')).plan === newest) return;`,
   }),
-  plant('tries-until-done', {
+  mutate('tries-until-done', {
     bug: 'A refused change is repeated until it is done, which it never is.',
     by: 'F1',
-    find: WRITES,
+    find: CHANGE_CALL,
     put: "let outcome = await this.#dns.change(change);\nwhile (outcome === 'changed') outcome = await this.#dns.change(change);",
   }),
-  plant('plan-after-plan', {
+  mutate('plan-after-plan', {
     bug: 'Endpoints go through every plan in turn, one a round: after a pause they take minutes to catch up.',
     by: 'F10',
     find: CHANGE,
     put: 'const change = { endpoint, plan: current + 1, ifPlan: current };',
   }),
-  plant('forgets-an-endpoint', {
+  mutate('forgets-an-endpoint', {
     bug: 'The loop over the endpoints ends one too early.',
     by: 'F7',
     find: 'of this.#dns.endpoints)',

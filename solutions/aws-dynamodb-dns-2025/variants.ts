@@ -1,4 +1,4 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
@@ -6,7 +6,7 @@ const edit = (find: string, replace: string) => ({ file: 'enact.ts', find, repla
 
 const PLANS = 'const plans = await this.#dns.plans();';
 const CHANGE = 'const change = { endpoint, plan: newest, ifPlan: current };';
-const ADVANCES =
+const ADVANCE_LOOP =
   'for (const endpoint of this.#dns.endpoints) {\n      inUse.add(await this.#advance(endpoint, newest));\n    }';
 
 const variants: readonly Variant[] = [
@@ -32,7 +32,7 @@ const variants: readonly Variant[] = [
     what: 'All endpoints of a round are changed at the same time, each on its own condition.',
     edit: [
       edit(
-        ADVANCES,
+        ADVANCE_LOOP,
         'const had = await Promise.all(\n      this.#dns.endpoints.map((endpoint) => this.#advance(endpoint, newest)),\n    );\n    for (const plan of had) inUse.add(plan);',
       ),
     ],

@@ -1,7 +1,7 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most
- * of them keep the leader while three links are dead, and fail at something that elections are
- * there for.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong. Most of them keep the leader while three links are dead, and fail at something
+ * that elections are there for.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
@@ -9,24 +9,24 @@ const TIMES = 'atMs: 10_000, forMs: 40_000 }';
 const [FIRST, SECOND, THIRD] = ['1, b: 2', '2, b: 3', '4, b: 5'].map(
   (link) => `{ do: 'cut', a: ${link}, ${TIMES},`,
 ) as [string, string, string];
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 
-const plant = mutantsIn('election.ts');
+const mutate = mutantsIn('election.ts');
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
-const CONSIDERS = 'return true;\n  }\n\n  onHeartbeat';
+const CONSIDERS_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
 const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
 const TIMEOUT = '= [1000, 2000];';
-const AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
+const CAMPAIGN_AT_ONCE = `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`;
 
 /** As shipped: a member that hears no leader campaigns at once. */
-const asShipped = { file: 'election.ts', find: CAMPAIGN, replace: AT_ONCE };
+const asShipped = { file: 'election.ts', find: CAMPAIGN, replace: CAMPAIGN_AT_ONCE };
 const noCheckQuorum = { file: 'election.ts', find: RESIGN, replace: 'void [answering, majority];' };
 /** A member that hears a leader ignores vote requests. */
 const sticky = {
   file: 'election.ts',
-  find: CONSIDERS,
-  replace: CONSIDERS.replace('true', '!this.#hearsLeader()'),
+  find: CONSIDERS_BODY,
+  replace: CONSIDERS_BODY.replace('true', '!this.#hearsLeader()'),
 };
 const timeouts = (range: string) => ({
   file: 'election.ts',
@@ -34,24 +34,24 @@ const timeouts = (range: string) => ({
   replace: `= ${range};`,
 });
 
-const MEMBER = 'readonly #self: Self;';
-const COUNTS = 'if (wouldVote === true) votes++;';
+const FIELD_DECLARATION = 'readonly #self: Self;';
+const COUNT_VOTE = 'if (wouldVote === true) votes++;';
 const VOTES = 'let votes = 1;';
 
 export default defineMutants([
-  plantTrigger('one-link', {
+  mutateTrigger('one-link', {
     bug: 'One link is dead: somebody else is elected, whom all hear.',
     by: 'R1',
     find: `  ${FIRST}\n  ${SECOND}\n`,
     put: '',
   }),
-  plantTrigger('somebody-hears-all', {
+  mutateTrigger('somebody-hears-all', {
     bug: 'Three links are dead, and one member still hears all others.',
     by: 'R1',
     find: THIRD,
     put: THIRD.replace('4, b: 5', '2, b: 4'),
   }),
-  plantTrigger('too-short', {
+  mutateTrigger('too-short', {
     bug: 'The switch recovers after ten seconds.',
     by: 'R1',
     find: THIRD,
@@ -90,7 +90,7 @@ export default defineMutants([
       { file: 'trigger.ts', find: THIRD, replace: `{ do: 'slow', byMs: 1200, ${TIMES},` },
     ],
   },
-  plantTrigger('four-links', {
+  mutateTrigger('four-links', {
     bug: 'Four links are dead, and one of them need not be.',
     by: 'R2',
     find: THIRD,
@@ -118,7 +118,7 @@ export default defineMutants([
     shown: true,
     edit: [asShipped],
   },
-  plant('everybody-says-yes', {
+  mutate('everybody-says-yes', {
     bug: 'A member that is asked whether it would vote says yes, though it hears the leader and its log is newer.',
     by: 'F1',
     find: WOULD_VOTE,
@@ -138,78 +138,78 @@ export default defineMutants([
     common: true,
     edit: [asShipped, sticky, noCheckQuorum],
   },
-  plant('resigns-late', {
+  mutate('resigns-late', {
     bug: 'A leader resigns only when it has not heard a majority for a minute.',
     by: 'F4',
     find: 'const QUORUM_MS = 1500;',
     put: 'const QUORUM_MS = 60_000;',
   }),
-  plant('needs-everybody', {
+  mutate('needs-everybody', {
     bug: 'A member campaigns only when all others agree.',
     by: 'F5',
     find: 'if (votes === majority &&',
     put: 'if (votes === peers.length + 1 &&',
     common: true,
   }),
-  plant('one-successor', {
+  mutate('one-successor', {
     bug: 'Only two of the members ever campaign.',
     by: 'F5',
     find: CAMPAIGN,
     put: `if (this.#self.id > 'n2') return;\n    ${CAMPAIGN}`,
     common: true,
   }),
-  plant('slow-to-try', {
+  mutate('slow-to-try', {
     bug: 'Pre-vote and check-quorum are right, and the election timeout is ten times as long, to be sure.',
     by: 'F5',
     find: TIMEOUT,
     put: '= [10_000, 20_000];',
     common: true,
   }),
-  plant('hair-trigger', {
+  mutate('hair-trigger', {
     bug: 'A leader resigns when a majority has not answered for two heartbeats.',
     by: 'F6',
     find: 'const QUORUM_MS = 1500;',
     put: 'const QUORUM_MS = 190;',
     common: true,
   }),
-  plant('compares-logs-alone', {
+  mutate('compares-logs-alone', {
     bug: 'A member that is asked only compares the logs, and ignores that it hears the leader.',
     by: 'F7',
     find: WOULD_VOTE,
     put: 'return this.#self.isUpToDate(question as LogEnd);',
     common: true,
   }),
-  plant('forgets-its-own-vote', {
+  mutate('forgets-its-own-vote', {
     bug: 'A member that asks does not count itself, so it needs three others.',
     by: 'F5',
     find: VOTES,
     put: 'let votes = 0;',
   }),
-  plant('leader-forgets-itself', {
+  mutate('leader-forgets-itself', {
     bug: 'A leader does not count itself, and resigns though two others answer.',
     by: 'F9',
     find: RESIGN,
     put: 'if (answering.length < majority) this.#self.resign();',
   }),
-  plant('resigns-only-when-alone', {
+  mutate('resigns-only-when-alone', {
     bug: 'A leader resigns only when nobody at all answers.',
     by: 'F3',
     find: RESIGN,
     put: 'if (answering.length === 0) this.#self.resign();',
   }),
-  plant('silence-is-consent', {
+  mutate('silence-is-consent', {
     bug: 'A member that does not answer counts as one that would vote.',
     by: 'F9',
-    find: COUNTS,
+    find: COUNT_VOTE,
     put: 'if (wouldVote !== false) votes++;',
   }),
-  plant('any-answer-is-consent', {
+  mutate('any-answer-is-consent', {
     bug: 'Answers are counted, whatever they say.',
     by: 'F1',
-    find: COUNTS,
+    find: COUNT_VOTE,
     put: 'if (wouldVote !== undefined) votes++;',
   }),
-  plant('one-yes-is-enough', {
+  mutate('one-yes-is-enough', {
     bug: 'A member campaigns as soon as one other member hears no leader either.',
     by: 'F9',
     find: 'if (votes === majority &&',
@@ -220,33 +220,37 @@ export default defineMutants([
     bug: 'The count is not reset between two rounds of asking, so one member can agree twice.',
     killedBy: 'F9',
     edit: [
-      { file: 'election.ts', find: MEMBER, replace: `${MEMBER}\n#agreed = 0;` },
       {
         file: 'election.ts',
-        find: COUNTS,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#agreed = 0;`,
+      },
+      {
+        file: 'election.ts',
+        find: COUNT_VOTE,
         replace: 'if (wouldVote === true) votes = 2 + (this.#agreed++ % (majority - 1));',
       },
     ],
   },
-  plant('loyal-for-too-long', {
+  mutate('loyal-for-too-long', {
     bug: 'A member refuses for ten seconds after it last heard a leader.',
     by: 'F5',
     find: 'const SILENT_MS = 1000;',
     put: 'const SILENT_MS = 10_000;',
   }),
-  plant('loyal-for-a-heartbeat', {
+  mutate('loyal-for-a-heartbeat', {
     bug: 'A member would vote as soon as a single heartbeat is missing.',
     by: 'F9',
     find: 'const SILENT_MS = 1000;',
     put: 'const SILENT_MS = 110;',
   }),
-  plant('needs-a-longer-log', {
+  mutate('needs-a-longer-log', {
     bug: 'A member would vote only for a log that is longer than its own, not for an equal one.',
     by: 'F5',
     find: WOULD_VOTE,
     put: 'return !this.#hearsLeader() && (this.#self.term === 0 || (question as LogEnd).lastLogIndex > this.#self.logEnd.lastLogIndex);',
   }),
-  plant('compares-lengths', {
+  mutate('compares-lengths', {
     bug: 'A member that is asked compares the lengths of the logs, and not their last terms.',
     by: 'F11',
     find: WOULD_VOTE,
@@ -257,7 +261,11 @@ export default defineMutants([
     bug: 'A member asks once in each term. When it is refused the term stays, and it never asks again.',
     killedBy: 'F10',
     edit: [
-      { file: 'election.ts', find: MEMBER, replace: `${MEMBER}\n#askedIn = -1;` },
+      {
+        file: 'election.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#askedIn = -1;`,
+      },
       {
         file: 'election.ts',
         find: VOTES,
@@ -270,7 +278,11 @@ export default defineMutants([
     bug: 'A member asks half as often after each try, and that is never reset.',
     killedBy: 'F10',
     edit: [
-      { file: 'election.ts', find: MEMBER, replace: `${MEMBER}\n#timeouts = 0;` },
+      {
+        file: 'election.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#timeouts = 0;`,
+      },
       {
         file: 'election.ts',
         find: VOTES,
@@ -283,7 +295,11 @@ export default defineMutants([
     bug: 'A leader that has resigned never campaigns again.',
     killedBy: 'F10',
     edit: [
-      { file: 'election.ts', find: MEMBER, replace: `${MEMBER}\n#hasResigned = false;` },
+      {
+        file: 'election.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#hasResigned = false;`,
+      },
       { file: 'election.ts', find: VOTES, replace: `if (this.#hasResigned) return;\n${VOTES}` },
       {
         file: 'election.ts',
@@ -297,7 +313,11 @@ export default defineMutants([
     bug: 'Only a follower asks first: a candidate whose election has timed out campaigns again at once.',
     killedBy: 'F12',
     edit: [
-      { file: 'election.ts', find: MEMBER, replace: `${MEMBER}\n#own = { term: -1, atMs: 0 };` },
+      {
+        file: 'election.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#own = { term: -1, atMs: 0 };`,
+      },
       { file: 'election.ts', find: 'this.#self.campaign();', replace: 'campaign();' },
       {
         file: 'election.ts',
@@ -312,7 +332,7 @@ export default defineMutants([
       },
     ],
   },
-  plant('no-chance', {
+  mutate('no-chance', {
     bug: 'All members have the same timeout, since they ask first anyway.',
     by: 'F5',
     find: TIMEOUT,

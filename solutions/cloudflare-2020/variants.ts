@@ -1,14 +1,14 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'election.ts', find, replace });
 
 const CAMPAIGN = 'const { term, majority, logEnd, peers } = this.#self;';
-const CONSIDERS = 'return true;\n  }\n\n  onHeartbeat';
+const CONSIDERS_BODY = 'return true;\n  }\n\n  onHeartbeat';
 const WOULD_VOTE = 'return !this.#hearsLeader() && this.#self.isUpToDate(question as LogEnd);';
 
-const MEMBER = 'readonly #self: Self;';
+const FIELD_DECLARATION = 'readonly #self: Self;';
 const RESIGN = 'if (answering.length + 1 < majority) this.#self.resign();';
 const TIMEOUT = '= [1000, 2000];';
 
@@ -21,7 +21,7 @@ const variants: readonly Variant[] = [
         CAMPAIGN,
         `this.#self.campaign();\n    if (this.#self.term > 0) return;\n    ${CAMPAIGN}`,
       ),
-      edit(CONSIDERS, CONSIDERS.replace('true', '!this.#hearsLeader()')),
+      edit(CONSIDERS_BODY, CONSIDERS_BODY.replace('true', '!this.#hearsLeader()')),
     ],
   },
   {
@@ -49,13 +49,13 @@ const variants: readonly Variant[] = [
       },
       {
         file: 'election.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.ask(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hearsLeader()) this.#self.campaign();\n}`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#beats = 0;\nasync #poll() {\nconst { term, peers, logEnd, majority } = this.#self;\nconst answers = await Promise.all(peers.map((peer) => this.#self.ask(peer, logEnd)));\nif (answers.filter(Boolean).length + 1 >= majority && term === this.#self.term && !this.#hearsLeader()) this.#self.campaign();\n}`,
       },
       { file: 'election.ts', find: TIMEOUT, replace: '= [1000, 1600];' },
       {
         file: 'election.ts',
-        find: CONSIDERS,
+        find: CONSIDERS_BODY,
         replace: 'return !this.#hearsLeader();\n}\nonHeartbeat',
       },
       { file: 'election.ts', find: RESIGN, replace: `if (++this.#beats % 10 === 0) ${RESIGN}` },

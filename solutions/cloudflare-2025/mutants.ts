@@ -1,23 +1,23 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them trust a file for one reason that is not enough.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them trust a file for one reason that is not enough.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const CHANGE = "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 120_000 }";
 
-const plantBots = mutantsIn('bots.ts');
-const plantRollout = mutantsIn('rollout.ts');
+const mutateBots = mutantsIn('bots.ts');
+const mutateRollout = mutantsIn('rollout.ts');
 const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
 
-const REFUSES = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';
-const SANE = 'const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);';
+const REJECT_FILE = 'if (weights.size === 0 || weights.size > FEATURES_MAX) return;';
+const FILTER_WEIGHTS = 'const sane = features.filter(({ weight }) => weight > 0 && weight <= 100);';
 const MAP = 'return new Map(sane.map(({ name, weight }) => [name, weight]));';
-const KEEPS = 'this.#disk.keep(file);';
+const PERSIST_FILE = 'this.#disk.keep(file);';
 
 /** Duplicate features count twice. */
-const ADDS_UP = inBots(
+const SUM_DUPLICATES = inBots(
   MAP,
   'const weights = new Map<string, number>();\n  for (const { name, weight } of sane) weights.set(name, (weights.get(name) ?? 0) + weight);\n  return weights;',
 );
@@ -29,39 +29,39 @@ const ALL_AT_ONCE = {
   replace: 'await this.#sendAll(edges, file);\n    if (edges.length > 0) return;',
 };
 
-const JUDGES = 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;';
+const HEALTH_CHECK = 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;';
 const LAST_GOOD = '#lastGood: FeatureFile | undefined;';
-const BEGINS = 'const { edges } = this.#fleet;';
-const TO_THE_REST = 'await this.#sendAll(edges.slice(CANARIES), file);';
-const TAKES_BACK =
+const PUBLISH_START = 'const { edges } = this.#fleet;';
+const SEND_TO_REST = 'await this.#sendAll(edges.slice(CANARIES), file);';
+const ROLL_BACK =
   'if (this.#lastGood !== undefined) await this.#sendAll(canaries, this.#lastGood);';
 
 export default defineMutants([
-  plantTrigger('one-shard', {
+  mutateTrigger('one-shard', {
     bug: 'One shard of ten has new permissions: the network goes down now and then, and comes back.',
     by: 'R1',
     find: CHANGE,
     put: "{ do: 'change-permissions', shards: 1, atMs: 60_000, everyMs: 0 }",
   }),
-  plantTrigger('all-shards-at-once', {
+  mutateTrigger('all-shards-at-once', {
     bug: 'All shards change together: the network stays down. Nobody would have thought of an attack.',
     by: 'R1',
     find: CHANGE,
     put: "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 0 }",
   }),
-  plantTrigger('more-features', {
+  mutateTrigger('more-features', {
     bug: 'Bots are known by twice the number of features: the same limit, and no duplicates.',
     by: 'R1',
     find: CHANGE,
     put: "{ do: 'double-features', atMs: 60_000, forMs: 3_600_000 }",
   }),
-  plantTrigger('edges-restarted', {
+  mutateTrigger('edges-restarted', {
     bug: 'All edges are restarted at once: they are back after three seconds.',
     by: 'R1',
     find: CHANGE,
     put: "{ do: 'restart-edges', share: 1, atMs: 60_000 }",
   }),
-  plantTrigger('generator-stopped', {
+  mutateTrigger('generator-stopped', {
     bug: 'There are no new files for ten minutes: bots pass, but everybody is answered.',
     by: 'R1',
     find: CHANGE,
@@ -72,7 +72,11 @@ export default defineMutants([
     name: 'twice-the-limit',
     bug: 'There is room for twice as many features, and all of them count: people are blocked.',
     killedBy: 'F1',
-    edit: [ADDS_UP, inBots(REFUSES, 'if (file.features.length > 40) return;'), ALL_AT_ONCE],
+    edit: [
+      SUM_DUPLICATES,
+      inBots(REJECT_FILE, 'if (file.features.length > 40) return;'),
+      ALL_AT_ONCE,
+    ],
     common: true,
   },
   {
@@ -81,7 +85,7 @@ export default defineMutants([
     killedBy: 'F1',
     edit: [
       inBots(
-        REFUSES,
+        REJECT_FILE,
         'if (file.features.length > FEATURES_MAX) {\n      this.#weights = new Map();\n      return;\n    }',
       ),
       ALL_AT_ONCE,
@@ -89,10 +93,10 @@ export default defineMutants([
     common: true,
     shown: true,
   },
-  plantBots('last-good-alone', {
+  mutateBots('last-good-alone', {
     bug: 'A file that is too long is not used, and the last one stays in use, in the end forever.',
     by: 'F1',
-    find: REFUSES,
+    find: REJECT_FILE,
     put: 'if (weights.size === 0 || file.features.length > FEATURES_MAX) return;',
     common: true,
   }),
@@ -101,29 +105,32 @@ export default defineMutants([
     bug: 'A few edges try each file first, and go down with it: no bad file gets further, but no good one either.',
     killedBy: 'F1',
     edit: [
-      ADDS_UP,
-      inBots(REFUSES, "if (file.features.length > FEATURES_MAX) throw new RangeError('too many');"),
+      SUM_DUPLICATES,
+      inBots(
+        REJECT_FILE,
+        "if (file.features.length > FEATURES_MAX) throw new RangeError('too many');",
+      ),
     ],
     common: true,
   },
-  plantBots('limit-on-what-is-found', {
+  mutateBots('limit-on-what-is-found', {
     bug: 'Duplicates are left out, but counted first, against twice the limit: right for two of each.',
     by: 'F2',
-    find: REFUSES,
+    find: REJECT_FILE,
     put: 'if (weights.size === 0 || file.features.length > 2 * FEATURES_MAX) return;',
   }),
   {
     name: 'leaves-out-duplicates-alone',
     bug: 'Duplicates are left out, and everything else is accepted, even a weight of a million.',
     killedBy: 'F3',
-    edit: [inBots(SANE, 'const sane = features;'), ALL_AT_ONCE],
+    edit: [inBots(FILTER_WEIGHTS, 'const sane = features;'), ALL_AT_ONCE],
     common: true,
   },
   {
     name: 'an-empty-file-is-a-file',
     bug: 'A file without features is used: it fits.',
     killedBy: 'F4',
-    edit: [inBots(REFUSES, 'if (weights.size > FEATURES_MAX) return;'), ALL_AT_ONCE],
+    edit: [inBots(REJECT_FILE, 'if (weights.size > FEATURES_MAX) return;'), ALL_AT_ONCE],
   },
   {
     name: 'all-at-once',
@@ -132,7 +139,7 @@ export default defineMutants([
     edit: [ALL_AT_ONCE],
     common: true,
   },
-  plantRollout('looks-for-crashes-alone', {
+  mutateRollout('looks-for-crashes-alone', {
     bug: 'Canaries count as well when they answer; nobody looks at what they answer.',
     by: 'F5',
     find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
@@ -142,15 +149,15 @@ export default defineMutants([
     name: 'remembers-in-memory',
     bug: 'The last good file is gone after a restart, and the bad one is still there.',
     killedBy: 'F6',
-    edit: [inBots(KEEPS, ''), ALL_AT_ONCE],
+    edit: [inBots(PERSIST_FILE, ''), ALL_AT_ONCE],
   },
-  plantBots('nothing-new', {
+  mutateBots('nothing-new', {
     bug: 'A file is believed only when half of its features are known already.',
     by: 'F7',
-    find: REFUSES,
-    put: `${REFUSES}\n    const known = [...weights.keys()].filter((name) => this.#weights.has(name));\n    if (this.#weights.size > 0 && known.length < weights.size / 2) return;`,
+    find: REJECT_FILE,
+    put: `${REJECT_FILE}\n    const known = [...weights.keys()].filter((name) => this.#weights.has(name));\n    if (this.#weights.size > 0 && known.length < weights.size / 2) return;`,
   }),
-  plantRollout('watches-for-too-long', {
+  mutateRollout('watches-for-too-long', {
     bug: 'Canaries are watched for a minute and a half: by then a file is of little use.',
     by: 'F7',
     find: 'const WATCH_MS = 7000;',
@@ -161,8 +168,12 @@ export default defineMutants([
     bug: 'Only the first twenty features are used, and eight of them count twice.',
     killedBy: 'F1',
     edit: [
-      { file: 'bots.ts', find: SANE, replace: 'const sane = features.slice(0, FEATURES_MAX);' },
-      ADDS_UP,
+      {
+        file: 'bots.ts',
+        find: FILTER_WEIGHTS,
+        replace: 'const sane = features.slice(0, FEATURES_MAX);',
+      },
+      SUM_DUPLICATES,
     ],
   },
   {
@@ -172,44 +183,48 @@ export default defineMutants([
     edit: [
       {
         file: 'bots.ts',
-        find: SANE,
+        find: FILTER_WEIGHTS,
         replace:
           'const sane = features.length > FEATURES_MAX ? features.slice(0, features.length / 2) : features;',
       },
-      ADDS_UP,
+      SUM_DUPLICATES,
     ],
   },
-  plantBots('exactly-twelve', {
+  mutateBots('exactly-twelve', {
     bug: 'A file is used only when it has twelve different features, as all files had so far.',
     by: 'F8',
-    find: REFUSES,
+    find: REJECT_FILE,
     put: 'if (weights.size !== 12) return;',
   }),
-  plantBots('merges-files', {
+  mutateBots('merges-files', {
     bug: 'The features of a new file are added to the old ones, until there is no more room.',
     by: 'F7',
-    find: REFUSES,
-    put: `for (const [name, weight] of this.#weights) if (!weights.has(name)) weights.set(name, weight);\n${REFUSES}`,
+    find: REJECT_FILE,
+    put: `for (const [name, weight] of this.#weights) if (!weights.has(name)) weights.set(name, weight);\n${REJECT_FILE}`,
   }),
   {
     name: 'keeps-before-it-checks',
     bug: 'A file is kept on disk before it is checked, and all edges get it at once.',
     killedBy: 'F6',
     edit: [
-      { file: 'bots.ts', find: REFUSES, replace: `this.#disk.keep({ ...file });\n${REFUSES}` },
+      {
+        file: 'bots.ts',
+        find: REJECT_FILE,
+        replace: `this.#disk.keep({ ...file });\n${REJECT_FILE}`,
+      },
       ALL_AT_ONCE,
     ],
   },
-  plantRollout('only-too-many-blocked', {
+  mutateRollout('only-too-many-blocked', {
     bug: 'Canaries do well unless they block too many: a file that lets every bot pass goes everywhere.',
     by: 'F5',
-    find: JUDGES,
+    find: HEALTH_CHECK,
     put: 'return failed === 0 && share <= BLOCKED_MAX;',
   }),
-  plantRollout('only-too-few-blocked', {
+  mutateRollout('only-too-few-blocked', {
     bug: 'Canaries do well unless they block too few: a file that blocks everybody goes everywhere.',
     by: 'F8',
-    find: JUDGES,
+    find: HEALTH_CHECK,
     put: 'return failed === 0 && share >= BLOCKED_MIN;',
   }),
   {
@@ -220,24 +235,24 @@ export default defineMutants([
       { file: 'rollout.ts', find: 'await sleep(WATCH_MS);', replace: '' },
       {
         file: 'rollout.ts',
-        find: JUDGES,
+        find: HEALTH_CHECK,
         replace: 'return !(failed > 0 || share < BLOCKED_MIN || share > BLOCKED_MAX);',
       },
     ],
   },
-  plantRollout('exactly-half', {
+  mutateRollout('exactly-half', {
     bug: 'Canaries must block 48 to 52 % of a few dozen visitors: most good files are refused.',
     by: 'F1',
-    find: JUDGES,
+    find: HEALTH_CHECK,
     put: 'return failed === 0 && share >= 0.48 && share <= 0.52;',
   }),
-  plantRollout('half-are-canaries', {
+  mutateRollout('half-are-canaries', {
     bug: 'Half of all edges try a file first.',
     by: 'F5',
     find: 'const CANARIES = 3;',
     put: 'const CANARIES = 35;',
   }),
-  plantRollout('asks-the-wrong-edges', {
+  mutateRollout('asks-the-wrong-edges', {
     bug: 'Health is averaged over all edges, most of which still have the old file.',
     by: 'F5',
     find: 'await this.#areHealthy(canaries)',
@@ -249,23 +264,27 @@ export default defineMutants([
     killedBy: 'F5',
     edit: [
       { file: 'rollout.ts', find: LAST_GOOD, replace: `${LAST_GOOD}\n#isStopped = false;` },
-      { file: 'rollout.ts', find: BEGINS, replace: `if (this.#isStopped) return;\n${BEGINS}` },
-      { file: 'rollout.ts', find: TAKES_BACK, replace: 'this.#isStopped = true;' },
+      {
+        file: 'rollout.ts',
+        find: PUBLISH_START,
+        replace: `if (this.#isStopped) return;\n${PUBLISH_START}`,
+      },
+      { file: 'rollout.ts', find: ROLL_BACK, replace: 'this.#isStopped = true;' },
     ],
   },
-  plantRollout('takes-back-afterwards', {
+  mutateRollout('takes-back-afterwards', {
     bug: 'All edges get a file at once, and get the last one back when they do badly.',
     by: 'F5',
     find: 'const canaries = edges.slice(0, CANARIES);',
     put: 'const canaries = edges;',
   }),
-  plantRollout('stops-at-a-silent-edge', {
+  mutateRollout('stops-at-a-silent-edge', {
     bug: 'Edges get a file one after another, and the first that does not answer ends the rollout.',
     by: 'F9',
-    find: TO_THE_REST,
+    find: SEND_TO_REST,
     put: 'for (const edge of edges.slice(CANARIES)) await this.#fleet.send(edge, file);',
   }),
-  plantRollout('silent-canary-is-a-veto', {
+  mutateRollout('silent-canary-is-a-veto', {
     bug: 'A canary that does not answer counts against the file: while it is gone, no file gets out.',
     by: 'F9',
     find: 'health?.failed ?? 0',

@@ -35,7 +35,7 @@ export class Rollout {
     for (const health of await Promise.all(canaries.map((edge) => this.#health(edge)))) {
       passed += health?.passed ?? 0;
       blocked += health?.blocked ?? 0;
-      // An edge that is gone says nothing about a file.
+      // An unreachable edge is no evidence against the file.
       failed += health?.failed ?? 0;
     }
     const share = blocked / (passed + blocked);
@@ -55,7 +55,7 @@ export class Rollout {
     await Promise.all(edges.map((edge) => this.#send(edge, file)));
   }
 
-  /** An edge that does not answer gets the next one. */
+  /** An edge that does not answer is skipped, and gets the next file. */
   async #send(edge: string, file: FeatureFile): Promise<void> {
     try {
       await this.#fleet.send(edge, file);

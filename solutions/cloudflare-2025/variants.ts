@@ -1,11 +1,11 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
 const inBots = (find: string, replace: string) => ({ file: 'bots.ts', find, replace });
 const inRollout = (find: string, replace: string) => ({ file: 'rollout.ts', find, replace });
 
-const TO_THE_REST = 'await this.#sendAll(edges.slice(CANARIES), file);';
+const SEND_TO_REST = 'await this.#sendAll(edges.slice(CANARIES), file);';
 
 const variants: readonly Variant[] = [
   {
@@ -53,7 +53,7 @@ const variants: readonly Variant[] = [
     edit: [
       {
         file: 'rollout.ts',
-        find: TO_THE_REST,
+        find: SEND_TO_REST,
         replace:
           'const wave = edges.slice(CANARIES, edges.length / 3);\nawait this.#sendAll(wave, file);\nawait sleep(2500);\nif (await this.#areHealthy(wave)) await this.#sendAll(edges.slice(edges.length / 3), file);',
       },

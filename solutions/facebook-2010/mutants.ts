@@ -1,56 +1,57 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them take one cause out of the loop and leave another in it.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them take one cause out of the loop and leave another in it.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const INVALID = "{ do: 'publish-invalid', atMs: 60_000, forMs: 20_000 }";
 
-const plant = mutantsIn('config.ts');
-const REMEMBERS = 'this.#lastValid.set(key, cached);';
-const CLAIMS = 'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
-const LOOKS = 'const cached = await this.#cache.get(key);';
-const FIELD = 'readonly #lastValid = new Map<string, Value>();';
+const mutate = mutantsIn('config.ts');
+const REMEMBER_VALUE = 'this.#lastValid.set(key, cached);';
+const CLAIM_AND_REPAIR =
+  'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
+const READ_CACHE = 'const cached = await this.#cache.get(key);';
+const FIELD_DECLARATION = 'readonly #lastValid = new Map<string, Value>();';
 const CLAIM_MS = 'const CLAIM_MS = 5000;';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
 /** Repairs without checking whether another server is already repairing. */
-const unclaimed = (repairs: string) => edit(CLAIMS, repairs);
+const unclaimed = (repairs: string) => edit(CLAIM_AND_REPAIR, repairs);
 
-const CHECKS = 'if (!isValid(value)) return;';
-const FILLS = 'await this.#cache.set(key, value);';
-const RETURNS = 'return this.#lastValid.get(key);';
+const VALIDATE = 'if (!isValid(value)) return;';
+const FILL_CACHE = 'await this.#cache.set(key, value);';
+const RETURN_LAST_VALID = 'return this.#lastValid.get(key);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
-const QUERIES = 'const value = await this.#store.query(key, WAIT_MS);';
+const QUERY_DATABASE = 'const value = await this.#store.query(key, WAIT_MS);';
 
 export default defineMutants([
-  plantTrigger('too-short', {
+  mutateTrigger('too-short', {
     bug: 'The value is corrected so soon that the line of queries is short.',
     by: 'R1',
     find: INVALID,
     put: "{ do: 'publish-invalid', atMs: 60_000, forMs: 200 }",
   }),
-  plantTrigger('damaged-in-the-cache', {
+  mutateTrigger('damaged-in-the-cache', {
     bug: 'Only the cache has a wrong value: the repair does what it was made for.',
     by: 'R1',
     find: INVALID,
     put: "{ do: 'damage-cache', atMs: 60_000 }",
   }),
-  plantTrigger('cache-stopped', {
+  mutateTrigger('cache-stopped', {
     bug: 'The cache is off for half a minute: the same loop, but no value was ever wrong.',
     by: 'R1',
     find: INVALID,
     put: "{ do: 'stop-cache', atMs: 60_000, forMs: 30_000 }",
   }),
-  plantTrigger('database-stopped', {
+  mutateTrigger('database-stopped', {
     bug: 'The database stops for a minute: nobody needs it while the cache is right.',
     by: 'R1',
     find: INVALID,
     put: "{ do: 'stop-database', atMs: 60_000, forMs: 60_000 }",
   }),
-  plantTrigger('many-visitors', {
+  mutateTrigger('many-visitors', {
     bug: 'Four times the visitors for a minute: the cache serves them.',
     by: 'R1',
     find: INVALID,
@@ -61,21 +62,21 @@ export default defineMutants([
     name: 'keeps-the-key',
     bug: 'An error no longer removes the key; everything else is unchanged.',
     killedBy: 'F1',
-    edit: [unclaimed('await this.#repair(key);'), edit(REMEMBERS, 'return cached;')],
+    edit: [unclaimed('await this.#repair(key);'), edit(REMEMBER_VALUE, 'return cached;')],
     common: true,
     shown: true,
   },
-  plant('accepts-anything', {
+  mutate('accepts-anything', {
     bug: 'What is in the cache is used, valid or not.',
     by: 'F1',
     find: 'if (cached !== undefined && isValid(cached))',
     put: 'if (cached !== undefined)',
     common: true,
   }),
-  plant('last-valid-alone', {
+  mutate('last-valid-alone', {
     bug: 'Pages are made with the last valid value, but every one of them asks the database.',
     by: 'F1',
-    find: CLAIMS,
+    find: CLAIM_AND_REPAIR,
     put: 'else await this.#repair(key);',
     common: true,
   }),
@@ -87,7 +88,7 @@ export default defineMutants([
       unclaimed(
         'else if (!this.#isRepairing) {\n      this.#isRepairing = true;\n      await this.#repair(key);\n      this.#isRepairing = false;\n    }',
       ),
-      edit(FIELD, `${FIELD}\n  #isRepairing = false;`),
+      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  #isRepairing = false;`),
     ],
     common: true,
   },
@@ -99,7 +100,10 @@ export default defineMutants([
       unclaimed(
         'else if (performance.now() > (this.#nextMs.get(key) ?? 0)) {\n      this.#nextMs.set(key, performance.now() + 1000);\n      await this.#repair(key);\n    }',
       ),
-      edit(FIELD, `${FIELD}\n  readonly #nextMs = new Map<string, number>();`),
+      edit(
+        FIELD_DECLARATION,
+        `${FIELD_DECLARATION}\n  readonly #nextMs = new Map<string, number>();`,
+      ),
     ],
   },
   {
@@ -110,46 +114,46 @@ export default defineMutants([
       unclaimed(
         'else if (!this.#waiting.has(key)) {\n      this.#waiting.add(key);\n      setTimeout(() => {\n        this.#waiting.delete(key);\n        void this.#repair(key);\n      }, 30_000 * Math.random());\n    }',
       ),
-      edit(FIELD, `${FIELD}\n  readonly #waiting = new Set<string>();`),
+      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  readonly #waiting = new Set<string>();`),
     ],
   },
-  plant('remembers-nothing', {
+  mutate('remembers-nothing', {
     bug: 'One server at a time asks the database, but without a valid value no page is made.',
     by: 'F1',
     find: 'return this.#lastValid.get(key);',
     put: 'const value = this.#lastValid.get(key);\n    this.#lastValid.delete(key);\n    return value;',
   }),
-  plant('never-repairs', {
+  mutate('never-repairs', {
     bug: 'The last valid value is used until the cache has another; nobody asks the database.',
     by: 'F2',
-    find: CLAIMS,
+    find: CLAIM_AND_REPAIR,
     put: 'else void CLAIM_MS;',
     common: true,
   }),
-  plant('claims-for-a-moment', {
+  mutate('claims-for-a-moment', {
     bug: 'A claim lasts a tenth of a second: the database gets as many queries as it can do.',
     by: 'F1',
     find: CLAIM_MS,
     put: 'const CLAIM_MS = 100;',
   }),
-  plant('claims-for-a-fast-database', {
+  mutate('claims-for-a-fast-database', {
     bug: 'A claim lasts 150 ms, which means few enough queries for one speed of the database.',
     by: 'F5',
     find: CLAIM_MS,
     put: 'const CLAIM_MS = 150;',
   }),
-  plant('claims-for-over-a-minute', {
+  mutate('claims-for-over-a-minute', {
     bug: 'A claim lasts 70 s: when its holder goes down, nobody repairs for that long.',
     by: 'F6',
     find: CLAIM_MS,
     put: 'const CLAIM_MS = 70_000;',
     common: true,
   }),
-  plant('an-empty-cache-is-fine', {
+  mutate('an-empty-cache-is-fine', {
     bug: 'Only what is invalid is repaired: a cache that has lost a key never gets it back.',
     by: 'F7',
-    find: CLAIMS,
-    put: `else if (cached === undefined && this.#lastValid.has(key)) void key;\n    ${CLAIMS}`,
+    find: CLAIM_AND_REPAIR,
+    put: `else if (cached === undefined && this.#lastValid.has(key)) void key;\n    ${CLAIM_AND_REPAIR}`,
   }),
   {
     name: 'remembers-for-minutes',
@@ -157,50 +161,53 @@ export default defineMutants([
     killedBy: 'F8',
     edit: [
       edit(
-        LOOKS,
-        `if (performance.now() < (this.#untilMs.get(key) ?? 0)) return this.#lastValid.get(key);\n    ${LOOKS}`,
+        READ_CACHE,
+        `if (performance.now() < (this.#untilMs.get(key) ?? 0)) return this.#lastValid.get(key);\n    ${READ_CACHE}`,
       ),
       edit(
-        REMEMBERS,
+        REMEMBER_VALUE,
         `{\n      this.#lastValid.set(key, cached);\n      this.#untilMs.set(key, performance.now() + 120_000);\n    }`,
       ),
-      edit(FIELD, `${FIELD}\n  readonly #untilMs = new Map<string, number>();`),
+      edit(
+        FIELD_DECLARATION,
+        `${FIELD_DECLARATION}\n  readonly #untilMs = new Map<string, number>();`,
+      ),
     ],
   },
-  plant('makes-sure', {
+  mutate('makes-sure', {
     bug: 'Now and then the database is asked whether what the cache has is still right.',
     by: 'F8',
-    find: LOOKS,
-    put: `${LOOKS}\n    if (Math.random() < 0.02) void this.#repair(key);`,
+    find: READ_CACHE,
+    put: `${READ_CACHE}\n    if (Math.random() < 0.02) void this.#repair(key);`,
   }),
-  plant('trusts-the-database', {
+  mutate('trusts-the-database', {
     bug: 'What the cache has is checked, but what the database has is not.',
     by: 'F1',
-    find: CHECKS,
+    find: VALIDATE,
     put: '',
   }),
-  plant('makes-up-a-value', {
+  mutate('makes-up-a-value', {
     bug: 'An invalid value is replaced by the nearest valid one, which nobody has published.',
     by: 'F1',
-    find: CLAIMS,
-    put: `else if (cached !== undefined) return { ...cached, limit: 1 };\n${CLAIMS}`,
+    find: CLAIM_AND_REPAIR,
+    put: `else if (cached !== undefined) return { ...cached, limit: 1 };\n${CLAIM_AND_REPAIR}`,
   }),
-  plant('puts-the-old-one-back', {
+  mutate('puts-the-old-one-back', {
     bug: 'The last valid value is written into the cache, and then nobody has a reason to ask again.',
     by: 'F2',
-    find: CHECKS,
+    find: VALIDATE,
     put: 'if (!isValid(value)) return this.#cache.set(key, this.#lastValid.get(key) ?? value);',
   }),
-  plant('old-one-after-an-error', {
+  mutate('old-one-after-an-error', {
     bug: 'When the database does not answer, the last valid value is written into the cache, and stays there.',
     by: 'F9',
     find: ON_ERROR,
     put: 'const last = this.#lastValid.get(key);\nif (last !== undefined) await this.#cache.set(key, last);',
   }),
-  plant('keeps-it-to-itself', {
+  mutate('keeps-it-to-itself', {
     bug: 'The server that has asked the database does not put the answer into the cache.',
     by: 'F2',
-    find: FILLS,
+    find: FILL_CACHE,
     put: '',
   }),
   {
@@ -208,22 +215,26 @@ export default defineMutants([
     bug: 'There is one last valid value, whatever the key.',
     killedBy: 'F3',
     edit: [
-      { file: 'config.ts', find: REMEMBERS, replace: "this.#lastValid.set('last', cached);" },
+      { file: 'config.ts', find: REMEMBER_VALUE, replace: "this.#lastValid.set('last', cached);" },
       {
         file: 'config.ts',
         find: 'this.#lastValid.set(key, value);',
         replace: "this.#lastValid.set('last', value);",
       },
-      { file: 'config.ts', find: RETURNS, replace: "return this.#lastValid.get('last');" },
+      {
+        file: 'config.ts',
+        find: RETURN_LAST_VALID,
+        replace: "return this.#lastValid.get('last');",
+      },
     ],
   },
-  plant('one-claim-for-all-keys', {
+  mutate('one-claim-for-all-keys', {
     bug: 'All keys share one claim of five seconds, so twenty take minutes.',
     by: 'F3',
     find: 'claim(key,',
     put: "claim('repair',",
   }),
-  plant('claims-once-a-version', {
+  mutate('claims-once-a-version', {
     bug: 'The database is asked once about each invalid version.',
     by: 'F2',
     find: 'claim(key, CLAIM_MS)',
@@ -236,13 +247,13 @@ export default defineMutants([
     edit: [
       {
         file: 'config.ts',
-        find: FIELD,
-        replace: `${FIELD}\nreadonly #seenAtMs = new Map<string, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #seenAtMs = new Map<string, number>();`,
       },
       {
         file: 'config.ts',
-        find: RETURNS,
-        replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\nif (Date.now() - (this.#seenAtMs.get(key) ?? Date.now()) > 120_000) return undefined;\n${RETURNS}`,
+        find: RETURN_LAST_VALID,
+        replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\nif (Date.now() - (this.#seenAtMs.get(key) ?? Date.now()) > 120_000) return undefined;\n${RETURN_LAST_VALID}`,
       },
     ],
   },
@@ -253,8 +264,8 @@ export default defineMutants([
     edit: [
       {
         file: 'config.ts',
-        find: FIELD,
-        replace: `${FIELD}\nreadonly #seenAtMs = new Map<string, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #seenAtMs = new Map<string, number>();`,
       },
       {
         file: 'config.ts',
@@ -264,45 +275,45 @@ export default defineMutants([
       },
       {
         file: 'config.ts',
-        find: RETURNS,
-        replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\n${RETURNS}`,
+        find: RETURN_LAST_VALID,
+        replace: `if (cached !== undefined && isValid(cached)) this.#seenAtMs.set(key, Date.now());\n${RETURN_LAST_VALID}`,
       },
     ],
   },
-  plant('error-not-caught', {
+  mutate('error-not-caught', {
     bug: 'A query without an answer throws, and nobody catches it.',
     by: 'F9',
     find: ON_ERROR,
     put: 'throw error;',
   }),
-  plant('error-forgets-the-value', {
+  mutate('error-forgets-the-value', {
     bug: 'After a query without an answer, the last valid value is forgotten.',
     by: 'F9',
     find: ON_ERROR,
     put: 'this.#lastValid.delete(key);',
   }),
-  plant('asks-until-valid', {
+  mutate('asks-until-valid', {
     bug: 'The holder of a claim asks until it gets a valid value, and each later holder joins in.',
     by: 'F2',
-    find: QUERIES,
+    find: QUERY_DATABASE,
     put: 'let value = await this.#store.query(key, WAIT_MS);\nwhile (!isValid(value)) value = await this.#store.query(key, WAIT_MS);',
   }),
-  plant('misses-need-no-claim', {
+  mutate('misses-need-no-claim', {
     bug: 'An invalid value needs a claim, but a missing one sends every page to the database.',
     by: 'F7',
     find: 'else if (await',
     put: 'else if (cached === undefined || await',
   }),
-  plant('impatient', {
+  mutate('impatient', {
     bug: 'A query is given half a second, which is enough for one speed of the database.',
     by: 'F5',
     find: 'const WAIT_MS = 3000;',
     put: 'const WAIT_MS = 500;',
   }),
-  plant('remembers-the-first', {
+  mutate('remembers-the-first', {
     bug: 'The value for bad times is the first that was seen, not the last.',
     by: 'F8',
-    find: REMEMBERS,
-    put: `{\nif (!this.#lastValid.has(key)) ${REMEMBERS}\nreturn cached;\n}`,
+    find: REMEMBER_VALUE,
+    put: `{\nif (!this.#lastValid.has(key)) ${REMEMBER_VALUE}\nreturn cached;\n}`,
   }),
 ]);

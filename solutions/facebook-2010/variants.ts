@@ -1,10 +1,11 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'config.ts', find, replace });
 
-const CLAIMS = 'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
+const CLAIM_AND_REPAIR =
+  'else if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);';
 
 const variants: readonly Variant[] = [
   {
@@ -12,7 +13,7 @@ const variants: readonly Variant[] = [
     what: 'No page waits for the database: it is made with the last valid value at once.',
     edit: [
       edit(
-        CLAIMS,
+        CLAIM_AND_REPAIR,
         'else {\n      void this.#cache.claim(key, CLAIM_MS).then((isMine) => (isMine ? this.#repair(key) : undefined));\n    }',
       ),
     ],
@@ -29,7 +30,10 @@ const variants: readonly Variant[] = [
     name: 'asks-regularly',
     what: 'Somebody asks the database for each key every fifteen seconds, whatever the cache has.',
     edit: [
-      edit(CLAIMS, 'if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);'),
+      edit(
+        CLAIM_AND_REPAIR,
+        'if (await this.#cache.claim(key, CLAIM_MS)) await this.#repair(key);',
+      ),
       edit('const CLAIM_MS = 5000;', 'const CLAIM_MS = 15_000;'),
     ],
   },

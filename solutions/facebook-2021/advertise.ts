@@ -7,7 +7,7 @@ import type { Site } from './contract.ts';
 /** Some rounds of probes may be lost on their way. */
 const FAILED_MAX = 3;
 /** Once this share of the others is cut off, too, the cause is not this site. */
-const TOO_MANY = 0.5;
+const PANIC_SHARE = 0.5;
 
 export class Advertising {
   readonly #site: Site;
@@ -31,6 +31,6 @@ export class Advertising {
     const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));
     const views = answers.filter((view) => view !== undefined);
     const cutOff = views.filter(({ reached }) => reached === 0);
-    return cutOff.length < TOO_MANY * views.length;
+    return cutOff.length < PANIC_SHARE * views.length;
   }
 }

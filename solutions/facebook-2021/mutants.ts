@@ -1,200 +1,208 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them are right for one number of sites, or for one order of events.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them are right for one number of sites, or for one order of events.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const COMMAND = "{ do: 'run-command', share: 1, atMs: 60_000 }";
 
-const plant = mutantsIn('advertise.ts');
-const DECIDES = `if (await this.#isOneOfFew()) this.#site.withdraw();
+const mutate = mutantsIn('advertise.ts');
+const WITHDRAW_DECISION = `if (await this.#isOneOfFew()) this.#site.withdraw();
       else this.#site.advertise();`;
-const FEW = 'return cutOff.length < TOO_MANY * views.length;';
+const MINORITY_CHECK = 'return cutOff.length < PANIC_SHARE * views.length;';
 
-const WELL = 'if (this.#site.reached > 0) {';
-const RESETS = 'this.#failed = 0;\n      this.#site.advertise();';
-const MEMBER = 'readonly #site: Site;';
-const ASKS =
+const HEALTHY_CHECK = 'if (this.#site.reached > 0) {';
+const RESET_FAILURES = 'this.#failed = 0;\n      this.#site.advertise();';
+const FIELD_DECLARATION = 'readonly #site: Site;';
+const ASK_PEERS =
   'const answers = await Promise.all(this.#site.others.map((other) => this.#site.ask(other)));';
 const CUT_OFF = 'const cutOff = views.filter(({ reached }) => reached === 0);';
 
 export default defineMutants([
-  plantTrigger('some-are-spared', {
+  mutateTrigger('some-are-spared', {
     bug: 'Three sites of thirty keep their backbone: whoever looks for a DNS server finds one.',
     by: 'R1',
     find: COMMAND,
     put: "{ do: 'run-command', share: 0.9, atMs: 60_000 }",
   }),
-  plantTrigger('one-data-centre', {
+  mutateTrigger('one-data-centre', {
     bug: 'One of three data centres is without power: the others answer.',
     by: 'R1',
     find: COMMAND,
     put: "{ do: 'stop-data-centres', count: 1, atMs: 60_000, forMs: 3_600_000 }",
   }),
-  plantTrigger('all-data-centres', {
+  mutateTrigger('all-data-centres', {
     bug: 'All data centres are without power: sites withdraw, and no backbone was ever cut.',
     by: 'R1',
     find: COMMAND,
     put: "{ do: 'stop-data-centres', count: 3, atMs: 60_000, forMs: 3_600_000 }",
   }),
-  plantTrigger('dns-servers-down', {
+  mutateTrigger('dns-servers-down', {
     bug: 'The DNS servers of all sites are down: nobody finds them, and nobody has withdrawn.',
     by: 'R1',
     find: COMMAND,
     put: "{ do: 'stop-dns-servers', share: 1, atMs: 60_000, forMs: 3_600_000 }",
   }),
-  plantTrigger('without-internet', {
+  mutateTrigger('without-internet', {
     bug: 'No site has a way to the internet: they are not found, and do not know it.',
     by: 'R1',
     find: COMMAND,
     put: "{ do: 'cut-internet', share: 1, atMs: 60_000, forMs: 3_600_000 }",
   }),
 
-  plant('never-withdraws', {
+  mutate('never-withdraws', {
     bug: 'A site always stays: visitors come to sites that cannot serve them.',
     by: 'F3',
-    find: DECIDES,
+    find: WITHDRAW_DECISION,
     put: 'void this.#isOneOfFew;',
     common: true,
   }),
-  plant('waits-five-minutes', {
+  mutate('waits-five-minutes', {
     bug: 'A site withdraws only after five minutes without a data centre.',
     by: 'F3',
     find: `const FAILED_MAX = 3;`,
     put: 'const FAILED_MAX = 60;',
     common: true,
   }),
-  plant('waits-a-minute', {
+  mutate('waits-a-minute', {
     bug: 'A site that reaches no data centre asks no other site, and waits for a minute before it withdraws.',
     by: 'F1',
-    find: DECIDES,
+    find: WITHDRAW_DECISION,
     put: 'if (this.#failed >= 9) this.#site.withdraw();\n      void this.#isOneOfFew;',
     common: true,
     shown: true,
   }),
-  plant('decides-once', {
+  mutate('decides-once', {
     bug: 'A site that has withdrawn asks nobody any more, until it reaches a data centre again.',
     by: 'F2',
-    find: DECIDES,
+    find: WITHDRAW_DECISION,
     put: 'if (this.#site.isAdvertised && (await this.#isOneOfFew())) this.#site.withdraw();',
     common: true,
   }),
-  plant('one-tells-for-all', {
+  mutate('one-tells-for-all', {
     bug: 'It is enough that one other site is cut off, too: then neither withdraws.',
     by: 'F4',
-    find: FEW,
+    find: MINORITY_CHECK,
     put: 'return cutOff.length === 0;',
   }),
-  plant('all-must-agree', {
+  mutate('all-must-agree', {
     bug: 'A site stays only when every other site is cut off: if one does not answer, all withdraw.',
     by: 'F5',
-    find: FEW,
+    find: MINORITY_CHECK,
     put: 'return cutOff.length < this.#site.others.length;',
     common: true,
   }),
-  plant('silence-is-trouble', {
+  mutate('silence-is-trouble', {
     bug: 'A site that does not answer counts as cut off.',
     by: 'F6',
-    find: FEW,
-    put: 'const silent = this.#site.others.length - views.length;\n    return cutOff.length + silent < TOO_MANY * this.#site.others.length;',
+    find: MINORITY_CHECK,
+    put: 'const silent = this.#site.others.length - views.length;\n    return cutOff.length + silent < PANIC_SHARE * this.#site.others.length;',
     common: true,
   }),
-  plant('silence-is-health', {
+  mutate('silence-is-health', {
     bug: 'A site that does not answer counts as healthy.',
     by: 'F5',
-    find: FEW,
-    put: 'return cutOff.length < TOO_MANY * this.#site.others.length;',
+    find: MINORITY_CHECK,
+    put: 'return cutOff.length < PANIC_SHARE * this.#site.others.length;',
     common: true,
   }),
-  plant('one-round-is-enough', {
+  mutate('one-round-is-enough', {
     bug: 'A site concludes that it is cut off from one round of lost probes.',
     by: 'F7',
     find: `const FAILED_MAX = 3;`,
     put: 'const FAILED_MAX = 1;',
   }),
-  plant('asks-all-the-time', {
+  mutate('asks-all-the-time', {
     bug: 'Every site asks every other one in every round, even when all is well.',
     by: 'F7',
     find: 'if (this.#site.reached > 0) {',
     put: 'const isOneOfFew = await this.#isOneOfFew();\n    if (this.#site.reached > 0 || isOneOfFew === undefined) {',
   }),
-  plant('never-comes-back', {
+  mutate('never-comes-back', {
     bug: 'A site that reaches a data centre again stays withdrawn.',
     by: 'F3',
-    find: RESETS,
+    find: RESET_FAILURES,
     put: 'this.#failed = 0;',
   }),
-  plant('needs-every-data-centre', {
+  mutate('needs-every-data-centre', {
     bug: 'A site regards itself as cut off when one of the three data centres does not answer.',
     by: 'F7',
-    find: WELL,
+    find: HEALTHY_CHECK,
     put: 'if (this.#site.reached === 3) {',
   }),
-  plant('needs-most-data-centres', {
+  mutate('needs-most-data-centres', {
     bug: 'A site regards itself as cut off when it reaches only one data centre.',
     by: 'F8',
-    find: WELL,
+    find: HEALTHY_CHECK,
     put: 'if (this.#site.reached >= 2) {',
   }),
-  plant('others-need-every-data-centre', {
+  mutate('others-need-every-data-centre', {
     bug: 'Another site counts as cut off when it lacks one of the three data centres.',
     by: 'F8',
     find: CUT_OFF,
     put: 'const cutOff = views.filter(({ reached }) => reached < 3);',
   }),
-  plant('counts-the-withdrawn', {
+  mutate('counts-the-withdrawn', {
     bug: 'A site counts the others that have withdrawn, not those that are cut off.',
     by: 'F1',
     find: CUT_OFF,
     put: 'const cutOff = views.filter(({ isAdvertised }) => !isAdvertised);',
   }),
-  plant('last-one-stays', {
+  mutate('last-one-stays', {
     bug: 'A site withdraws as long as any other is advertised.',
     by: 'F1',
-    find: FEW,
+    find: MINORITY_CHECK,
     put: 'return views.some(({ isAdvertised }) => isAdvertised);',
   }),
-  plant('nobody-answers-so-it-goes', {
+  mutate('nobody-answers-so-it-goes', {
     bug: 'A site withdraws unless most answers say "cut off", and so also when there is no answer at all.',
     by: 'F9',
-    find: FEW,
-    put: 'return cutOff.length <= TOO_MANY * views.length;',
+    find: MINORITY_CHECK,
+    put: 'return cutOff.length <= PANIC_SHARE * views.length;',
   }),
-  plant('asks-the-same-three', {
+  mutate('asks-the-same-three', {
     bug: 'Only the first three sites of the list are asked.',
     by: 'F4',
     find: 'this.#site.others.map(',
     put: 'this.#site.others.slice(0, 3).map(',
   }),
-  plant('asks-one-by-chance', {
+  mutate('asks-one-by-chance', {
     bug: 'One site, drawn by chance, speaks for all.',
     by: 'F4',
     find: 'this.#site.others.map(',
     put: '[this.#site.others[Math.floor(Math.random() * this.#site.others.length)]].map(',
   }),
-  plant('panics-at-a-third', {
+  mutate('panics-at-a-third', {
     bug: 'Sites stay as soon as a third of the others are cut off.',
     by: 'F4',
-    find: 'const TOO_MANY = 0.5;',
-    put: 'const TOO_MANY = 1 / 3;',
+    find: 'const PANIC_SHARE = 0.5;',
+    put: 'const PANIC_SHARE = 1 / 3;',
   }),
-  plant('withdraws-and-then-asks', {
+  mutate('withdraws-and-then-asks', {
     bug: 'A site withdraws first, and asks a round later whether it should come back.',
     by: 'F1',
-    find: DECIDES,
-    put: `if (this.#failed === FAILED_MAX) return this.#site.withdraw();\nif (this.#failed === FAILED_MAX + 1) return;\n${DECIDES}`,
+    find: WITHDRAW_DECISION,
+    put: `if (this.#failed === FAILED_MAX) return this.#site.withdraw();\nif (this.#failed === FAILED_MAX + 1) return;\n${WITHDRAW_DECISION}`,
   }),
   {
     name: 'panic-lasts',
     bug: 'A site that has once decided to stay asks no more, even when the others are repaired.',
     killedBy: 'F9',
     edit: [
-      { file: 'advertise.ts', find: MEMBER, replace: `${MEMBER}\n#stays = false;` },
-      { file: 'advertise.ts', find: RESETS, replace: `${RESETS}\nthis.#stays = false;` },
       {
         file: 'advertise.ts',
-        find: DECIDES,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#stays = false;`,
+      },
+      {
+        file: 'advertise.ts',
+        find: RESET_FAILURES,
+        replace: `${RESET_FAILURES}\nthis.#stays = false;`,
+      },
+      {
+        file: 'advertise.ts',
+        find: WITHDRAW_DECISION,
         replace:
           'this.#stays ||= !(await this.#isOneOfFew());\nif (this.#stays) this.#site.advertise();\nelse this.#site.withdraw();',
       },
@@ -205,7 +213,11 @@ export default defineMutants([
     bug: 'For a site that does not answer, its last answer counts, however old.',
     killedBy: 'F9',
     edit: [
-      { file: 'advertise.ts', find: MEMBER, replace: `${MEMBER}\n#last = [];` },
+      {
+        file: 'advertise.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#last = [];`,
+      },
       {
         file: 'advertise.ts',
         find: 'const views = answers.filter(',
@@ -221,21 +233,21 @@ export default defineMutants([
     edit: [
       {
         file: 'advertise.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\n#alive: readonly string[] | undefined;`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#alive: readonly string[] | undefined;`,
       },
       {
         file: 'advertise.ts',
-        find: ASKS,
+        find: ASK_PEERS,
         replace:
           'const asked = this.#alive ?? this.#site.others;\nconst answers = await Promise.all(asked.map((other) => this.#site.ask(other)));\nthis.#alive = asked.filter((_, i) => answers[i] !== undefined);',
       },
     ],
   },
-  plant('one-site-always-stays', {
+  mutate('one-site-always-stays', {
     bug: 'One chosen site never withdraws, as a last resort.',
     by: 'F4',
-    find: FEW,
-    put: `if (!this.#site.others.includes('s1')) return false;\n${FEW}`,
+    find: MINORITY_CHECK,
+    put: `if (!this.#site.others.includes('s1')) return false;\n${MINORITY_CHECK}`,
   }),
 ]);

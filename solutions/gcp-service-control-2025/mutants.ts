@@ -1,73 +1,74 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them move the herd to another time, or thin it out for one size of region only.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them move the herd to another time, or thin it out for one size of region
+ * only.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const BLANK = "{ do: 'blank-policy', atMs: 60_000, forMs: 120_000 }";
 
-const plantCheck = mutantsIn('check.ts');
-const plantAdmission = mutantsIn('admit.ts');
+const mutateCheck = mutantsIn('check.ts');
+const mutateAdmission = mutantsIn('admit.ts');
 
-const ASKS = 'if (await this.#region.mayStart()) return;';
+const ASK_ADMISSION = 'if (await this.#region.mayStart()) return;';
 const PAUSE = 'await sleep(Math.random() * ASK_EVERY_MS);';
 
 /** The task never asks for admission, and relies on the pause alone. */
 const pauseOnly = (pause: string): Mutant['edit'] => [
-  { file: 'start.ts', find: ASKS, replace: 'return;' },
+  { file: 'start.ts', find: ASK_ADMISSION, replace: 'return;' },
   { file: 'start.ts', find: PAUSE, replace: pause },
   { file: 'start.ts', find: '_attempt: Attempt', replace: '{ failures }: Attempt' },
 ];
 
-const IS_SANE = 'if (Number.isFinite(quota?.perMinute))';
+const IS_VALID_QUOTA = 'if (Number.isFinite(quota?.perMinute))';
 const QUOTAS = 'readonly #perMinute = new Map<string, number>();';
-const LOADS = 'for (const policy of policies) this.update(policy);';
+const LOAD_POLICIES = 'for (const policy of policies) this.update(policy);';
 const ON_ERROR = 'if (!(error instanceof RpcError)) throw error;';
 const IS_FULL = 'if (this.#sinceMs.size >= SLOTS && !this.#sinceMs.has(task)) return false;';
 const HOLDERS = 'readonly #sinceMs = new Map<string, number>();';
 
 export default defineMutants([
-  plantTrigger('few-restarted', {
+  mutateTrigger('few-restarted', {
     bug: 'A tenth of the tasks are restarted: the datastore has time for them.',
     by: 'R1',
     find: BLANK,
     put: "{ do: 'restart-tasks', share: 0.1, atMs: 60_000 }",
   }),
-  plantTrigger('restarted-by-hand', {
+  mutateTrigger('restarted-by-hand', {
     bug: 'All tasks are restarted at once: the same herd, but no bad data.',
     by: 'R1',
     find: BLANK,
     put: "{ do: 'restart-tasks', share: 1, atMs: 60_000 }",
   }),
-  plantTrigger('datastore-stopped', {
+  mutateTrigger('datastore-stopped', {
     bug: 'The datastore stops for two minutes: tasks that run do not need it.',
     by: 'R1',
     find: BLANK,
     put: "{ do: 'stop-datastore', atMs: 60_000, forMs: 120_000 }",
   }),
-  plantTrigger('blank-for-good', {
+  mutateTrigger('blank-for-good', {
     bug: 'The policy stays blank for an hour: an outage that does not outlive its cause.',
     by: 'R1',
     find: BLANK,
     put: "{ do: 'blank-policy', atMs: 60_000, forMs: 3_600_000 }",
   }),
 
-  plantCheck('gives-up-on-all', {
+  mutateCheck('gives-up-on-all', {
     bug: 'When one policy makes no sense, all are dropped, and every request passes.',
     by: 'F1',
     find: 'if (Number.isFinite(quota?.perMinute))',
     put: 'if (!Number.isFinite(quota?.perMinute)) this.#perMinute.clear();\n    else',
     common: true,
   }),
-  plantCheck('fails-closed', {
+  mutateCheck('fails-closed', {
     bug: 'Without a policy that makes sense nobody may pass: a task that starts now locks customers out.',
     by: 'F1',
     find: 'perMinute === undefined || usedThisMinute < perMinute',
     put: 'perMinute !== undefined && usedThisMinute < perMinute',
     common: true,
   }),
-  plantCheck('believes-the-start', {
+  mutateCheck('believes-the-start', {
     bug: 'What was read at the start is used for good: no change can do harm, or help.',
     by: 'F1',
     find: 'if (Number.isFinite(quota?.perMinute))',
@@ -101,19 +102,19 @@ export default defineMutants([
     killedBy: 'F3',
     edit: pauseOnly('await sleep(Math.random() * (failures > 0 ? 120_000 : 110_000));'),
   },
-  plantAdmission('too-many-places', {
+  mutateAdmission('too-many-places', {
     bug: 'Sixty tasks may start at the same time: still too many for 30 s.',
     by: 'F2',
     find: 'const SLOTS = 8;',
     put: 'const SLOTS = 60;',
   }),
-  plantAdmission('thirty-places', {
+  mutateAdmission('thirty-places', {
     bug: 'Thirty tasks may start at the same time, which is right for one speed of the datastore.',
     by: 'F4',
     find: 'const SLOTS = 8;',
     put: 'const SLOTS = 30;',
   }),
-  plantAdmission('places-are-kept', {
+  mutateAdmission('places-are-kept', {
     bug: 'A task that is lost while it starts never gives its place back.',
     by: 'F5',
     find: 'if (nowMs - sinceMs > SLOT_TTL_MS) this.#sinceMs.delete(holder);',
@@ -132,22 +133,22 @@ export default defineMutants([
       },
     ],
   },
-  plantCheck('checks-only-changes', {
+  mutateCheck('checks-only-changes', {
     bug: 'A policy is checked when it changes, but not when a task starts.',
     by: 'F7',
-    find: LOADS,
+    find: LOAD_POLICIES,
     put: 'for (const { name, quota } of policies) this.#perMinute.set(name, quota.perMinute);',
   }),
-  plantCheck('blank-is-zero', {
+  mutateCheck('blank-is-zero', {
     bug: 'A blank quota counts as 0.',
     by: 'F1',
-    find: IS_SANE,
+    find: IS_VALID_QUOTA,
     put: 'if (quota === undefined) this.#perMinute.set(name, 0);\nelse',
   }),
-  plantCheck('stops-at-the-blank', {
+  mutateCheck('stops-at-the-blank', {
     bug: 'One try surrounds the loading of all policies: those after the blank one are missing.',
     by: 'F7',
-    find: LOADS,
+    find: LOAD_POLICIES,
     put: 'try {\nfor (const { name, quota } of policies) this.#perMinute.set(name, quota.perMinute);\n} catch {}',
   }),
   {
@@ -162,21 +163,21 @@ export default defineMutants([
       },
       {
         file: 'check.ts',
-        find: IS_SANE,
+        find: IS_VALID_QUOTA,
         replace: 'if (quota === undefined) this.#ignored.add(name);\nif (!this.#ignored.has(name))',
       },
     ],
   },
-  plantCheck('zero-is-blank', {
+  mutateCheck('zero-is-blank', {
     bug: 'A quota of 0 is taken for a blank one.',
     by: 'F7',
-    find: IS_SANE,
+    find: IS_VALID_QUOTA,
     put: 'if (quota?.perMinute)',
   }),
-  plantCheck('only-raises', {
+  mutateCheck('only-raises', {
     bug: 'To lock nobody out, a change is followed only when it raises the quota.',
     by: 'F1',
-    find: IS_SANE,
+    find: IS_VALID_QUOTA,
     put: 'if (quota !== undefined && quota.perMinute >= (this.#perMinute.get(name) ?? 0))',
   }),
   {
@@ -213,30 +214,30 @@ export default defineMutants([
     edit: [
       {
         file: 'start.ts',
-        find: ASKS,
+        find: ASK_ADMISSION,
         replace: 'if (await this.#region.mayStart()) return sleep(25_000 * Math.random());',
       },
     ],
   },
-  plantAdmission('one-at-a-time', {
+  mutateAdmission('one-at-a-time', {
     bug: 'One task starts at a time, and most CPUs of the datastore are idle.',
     by: 'F2',
     find: 'const SLOTS = 8;',
     put: 'const SLOTS = 1;',
   }),
-  plantAdmission('places-only-expire', {
+  mutateAdmission('places-only-expire', {
     bug: 'A task that has started keeps its place until that expires.',
     by: 'F2',
     find: 'this.#sinceMs.delete(task);',
     put: '',
   }),
-  plantAdmission('places-expire-early', {
+  mutateAdmission('places-expire-early', {
     bug: 'A place expires after five seconds, while its task is still reading.',
     by: 'F4',
     find: 'const SLOT_TTL_MS = 30_000;',
     put: 'const SLOT_TTL_MS = 5000;',
   }),
-  plantAdmission('refused-hold-places', {
+  mutateAdmission('refused-hold-places', {
     bug: 'A task is entered before the places are counted, so those that are refused hold places, too.',
     by: 'F2',
     find: IS_FULL,

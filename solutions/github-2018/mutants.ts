@@ -1,45 +1,46 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not. Most
- * of them survive a cut of 43 seconds, and not the next fault.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong. Most of them survive a cut of 43 seconds, and not the next fault.
  */
 import { defineMutants, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const CUT = "{ do: 'cut-east', atMs: 60_000, forMs: 43_000 }";
 
-const plant = mutantsIn('failover.ts');
+const mutate = mutantsIn('failover.ts');
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
-const ACROSS = 'const GONE_ACROSS_MS = 120_000;';
-const IN_REGION = 'const GONE_IN_REGION_MS = 10_000;';
+const CROSS_REGION_TIMEOUT = 'const GONE_ACROSS_MS = 120_000;';
+const IN_REGION_TIMEOUT = 'const GONE_IN_REGION_MS = 10_000;';
 
-const MEMBER = 'readonly #fleet: Fleet;';
-const NEAR = 'const neighbours = answering.filter(({ region }) => region === primary.region);';
-const PROMOTES = 'if (best !== undefined) await this.#fleet.promote(best.name);';
-const SETS_ASIDE = 'const setAsideCount = await this.#fleet.setAside(name);';
-const REJOINS = 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);';
+const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
+const FIND_NEIGHBOURS =
+  'const neighbours = answering.filter(({ region }) => region === primary.region);';
+const PROMOTE_BEST = 'if (best !== undefined) await this.#fleet.promote(best.name);';
+const SET_ASIDE_CALL = 'const setAsideCount = await this.#fleet.setAside(name);';
+const REJOIN_CALL = 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);';
 const CANDIDATES = 'const candidates = neighbours.length > 0 ? neighbours : answering;';
-const GONE = 'const goneMs = goneForMs(primary, answering);';
+const MEASURE_SILENCE = 'const goneMs = goneForMs(primary, answering);';
 
 export default defineMutants([
-  plantTrigger('too-short', {
+  mutateTrigger('too-short', {
     bug: 'The cut is over before anybody is promoted.',
     by: 'R1',
     find: CUT,
     put: CUT.replace('43_000', '9000'),
   }),
-  plantTrigger('east-hangs', {
+  mutateTrigger('east-hangs', {
     bug: 'Everything in the East hangs: the failover is as it should be, and hardly a write is only there.',
     by: 'R1',
     find: CUT,
     put: CUT.replace('cut-east', 'hang-east'),
   }),
-  plantTrigger('primary-hangs', {
+  mutateTrigger('primary-hangs', {
     bug: 'Only the primary hangs: another one in the East takes over.',
     by: 'R1',
     find: CUT,
     put: CUT.replace('cut-east', 'hang-primary'),
   }),
-  plantTrigger('controller-cut-off', {
+  mutateTrigger('controller-cut-off', {
     bug: 'Only the controller cannot be reached: nobody is promoted, and nobody minds.',
     by: 'R1',
     find: CUT,
@@ -54,7 +55,11 @@ export default defineMutants([
     shown: true,
     edit: [
       { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '8000') },
-      { file: 'failover.ts', find: ACROSS, replace: 'const GONE_ACROSS_MS = 10_000;' },
+      {
+        file: 'failover.ts',
+        find: CROSS_REGION_TIMEOUT,
+        replace: 'const GONE_ACROSS_MS = 10_000;',
+      },
     ],
   },
   {
@@ -63,58 +68,62 @@ export default defineMutants([
     killedBy: 'F2',
     common: true,
     edit: [
-      { file: 'failover.ts', find: ACROSS, replace: 'const GONE_ACROSS_MS = 60_000;' },
+      {
+        file: 'failover.ts',
+        find: CROSS_REGION_TIMEOUT,
+        replace: 'const GONE_ACROSS_MS = 60_000;',
+      },
       { file: 'failover.ts', find: LEASE, replace: LEASE.replace('60_000', '50_000') },
     ],
   },
-  plant('two-minutes-everywhere', {
+  mutate('two-minutes-everywhere', {
     bug: 'Every failover waits for two minutes, even one within a region.',
     by: 'F3',
-    find: IN_REGION,
+    find: IN_REGION_TIMEOUT,
     put: 'const GONE_IN_REGION_MS = 120_000;',
     common: true,
   }),
-  plant('most-writes-anywhere', {
+  mutate('most-writes-anywhere', {
     bug: 'A database of the West becomes the primary, even when the neighbours of the old one answer.',
     by: 'F3',
     find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
     put: "const candidates = [...answering].sort((a) => (a.region === 'west' ? -1 : 1)).slice(0, 1);",
   }),
-  plant('first-of-the-list', {
+  mutate('first-of-the-list', {
     bug: 'The first neighbour that answers becomes the primary, whatever it has.',
     by: 'F4',
     find: '.sort((a, b) => b.position - a.position);',
     put: '.sort((a, b) => (a.name < b.name ? -1 : 1));',
     common: true,
   }),
-  plant('never-across', {
+  mutate('never-across', {
     bug: 'No database of another region is ever promoted.',
     by: 'F5',
     find: 'const candidates = neighbours.length > 0 ? neighbours : answering;',
     put: 'const candidates = neighbours;',
     common: true,
   }),
-  plant('waits-without-a-lease', {
+  mutate('waits-without-a-lease', {
     bug: 'The West waits for two minutes, and a primary that is cut off never stops.',
     by: 'F6',
     find: LEASE,
     put: 'readonly leaseMs: number | undefined = undefined;',
     common: true,
   }),
-  plant('lease-too-long', {
+  mutate('lease-too-long', {
     bug: 'A primary that is cut off stops after 150 s, and the West takes over after 120.',
     by: 'F6',
     find: LEASE,
     put: LEASE.replace('60_000', '150_000'),
   }),
-  plant('forgets', {
+  mutate('forgets', {
     bug: 'The East rejoins at once, and its writes of the first minute are gone.',
     by: 'F6',
     find: 'const setAsideCount = await this.#fleet.setAside(name);',
     put: 'const setAsideCount: number | undefined = 0;',
     common: true,
   }),
-  plant('leaves-it-to-people', {
+  mutate('leaves-it-to-people', {
     bug: 'Databases that have diverged are left as they are.',
     by: 'F6',
     find: 'if (setAsideCount !== undefined) await this.#fleet.rejoin(name);',
@@ -138,17 +147,17 @@ export default defineMutants([
       },
     ],
   },
-  plant('believes-itself', {
+  mutate('believes-itself', {
     bug: 'The controller asks nobody else whether the primary is gone.',
     by: 'F8',
     find: 'return Math.min(primary.silentMs, ...answering.map(({ sourceSilentMs }) => sourceSilentMs));',
     put: 'return answering.length > 0 ? primary.silentMs : 0;',
     common: true,
   }),
-  plant('near-is-east', {
+  mutate('near-is-east', {
     bug: '"Its region" is always the East, even when the primary is in the West.',
     by: 'F9',
-    find: NEAR,
+    find: FIND_NEIGHBOURS,
     put: "const neighbours = answering.filter(({ region }) => region === 'east');",
   }),
   {
@@ -156,26 +165,30 @@ export default defineMutants([
     bug: 'To prevent flapping, nobody is promoted for an hour after a failover.',
     killedBy: 'F9',
     edit: [
-      { file: 'failover.ts', find: MEMBER, replace: `${MEMBER}\n#notBeforeMs = 0;` },
       {
         file: 'failover.ts',
-        find: PROMOTES,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n#notBeforeMs = 0;`,
+      },
+      {
+        file: 'failover.ts',
+        find: PROMOTE_BEST,
         replace:
           'if (best === undefined || Date.now() < this.#notBeforeMs) return;\nif (await this.#fleet.promote(best.name)) this.#notBeforeMs = Date.now() + 3_600_000;',
       },
     ],
   },
-  plant('rejoins-whatever-happened', {
+  mutate('rejoins-whatever-happened', {
     bug: 'A database rejoins even when the request to set its writes aside got no answer.',
     by: 'F6',
-    find: REJOINS,
+    find: REJOIN_CALL,
     put: 'await this.#fleet.rejoin(name);',
   }),
-  plant('rejoins-first', {
+  mutate('rejoins-first', {
     bug: 'A database rejoins first, and then has nothing left to set aside.',
     by: 'F6',
-    find: SETS_ASIDE,
-    put: `await this.#fleet.rejoin(name);\n${SETS_ASIDE}`,
+    find: SET_ASIDE_CALL,
+    put: `await this.#fleet.rejoin(name);\n${SET_ASIDE_CALL}`,
   }),
   {
     name: 'one-try-to-rejoin',
@@ -184,59 +197,59 @@ export default defineMutants([
     edit: [
       {
         file: 'failover.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #handled = new Set<string>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #handled = new Set<string>();`,
       },
       {
         file: 'failover.ts',
-        find: SETS_ASIDE,
-        replace: `if (this.#handled.has(name)) continue;\nthis.#handled.add(name);\n${SETS_ASIDE}`,
+        find: SET_ASIDE_CALL,
+        replace: `if (this.#handled.has(name)) continue;\nthis.#handled.add(name);\n${SET_ASIDE_CALL}`,
       },
     ],
   },
-  plant('only-the-old-primary-rejoins', {
+  mutate('only-the-old-primary-rejoins', {
     bug: 'Only the old primary rejoins. Its replicas have the same writes, and stay diverged.',
     by: 'F6',
-    find: SETS_ASIDE,
-    put: `if (name !== 'e1') continue;\n${SETS_ASIDE}`,
+    find: SET_ASIDE_CALL,
+    put: `if (name !== 'e1') continue;\n${SET_ASIDE_CALL}`,
   }),
-  plant('silent-neighbours-count', {
+  mutate('silent-neighbours-count', {
     bug: 'Neighbours count whether they answer or not, so a dead region is never left.',
     by: 'F5',
-    find: NEAR,
+    find: FIND_NEIGHBOURS,
     put: 'const neighbours = replicas.filter(({ region }) => region === primary.region);',
   }),
-  plant('promotes-the-dead', {
+  mutate('promotes-the-dead', {
     bug: 'The neighbour that had the most writes is chosen, even when it no longer answers.',
     by: 'F9',
     find: CANDIDATES,
     put: 'const candidates = neighbours.length > 0 ? replicas.filter(({ region }) => region === primary.region) : answering;',
   }),
-  plant('old-witnesses', {
+  mutate('old-witnesses', {
     bug: 'What a silent replica last said about the primary counts as if it were said now.',
     by: 'F5',
-    find: GONE,
+    find: MEASURE_SILENCE,
     put: 'const goneMs = goneForMs(primary, replicas);',
   }),
-  plant('one-witness-is-enough', {
+  mutate('one-witness-is-enough', {
     bug: 'The primary is gone when the controller and any one replica do not hear it, whatever the others say.',
     by: 'F8',
     find: '...answering.map(({ sourceSilentMs }) => sourceSilentMs)',
     put: 'Math.max(0, ...answering.map(({ sourceSilentMs }) => sourceSilentMs))',
   }),
-  plant('needs-a-majority', {
+  mutate('needs-a-majority', {
     bug: 'Nobody is promoted unless three of the five databases answer. The West has two.',
     by: 'F5',
-    find: GONE,
-    put: `if (answering.length < 3) return;\n${GONE}`,
+    find: MEASURE_SILENCE,
+    put: `if (answering.length < 3) return;\n${MEASURE_SILENCE}`,
   }),
-  plant('needs-two-neighbours', {
+  mutate('needs-two-neighbours', {
     bug: 'A failover within a region needs two neighbours that answer.',
     by: 'F9',
-    find: GONE,
-    put: `if (answering.filter(({ region }) => region === primary.region).length === 1) return;\n${GONE}`,
+    find: MEASURE_SILENCE,
+    put: `if (answering.filter(({ region }) => region === primary.region).length === 1) return;\n${MEASURE_SILENCE}`,
   }),
-  plant('short-lease', {
+  mutate('short-lease', {
     bug: 'The West waits for two minutes, but a primary stops after 30 s without the controller.',
     by: 'F1',
     find: LEASE,
@@ -252,10 +265,14 @@ export default defineMutants([
         find: LEASE,
         replace: 'readonly leaseMs: number | undefined = 50_000;',
       },
-      { file: 'failover.ts', find: ACROSS, replace: 'const GONE_ACROSS_MS = 220_000;' },
+      {
+        file: 'failover.ts',
+        find: CROSS_REGION_TIMEOUT,
+        replace: 'const GONE_ACROSS_MS = 220_000;',
+      },
     ],
   },
-  plant('fails-back-at-once', {
+  mutate('fails-back-at-once', {
     bug: 'A database in the East is promoted as soon as it answers again, whatever it has.',
     by: 'F6',
     find: 'const answering = replicas',

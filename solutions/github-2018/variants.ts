@@ -1,20 +1,20 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'failover.ts', find, replace });
 
 const LEASE = 'readonly leaseMs: number | undefined = 60_000;';
-const ACROSS = 'const GONE_ACROSS_MS = 120_000;';
-const LOOK = 'async look({ primary, replicas }: View): Promise<void> {';
-const MEMBER = 'readonly #fleet: Fleet;';
+const CROSS_REGION_TIMEOUT = 'const GONE_ACROSS_MS = 120_000;';
+const LOOK_SIGNATURE = 'async look({ primary, replicas }: View): Promise<void> {';
+const FIELD_DECLARATION = 'readonly #fleet: Fleet;';
 
 const variants: readonly Variant[] = [
   {
     name: 'longer',
     what: 'Another region takes over after 170 s, and a primary stops after 100.',
     edit: [
-      edit(ACROSS, 'const GONE_ACROSS_MS = 170_000;'),
+      edit(CROSS_REGION_TIMEOUT, 'const GONE_ACROSS_MS = 170_000;'),
       edit(LEASE, LEASE.replace('60', '100')),
     ],
   },
@@ -22,7 +22,7 @@ const variants: readonly Variant[] = [
     name: 'counts-rounds',
     what: 'No time is measured: the rounds in which nobody heard the primary are counted.',
     edit: [
-      edit(MEMBER, `${MEMBER}\n  #rounds = 0;`),
+      edit(FIELD_DECLARATION, `${FIELD_DECLARATION}\n  #rounds = 0;`),
       edit(
         'const goneMs = goneForMs(primary, answering);',
         'this.#rounds = goneForMs(primary, answering) > 3000 ? this.#rounds + 1 : 0;\n    const goneMs = 1000 * this.#rounds;',
@@ -34,8 +34,8 @@ const variants: readonly Variant[] = [
     what: 'Once the databases in the East follow again, one of them is made the primary.',
     edit: [
       edit(
-        LOOK,
-        `${LOOK}\n    const back = replicas.find(\n      ({ region, epoch, isDiverged, silentMs, sourceSilentMs, position }) =>\n        region === 'east' && epoch === primary.epoch && !isDiverged && silentMs < ANSWERS_MS && sourceSilentMs < ANSWERS_MS && position > primary.position - 100,\n    );\n    if (primary.region === 'west' && back !== undefined) {\n      await this.#fleet.promote(back.name);\n      return;\n    }`,
+        LOOK_SIGNATURE,
+        `${LOOK_SIGNATURE}\n    const back = replicas.find(\n      ({ region, epoch, isDiverged, silentMs, sourceSilentMs, position }) =>\n        region === 'east' && epoch === primary.epoch && !isDiverged && silentMs < ANSWERS_MS && sourceSilentMs < ANSWERS_MS && position > primary.position - 100,\n    );\n    if (primary.region === 'west' && back !== undefined) {\n      await this.#fleet.promote(back.name);\n      return;\n    }`,
       ),
     ],
   },

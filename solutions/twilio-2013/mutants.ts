@@ -1,15 +1,16 @@
 /**
- * Triggers that resemble this outage and are not it, and repairs that look right and are not: most
- * of them cope when something was done, but not when nobody knows whether it was.
+ * The mutants are triggers that resemble this outage without reproducing it, and plausible repairs
+ * that are wrong: most of them cope when something was done, but not when nobody knows whether it
+ * was.
  */
 import { defineMutants, type Mutant, mutantsIn } from 'faultlab';
 
-const plantTrigger = mutantsIn('trigger.ts');
+const mutateTrigger = mutantsIn('trigger.ts');
 const RESTART = "{ do: 'restart-store', loads: 0, writable: 0, atMs: 60_000, forMs: 90_000 },";
 
-const plant = mutantsIn('recharge.ts');
+const mutate = mutantsIn('recharge.ts');
 const DEDUCT = 'const balance = await this.#billing.add(account, -amount, id);';
-const ENOUGH = 'if (balance >= THRESHOLD) return;';
+const BALANCE_CHECK = 'if (balance >= THRESHOLD) return;';
 const CHARGE = 'await this.#billing.charge(account, id);';
 const CREDIT = 'await this.#billing.add(account, RECHARGE, `recharge-${id}`);';
 
@@ -22,7 +23,7 @@ const inShippedOrder = (charge: string, enough = 'if (balance < THRESHOLD) {'): 
     find: DEDUCT,
     replace: 'const balance = (await this.#billing.balance(account)) - amount;',
   },
-  { file: 'recharge.ts', find: ENOUGH, replace: enough },
+  { file: 'recharge.ts', find: BALANCE_CHECK, replace: enough },
   { file: 'recharge.ts', find: CHARGE, replace: charge },
   {
     file: 'recharge.ts',
@@ -30,34 +31,34 @@ const inShippedOrder = (charge: string, enough = 'if (balance < THRESHOLD) {'): 
     replace: `${CREDIT}\n    }\n    await this.#billing.add(account, -amount, id);`,
   },
 ];
-const MEMBER = 'readonly #billing: Billing;';
+const FIELD_DECLARATION = 'readonly #billing: Billing;';
 
 export default defineMutants([
-  plantTrigger('read-only-but-full', {
+  mutateTrigger('read-only-but-full', {
     bug: 'The store cannot be written, but has its balances: only accounts that happen to be low are charged.',
     by: 'R1',
     find: RESTART,
     put: RESTART.replace('loads: 0', 'loads: 1'),
   }),
-  plantTrigger('empty-but-writable', {
+  mutateTrigger('empty-but-writable', {
     bug: 'The store is empty, but can be written: everybody is charged once, and that is all.',
     by: 'R1',
     find: RESTART,
     put: RESTART.replace('writable: 0', 'writable: 1'),
   }),
-  plantTrigger('too-short', {
+  mutateTrigger('too-short', {
     bug: 'The configuration is corrected after ten seconds: everybody is charged twice or so.',
     by: 'R1',
     find: RESTART,
     put: RESTART.replace('90_000', '10_000'),
   }),
-  plantTrigger('store-unreachable', {
+  mutateTrigger('store-unreachable', {
     bug: 'The store cannot be reached: no balance, no charge.',
     by: 'R1',
     find: RESTART,
     put: "{ do: 'cut-store', atMs: 60_000, forMs: 120_000 },",
   }),
-  plantTrigger('answers-lost', {
+  mutateTrigger('answers-lost', {
     bug: 'The gateway charges, and its answers are lost: the same on the statements, but another cause.',
     by: 'R1',
     find: RESTART,
@@ -72,8 +73,8 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\n  readonly #chargedAtMs = new Map<string, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  readonly #chargedAtMs = new Map<string, number>();`,
       },
       ...inShippedOrder(
         'if (Date.now() - (this.#chargedAtMs.get(account) ?? -60_000) < 60_000) return;\n      this.#chargedAtMs.set(account, Date.now());\n      await this.#billing.charge(account);',
@@ -88,7 +89,7 @@ export default defineMutants([
     shown: true,
     edit: inShippedOrder(CHARGE),
   },
-  plant('swallows-the-refusal', {
+  mutate('swallows-the-refusal', {
     bug: 'A usage that cannot be deducted is forgotten, so that nothing is tried again.',
     by: 'F1',
     find: DEDUCT,
@@ -99,7 +100,11 @@ export default defineMutants([
     bug: 'After a refusal the worker charges nobody for ten minutes.',
     killedBy: 'F1',
     edit: [
-      { file: 'recharge.ts', find: MEMBER, replace: `${MEMBER}\n  #quietUntilMs = 0;` },
+      {
+        file: 'recharge.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  #quietUntilMs = 0;`,
+      },
       {
         file: 'recharge.ts',
         find: DEDUCT,
@@ -115,20 +120,20 @@ export default defineMutants([
     common: true,
     edit: inShippedOrder(CHARGE, 'if (balance + amount !== 0 && balance < THRESHOLD) {'),
   },
-  plant('no-key', {
+  mutate('no-key', {
     bug: 'The deduction comes first, but a charge without an answer is made again.',
     by: 'F3',
     find: CHARGE,
     put: 'await this.#billing.charge(account);',
     common: true,
   }),
-  plant('key-of-the-attempt', {
+  mutate('key-of-the-attempt', {
     bug: 'A new key is drawn each time: no two charges have the same.',
     by: 'F3',
     find: CHARGE,
     put: 'await this.#billing.charge(account, String(Math.random()));',
   }),
-  plant('adds-without-id', {
+  mutate('adds-without-id', {
     bug: 'What was charged is added without an id.',
     by: 'F4',
     find: CREDIT,
@@ -143,8 +148,8 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\n  readonly #pending = new Map<string, string>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  readonly #pending = new Map<string, string>();`,
       },
       {
         file: 'recharge.ts',
@@ -177,8 +182,8 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: ENOUGH,
-        replace: `${ENOUGH}\n    const known = (await this.#billing.charges(account)).at(-1);\n    if (known !== undefined && (await this.#billing.add(account, RECHARGE, known.id)) >= THRESHOLD) return;`,
+        find: BALANCE_CHECK,
+        replace: `${BALANCE_CHECK}\n    const known = (await this.#billing.charges(account)).at(-1);\n    if (known !== undefined && (await this.#billing.add(account, RECHARGE, known.id)) >= THRESHOLD) return;`,
       },
       {
         file: 'recharge.ts',
@@ -197,7 +202,11 @@ export default defineMutants([
     bug: 'A worker that has failed to reach the store more than ten times leaves recharging to people.',
     killedBy: 'F7',
     edit: [
-      { file: 'recharge.ts', find: MEMBER, replace: `${MEMBER}\n  #failures = 0;` },
+      {
+        file: 'recharge.ts',
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\n  #failures = 0;`,
+      },
       {
         file: 'recharge.ts',
         find: DEDUCT,
@@ -206,44 +215,44 @@ export default defineMutants([
       },
     ],
   },
-  plant('key-of-the-account', {
+  mutate('key-of-the-account', {
     bug: 'The key is the account: it is charged once in its life.',
     by: 'F8',
     find: CHARGE,
     put: 'await this.#billing.charge(account, account);',
     common: true,
   }),
-  plant('asks-each-time', {
+  mutate('asks-each-time', {
     bug: 'The list of charges is read for every usage.',
     by: 'F8',
     find: DEDUCT,
     put: `await this.#billing.charges(account);\n    ${DEDUCT}`,
   }),
-  plant('never-recharges', {
+  mutate('never-recharges', {
     bug: 'Recharging is switched off.',
     by: 'F8',
     find: CHARGE,
     put: 'if (balance < THRESHOLD) return;\n    await this.#billing.charge(account, id);',
   }),
-  plant('deducts-without-id', {
+  mutate('deducts-without-id', {
     bug: 'The usage is deducted without an id, once more each time it comes again.',
     by: 'F3',
     find: DEDUCT,
     put: 'const balance = await this.#billing.add(account, -amount);',
   }),
-  plant('one-id-for-both', {
+  mutate('one-id-for-both', {
     bug: 'Deduction and credit have the same id, so the store takes the credit for a repetition.',
     by: 'F8',
     find: CREDIT,
     put: 'await this.#billing.add(account, RECHARGE, id);',
   }),
-  plant('key-of-the-minute', {
+  mutate('key-of-the-minute', {
     bug: 'The key is the account and the minute: a second try in the next minute is a new charge.',
     by: 'F3',
     find: CHARGE,
     put: 'await this.#billing.charge(account, account + Math.floor(Date.now() / 60_000));',
   }),
-  plant('key-of-the-balance', {
+  mutate('key-of-the-balance', {
     bug: 'The key is the account and its balance, which may be the same the next time a charge is due.',
     by: 'F8',
     find: CHARGE,
@@ -256,8 +265,8 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #counts = new Map<string, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #counts = new Map<string, number>();`,
       },
       {
         file: 'recharge.ts',
@@ -272,31 +281,31 @@ export default defineMutants([
       },
     ],
   },
-  plant('key-of-the-list', {
+  mutate('key-of-the-list', {
     bug: 'The key is the number of charges so far, which a charge without an answer has raised.',
     by: 'F3',
     find: CHARGE,
     put: 'await this.#billing.charge(account, String((await this.#billing.charges(account)).length));',
   }),
-  plant('silence-is-success', {
+  mutate('silence-is-success', {
     bug: 'A charge without an answer counts as made, and the money is added.',
     by: 'F9',
     find: CHARGE,
     put: 'await this.#billing.charge(account, id).catch(() => {});',
   }),
-  plant('leaves-it-to-the-next', {
+  mutate('leaves-it-to-the-next', {
     bug: 'After a charge without an answer the usage is done. The next usage charges, under its own key.',
     by: 'F3',
     find: CHARGE,
     put: `try {\n${CHARGE}\n} catch {\nreturn;\n}`,
   }),
-  plant('credit-not-awaited', {
+  mutate('credit-not-awaited', {
     bug: 'An error of the credit is swallowed: the usage is done, though the money may not have been added.',
     by: 'F4',
     find: CREDIT,
     put: `try {\n${CREDIT}\n} catch {}`,
   }),
-  plant('refused-credit-is-dropped', {
+  mutate('refused-credit-is-dropped', {
     bug: 'A credit that the store refuses is dropped, so that the card is not charged again.',
     by: 'F10',
     find: CREDIT,
@@ -309,8 +318,8 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #seen = new Set<string>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #seen = new Set<string>();`,
       },
       {
         file: 'recharge.ts',
@@ -319,25 +328,25 @@ export default defineMutants([
       },
     ],
   },
-  plant('reads-after-writing', {
+  mutate('reads-after-writing', {
     bug: 'The deduction comes first, but the balance is read afterwards: the store may restart in between.',
     by: 'F10',
     find: DEDUCT,
     put: 'await this.#billing.add(account, -amount, id);\nconst balance = await this.#billing.balance(account);',
   }),
-  plant('charged-is-done', {
+  mutate('charged-is-done', {
     bug: 'When the gateway lists a charge under this key, the usage is done, though nothing was added.',
     by: 'F3',
     find: CHARGE,
     put: `if ((await this.#billing.charges(account)).some(({ key }) => key === id)) return;\n${CHARGE}`,
   }),
-  plant('takes-the-deduction-back', {
+  mutate('takes-the-deduction-back', {
     bug: 'When the charge fails the deduction is taken back. Its id stays used, so it is never made again.',
     by: 'F3',
     find: CHARGE,
     put: `try {\n${CHARGE}\n} catch (error) {\nawait this.#billing.add(account, amount, 'undo-' + id);\nthrow error;\n}`,
   }),
-  plant('three-tries', {
+  mutate('three-tries', {
     bug: 'After three charges without an answer the usage is given up.',
     by: 'F3',
     find: CHARGE,
@@ -350,13 +359,13 @@ export default defineMutants([
     edit: [
       {
         file: 'recharge.ts',
-        find: MEMBER,
-        replace: `${MEMBER}\nreadonly #notBeforeMs = new Map<string, number>();`,
+        find: FIELD_DECLARATION,
+        replace: `${FIELD_DECLARATION}\nreadonly #notBeforeMs = new Map<string, number>();`,
       },
       {
         file: 'recharge.ts',
-        find: ENOUGH,
-        replace: `${ENOUGH}\nif (Date.now() < (this.#notBeforeMs.get(account) ?? 0)) return;`,
+        find: BALANCE_CHECK,
+        replace: `${BALANCE_CHECK}\nif (Date.now() < (this.#notBeforeMs.get(account) ?? 0)) return;`,
       },
       {
         file: 'recharge.ts',

@@ -1,11 +1,11 @@
-/** Other correct repairs. */
+/** The variants are other correct repairs, which the grader must accept. */
 import type { Variant } from 'faultlab';
 import { fromIndependent } from '../edits.ts';
 
 const edit = (find: string, replace: string) => ({ file: 'recharge.ts', find, replace });
 
 const DEDUCT = 'const balance = await this.#billing.add(account, -amount, id);';
-const ENOUGH = 'if (balance >= THRESHOLD) return;';
+const BALANCE_CHECK = 'if (balance >= THRESHOLD) return;';
 const CHARGE = 'await this.#billing.charge(account, id);';
 const CREDIT = 'await this.#billing.add(account, RECHARGE, `recharge-${id}`);';
 
@@ -15,8 +15,8 @@ const variants: readonly Variant[] = [
     what: 'The list of charges is the truth: each is added once, and the next one has the next number as its key.',
     edit: [
       edit(
-        ENOUGH,
-        `${ENOUGH}\n    const charges = await this.#billing.charges(account);\n    let now = balance;\n    for (const known of charges.slice(-2)) now = await this.#billing.add(account, RECHARGE, known.id);\n    if (now >= THRESHOLD) return;`,
+        BALANCE_CHECK,
+        `${BALANCE_CHECK}\n    const charges = await this.#billing.charges(account);\n    let now = balance;\n    for (const known of charges.slice(-2)) now = await this.#billing.add(account, RECHARGE, known.id);\n    if (now >= THRESHOLD) return;`,
       ),
       edit(
         CHARGE,
@@ -30,7 +30,7 @@ const variants: readonly Variant[] = [
     what: 'As shipped, the card is charged before the usage is deducted; but the balance comes from a write of nothing.',
     edit: [
       edit(DEDUCT, 'const balance = (await this.#billing.add(account, 0)) - amount;'),
-      edit(ENOUGH, 'if (balance < THRESHOLD) {'),
+      edit(BALANCE_CHECK, 'if (balance < THRESHOLD) {'),
       edit(CREDIT, `${CREDIT}\n    }\n    await this.#billing.add(account, -amount, id);`),
     ],
   },

@@ -1,6 +1,6 @@
 /**
  * The grader's model of the region: it sets up a run, injects faults and measures. Every verdict
- * rests on these measurements, never on what a repaired file reports.
+ * rests on these measurements, never on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
 import type { Disturbance, Settings } from '../contract.ts';
@@ -23,7 +23,7 @@ export const MARKS = { back: 'the network is back' };
 export class Region {
   readonly servers: readonly string[];
   readonly #cluster: Cluster<RetryStormContract>;
-  /** Since when each server is out of service. */
+  /** For each server that is out of service, the time at which it left. */
   readonly #outSinceMs = new Map<string, number>();
   readonly #confirmedAtMs = new Map<string, number>();
   #settings: Settings;
@@ -31,7 +31,7 @@ export class Region {
   #confirmed = 0;
   #departures = 0;
   #otherCause: string | undefined;
-  readonly #tookMs: number[] = [];
+  readonly #latenciesMs: number[] = [];
 
   constructor(cluster: Cluster<RetryStormContract>, settings: Settings = DEFAULT_SETTINGS) {
     this.#cluster = cluster;
@@ -39,7 +39,7 @@ export class Region {
     this.servers = nodesOfKind(cluster, 's');
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'in service', unit: '%', of: 'level', read: () => 100 * this.inService },
+      { name: 'in service', unit: '%', of: 'level', read: () => 100 * this.inServiceShare },
       { name: 'questions', unit: '/s', of: 'count', read: () => this.requests },
       { name: 'answers', unit: '/s', of: 'count', read: () => this.replies },
       {
@@ -55,14 +55,14 @@ export class Region {
     for (const server of this.servers) cluster.invoke(server, 'begin', settings);
   }
 
-  /** Share of the storage servers that take requests, 0 … 1. */
-  get inService(): number {
-    // Not 1 - share: 1 - 95/100 is more than 5/100.
+  /** The share of the storage servers that take requests, 0 … 1. */
+  get inServiceShare(): number {
+    // This is not computed as 1 - share, because in floating point 1 - 95/100 exceeds 5/100.
     return (this.servers.length - this.#outSinceMs.size) / this.servers.length;
   }
 
   /** The server that has been out of service for longest, and since when. */
-  get longestOut(): readonly [server: string, sinceMs: number] | undefined {
+  get longestOutOfService(): readonly [server: string, sinceMs: number] | undefined {
     const [first] = this.#outSinceMs;
     return first;
   }
@@ -106,12 +106,12 @@ export class Region {
   }
 
   /** How long servers waited for the answers that came in time, in order of arrival. */
-  get tookMs(): readonly number[] {
-    return this.#tookMs;
+  get latenciesMs(): readonly number[] {
+    return this.#latenciesMs;
   }
 
   /** The servers in service whose membership is older than `ageMs`, and its age. */
-  stale(ageMs: number): readonly { server: string; ageMs: number }[] {
+  staleServers(ageMs: number): readonly { server: string; ageMs: number }[] {
     const { nowMs } = this.#cluster;
     return this.servers
       .filter((server) => !this.#outSinceMs.has(server))
@@ -120,7 +120,7 @@ export class Region {
   }
 
   /** Injects the fault of a trigger event now, and ends it after its duration. */
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -167,12 +167,12 @@ export class Region {
   }
 
   /** Multiplies the CPUs of the metadata service. */
-  multiplyCapacity(times: number): void {
-    this.#cluster.markChart(`${times} × the capacity`);
-    const more = (times - 1) * this.#cpus;
-    this.#cpus += more;
+  multiplyCapacity(factor: number): void {
+    this.#cluster.markChart(`${factor} × the capacity`);
+    const addedCpus = (factor - 1) * this.#cpus;
+    this.#cpus += addedCpus;
     this.#cluster.cpu(METADATA, { workers: this.#cpus });
-    this.#beginWork(more);
+    this.#startWorkers(addedCpus);
   }
 
   /** Blocks all requests to the metadata service for a while, as operators can from outside. */
@@ -187,7 +187,7 @@ export class Region {
 
   #bootMetadata(): void {
     this.#configure(this.#settings);
-    this.#beginWork(this.#cpus);
+    this.#startWorkers(this.#cpus);
   }
 
   #configure(settings: Settings): void {
@@ -195,7 +195,7 @@ export class Region {
     this.#cluster.invoke(METADATA, 'configure', settings);
   }
 
-  #beginWork(workers: number): void {
+  #startWorkers(workers: number): void {
     for (let i = 0; i < workers; i++) this.#cluster.invoke(METADATA, 'work');
   }
 
@@ -209,6 +209,6 @@ export class Region {
     this.#confirmed++;
     const { tookMs } = value;
     this.#confirmedAtMs.set(node, this.#cluster.nowMs - tookMs);
-    this.#tookMs.push(tookMs);
+    this.#latenciesMs.push(tookMs);
   }
 }

@@ -1,7 +1,7 @@
 /** How many seeds `lab test` and `lab grade` run for a scenario. */
 
-/** For the scenarios of part R. */
+/** The seed counts for the scenarios of part R. */
 export const REPRODUCE_SEEDS = { test: 2, grade: 5 };
 
-/** For directed faults, which leave little to chance. */
-export const DIRECTED_SEEDS = { test: 2, grade: 10 };
+/** The seed counts for scripted faults, which depend little on the seed. */
+export const SCRIPTED_SEEDS = { test: 2, grade: 10 };

@@ -16,27 +16,29 @@ import { MARKS } from '../checks/region.ts';
 const METADATA = 'm1';
 /** Requests and replies are counted over a window of this length. */
 const WINDOW_MS = 10_000;
-const LATER_MS = 60_000;
+const MINUTE_MS = 60_000;
 
 interface KeyEvents {
   /** The last event of the disturbance. */
-  readonly back: RunEvent;
-  /** The first time a server left after that. */
-  readonly left: RunEvent;
+  readonly networkRestored: RunEvent;
+  /** The first time that a server left the service after the network was restored. */
+  readonly firstDeparture: RunEvent;
   readonly server: string;
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
-  const back = run.all('note').findLast(({ facts }) => facts.words === MARKS.back);
-  const left = departures.find(({ number }) => number > (back?.number ?? Number.POSITIVE_INFINITY));
-  if (back === undefined || left?.node === undefined) return undefined;
-  return { back, left, server: left.node };
+  const networkRestored = run.all('note').findLast(({ facts }) => facts.words === MARKS.back);
+  const firstDeparture = departures.find(
+    ({ number }) => number > (networkRestored?.number ?? Number.POSITIVE_INFINITY),
+  );
+  if (networkRestored === undefined || firstDeparture?.node === undefined) return undefined;
+  return { networkRestored, firstDeparture, server: firstDeparture.node };
 }
 
 const requestsOf = (run: RunRecord, server?: string) =>
   run.all('send', server).filter(({ facts }) => facts.wire?.kind === 'request');
-const within = (events: readonly RunEvent[], fromMs: number, ms: number) =>
+const eventsInWindow = (events: readonly RunEvent[], fromMs: number, ms: number) =>
   events.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + ms);
 
 /**
@@ -52,15 +54,17 @@ function inServiceAtEnd(run: RunRecord): number {
   return run.nodes.filter((node) => node.startsWith('s')).length - outOfService.size;
 }
 
-const leftLater = question('left-later', (run) => {
+const departuresAfterRecovery = question('left-later', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const departures = run.all('emit').filter(({ facts }) => facts.emitted?.name === 'left');
-  const names = new Set(within(departures, keyEvents.back.atMs, WINDOW_MS).map(({ node }) => node));
+  const names = new Set(
+    eventsInWindow(departures, keyEvents.networkRestored.atMs, WINDOW_MS).map(({ node }) => node),
+  );
   return {
-    text: `At ${seconds(keyEvents.back.atMs)} the network was back. How many servers left the service in the ten seconds after that?`,
+    text: `At ${seconds(keyEvents.networkRestored.atMs)} the network was back. How many servers left the service in the ten seconds after that?`,
     fact: `${names.size}: nothing was broken any more, yet these got no answer within a second.`,
-    about: [keyEvents.back, keyEvents.left],
+    about: [keyEvents.networkRestored, keyEvents.firstDeparture],
     answer: { number: names.size, tolerance: 1, unit: '' },
   };
 });
@@ -68,25 +72,30 @@ const leftLater = question('left-later', (run) => {
 const requestsOfOneServer = question('ones-questions', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const count = within(requestsOf(run, keyEvents.server), keyEvents.left.atMs, LATER_MS).length;
+  const count = eventsInWindow(
+    requestsOf(run, keyEvents.server),
+    keyEvents.firstDeparture.atMs,
+    MINUTE_MS,
+  ).length;
   return {
-    text: `${keyEvents.server} left at ${seconds(keyEvents.left.atMs)}. How many questions did it ask in the minute that followed?`,
+    text: `${keyEvents.server} left at ${seconds(keyEvents.firstDeparture.atMs)}. How many questions did it ask in the minute that followed?`,
     fact: `${count}, instead of the usual two: it waits for a second, pauses for a tenth of one, and asks again.`,
-    about: [keyEvents.left],
+    about: [keyEvents.firstDeparture],
     answer: { number: count, tolerance: 1, unit: '' },
   };
 });
 
 /** The start of a window in the middle of the outage. All counts use the same one. */
-const windowStartMs = ({ left }: KeyEvents) => Math.ceil((left.atMs + LATER_MS) / 1000) * 1000;
+const windowStartMs = ({ firstDeparture }: KeyEvents) =>
+  Math.ceil((firstDeparture.atMs + MINUTE_MS) / 1000) * 1000;
 
 const requestsInWindow = question('asked', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const count = within(requestsOf(run), fromMs, WINDOW_MS).length;
+  const count = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS).length;
   const before = requestsOf(run).filter(({ atMs }) => atMs >= 30_000 && atMs < 60_000).length / 3;
-  const [first] = within(requestsOf(run), fromMs, WINDOW_MS);
+  const [first] = eventsInWindow(requestsOf(run), fromMs, WINDOW_MS);
   if (first === undefined) return undefined;
   return {
     text: `From ${seconds(fromMs)} to ${seconds(fromMs + WINDOW_MS)} nothing was broken. How many questions did all servers together ask in these ten seconds?`,
@@ -100,8 +109,8 @@ const usefulAnswers = question('answers', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const sent = within(run.all('send', METADATA), fromMs, WINDOW_MS);
-  const inTime = within(
+  const sent = eventsInWindow(run.all('send', METADATA), fromMs, WINDOW_MS);
+  const inTime = eventsInWindow(
     run.all('emit').filter(({ facts }) => facts.emitted?.name === 'confirmed'),
     fromMs,
     WINDOW_MS,
@@ -130,13 +139,13 @@ function whatIf(
     const keyEvents = keyEventsOf(run);
     if (keyEvents === undefined) return undefined;
     const atMs = windowStartMs(keyEvents);
-    const other = await run.rerun({ before: (cluster) => intervene(cluster, atMs) });
+    const rerun = await run.rerun({ before: (cluster) => intervene(cluster, atMs) });
     const servers = run.nodes.filter((node) => node.startsWith('s')).length;
-    const inService = inServiceAtEnd(other);
+    const inService = inServiceAtEnd(rerun);
     return {
       text: `${describeChange(atMs)} roughly how many of the ${servers} servers would have been in service at the end?`,
       fact: `Run again that way: ${inService}. ${explanation}`,
-      about: [keyEvents.back],
+      about: [keyEvents.networkRestored],
       answer: shareAnswer(inService / servers),
     };
   });
@@ -156,7 +165,7 @@ const moreCpus = whatIf(
     }),
 );
 
-const pause = whatIf(
+const pausedRequests = whatIf(
   'pause',
   (atMs) =>
     `If all questions had been lost from ${seconds(atMs)} on for a minute, and nothing else had changed:`,
@@ -172,10 +181,10 @@ const pause = whatIf(
 );
 
 export const questions = [
-  leftLater,
+  departuresAfterRecovery,
   requestsOfOneServer,
   requestsInWindow,
   usefulAnswers,
   moreCpus,
-  pause,
+  pausedRequests,
 ];

@@ -11,14 +11,16 @@ import type { Settings } from '../contract.ts';
 
 const CUT_AT_MS = 60_000;
 /** The region must have recovered this long after the network is back. */
-const BACK_WITHIN_MS = 60_000;
-/** It must then stay healthy until every membership from before the cut would have expired. */
+const RECOVERY_DEADLINE_MS = 60_000;
+/**
+ * The region must then stay healthy until every membership from before the cut would have expired.
+ */
 const STAYS_HEALTHY_MS = 65_000;
 const HEALTHY_SHARE = 0.99;
 
 interface CutOptions {
   readonly settings?: Partial<Settings>;
-  /** How long the cut is. */
+  /** The duration of the network cut. */
   readonly forMs?: number;
 }
 
@@ -41,39 +43,40 @@ export function recoversFromCut({ settings = {}, forMs = 5000 }: CutOptions = {}
 
 /** Cuts off all servers together. Returns how long the region took to recover afterwards. */
 function survivesCut(cluster: Cluster<RetryStormContract>, region: Region, forMs: number): number {
-  region.disturb({ do: 'cut-network', share: 1, atMs: cluster.nowMs, forMs });
+  region.injectFault({ do: 'cut-network', share: 1, atMs: cluster.nowMs, forMs });
   runChecked(cluster, region, forMs);
-  const overAtMs = cluster.nowMs;
+  const healedAtMs = cluster.nowMs;
   let recoveredAfterMs: number | undefined;
-  while (cluster.nowMs < overAtMs + BACK_WITHIN_MS + STAYS_HEALTHY_MS) {
+  while (cluster.nowMs < healedAtMs + RECOVERY_DEADLINE_MS + STAYS_HEALTHY_MS) {
     runChecked(cluster, region, 1000);
-    if (region.inService < HEALTHY_SHARE) recoveredAfterMs = undefined;
-    else recoveredAfterMs ??= cluster.nowMs - overAtMs;
-    if (cluster.nowMs >= overAtMs + BACK_WITHIN_MS) expectHealthy(cluster, region, overAtMs);
+    if (region.inServiceShare < HEALTHY_SHARE) recoveredAfterMs = undefined;
+    else recoveredAfterMs ??= cluster.nowMs - healedAtMs;
+    if (cluster.nowMs >= healedAtMs + RECOVERY_DEADLINE_MS)
+      expectHealthy(cluster, region, healedAtMs);
   }
-  return recoveredAfterMs ?? BACK_WITHIN_MS;
+  return recoveredAfterMs ?? RECOVERY_DEADLINE_MS;
 }
 
 function expectHealthy(
   cluster: Cluster<RetryStormContract>,
   region: Region,
-  overAtMs: number,
+  healedAtMs: number,
 ): void {
-  if (region.inService >= HEALTHY_SHARE) return;
-  const share = percent(region.inService);
-  const atMs = cluster.nowMs - overAtMs;
-  const [server, sinceMs = 0] = region.longestOut ?? [];
+  if (region.inServiceShare >= HEALTHY_SHARE) return;
+  const share = percent(region.inServiceShare);
+  const atMs = cluster.nowMs - healedAtMs;
+  const [server, sinceMs = 0] = region.longestOutOfService ?? [];
   // The next ten seconds show what keeps the servers out of service.
   const { requests, replies, confirmed } = region;
   cluster.run(10_000);
-  const perS = (now: number, before: number) => ((now - before) / 10).toFixed(1);
+  const formatRate = (now: number, before: number) => ((now - before) / 10).toFixed(1);
   const isWasted = region.confirmed - confirmed < 0.5 * (region.replies - replies);
   const isRefused = region.replies - replies < 0.8 * (region.requests - requests);
   cluster.fail({
     kind: 'liveness',
     ruleId: 'recovery',
-    rule: `From ${formatRoundedSeconds(BACK_WITHIN_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The limits)`,
-    evidence: `${formatRoundedSeconds(atMs)} after the network is back ${share} are in service; per second: ${perS(region.requests, requests)} questions, ${perS(region.replies, replies)} answers, ${perS(region.confirmed, confirmed)} of them in time`,
+    rule: `From ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after the cut onwards, ${percent(HEALTHY_SHARE)} of the servers are in service (handout, The limits)`,
+    evidence: `${formatRoundedSeconds(atMs)} after the network is back ${share} are in service; per second: ${formatRate(region.requests, requests)} questions, ${formatRate(region.replies, replies)} answers, ${formatRate(region.confirmed, confirmed)} of them in time`,
     lookAt: isWasted
       ? 'which of the answers being worked on is somebody still waiting for?'
       : isRefused
@@ -94,7 +97,7 @@ function runChecked(cluster: Cluster<RetryStormContract>, region: Region, ms: nu
   const ageMaxMs = 2 * region.renewEveryMs;
   while (cluster.nowMs < untilMs) {
     cluster.run(Math.min(1000, untilMs - cluster.nowMs));
-    const [stale] = region.stale(ageMaxMs);
+    const [stale] = region.staleServers(ageMaxMs);
     if (stale === undefined) continue;
     cluster.fail({
       kind: 'safety',
@@ -111,7 +114,7 @@ function runChecked(cluster: Cluster<RetryStormContract>, region: Region, ms: nu
 export function normalOperation(cluster: Cluster<RetryStormContract>): void {
   const region = new Region(cluster);
   runChecked(cluster, region, 240_000);
-  const sorted = [...region.tookMs].sort((a, b) => a - b);
+  const sorted = [...region.latenciesMs].sort((a, b) => a - b);
   const p99Ms = sorted[Math.floor(sorted.length * 0.99)] ?? Number.POSITIVE_INFINITY;
   const perPeriod = region.requests / region.servers.length / (240_000 / region.renewEveryMs);
   cluster.reportMetric(`99 % of the answers within ${p99Ms.toFixed(0)} ms`);
@@ -138,13 +141,13 @@ export function normalOperation(cluster: Cluster<RetryStormContract>): void {
       lookAt: 'how many questions does one confirmation take when nothing is wrong?',
       picture: lastCallsOf(cluster, region.servers[0]),
     });
-  // Without a cut the unrepaired system would pass too.
+  // The scenario ends with a cut, because otherwise the unrepaired system would pass it too.
   survivesCut(cluster, region, 5000);
 }
 
 /**
- * The purpose of the mechanism: a server that cannot confirm its membership leaves, and returns
- * when it can.
+ * Checks that memberships still serve their purpose: a server that cannot confirm its membership
+ * leaves, and returns when it can.
  */
 export function oneServerCutOff(cluster: Cluster<RetryStormContract>): void {
   const region = new Region(cluster);
@@ -153,20 +156,20 @@ export function oneServerCutOff(cluster: Cluster<RetryStormContract>): void {
   cluster.markChart(`${isolated} loses the network for 150 s`);
   region.cutOff([isolated], 150_000);
   runChecked(cluster, region, 150_000);
-  cluster.expect(region.inService >= others.length / region.servers.length, {
+  cluster.expect(region.inServiceShare >= others.length / region.servers.length, {
     ruleId: 'others-suffer',
     rule: 'A server that is cut off alone takes nobody else out of service (handout, The limits)',
-    evidence: `${percent(region.inService)} are in service while only ${isolated} is cut off`,
+    evidence: `${percent(region.inServiceShare)} are in service while only ${isolated} is cut off`,
     lookAt: 'what does one server that asks in vain cost the others?',
   });
-  runChecked(cluster, region, BACK_WITHIN_MS);
-  expectHealthy(cluster, region, cluster.nowMs - BACK_WITHIN_MS);
-  if (region.inService !== 1)
+  runChecked(cluster, region, RECOVERY_DEADLINE_MS);
+  expectHealthy(cluster, region, cluster.nowMs - RECOVERY_DEADLINE_MS);
+  if (region.inServiceShare !== 1)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'gives-up',
       rule: 'A server that was cut off comes back (handout, The limits)',
-      evidence: `${isolated} is out of service ${formatRoundedSeconds(BACK_WITHIN_MS)} after its network is back`,
+      evidence: `${isolated} is out of service ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after its network is back`,
       lookAt: 'what makes a server that has given up ask again?',
       picture: lastCallsOf(cluster, isolated),
     });

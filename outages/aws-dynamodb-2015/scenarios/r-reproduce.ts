@@ -26,12 +26,12 @@ const CAPACITY_FACTOR = 4;
 function runTrigger(cluster: Cluster<RetryStormContract>): { region: Region; askedPerS: number } {
   const region = new Region(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
-    region.disturb(event),
+    region.injectFault(event),
   );
   const [first] = events;
   cluster.run(first.atMs - 1);
   const usualRequestsPerS = region.requests / (cluster.nowMs / 1000);
-  cluster.sometimes('the region is well before the trigger', region.inService >= 0.99);
+  cluster.sometimes('the region is well before the trigger', region.inServiceShare >= 0.99);
   // Servers that have just been confirmed must fail too, which takes a period plus the wait for a
   // reply.
   cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
@@ -45,8 +45,8 @@ function expectDown(
   ruleId: keyof typeof LOOK_AT,
   rule: string,
 ): void {
-  const inService = Math.round(region.inService * region.servers.length);
-  cluster.expect(region.inService <= DOWN_SHARE, {
+  const inService = Math.round(region.inServiceShare * region.servers.length);
+  cluster.expect(region.inServiceShare <= DOWN_SHARE, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of the servers in service (handout, Part R)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${inService} of ${region.servers.length} servers are in service`,
@@ -103,7 +103,7 @@ const countersOf = ({ requests, replies, confirmed, workedMs }: Region) => {
   return { requests, replies, confirmed, workedMs };
 };
 
-export function capacityAlone(cluster: Cluster<RetryStormContract>): void {
+export function capacityAloneFails(cluster: Cluster<RetryStormContract>): void {
   const { region } = runTrigger(cluster);
   region.multiplyCapacity(CAPACITY_FACTOR);
   cluster.run(120_000);
@@ -111,16 +111,16 @@ export function capacityAlone(cluster: Cluster<RetryStormContract>): void {
   expectDown(cluster, region, 'capacity-cures', rule);
 }
 
-export function pauseAndCapacity(cluster: Cluster<RetryStormContract>): void {
+export function pauseAndCapacityRecover(cluster: Cluster<RetryStormContract>): void {
   const { region } = runTrigger(cluster);
   region.pauseRequests(60_000);
   cluster.run(10_000);
   region.multiplyCapacity(CAPACITY_FACTOR);
   cluster.run(50_000 + 30_000);
-  cluster.expect(region.inService >= 0.99, {
+  cluster.expect(region.inServiceShare >= 0.99, {
     ruleId: 'no-way-back',
     rule: 'A pause in which capacity is added ends the outage, as it did in 2015 (handout, Part R)',
-    evidence: `30 s after the pause ${percent(region.inService)} of the servers are in service`,
+    evidence: `30 s after the pause ${percent(region.inServiceShare)} of the servers are in service`,
     lookAt: 'what is still broken when the questions are let in again?',
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The grader's model of the control plane: it follows the outputs of the DNS service, injects
- * faults into the enactors, and measures. Nothing is taken from the repaired file.
+ * faults into the enactors, and measures. No measurement relies on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind, type WireMessage } from 'faultlab';
 import type { Disturbance, Plan } from '../contract.ts';
@@ -11,16 +11,22 @@ const PLANNER = 'p1';
 const ENDPOINTS = 12;
 /** A plan that is more than this many generations older than the one applied is cleaned up. */
 export const GENERATIONS_KEPT = 10;
-/** With so few endpoints left, a round may end while another enactor's change is on its way. */
-const LAST_ENDPOINTS = 3;
-/** Longer than the end of a round and its clean-up, and shorter than an enactor waits. */
-const SLOW_CHANGE_MS = 1200;
+/**
+ * With at most this many endpoints left to update, a round may end while another enactor's change
+ * is in flight.
+ */
+const FEW_ENDPOINTS_LEFT = 3;
+/**
+ * This delay outlasts the end of a round and its clean-up, but is shorter than an enactor's RPC
+ * timeout.
+ */
+const CHANGE_DELAY_MS = 1200;
 
 interface RecordChange {
   readonly endpoint: string;
   readonly plan: Plan;
-  /** The plan that it has replaced. */
-  readonly before: Plan;
+  /** The plan that the endpoint had before this change. */
+  readonly previousPlan: Plan;
   readonly by: string;
   readonly atMs: number;
   /** The newest plan at that time. */
@@ -34,7 +40,7 @@ interface OutdatedRecord extends RecordChange {
 const INITIAL_RECORD: RecordChange = {
   endpoint: '',
   plan: 1,
-  before: 1,
+  previousPlan: 1,
   by: '',
   atMs: 0,
   newest: 1,
@@ -48,42 +54,42 @@ export class ControlPlane {
   /** For each removed plan, the node that removed it. */
   readonly #removedBy = new Map<Plan, string>();
   readonly #records = new Map<string, RecordChange>();
-  #newest: Plan = 1;
-  #inconsistent = 0;
+  #newestPlan: Plan = 1;
+  #inconsistentRefusals = 0;
   #otherCause: string | undefined;
   #onChange: ((change: RecordChange) => void) | undefined;
 
   constructor(cluster: Cluster<DnsRaceContract>) {
     this.#cluster = cluster;
     this.enactors = nodesOfKind(cluster, 'e');
-    // An endpoint that no enactor ever writes is judged, too.
+    // Every endpoint starts with a record, so that one which no enactor ever writes is checked too.
     for (let i = 1; i <= ENDPOINTS; i++) {
       const endpoint = `endpoint-${i}`;
       this.#records.set(endpoint, { ...INITIAL_RECORD, endpoint, by: 'console' });
     }
-    // 50–150 ms there and back.
+    // A round trip takes 50–150 ms.
     cluster.network({ minMs: 25, typicalMs: 50, tailChance: 0 });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'with addresses', unit: '%', of: 'level', read: () => 100 * this.reachable },
-      { name: 'oldest plan', unit: 's', of: 'level', read: () => this.stalest.forMs / 1000 },
-      { name: 'plans kept', unit: '', of: 'level', read: () => this.plans },
-      { name: 'refused', unit: '/s', of: 'count', read: () => this.#inconsistent },
+      { name: 'with addresses', unit: '%', of: 'level', read: () => 100 * this.resolvableShare },
+      { name: 'oldest plan', unit: 's', of: 'level', read: () => this.stalestRecord.forMs / 1000 },
+      { name: 'plans kept', unit: '', of: 'level', read: () => this.planCount },
+      { name: 'refused', unit: '/s', of: 'count', read: () => this.#inconsistentRefusals },
     ]);
   }
 
-  /** Share of the endpoints that have addresses, 0 … 1. */
-  get reachable(): number {
-    return (ENDPOINTS - this.empty.length) / ENDPOINTS;
+  /** The share of the endpoints that have addresses, 0 … 1. */
+  get resolvableShare(): number {
+    return (ENDPOINTS - this.emptyRecords.length) / ENDPOINTS;
   }
 
   /** The endpoints without addresses: their plan is gone. */
-  get empty(): readonly RecordChange[] {
+  get emptyRecords(): readonly RecordChange[] {
     return [...this.#records.values()].filter(({ plan }) => !this.#plans.has(plan));
   }
 
   /** The endpoint that has gone longest without the plan that it should have. */
-  get stalest(): OutdatedRecord {
+  get stalestRecord(): OutdatedRecord {
     const { nowMs } = this.#cluster;
     const all = [...this.#records.values()].map((record) => {
       const outdatedAtMs = this.#publishedAtMs.get(record.plan + 1) ?? nowMs;
@@ -93,17 +99,17 @@ export class ControlPlane {
   }
 
   /** How many plans the service keeps. */
-  get plans(): number {
+  get planCount(): number {
     return this.#plans.size;
   }
 
-  get newest(): Plan {
-    return this.#newest;
+  get newestPlan(): Plan {
+    return this.#newestPlan;
   }
 
   /** Changes that were refused because the previous plan was gone. */
-  get inconsistent(): number {
-    return this.#inconsistent;
+  get inconsistentRefusals(): number {
+    return this.#inconsistentRefusals;
   }
 
   get otherCause(): string | undefined {
@@ -114,7 +120,7 @@ export class ControlPlane {
     return this.#removedBy.get(plan);
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'stall-enactor':
@@ -180,7 +186,7 @@ export class ControlPlane {
    * Pauses an enactor until all endpoints have a plan `generations` newer than `plan`, and for
    * `moreMs` longer.
    */
-  stallUntil(enactor: string, plan: Plan, generations: number, moreMs = 0): void {
+  stallUntil(enactor: string, plan: Plan, generations: number, extraMs = 0): void {
     const cluster = this.#cluster;
     cluster.markChart(`${enactor} stalls`);
     cluster.pause(enactor);
@@ -189,7 +195,7 @@ export class ControlPlane {
       const plans = [...this.#records.values()].map((record) => record.plan);
       if (Math.min(...plans) < plan + generations) return;
       this.#onChange = undefined;
-      cluster.after(moreMs, () => {
+      cluster.after(extraMs, () => {
         const seconds = ((cluster.nowMs - nowMs) / 1000).toFixed(1);
         cluster.markChart(
           `${enactor} goes on after ${seconds} s; plan ${plan + generations} is everywhere`,
@@ -244,8 +250,9 @@ export class ControlPlane {
       if (kind !== 'request' || method !== 'change') return undefined;
       if (change.endpoint !== endpoint || change.plan !== newPlan) return undefined;
       const behind = [...this.#records.values()].filter(({ plan }) => plan < newPlan).length;
-      const isInTheWay = ++requests > 1 && behind <= LAST_ENDPOINTS && this.#plans.has(oldPlan);
-      return isInTheWay ? SLOW_CHANGE_MS : undefined;
+      const wouldInterfere =
+        ++requests > 1 && behind <= FEW_ENDPOINTS_LEFT && this.#plans.has(oldPlan);
+      return wouldInterfere ? CHANGE_DELAY_MS : undefined;
     });
   }
 
@@ -253,7 +260,7 @@ export class ControlPlane {
     const { nowMs } = this.#cluster;
     if (name === 'published') {
       const { plan } = value;
-      this.#newest = plan;
+      this.#newestPlan = plan;
       this.#plans.add(plan);
       this.#publishedAtMs.set(plan, nowMs);
     } else if (name === 'removed') {
@@ -262,10 +269,10 @@ export class ControlPlane {
       this.#removedBy.set(plan, by);
     } else if (name === 'changed') {
       const { plan, endpoint, by } = value;
-      const before = this.#records.get(endpoint)?.plan ?? 1;
-      const change = { endpoint, plan, before, by, atMs: nowMs, newest: this.#newest };
+      const previousPlan = this.#records.get(endpoint)?.plan ?? 1;
+      const change = { endpoint, plan, previousPlan, by, atMs: nowMs, newest: this.#newestPlan };
       this.#records.set(endpoint, change);
       this.#onChange?.(change);
-    } else if (name === 'refused' && value.outcome === 'inconsistent') this.#inconsistent++;
+    } else if (name === 'refused' && value.outcome === 'inconsistent') this.#inconsistentRefusals++;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The calls that explain a failure: those before a harmful change or removal, or those made instead
- * of a change.
+ * Selects the calls that explain a failure: those before a harmful change or removal, or those made
+ * instead of a change.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
 import { formatValue } from '../../../labs/kit/calls.ts';
@@ -32,7 +32,7 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
   const calls = exchangesOf(trace, (method) => method !== 'publish').filter(({ reply }) => reply);
   const callsTo = (method: string, among = calls) => among.filter((call) => call.method === method);
   /** The last calls of an enactor up to `last`, with the plans and the lease that it relied on. */
-  const upTo = (last: Exchange | undefined, count: number) => {
+  const callsUpTo = (last: Exchange | undefined, count: number) => {
     const own = calls.filter(({ from, atMs }) => from === last?.from && atMs <= last.atMs);
     return [
       ...callsTo('plans', own).slice(-1),
@@ -48,23 +48,23 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
         .filter(({ reply }) => reply?.body === 'done')
         .sort((a, b) => Number(b.arrivedMs) - Number(a.arrivedMs));
       if (change && before && Number(argsOf(change).plan) < Number(argsOf(before).plan))
-        return diagnosisOf(`The calls of ${change.from} up to that change`, upTo(change, 4));
+        return diagnosisOf(`The calls of ${change.from} up to that change`, callsUpTo(change, 4));
       if (finding.ruleId === 'empty-record')
         return diagnosisOf('That change, and the calls up to the removal', [
-          ...upTo(change, 1),
-          ...upTo(callsTo('remove').at(-1), 4),
+          ...callsUpTo(change, 1),
+          ...callsUpTo(callsTo('remove').at(-1), 4),
         ]);
       const last = calls.at(-1);
       return diagnosisOf(
         `The last calls about ${about.keys[0]}, and those of ${last?.from ?? 'enactors'}`,
-        [...endpointCalls.slice(-2), ...upTo(last, 6)],
+        [...endpointCalls.slice(-2), ...callsUpTo(last, 6)],
       );
     }
     case 'plans-kept':
       return diagnosisOf('The last removals', callsTo('remove').slice(-5));
     case 'not-mended':
     case 'too-many-requests':
-      return diagnosisOf('The last calls of one enactor', upTo(callsTo('change').at(-1), 8));
+      return diagnosisOf('The last calls of one enactor', callsUpTo(callsTo('change').at(-1), 8));
     case 'no-empty-record': {
       const resumed = trace.findLast(
         ({ kind, node }) => kind === 'resume' && node?.startsWith('e'),

@@ -20,7 +20,7 @@ interface KeyEvents {
   readonly write: RunEvent;
   readonly endpoint: string;
   readonly plan: number;
-  readonly late: string;
+  readonly lateEnactor: string;
   /** The removal of that plan. */
   readonly removal: RunEvent;
   readonly remover: string;
@@ -36,8 +36,8 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
       if (change.event.number < removal.number) last.set(change.value.endpoint, change);
     const change = [...last.values()].find((candidate) => candidate.value.plan === plan);
     if (change === undefined) continue;
-    const { endpoint, by: late } = change.value;
-    return { write: change.event, endpoint, plan, late, removal, remover };
+    const { endpoint, by: lateEnactor } = change.value;
+    return { write: change.event, endpoint, plan, lateEnactor, removal, remover };
   }
   return undefined;
 }
@@ -63,31 +63,31 @@ const addressesLost = question('took-away', (run) => {
   };
 });
 
-const generations = question('generations', (run) => {
+const generationsBehind = question('generations', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { write, endpoint, plan, late } = keyEvents;
+  const { write, endpoint, plan, lateEnactor } = keyEvents;
   const newest = 1 + countPublished(run, write);
   return {
-    text: `When ${late} gave ${endpoint} the plan that was soon to be removed, how many generations newer was the newest plan?`,
+    text: `When ${lateEnactor} gave ${endpoint} the plan that was soon to be removed, how many generations newer was the newest plan?`,
     fact: `It wrote plan ${plan} at ${seconds(write.atMs)}; the newest was ${newest}.`,
     about: [write],
     answer: { number: newest - plan, tolerance: 0, unit: '' },
   };
 });
 
-/** The check-then-act: what the late process relied on. */
-const check = question('check', (run) => {
+/** Asks for the stale read that the late enactor relied on, in its check-then-act race. */
+const staleCheck = question('check', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { write, late, plan, endpoint } = keyEvents;
+  const { write, lateEnactor, plan, endpoint } = keyEvents;
   const request = run
-    .all('send', late)
+    .all('send', lateEnactor)
     .findLast((e) => e.facts.method === 'plans' && e.number < write.number);
   const answer = request && run.arrival(request);
   if (request === undefined || answer === undefined) return undefined;
   return {
-    text: `Before it gave ${endpoint} plan ${plan}, ${late} had made sure that this plan was the newest. At which event did it ask?`,
+    text: `Before it gave ${endpoint} plan ${plan}, ${lateEnactor} had made sure that this plan was the newest. At which event did it ask?`,
     fact: `At #${request.number}, ${seconds(request.atMs)}: ${seconds(write.atMs - request.atMs)} before the change. The answer was true when it was given.`,
     about: [request, write],
     answer: { event: request, orAlso: [answer] },
@@ -97,11 +97,11 @@ const check = question('check', (run) => {
 const whoRemoved = question('who-removed', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { remover, removal, plan, late } = keyEvents;
+  const { remover, removal, plan, lateEnactor } = keyEvents;
   const processes = run.nodes.filter((node) => node !== 'o1');
   return {
     text: `Which process had plan ${plan} removed?`,
-    fact: `${remover}, at #${removal.number}: it had just brought all endpoints to a plan more than ten generations newer than that of ${late}.`,
+    fact: `${remover}, at #${removal.number}: it had just brought all endpoints to a plan more than ten generations newer than that of ${lateEnactor}.`,
     about: [removal],
     answer: { choice: remover, wrong: processes.filter((node) => node !== remover) },
   };
@@ -143,7 +143,7 @@ const withoutPlans = question('without-plans', async (run) => {
   const others = [0, 2, 3, 6, 12].filter((n) => n !== rerun);
   return {
     text: `If the planner had stopped for good at ${atMs / 1000} s, how many of the 12 endpoints would be without addresses at the end?`,
-    fact: `Run again that way: ${rerun}. Without newer plans no clean-up removes an old one, and ${keyEvents.late} goes on waiting.`,
+    fact: `Run again that way: ${rerun}. Without newer plans no clean-up removes an old one, and ${keyEvents.lateEnactor} goes on waiting.`,
     about: [keyEvents.write],
     answer: { choice: String(rerun), wrong: others.map(String), inOrder: true },
   };
@@ -151,8 +151,8 @@ const withoutPlans = question('without-plans', async (run) => {
 
 export const questions = [
   addressesLost,
-  generations,
-  check,
+  generationsBehind,
+  staleCheck,
   whoRemoved,
   withoutRemoval,
   withoutPlans,

@@ -11,14 +11,14 @@ const WARM_UP_MS = 60_000;
 const STALE_MAX_MS = 30_000;
 const PLANS_MAX = 50;
 const QUIET_MS = 300_000;
-const AFTER_MS = 30_000;
+const OBSERVE_AFTER_MS = 30_000;
 /** A stall begins within two rounds or so, and lasts eleven generations. */
 const STALL_MS = 90_000;
 const REPLIES_MAX = 14;
 const STALLS = 8;
 /** After this long a plan is outdated beyond the limit, and usually not yet removed. */
 const OUTDATED_AFTER_MS = 42_000;
-/** By then there is a new plan, and an enactor has seen it. */
+/** Within this time a new plan is published, and an enactor sees it. */
 const NEXT_PLAN_MS = 10_000;
 
 const ROLLBACK_QUESTION =
@@ -56,26 +56,26 @@ function stallManyTimes(
   const running = control.enactors.filter((enactor) => cluster.isUp(enactor));
   for (let i = 0; i < STALLS; i++) {
     const enactor = running[i % running.length] as string;
-    const [n, generations, moreMs] = [
+    const [n, generations, extraMs] = [
       draw.int(1, REPLIES_MAX),
       draw.int(10, 11),
       draw.real(0, 300),
     ];
     control.beforeReply(enactor, n, matches, () => {
-      control.stallUntil(enactor, control.newest, generations, moreMs);
+      control.stallUntil(enactor, control.newestPlan, generations, extraMs);
     });
     runChecked(cluster, control, STALL_MS);
   }
 }
 
-/** A long stall at a random point. */
+/** One enactor pauses for a long time, at a random point. */
 export function survivesLongStall(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
   runChecked(cluster, control, WARM_UP_MS);
   const forMs = cluster.draw.real(30_000, 600_000);
   const stall = () => control.stall('e1', forMs);
   control.beforeReply('e1', cluster.draw.int(1, REPLIES_MAX), isAny, stall);
-  runChecked(cluster, control, forMs + AFTER_MS + 30_000);
+  runChecked(cluster, control, forMs + OBSERVE_AFTER_MS + 30_000);
   stallManyTimes(cluster, control);
 }
 
@@ -85,28 +85,28 @@ export function survivesTwoStalls(cluster: Cluster<DnsRaceContract>): void {
   runChecked(cluster, control, WARM_UP_MS);
   cluster.after(cluster.draw.real(0, 5000), () => control.stall('e1', 90_000));
   cluster.after(cluster.draw.real(0, 5000), () => control.stall('e2', 70_000));
-  runChecked(cluster, control, 90_000 + AFTER_MS);
+  runChecked(cluster, control, 90_000 + OBSERVE_AFTER_MS);
   stallManyTimes(cluster, control);
 }
 
-/** One availability zone is gone for good: two enactors go on. */
-export function survivesLoss(cluster: Cluster<DnsRaceContract>): void {
+/** One enactor crashes permanently with its availability zone, and the other two continue. */
+export function survivesLostEnactor(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
   runChecked(cluster, control, WARM_UP_MS);
   const lost = cluster.draw.pick(control.enactors);
   cluster.markChart(`${lost} is gone for good`);
   cluster.crash(lost);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   stallManyTimes(cluster, control);
 }
 
-/** A record that is empty for whatever reason is filled again. */
+/** A record that has lost its addresses must be repaired, whatever the cause. */
 export function repairsRecords(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
   runChecked(cluster, control, WARM_UP_MS);
   control.deletePlanInUse();
   expectRepaired(cluster, control, cluster.nowMs);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   stallManyTimes(cluster, control);
 }
 
@@ -116,7 +116,7 @@ export function repairsRecords(cluster: Cluster<DnsRaceContract>): void {
  */
 export function survivesStalledRepair(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   const isRefused: MessagePredicate = ({ body }) => body === 'inconsistent';
   const readsRecord: MessagePredicate = ({ method }) => method === 'record';
   for (const matches of [isRefused, readsRecord, isRefused, isRefused]) {
@@ -141,7 +141,7 @@ export function survivesStalledRepair(cluster: Cluster<DnsRaceContract>): void {
  */
 export function survivesLateChanges(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   let notBeforeMs = 0;
   cluster.filter((message) => {
     const isTarget =
@@ -166,12 +166,12 @@ export function survivesLateChanges(cluster: Cluster<DnsRaceContract>): void {
  */
 export function survivesWithoutPlanner(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
-  runChecked(cluster, control, AFTER_MS);
-  const last = control.newest + 1;
-  cluster.runUntil(() => control.newest === last, NEXT_PLAN_MS);
-  control.disturb({ do: 'stop-planner', atMs: cluster.nowMs, forMs: QUIET_MS });
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
+  const last = control.newestPlan + 1;
+  cluster.runUntil(() => control.newestPlan === last, NEXT_PLAN_MS);
+  control.injectFault({ do: 'stop-planner', atMs: cluster.nowMs, forMs: QUIET_MS });
   control.killFirstToEnact(last);
-  runChecked(cluster, control, QUIET_MS + AFTER_MS);
+  runChecked(cluster, control, QUIET_MS + OBSERVE_AFTER_MS);
   control.deletePlanInUse();
   expectRepaired(cluster, control, cluster.nowMs);
 }
@@ -179,15 +179,15 @@ export function survivesWithoutPlanner(cluster: Cluster<DnsRaceContract>): void 
 /** All enactors are away, so the plan in use is one of the oldest when they start again. */
 export function catchesUp(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   cluster.markChart('all enactors are killed');
   for (const enactor of control.enactors) cluster.crash(enactor);
   cluster.run(QUIET_MS);
   cluster.markChart('all enactors start again');
   for (const enactor of control.enactors) cluster.restart(enactor);
-  cluster.runUntil(() => control.empty.length > 0, STALE_MAX_MS);
+  cluster.runUntil(() => control.emptyRecords.length > 0, STALE_MAX_MS);
   expectAddresses(cluster, control);
-  runChecked(cluster, control, AFTER_MS);
+  runChecked(cluster, control, OBSERVE_AFTER_MS);
   control.deletePlanInUse();
   expectRepaired(cluster, control, cluster.nowMs);
 }
@@ -197,27 +197,27 @@ function expectRepaired(
   control: ControlPlane,
   deletedAtMs: number,
 ): void {
-  cluster.runUntil(() => control.empty.length === 0, STALE_MAX_MS);
-  const [empty] = control.empty;
+  cluster.runUntil(() => control.emptyRecords.length === 0, STALE_MAX_MS);
+  const [empty] = control.emptyRecords;
   cluster.expect(empty === undefined, {
     ruleId: 'not-mended',
     rule: `An endpoint without addresses has some again within ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The limits)`,
-    evidence: `${formatRoundedSeconds(cluster.nowMs - deletedAtMs)} after plan ${empty?.plan} was deleted, ${control.empty.length} endpoints still have it, ${empty?.endpoint} among them; ${control.inconsistent} changes were refused`,
+    evidence: `${formatRoundedSeconds(cluster.nowMs - deletedAtMs)} after plan ${empty?.plan} was deleted, ${control.emptyRecords.length} endpoints still have it, ${empty?.endpoint} among them; ${control.inconsistentRefusals} changes were refused`,
     lookAt: 'what does an enactor do when its change is refused as inconsistent?',
   });
 }
 
 /**
- * In normal operation plans arrive everywhere, old ones are removed, and requests are few. Stalls
- * follow.
+ * In normal operation plans arrive everywhere, old ones are removed, and requests are few. The
+ * scenario then injects stalls.
  */
 export function normalOperation(cluster: Cluster<DnsRaceContract>): void {
   const control = new ControlPlane(cluster);
   runChecked(cluster, control, QUIET_MS);
   const perS = (1000 * cluster.count('requests')) / QUIET_MS;
-  const { newest } = control;
+  const { newestPlan } = control;
   cluster.reportMetric(
-    `${perS.toFixed(1)} requests a second, ${control.plans} of ${newest} plans kept`,
+    `${perS.toFixed(1)} requests a second, ${control.planCount} of ${newestPlan} plans kept`,
   );
   cluster.expect(perS <= 40, {
     ruleId: 'too-many-requests',
@@ -232,32 +232,32 @@ export function normalOperation(cluster: Cluster<DnsRaceContract>): void {
 function runChecked(cluster: Cluster<DnsRaceContract>, control: ControlPlane, ms: number): void {
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
-    cluster.runUntil(() => control.empty.length > 0, 1000);
+    cluster.runUntil(() => control.emptyRecords.length > 0, 1000);
     expectAddresses(cluster, control);
-    const { endpoint, plan, before, by, atMs, forMs } = control.stalest;
+    const { endpoint, plan, previousPlan, by, atMs, forMs } = control.stalestRecord;
     cluster.expect(forMs <= STALE_MAX_MS, {
       ruleId: 'stale-record',
       about: { keys: [endpoint] },
       rule: `An endpoint is never outdated for longer than ${formatRoundedSeconds(STALE_MAX_MS)} (handout, The limits)`,
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${formatRoundedSeconds(atMs)} in place of ${before}; the next one was published ${formatRoundedSeconds(forMs)} earlier, the newest is ${control.newest}`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${endpoint} has plan ${plan}, given by ${by} at ${formatRoundedSeconds(atMs)} in place of ${previousPlan}; the next one was published ${formatRoundedSeconds(forMs)} earlier, the newest is ${control.newestPlan}`,
       lookAt:
-        plan < before
+        plan < previousPlan
           ? ROLLBACK_QUESTION
           : 'what keeps the enactors that run from giving it the newest plan?',
     });
-    cluster.expect(control.plans <= PLANS_MAX, {
+    cluster.expect(control.planCount <= PLANS_MAX, {
       ruleId: 'plans-kept',
       rule: `At most ${PLANS_MAX} plans are kept (handout, The limits)`,
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${control.plans} plans`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} there are ${control.planCount} plans`,
       lookAt: 'who removes the plans that nobody needs?',
     });
   }
 }
 
 function expectAddresses(cluster: Cluster<DnsRaceContract>, control: ControlPlane): void {
-  const [empty] = control.empty;
+  const [empty] = control.emptyRecords;
   if (empty === undefined) return;
-  const { endpoint, plan, before, by, atMs, newest } = empty;
+  const { endpoint, plan, previousPlan, by, atMs, newest } = empty;
   cluster.fail({
     kind: 'safety',
     ruleId: 'empty-record',
@@ -265,6 +265,8 @@ function expectAddresses(cluster: Cluster<DnsRaceContract>, control: ControlPlan
     rule: 'An endpoint always has addresses (handout, The limits)',
     evidence: `${endpoint} was given plan ${plan} by ${by} at ${formatRoundedSeconds(atMs)}, when ${newest} was the newest; at ${formatRoundedSeconds(cluster.nowMs)} that plan is gone, removed by ${control.removedBy(plan)}`,
     lookAt:
-      plan < before ? ROLLBACK_QUESTION : 'how does clean-up know that no endpoint has a plan?',
+      plan < previousPlan
+        ? ROLLBACK_QUESTION
+        : 'how does clean-up know that no endpoint has a plan?',
   });
 }

@@ -21,21 +21,21 @@ export const BUDGET: TriggerBudget = {
   },
 };
 
-/** A stall of 20 generations is over by then. */
-const OVER_AT_MS = 220_000;
+/** Even the longest trigger, a stall of 20 generations, is over by this time. */
+const TRIGGER_OVER_AT_MS = 220_000;
 
 /** Runs until the trigger is over, and checks that endpoints have lost their addresses. */
 function runTrigger(cluster: Cluster<DnsRaceContract>): ControlPlane {
   const control = new ControlPlane(cluster);
-  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => control.disturb(event));
+  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => control.injectFault(event));
   cluster.run(60_000 - 1);
-  cluster.sometimes('all is well before the trigger', control.stalest.forMs < 15_000);
-  cluster.run(OVER_AT_MS - cluster.nowMs);
-  const { plan, forMs } = control.stalest;
-  cluster.expect(control.empty.length > 0, {
+  cluster.sometimes('all is well before the trigger', control.stalestRecord.forMs < 15_000);
+  cluster.run(TRIGGER_OVER_AT_MS - cluster.nowMs);
+  const { plan, forMs } = control.stalestRecord;
+  cluster.expect(control.emptyRecords.length > 0, {
     ruleId: 'no-empty-record',
     rule: 'Endpoints are left without addresses (handout, Part R)',
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newest}, outdated for ${formatRoundedSeconds(forMs)}`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all 12 endpoints have addresses; the oldest plan in use is ${plan}, the newest ${control.newestPlan}, outdated for ${formatRoundedSeconds(forMs)}`,
     lookAt: 'how old must a plan that is still being written be before somebody removes it?',
   });
   return control;
@@ -43,11 +43,11 @@ function runTrigger(cluster: Cluster<DnsRaceContract>): ControlPlane {
 
 export function staysEmpty(cluster: Cluster<DnsRaceContract>): void {
   const control = runTrigger(cluster);
-  const { inconsistent } = control;
-  const before = control.empty;
+  const { inconsistentRefusals } = control;
+  const before = control.emptyRecords;
   for (let second = 0; second < 180; second++) {
     cluster.run(1000);
-    cluster.expect(control.empty.length > 0, {
+    cluster.expect(control.emptyRecords.length > 0, {
       ruleId: 'heals',
       rule: 'With every process running, endpoints stay without addresses for three minutes (handout, Part R)',
       evidence: `at ${formatRoundedSeconds(cluster.nowMs)} all have addresses again; ${before.length} were without`,
@@ -60,12 +60,12 @@ export function staysEmpty(cluster: Cluster<DnsRaceContract>): void {
     evidence: `endpoints have no addresses, but ${control.otherCause}`,
     lookAt: 'which of the processes was only late?',
   });
-  const [empty] = control.empty;
+  const [empty] = control.emptyRecords;
   if (empty === undefined) return;
   const { endpoint, plan, by, atMs, newest } = empty;
   const remover = control.removedBy(plan) ?? 'nobody';
   cluster.reportMetric(
-    `${control.empty.length} endpoints: ${by} wrote plan ${plan} when ${newest} was the newest, ${remover} removed it; ${control.inconsistent - inconsistent} changes refused since`,
+    `${control.emptyRecords.length} endpoints: ${by} wrote plan ${plan} when ${newest} was the newest, ${remover} removed it; ${control.inconsistentRefusals - inconsistentRefusals} changes refused since`,
   );
   cluster.expect(newest - plan > GENERATIONS_KEPT, {
     ruleId: 'no-old-plan',
@@ -79,10 +79,10 @@ export function staysEmpty(cluster: Cluster<DnsRaceContract>): void {
     evidence: `plan ${plan} of ${endpoint} was written by ${by} and removed by ${remover}`,
     lookAt: 'who removes old plans, and when?',
   });
-  cluster.expect(control.inconsistent - inconsistent >= 10, {
+  cluster.expect(control.inconsistentRefusals - inconsistentRefusals >= 10, {
     ruleId: 'not-stuck',
     rule: 'The enactors try again and again, and are refused (handout, Part R)',
-    evidence: `${control.inconsistent - inconsistent} changes were refused in three minutes`,
+    evidence: `${control.inconsistentRefusals - inconsistentRefusals} changes were refused in three minutes`,
     lookAt: 'what does a change need to know about the previous plan?',
   });
 }
@@ -92,11 +92,11 @@ export function repairedByHand(cluster: Cluster<DnsRaceContract>): void {
   control.repairByHand();
   for (let second = 0; second < 120; second++) {
     cluster.run(1000);
-    const { endpoint, forMs } = control.stalest;
-    cluster.expect(control.empty.length === 0 && forMs < 30_000, {
+    const { endpoint, forMs } = control.stalestRecord;
+    cluster.expect(control.emptyRecords.length === 0 && forMs < 30_000, {
       ruleId: 'breaks-again',
       rule: 'Once the records are repaired by hand, everything works again (handout, Part R)',
-      evidence: `${second + 1} s later ${control.empty.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(forMs)}`,
+      evidence: `${second + 1} s later ${control.emptyRecords.length} endpoints have no addresses, and ${endpoint} has been outdated for ${formatRoundedSeconds(forMs)}`,
       lookAt: 'is your trigger over by then?',
     });
   }

@@ -8,7 +8,7 @@ import type { PartialPartitionContract } from './types.ts';
 
 const PROPOSE_EVERY_MS = 200;
 const COMMITTED_PERCENT = 80;
-const at = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+const formatSeconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
 export class OwnRaft {
   readonly #cluster: Cluster<PartialPartitionContract>;
@@ -49,9 +49,9 @@ export class OwnRaft {
   /** Checks that most commands proposed in the last `ms` have been applied. */
   expectCommits(ms: number, condition: string): void {
     const fromMs = this.#cluster.nowMs - ms;
-    const numbers = this.#proposedAtMs.flatMap((atMs, n) => (atMs >= fromMs ? [n] : []));
-    const applied = numbers.filter((n) => this.#applied.has(n)).length;
-    const percent = (100 * applied) / numbers.length;
+    const commandIds = this.#proposedAtMs.flatMap((atMs, n) => (atMs >= fromMs ? [n] : []));
+    const applied = commandIds.filter((n) => this.#applied.has(n)).length;
+    const percent = (100 * applied) / commandIds.length;
     const states = this.#nodes.map((node) => {
       const state = this.#cluster.inspect(node);
       return `${node} ${state?.role ?? 'down'} t${state?.term ?? '?'}`;
@@ -60,7 +60,7 @@ export class OwnRaft {
       kind: 'liveness',
       ruleId: 'own-raft',
       rule: `Your own Raft commits ${COMMITTED_PERCENT} % of what it is given, ${condition} (handout, The limits)`,
-      evidence: `from ${at(fromMs)} to ${at(this.#cluster.nowMs)} it was ${percent.toFixed(0)} %; ${states.join(', ')}`,
+      evidence: `from ${formatSeconds(fromMs)} to ${formatSeconds(this.#cluster.nowMs)} it was ${percent.toFixed(0)} %; ${states.join(', ')}`,
       lookAt: 'what have you built in part E of the Raft lab that was missing here?',
     });
   }

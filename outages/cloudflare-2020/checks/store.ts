@@ -1,6 +1,6 @@
 /**
  * The grader's model of the store: who leads when, which reports of the databases are written, and
- * which links are cut. Nothing is taken from the repaired file.
+ * which links are cut. No measurement relies on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
 import type { Disturbance } from '../contract.ts';
@@ -14,7 +14,7 @@ interface Election {
   readonly atMs: number;
 }
 
-/** A member campaigns, or a leader no longer leads. */
+/** An event that threatens the leader: a member starts an election, or a leader steps down. */
 interface Disruption {
   readonly output: 'campaigns' | 'deposed';
   readonly name: string;
@@ -28,13 +28,13 @@ export class Store {
   readonly members: readonly string[];
   readonly #cluster: Cluster<PartialPartitionContract>;
   readonly #databases: readonly string[];
-  readonly #elected: Election[] = [];
+  readonly #elections: Election[] = [];
   readonly #campaigns: Election[] = [];
   readonly #disruptions: Disruption[] = [];
-  /** When reports were written, or given up. */
-  readonly #reported: number[] = [];
-  readonly #failed: number[] = [];
-  readonly #promoted: { readonly name: string; readonly atMs: number }[] = [];
+  /** The times at which reports were written, and at which they failed. */
+  readonly #writtenAtMs: number[] = [];
+  readonly #failedAtMs: number[] = [];
+  readonly #promotions: { readonly name: string; readonly atMs: number }[] = [];
   #otherCause: string | undefined;
 
   /** With `reports: false` the databases write nothing. */
@@ -45,8 +45,8 @@ export class Store {
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'written', unit: '/s', of: 'count', read: () => this.#reported.length },
-      { name: 'refused', unit: '/s', of: 'count', read: () => this.#failed.length },
+      { name: 'written', unit: '/s', of: 'count', read: () => this.#writtenAtMs.length },
+      { name: 'refused', unit: '/s', of: 'count', read: () => this.#failedAtMs.length },
       { name: 'campaigns', unit: '/s', of: 'count', read: () => this.#campaigns.length },
       { name: 'term', unit: '', of: 'level', read: () => this.term },
     ]);
@@ -54,13 +54,13 @@ export class Store {
   }
 
   /** Elections that were won, in order of time. */
-  get elected(): readonly Election[] {
-    return this.#elected;
+  get elections(): readonly Election[] {
+    return this.#elections;
   }
 
   /** The member that was elected last. */
   get leader(): string {
-    return this.#elected.at(-1)?.name ?? 'nobody';
+    return this.#elections.at(-1)?.name ?? 'nobody';
   }
 
   /** The highest term in which anybody has campaigned. */
@@ -68,8 +68,8 @@ export class Store {
     return this.#campaigns.reduce((highest, { term }) => Math.max(highest, term), 0);
   }
 
-  get promoted(): readonly { readonly name: string; readonly atMs: number }[] {
-    return this.#promoted;
+  get promotions(): readonly { readonly name: string; readonly atMs: number }[] {
+    return this.#promotions;
   }
 
   /** A fault of the trigger other than a cut link, if there was one. */
@@ -80,20 +80,20 @@ export class Store {
   /** The percentage of the reports that were written, of those that completed from `fromMs` on. */
   writtenPercent(fromMs: number): number {
     const since = (times: readonly number[]) => times.filter((atMs) => atMs >= fromMs).length;
-    const written = since(this.#reported);
-    return (100 * written) / Math.max(1, written + since(this.#failed));
+    const written = since(this.#writtenAtMs);
+    return (100 * written) / Math.max(1, written + since(this.#failedAtMs));
   }
 
-  electedSince(fromMs: number): readonly Election[] {
-    return this.#elected.filter(({ atMs }) => atMs >= fromMs);
+  electionsSince(fromMs: number): readonly Election[] {
+    return this.#elections.filter(({ atMs }) => atMs >= fromMs);
   }
 
   firstDisruption(fromMs: number): Disruption | undefined {
     return this.#disruptions.find(({ atMs }) => atMs >= fromMs);
   }
 
-  /** Whether a leader runs, and has not stepped down from `fromMs` on. */
-  hasStayed(leader: string, fromMs: number): boolean {
+  /** Whether this leader is running, and has not stepped down since `fromMs`. */
+  isStillLeader(leader: string, fromMs: number): boolean {
     return (
       this.#cluster.isUp(leader) &&
       !this.#disruptions.some(({ name, atMs }) => name === leader && atMs >= fromMs)
@@ -101,14 +101,14 @@ export class Store {
   }
 
   /** The longest time without any report written, from `fromMs` on. */
-  gapMs(fromMs: number): number {
-    const times = this.#reported.filter((atMs) => atMs >= fromMs);
+  longestWriteGapMs(fromMs: number): number {
+    const times = this.#writtenAtMs.filter((atMs) => atMs >= fromMs);
     const all = [fromMs, ...times, this.#cluster.nowMs];
     return Math.max(...all.map((atMs, i) => atMs - (all[i - 1] ?? fromMs)));
   }
 
-  /** Injects the fault of a trigger event, until `forMs` later or until {@link end}. */
-  disturb(event: Disturbance): void {
+  /** Injects the fault of a trigger event, until `forMs` later or until {@link endFault}. */
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -134,17 +134,17 @@ export class Store {
         });
         break;
     }
-    cluster.after(event.forMs, () => this.end(event));
+    cluster.after(event.forMs, () => this.endFault(event));
   }
 
-  end(event: Disturbance): void {
+  endFault(event: Disturbance): void {
     if (event.do === 'cut') this.#healBothWays(`n${event.a}`, `n${event.b}`);
     if (event.do === 'isolate') this.#healBothWays(`n${event.a}`, this.#others(`n${event.a}`));
     if (event.do === 'hang') this.#cluster.resume(`n${event.a}`);
     if (event.do === 'slow') this.#cluster.filter(undefined);
   }
 
-  /** These links carry nothing for `forMs`. */
+  /** Cuts these links in both directions for `forMs`. */
   cut(links: readonly Link[], forMs: number): void {
     this.#cluster.markChart(`dead links: ${links.map(([a, b]) => `n${a}–n${b}`).join(', ')}`);
     for (const [a, b] of links) this.#cutBothWays(`n${a}`, `n${b}`);
@@ -153,7 +153,7 @@ export class Store {
     });
   }
 
-  /** Nothing that other members send reaches this one; what it sends arrives. */
+  /** Drops all messages from other members to this one. Its own messages still arrive. */
   cutInbound(name: string): void {
     this.#cluster.markChart(`${name} hears no member any more`);
     this.#cluster.cut(this.#others(name), name);
@@ -185,14 +185,14 @@ export class Store {
 
   #onEmit(...[name, output, value]: Emitted<PartialPartitionContract>): void {
     const atMs = this.#cluster.nowMs;
-    if (output === 'reported') this.#reported.push(atMs);
-    if (output === 'failed') this.#failed.push(atMs);
+    if (output === 'reported') this.#writtenAtMs.push(atMs);
+    if (output === 'failed') this.#failedAtMs.push(atMs);
     if (output === 'campaigns') this.#campaigns.push({ name, term: value.term, atMs });
     if (output === 'campaigns' || output === 'deposed')
       this.#disruptions.push({ output, name, atMs });
-    if (output === 'leads') this.#elected.push({ name, term: value.term, atMs });
+    if (output === 'leads') this.#elections.push({ name, term: value.term, atMs });
     if (output === 'promoted') {
-      this.#promoted.push({ name, atMs });
+      this.#promotions.push({ name, atMs });
       this.#cluster.markChart(`the replica of ${name} is promoted`);
     }
   }

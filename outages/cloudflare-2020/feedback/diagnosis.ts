@@ -1,6 +1,6 @@
 /**
- * What the members asked each other and the answers they got, before a needless campaign or while
- * no leader was elected.
+ * Shows what the members asked each other and the answers they got, before a needless campaign or
+ * while no leader was elected.
  */
 import type { Diagnosis, FailedRun, NodeId, TimelineEntry } from 'faultlab';
 import { formatTimestamp, formatValue } from '../../../labs/kit/calls.ts';
@@ -31,8 +31,8 @@ function roundsOf(trace: Trace): (TimelineEntry & { node: NodeId })[] {
 }
 
 /**
- * `n1 at 6.930, n4 at 5.100`: the last AppendEntries that each member got, or the last reply of
- * each to a leader.
+ * Formats when each member last received AppendEntries, or when its last reply reached a leader:
+ * `n1 at 6.930, n4 at 5.100`.
  */
 function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
   const heardMs = new Map<NodeId, number>();
@@ -48,11 +48,11 @@ function describeLastHeard(trace: Trace, kind: 'request' | 'reply'): string {
 export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | undefined {
   if (about.sinceMs === 0 && finding.ruleId !== 'no-leader') return undefined;
   const rounds = roundsOf(trace);
-  const isSince = between(about.sinceMs);
+  const isInWindow = between(about.sinceMs);
   const roleChanges = trace.filter(({ facts }) =>
     ['campaigns', 'leads', 'deposed'].includes(facts.emitted?.name ?? ''),
   );
-  const first = roleChanges.find(isSince);
+  const first = roleChanges.find(isInWindow);
   if (
     first === undefined ||
     ['idle-leader', 'slow-failover', 'no-leader'].includes(finding.ruleId)
@@ -64,13 +64,13 @@ export function diagnose({ finding, about, trace }: FailedRun): Diagnosis | unde
         const own = rounds.filter(({ node }) => node === member);
         const last = own.slice(-4).map(({ atMs }) => formatTimestamp(atMs));
         const text = `${member} has ${own.length === 0 ? 'never asked' : `not asked since then; before, at ${last.join(', ')}`}`;
-        return own.some(isSince) ? [] : { atMs: finding.atMs, text };
+        return own.some(isInWindow) ? [] : { atMs: finding.atMs, text };
       });
     return {
       title: `Questions and campaigns since ${formatTimestamp(about.sinceMs)} s`,
       moments: [
-        ...mergeRepeats(rounds.filter(isSince)).slice(0, 6),
-        ...roleChanges.filter(isSince).slice(0, 5).map(eventEntry),
+        ...mergeRepeats(rounds.filter(isInWindow)).slice(0, 6),
+        ...roleChanges.filter(isInWindow).slice(0, 5).map(eventEntry),
         ...silent,
       ],
     };

@@ -11,7 +11,7 @@ export function askWhyDeposed(store: Store, fromMs: number): string {
 }
 
 export function describeElections(store: Store, fromMs: number): string {
-  const { length } = store.electedSince(fromMs);
+  const { length } = store.electionsSince(fromMs);
   if (length === 0) return 'nobody was elected';
   return `${length} leader${length === 1 ? ' was' : 's were'} elected`;
 }

@@ -20,10 +20,10 @@ const termEvents = (run: RunRecord, output: keyof MemberOutputs): readonly TermE
 interface KeyEvents {
   /** The election of the member that led when the links failed. */
   readonly leader: TermEvent;
-  /** The first campaign against it. */
-  readonly first: TermEvent;
+  /** The first election that another member started against that leader. */
+  readonly firstCampaign: TermEvent;
   readonly deposed: TermEvent;
-  readonly next: TermEvent;
+  readonly nextLeader: TermEvent;
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
@@ -31,10 +31,13 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   if (deposed === undefined) return undefined;
   const before = ({ event }: TermEvent) => event.number < deposed.event.number;
   const leader = termEvents(run, 'leads').findLast(before);
-  const first = termEvents(run, 'campaigns').find(({ term }) => term > (leader?.term ?? 0));
-  const next = termEvents(run, 'leads').find(({ event }) => event.number > deposed.event.number);
-  if (leader === undefined || first === undefined || next === undefined) return undefined;
-  return { leader, first, deposed, next };
+  const firstCampaign = termEvents(run, 'campaigns').find(({ term }) => term > (leader?.term ?? 0));
+  const nextLeader = termEvents(run, 'leads').find(
+    ({ event }) => event.number > deposed.event.number,
+  );
+  if (leader === undefined || firstCampaign === undefined || nextLeader === undefined)
+    return undefined;
+  return { leader, firstCampaign, deposed, nextLeader };
 }
 
 const MEMBERS = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -42,14 +45,14 @@ const MEMBERS = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const firstCandidate = question('began', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { leader, first } = keyEvents;
+  const { leader, firstCampaign } = keyEvents;
   return {
     text: `${leader.name} led in term ${leader.term}, and a majority heard it to the end. Which member was the first to campaign against it?`,
-    fact: `${first.name}, in term ${first.term}, at #${first.event.number}: nothing from ${leader.name} had reached it for an election timeout.`,
-    about: [first.event],
+    fact: `${firstCampaign.name}, in term ${firstCampaign.term}, at #${firstCampaign.event.number}: nothing from ${leader.name} had reached it for an election timeout.`,
+    about: [firstCampaign.event],
     answer: {
-      choice: first.name,
-      wrong: MEMBERS.filter((name) => name !== first.name && name !== leader.name),
+      choice: firstCampaign.name,
+      wrong: MEMBERS.filter((name) => name !== firstCampaign.name && name !== leader.name),
       inOrder: true,
     },
   };
@@ -81,40 +84,40 @@ const deposingMessage = question('teller', (run) => {
   const found = keyEvents && deposingMessageOf(run, keyEvents);
   if (keyEvents === undefined || found === undefined) return undefined;
   const { send, arrival } = found;
-  const { deposed, first } = keyEvents;
+  const { deposed, firstCampaign } = keyEvents;
   return {
     text: `${deposed.name} stopped leading at ${seconds(deposed.event.atMs)}, because it had learnt of term ${deposed.term}. Which message told it?`,
-    fact: `#${send.number}, from ${send.node}${send.node === first.name ? '' : `, which had it from ${first.name}`}: whoever sees a higher term adopts it and passes it on, whether it votes or not.`,
+    fact: `#${send.number}, from ${send.node}${send.node === firstCampaign.name ? '' : `, which had it from ${firstCampaign.name}`}: whoever sees a higher term adopts it and passes it on, whether it votes or not.`,
     about: [arrival, deposed.event],
     answer: { event: send, orAlso: [arrival] },
   };
 });
 
-const gap = question('gap', (run) => {
+const leaderlessGap = question('gap', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const ms = Math.round(keyEvents.next.event.atMs - keyEvents.deposed.event.atMs);
+  const ms = Math.round(keyEvents.nextLeader.event.atMs - keyEvents.deposed.event.atMs);
   return {
     text: `${keyEvents.deposed.name} stopped leading at ${seconds(keyEvents.deposed.event.atMs)}. For how many ms did nobody lead?`,
-    fact: `${ms} ms, until ${keyEvents.next.name} led in term ${keyEvents.next.term}. Everybody waited that long, as though ${keyEvents.deposed.name} had died; it had not.`,
-    about: [keyEvents.deposed.event, keyEvents.next.event],
+    fact: `${ms} ms, until ${keyEvents.nextLeader.name} led in term ${keyEvents.nextLeader.term}. Everybody waited that long, as though ${keyEvents.deposed.name} had died; it had not.`,
+    about: [keyEvents.deposed.event, keyEvents.nextLeader.event],
     answer: { number: ms, tolerance: 5, unit: 'ms' },
   };
 });
 
-/** Terms in which somebody campaigned and nobody led. */
+/** Asks how many terms had a candidate but no leader. */
 const leaderlessTerms = question('in-vain', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { first } = keyEvents;
+  const { firstCampaign } = keyEvents;
   const terms = [...new Set(termEvents(run, 'campaigns').map(({ term }) => term))];
-  const since = terms.filter((term) => term >= first.term);
-  const led = new Set(termEvents(run, 'leads').map(({ term }) => term));
-  const leaderless = since.filter((term) => !led.has(term)).length;
+  const since = terms.filter((term) => term >= firstCampaign.term);
+  const termsWithLeader = new Set(termEvents(run, 'leads').map(({ term }) => term));
+  const leaderless = since.filter((term) => !termsWithLeader.has(term)).length;
   return {
-    text: `From #${first.event.number} on, members campaigned in ${since.length} different terms. In how many of these did nobody lead?`,
+    text: `From #${firstCampaign.event.number} on, members campaigned in ${since.length} different terms. In how many of these did nobody lead?`,
     fact: `${leaderless}. A member that hears nobody has nothing new in its log either, and does not win. It raises the term all the same.`,
-    about: [first.event],
+    about: [firstCampaign.event],
     answer: { number: leaderless, tolerance: 0, unit: '' },
   };
 });
@@ -123,20 +126,20 @@ const leaderlessTerms = question('in-vain', (run) => {
 const campaignLost = question('campaign-lost', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { first, deposed } = keyEvents;
+  const { firstCampaign, deposed } = keyEvents;
   const sends = run
-    .all('send', first.name)
+    .all('send', firstCampaign.name)
     .filter(({ facts }) => facts.method === 'requestVote' && facts.wire?.kind === 'request')
-    .filter((send) => termOf(send) === first.term);
+    .filter((send) => termOf(send) === firstCampaign.term);
   if (sends.length === 0) return undefined;
-  const again = await run.rerun({ drop: sends.map(({ facts }) => facts.message ?? 0) });
-  const other = keyEventsOf(again);
+  const rerun = await run.rerun({ drop: sends.map(({ facts }) => facts.message ?? 0) });
+  const other = keyEventsOf(rerun);
   const laterMs = Math.round((other?.deposed.event.atMs ?? 0) - deposed.event.atMs);
   if (other === undefined || laterMs <= 0) return undefined;
-  const next = termEvents(again, 'campaigns').find(({ term }) => term === other.deposed.term);
+  const next = termEvents(rerun, 'campaigns').find(({ term }) => term === other.deposed.term);
   return {
-    text: `If the network had lost all that ${first.name} sent in its first campaign, in term ${first.term}, how many ms longer would ${deposed.name} have led?`,
-    fact: `Run again that way: ${laterMs} ms. Then the campaign of ${next?.name ?? first.name} deposes it; a lost message is a delay, not a cure.`,
+    text: `If the network had lost all that ${firstCampaign.name} sent in its first campaign, in term ${firstCampaign.term}, how many ms longer would ${deposed.name} have led?`,
+    fact: `Run again that way: ${laterMs} ms. Then the campaign of ${next?.name ?? firstCampaign.name} deposes it; a lost message is a delay, not a cure.`,
     about: [sends[0] as RunEvent, deposed.event],
     answer: { number: laterMs, tolerance: 50, unit: 'ms' },
   };
@@ -179,8 +182,8 @@ const slowerClocks = question('slower-clocks', async (run) => {
 const linkIntact = question('link-whole', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { leader, first } = keyEvents;
-  const pair = [leader.name, first.name];
+  const { leader, firstCampaign } = keyEvents;
+  const pair = [leader.name, firstCampaign.name];
   const before = (cluster: Cluster) => {
     const { cut } = cluster;
     cluster.cut = (from, to) => {
@@ -195,7 +198,7 @@ const linkIntact = question('link-whole', async (run) => {
   return {
     text: `${actual} leaders were elected after ${leader.name}. If the link between ${pair.join(' and ')} had stayed whole, how many would have been?`,
     fact: `Run again that way: ${rerun}. Then there is a member that all others hear, and elections go on only until it wins one.`,
-    about: [first.event],
+    about: [firstCampaign.event],
     answer: { choice: String(rerun), wrong: wrong.slice(0, 3).map(String), inOrder: true },
   };
 });
@@ -203,7 +206,7 @@ const linkIntact = question('link-whole', async (run) => {
 export const questions = [
   firstCandidate,
   deposingMessage,
-  gap,
+  leaderlessGap,
   leaderlessTerms,
   campaignLost,
   slowerClocks,

@@ -1,2 +1,2 @@
-/** For the types of `skeleton/program.ts` only: in `work/`, your own Raft is here. */
+/** This stub only gives `skeleton/program.ts` its types. In `work/`, your own Raft replaces it. */
 export { default } from '../../../labs/raft/skeleton/raft.ts';

@@ -14,21 +14,23 @@ import { askWhyDeposed, describeElections } from '../feedback/evidence.ts';
 const FIRST_LEADER_MS = 30_000;
 const WARM_UP_MS = 4000;
 const CUT_MS = 20_000;
-const AFTER_MS = 8000;
+const AFTER_HEAL_MS = 8000;
 /** The time in which a member that can reach a majority must become the leader. */
 const NEW_LEADER_MS = 15_000;
-const STAYS_MS = 12_000;
+const STABLE_LEADER_MS = 12_000;
 /** The student's Raft has shorter timeouts, and gets half as long. */
-const RAFT_MS = 14_000;
+const OWN_RAFT_CUT_MS = 14_000;
 const FAILOVER_MS = 5000;
 const HEALTHY_PERCENT = 95;
-/** After the links are back, one election does no harm. */
-const AFTER_PERCENT = 60;
-const ANOTHER_LEADS = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
+/**
+ * The required share of writes is lower just after the links heal, which allows for one election.
+ */
+const AFTER_HEAL_PERCENT = 60;
+const NEW_LEADER_RULE = `${formatRoundedSeconds(NEW_LEADER_MS)} after the leader has lost its majority, somebody who has one leads (handout, The limits)`;
 const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 /** The members by number: the leader first, the others in an order drawn by the seed. */
-function rolesOf(
+function membersLeaderFirst(
   cluster: Cluster<PartialPartitionContract>,
   store: Store,
 ): readonly [number, number, number, number, number] {
@@ -37,8 +39,8 @@ function rolesOf(
   return [leader, ...others] as [number, number, number, number, number];
 }
 
-/** Three links, of which one or two are at each member. */
-function threeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
+/** Draws three links, so that every member is an endpoint of one or two of them. */
+function drawThreeLinks(cluster: Cluster<PartialPartitionContract>): readonly Link[] {
   const [a = 1, b = 2, c = 3, d = 4, e = 5] = cluster.draw.shuffle([1, 2, 3, 4, 5]);
   return [
     [a, b],
@@ -53,8 +55,8 @@ function startStore(
   options?: { reports: boolean },
 ): Store {
   const store = new Store(cluster, options);
-  const isLed = cluster.runUntil(() => store.elected.length > 0, FIRST_LEADER_MS);
-  cluster.expect(isLed, {
+  const hasLeader = cluster.runUntil(() => store.elections.length > 0, FIRST_LEADER_MS);
+  cluster.expect(hasLeader, {
     kind: 'liveness',
     ruleId: 'no-leader',
     rule: `${formatRoundedSeconds(FIRST_LEADER_MS)} after the start somebody leads (handout, The limits)`,
@@ -80,28 +82,28 @@ function expectLeaderSurvives(
   cluster.run(forMs);
   expectWritten(cluster, store, fromMs, 'dead-links', 'While a majority hears the leader');
   expectNoElection(cluster, store, fromMs);
-  cluster.run(AFTER_MS);
-  const after = store.writtenPercent(cluster.nowMs - AFTER_MS);
-  cluster.expect(after >= AFTER_PERCENT, {
+  cluster.run(AFTER_HEAL_MS);
+  const after = store.writtenPercent(cluster.nowMs - AFTER_HEAL_MS);
+  cluster.expect(after >= AFTER_HEAL_PERCENT, {
     kind: 'liveness',
     ruleId: 'bad-return',
-    about: { sinceMs: cluster.nowMs - AFTER_MS },
-    rule: `In the ${formatRoundedSeconds(AFTER_MS)} after the switch has recovered, ${formatPercent(AFTER_PERCENT)} of the reports or more are written (handout, The limits)`,
-    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
+    about: { sinceMs: cluster.nowMs - AFTER_HEAL_MS },
+    rule: `In the ${formatRoundedSeconds(AFTER_HEAL_MS)} after the switch has recovered, ${formatPercent(AFTER_HEAL_PERCENT)} of the reports or more are written (handout, The limits)`,
+    evidence: `from ${formatRoundedSeconds(cluster.nowMs - AFTER_HEAL_MS)} to ${formatRoundedSeconds(cluster.nowMs)} it was ${formatPercent(after)}; ${describeElections(store, fromMs)}`,
     lookAt:
       'what did the members that were cut off do meanwhile, and what do the others make of it now?',
   });
 }
 
-/** F1: the trigger of part R, with members that you have not seen. */
+/** F1: the trigger of part R, with the members chosen by the seed. */
 export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  expectLeaderSurvives(cluster, store, threeLinks(cluster));
-  cluster.expect(store.promoted.length === 0, {
+  expectLeaderSurvives(cluster, store, drawThreeLinks(cluster));
+  cluster.expect(store.promotions.length === 0, {
     kind: 'safety',
     ruleId: 'promoted',
     rule: 'No database gets another primary while its own is well (handout, The limits)',
-    evidence: `the replica of ${store.promoted[0]?.name} was promoted at ${formatRoundedSeconds(store.promoted[0]?.atMs ?? 0)}`,
+    evidence: `the replica of ${store.promotions[0]?.name} was promoted at ${formatRoundedSeconds(store.promotions[0]?.atMs ?? 0)}`,
     lookAt: 'how much of what it reported was written?',
   });
 }
@@ -112,7 +114,7 @@ export function threeDeadLinks(cluster: Cluster<PartialPartitionContract>): void
  */
 export function twoBarelyConnected(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  const [leader, a, b, c, d] = rolesOf(cluster, store);
+  const [leader, a, b, c, d] = membersLeaderFirst(cluster, store);
   expectLeaderSurvives(cluster, store, [
     [c, leader],
     [c, b],
@@ -122,23 +124,29 @@ export function twoBarelyConnected(cluster: Cluster<PartialPartitionContract>): 
   ]);
 }
 
-/** F3: one member hears all; nobody else hears anybody but it, and it does not lead. */
+/**
+ * F3: the network becomes a star. Only the hub reaches a majority, and it is not the leader yet.
+ */
 export function starTopology(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  const [, hub] = rolesOf(cluster, store);
-  onlyHubLeads(cluster, store, hub);
-  cluster.run(AFTER_MS);
-  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  const [, hub] = membersLeaderFirst(cluster, store);
+  expectHubLeads(cluster, store, hub);
+  cluster.run(AFTER_HEAL_MS);
+  expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
 }
 
-function onlyHubLeads(cluster: Cluster<PartialPartitionContract>, store: Store, hub: number): void {
+function expectHubLeads(
+  cluster: Cluster<PartialPartitionContract>,
+  store: Store,
+  hub: number,
+): void {
   const spokes = [1, 2, 3, 4, 5].filter((n) => n !== hub);
   const links = spokes.flatMap((a) => spokes.filter((b) => a < b).map((b): Link => [a, b]));
-  store.cut(links, NEW_LEADER_MS + STAYS_MS);
+  store.cut(links, NEW_LEADER_MS + STABLE_LEADER_MS);
   expectNewLeader(cluster, store, `only n${hub} reaches a majority`);
 }
 
-/** F4: the leader is heard, and hears nothing. */
+/** F4: the leader's messages arrive, but it receives none from other members. */
 export function deafLeader(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
   store.cutInbound(store.leader);
@@ -154,30 +162,30 @@ function expectNewLeader(
   const before = store.leader;
   cluster.run(NEW_LEADER_MS);
   const fromMs = cluster.nowMs;
-  cluster.run(STAYS_MS);
+  cluster.run(STABLE_LEADER_MS);
   const written = store.writtenPercent(fromMs);
   cluster.expect(written >= HEALTHY_PERCENT, {
     kind: 'liveness',
     ruleId: 'idle-leader',
     about: { sinceMs: fromMs - NEW_LEADER_MS },
-    rule: ANOTHER_LEADS,
+    rule: NEW_LEADER_RULE,
     evidence: `${situation}; ${before} led before. From ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(cluster.nowMs)} ${formatPercent(written)} of the reports were written; ${describeElections(store, fromMs - NEW_LEADER_MS)}`,
-    lookAt: store.hasStayed(before, fromMs - NEW_LEADER_MS)
+    lookAt: store.isStillLeader(before, fromMs - NEW_LEADER_MS)
       ? `${before} still regards itself as the leader: when does it resign?`
       : 'who could win an election now, does it ask, and who refuses it?',
   });
   expectNoElection(cluster, store, fromMs);
 }
 
-/** F5: leaders die, two of them. */
+/** F5: the leader crashes, and then so does its successor. */
 export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
   for (let death = 1; death <= 2; death++) {
     const fromMs = cluster.nowMs;
     store.crash(store.leader);
     cluster.run(2 * FAILOVER_MS);
-    const gapMs = store.gapMs(fromMs);
+    const gapMs = store.longestWriteGapMs(fromMs);
     cluster.expect(gapMs <= FAILOVER_MS, {
       kind: 'liveness',
       ruleId: 'slow-failover',
@@ -190,9 +198,9 @@ export function leadersDie(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /** F6: messages between members are late, and some are lost. */
-export function badNetwork(cluster: Cluster<PartialPartitionContract>): void {
+export function lossyNetwork(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
+  expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
   cluster.markChart('one in five messages between members is lost');
   for (const from of store.members) {
     for (const to of store.members) {
@@ -204,26 +212,26 @@ export function badNetwork(cluster: Cluster<PartialPartitionContract>): void {
   expectNoElection(cluster, store, fromMs);
 }
 
-/** F7: dead links when nobody has anything to write. */
+/** F7: links are cut while there are no writes, so all logs stay equal. */
 export function noWrites(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
   const fromMs = cluster.nowMs;
-  store.cut(threeLinks(cluster), CUT_MS);
+  store.cut(drawThreeLinks(cluster), CUT_MS);
   cluster.run(CUT_MS);
   expectNoElection(cluster, store, fromMs);
 }
 
-/** F8: the members and, beside them, the student's own Raft. */
+/** F8: the student's own Raft runs beside the members, and the same links are cut in both. */
 export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
   const raft = new OwnRaft(cluster);
   const store = startStore(cluster);
-  const links = threeLinks(cluster);
-  raft.cut(links, CUT_MS / 2 + AFTER_MS);
+  const links = drawThreeLinks(cluster);
+  raft.cut(links, CUT_MS / 2 + AFTER_HEAL_MS);
   expectLeaderSurvives(cluster, store, links, CUT_MS / 2);
-  raft.expectCommits(CUT_MS / 2 + AFTER_MS, 'with three dead links');
-  raft.cutToStar(RAFT_MS);
-  cluster.run(RAFT_MS);
-  raft.expectCommits(RAFT_MS / 2, 'when only one of its members hears all');
+  raft.expectCommits(CUT_MS / 2 + AFTER_HEAL_MS, 'with three dead links');
+  raft.cutToStar(OWN_RAFT_CUT_MS);
+  cluster.run(OWN_RAFT_CUT_MS);
+  raft.expectCommits(OWN_RAFT_CUT_MS / 2, 'when only one of its members hears all');
 }
 
 /**
@@ -232,7 +240,7 @@ export function ownRaft(cluster: Cluster<PartialPartitionContract>): void {
  */
 export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
-  const [leader, neighbour, far, ...cutOffPair] = rolesOf(cluster, store);
+  const [leader, neighbour, far, ...cutOffPair] = membersLeaderFirst(cluster, store);
   const fromMs = cluster.nowMs;
   store.cut(
     cutOffPair.flatMap((member): Link[] => [
@@ -249,34 +257,36 @@ export function bareMajority(cluster: Cluster<PartialPartitionContract>): void {
 }
 
 /**
- * F10: a member has resigned, and has then asked in vain for a long time. Now it is the only one
- * that can lead.
+ * F10: a leader has stepped down, and its pre-votes have then failed for a long time. Now it is the
+ * only one that can lead.
  */
-export function neededAgain(cluster: Cluster<PartialPartitionContract>): void {
+export function formerLeaderNeeded(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  const [first] = rolesOf(cluster, store);
+  const [first] = membersLeaderFirst(cluster, store);
   store.cutInbound(store.leader);
   expectNewLeader(cluster, store, `n${first} hears nobody, and is heard`);
   store.heal();
   cluster.run(WARM_UP_MS);
-  // Cut it off once more, now in the term that will last.
+  // Cut the former leader off again, this time without a change of term.
   store.cutInbound(`n${first}`);
-  cluster.run(CUT_MS + AFTER_MS);
+  cluster.run(CUT_MS + AFTER_HEAL_MS);
   store.heal();
-  cluster.run(AFTER_MS);
-  onlyHubLeads(cluster, store, first);
+  cluster.run(AFTER_HEAL_MS);
+  expectHubLeads(cluster, store, first);
 }
 
-/** F11: of the three members that are left, the one with the longest log has the oldest. */
+/**
+ * F11: of the three members that are left, the one with the longest log has the lowest last term.
+ */
 export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster);
-  expectLeaderSurvives(cluster, store, threeLinks(cluster), CUT_MS / 2);
-  const old = store.leader;
-  const others = store.members.filter((name) => name !== old);
-  cluster.markChart(`${old} reaches no member, and is the only one to get reports`);
-  cluster.partition([old, ...nodesOfKind(cluster, 'd')], others);
-  cluster.runUntil(() => store.leader !== old, NEW_LEADER_MS);
-  // The entry with which the new leader begins its term reaches the others.
+  expectLeaderSurvives(cluster, store, drawThreeLinks(cluster), CUT_MS / 2);
+  const oldLeader = store.leader;
+  const others = store.members.filter((name) => name !== oldLeader);
+  cluster.markChart(`${oldLeader} reaches no member, and is the only one to get reports`);
+  cluster.partition([oldLeader, ...nodesOfKind(cluster, 'd')], others);
+  cluster.runUntil(() => store.leader !== oldLeader, NEW_LEADER_MS);
+  // Wait until the new leader's first entry has reached the other members.
   cluster.run(500);
   const [follower = ''] = others.filter((name) => name !== store.leader);
   store.crash(store.leader);
@@ -285,7 +295,7 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
   expectNewLeader(
     cluster,
     store,
-    `three members are left, and the log of ${old} is the longest, but ends in an older term`,
+    `three members are left, and the log of ${oldLeader} is the longest, but ends in an older term`,
   );
 }
 
@@ -295,28 +305,28 @@ export function longestLogIsOld(cluster: Cluster<PartialPartitionContract>): voi
  */
 export function failedCandidate(cluster: Cluster<PartialPartitionContract>): void {
   const store = startStore(cluster, { reports: false });
-  const old = store.leader;
+  const oldLeader = store.leader;
   const diedMs = cluster.nowMs;
-  store.crash(old);
+  store.crash(oldLeader);
   cluster.runUntil(() => store.firstDisruption(diedMs) !== undefined, NEW_LEADER_MS);
-  const candidate = store.firstDisruption(diedMs)?.name ?? old;
+  const candidate = store.firstDisruption(diedMs)?.name ?? oldLeader;
   cluster.markChart(`all links of ${candidate} are dead`);
   cluster.isolate(candidate);
   cluster.run(NEW_LEADER_MS);
-  cluster.expect(store.leader !== old, {
+  cluster.expect(store.leader !== oldLeader, {
     kind: 'liveness',
     ruleId: 'idle-leader',
-    rule: ANOTHER_LEADS,
+    rule: NEW_LEADER_RULE,
     about: { sinceMs: diedMs },
-    evidence: `${old} died at ${formatRoundedSeconds(diedMs)}; three members hear each other, and nobody was elected`,
+    evidence: `${oldLeader} died at ${formatRoundedSeconds(diedMs)}; three members hear each other, and nobody was elected`,
     lookAt: 'who could win an election now, does it ask, and who refuses it?',
   });
-  const [follower = ''] = without(store.members, old, candidate, store.leader);
+  const [follower = ''] = without(store.members, oldLeader, candidate, store.leader);
   const fromMs = cluster.nowMs;
   cluster.markChart(`the link ${candidate}–${follower} works again`);
   cluster.mend(candidate, follower);
   cluster.mend(follower, candidate);
-  cluster.run(STAYS_MS);
+  cluster.run(STABLE_LEADER_MS);
   expectNoElection(cluster, store, fromMs);
 }
 
@@ -343,7 +353,7 @@ function expectNoElection(
   store: Store,
   fromMs: number,
 ): void {
-  const [first] = store.electedSince(fromMs);
+  const [first] = store.electionsSince(fromMs);
   cluster.expect(first === undefined, {
     kind: 'liveness',
     ruleId: 'needless-election',

@@ -10,23 +10,23 @@ import type { PartialPartitionContract } from '../checks/types.ts';
 import type { Disturbance, Trigger } from '../contract.ts';
 
 const TIMES = { atMs: [10_000, 20_000], forMs: [0, 60_000] } as const;
-const MEMBER = [1, 5] as const;
+const MEMBER_RANGE = [1, 5] as const;
 
 export const BUDGET: TriggerBudget = {
   eventsMax: 4,
   kinds: {
-    cut: { a: MEMBER, b: MEMBER, ...TIMES },
-    isolate: { a: MEMBER, ...TIMES },
-    hang: { a: MEMBER, ...TIMES },
+    cut: { a: MEMBER_RANGE, b: MEMBER_RANGE, ...TIMES },
+    isolate: { a: MEMBER_RANGE, ...TIMES },
+    hang: { a: MEMBER_RANGE, ...TIMES },
     slow: { byMs: [0, 3000], ...TIMES },
   },
 };
 
-const LONG_MS = 30_000;
+const OUTAGE_MIN_MS = 30_000;
 const REFUSED_PERCENT = 30;
-const LEADERS = 5;
+const ELECTIONS_MIN = 5;
 const HEALTHY_PERCENT = 95;
-const RECOVERED_MS = 8000;
+const RECOVERY_MS = 8000;
 const formatPercent = (value: number) => `${value.toFixed(0)} %`;
 
 interface Churn {
@@ -41,7 +41,9 @@ interface Churn {
 /** Runs until the first event of the trigger ends, and checks that many reports failed. */
 function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   const store = new Store(cluster);
-  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => store.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    store.injectFault(event),
+  );
   expectWholeNumbers(cluster, events);
   const fromMs = Math.max(...events.map(({ atMs }) => atMs));
   const untilMs = Math.min(...events.map(({ atMs, forMs }) => atMs + forMs));
@@ -49,11 +51,11 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
   cluster.sometimes('all is written before', store.writtenPercent(5000) >= HEALTHY_PERCENT);
   cluster.run(Math.max(fromMs, untilMs) - cluster.nowMs);
   const refused = 100 - store.writtenPercent(fromMs);
-  const leaders = store.electedSince(fromMs).length;
-  const isLong = untilMs - fromMs >= LONG_MS;
+  const leaders = store.electionsSince(fromMs).length;
+  const isLong = untilMs - fromMs >= OUTAGE_MIN_MS;
   cluster.expect(isLong && refused >= REFUSED_PERCENT, {
     ruleId: 'not-read-only',
-    rule: `For ${formatRoundedSeconds(LONG_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, Part R)`,
+    rule: `For ${formatRoundedSeconds(OUTAGE_MIN_MS)} or longer, while all of the trigger holds, ${formatPercent(REFUSED_PERCENT)} of the reports or more are not written (handout, Part R)`,
     evidence: isLong
       ? `from ${formatRoundedSeconds(fromMs)} to ${formatRoundedSeconds(untilMs)} it was ${formatPercent(refused)}; ${describeElections(store, fromMs)}`
       : `all of it holds for ${formatRoundedSeconds(Math.max(0, untilMs - fromMs))} only`,
@@ -63,7 +65,7 @@ function runTrigger(cluster: Cluster<PartialPartitionContract>): Churn {
 }
 
 function describeElections(store: Store, fromMs: number): string {
-  const elected = store.electedSince(fromMs);
+  const elected = store.electionsSince(fromMs);
   if (elected.length === 0) return `${store.leader} led all the time`;
   const { length } = elected;
   return `${length} leader${length === 1 ? ' was' : 's were'} elected, the last one ${store.leader} at ${formatRoundedSeconds(elected.at(-1)?.atMs ?? 0)}`;
@@ -71,9 +73,9 @@ function describeElections(store: Store, fromMs: number): string {
 
 /** The budget gives the ranges; it cannot say that members are whole numbers. */
 function expectWholeNumbers(cluster: Cluster<PartialPartitionContract>, events: Trigger): void {
-  const isMember = (event: Disturbance) =>
+  const hasValidMembers = (event: Disturbance) =>
     event.do === 'slow' || (Number.isInteger(event.a) && (event.do !== 'cut' || isLink(event)));
-  const bad = events.find((event) => !isMember(event));
+  const bad = events.find((event) => !hasValidMembers(event));
   cluster.expect(bad === undefined, {
     kind: 'contract',
     ruleId: 'trigger-budget',
@@ -93,7 +95,7 @@ const isLink = ({ a, b }: { readonly a: number; readonly b: number }) =>
 export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events, fromMs, untilMs, leaders } = runTrigger(cluster);
   const refused = 100 - store.writtenPercent(fromMs);
-  const lastLeaders = store.electedSince(untilMs - LONG_MS).length;
+  const lastLeaders = store.electionsSince(untilMs - OUTAGE_MIN_MS).length;
   cluster.reportMetric(
     `${formatPercent(refused)} of the reports not written; ${leaders} leaders in ${formatRoundedSeconds(untilMs - fromMs)}; term ${store.term}`,
   );
@@ -110,23 +112,23 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
     evidence: `n${hub} reaches all of them: chance has not elected it for ${formatRoundedSeconds(untilMs - fromMs)}, and once it does, it leads for good`,
     lookAt: 'whom would everybody hear?',
   });
-  cluster.expect(lastLeaders >= LEADERS, {
+  cluster.expect(lastLeaders >= ELECTIONS_MIN, {
     ruleId: 'leaders-stay',
-    rule: `In ${formatRoundedSeconds(LONG_MS)} ${LEADERS} leaders or more are elected (handout, Part R)`,
-    evidence: `in the last ${formatRoundedSeconds(LONG_MS)} before ${formatRoundedSeconds(untilMs)} there were ${lastLeaders}`,
+    rule: `In ${formatRoundedSeconds(OUTAGE_MIN_MS)} ${ELECTIONS_MIN} leaders or more are elected (handout, Part R)`,
+    evidence: `in the last ${formatRoundedSeconds(OUTAGE_MIN_MS)} before ${formatRoundedSeconds(untilMs)} there were ${lastLeaders}`,
     lookAt: 'whom does the leader not reach, and what does that member do?',
   });
-  cluster.expect(store.promoted.length === 2, {
+  cluster.expect(store.promotions.length === 2, {
     ruleId: 'nobody-promoted',
     rule: 'Both databases get another primary, though theirs were well (handout, Part R)',
-    evidence: `${store.promoted.length === 0 ? 'none did' : `only ${store.promoted[0]?.name} did`}`,
+    evidence: `${store.promotions.length === 0 ? 'none did' : `only ${store.promotions[0]?.name} did`}`,
     lookAt: 'how long must the store be of little use for that?',
   });
-  cluster.run(triggerEndMs(events) + RECOVERED_MS - cluster.nowMs);
-  const written = store.writtenPercent(cluster.nowMs - RECOVERED_MS / 2);
+  cluster.run(triggerEndMs(events) + RECOVERY_MS - cluster.nowMs);
+  const written = store.writtenPercent(cluster.nowMs - RECOVERY_MS / 2);
   cluster.expect(written >= HEALTHY_PERCENT, {
     ruleId: 'not-over',
-    rule: `${formatRoundedSeconds(RECOVERED_MS)} after the switch has recovered, all reports are written again (handout, Part R)`,
+    rule: `${formatRoundedSeconds(RECOVERY_MS)} after the switch has recovered, all reports are written again (handout, Part R)`,
     evidence: `at ${formatRoundedSeconds(cluster.nowMs)} it is ${formatPercent(written)}`,
     lookAt: 'what is still dead?',
   });
@@ -136,26 +138,26 @@ export function nobodyLeadsForLong(cluster: Cluster<PartialPartitionContract>): 
  * How long a leader must stay, and how long that may take to happen: others may win first by
  * chance.
  */
-const STAYS_MS = 15_000;
-const SETTLED_MS = 180_000;
+const STABLE_LEADER_MS = 15_000;
+const SETTLE_WITHIN_MS = 180_000;
 const PAUSE_MS = 5000;
 
 /** R2: with any one of the links intact, a member that all others hear becomes the leader. */
 export function everyLinkCounts(cluster: Cluster<PartialPartitionContract>): void {
   const { store, events } = runTrigger(cluster);
   cluster.run(triggerEndMs(events) + PAUSE_MS - cluster.nowMs);
-  for (const spared of events) {
+  for (const omitted of events) {
     const fromMs = cluster.nowMs;
-    const others = events.filter((event) => event !== spared);
-    for (const event of others) store.disturb({ ...event, forMs: SETTLED_MS });
-    const settles = settlesWithin(cluster, store, SETTLED_MS);
+    const others = events.filter((event) => event !== omitted);
+    for (const event of others) store.injectFault({ ...event, forMs: SETTLE_WITHIN_MS });
+    const settles = settlesWithin(cluster, store, SETTLE_WITHIN_MS);
     cluster.expect(settles, {
       ruleId: 'superfluous',
-      rule: `With any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STAYS_MS)} (handout, Part R)`,
-      evidence: `without ${describeDisturbance(spared)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STAYS_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
+      rule: `With any one of its events left out, the trigger does no lasting harm: soon somebody leads whom all hear, and stays for ${formatRoundedSeconds(STABLE_LEADER_MS)} (handout, Part R)`,
+      evidence: `without ${describeDisturbance(omitted)}, ${describeElections(store, fromMs)}, and none has led for ${formatRoundedSeconds(STABLE_LEADER_MS)} by ${formatRoundedSeconds(cluster.nowMs)}`,
       lookAt: 'which of your dead links does nobody miss?',
     });
-    for (const event of others) store.end(event);
+    for (const event of others) store.endFault(event);
     cluster.run(PAUSE_MS);
   }
 }
@@ -166,10 +168,10 @@ function settlesWithin(
   ms: number,
 ): boolean {
   const untilMs = cluster.nowMs + ms;
-  cluster.run(STAYS_MS);
+  cluster.run(STABLE_LEADER_MS);
   for (;;) {
-    const sinceMs = cluster.nowMs - STAYS_MS;
-    const stays = store.electedSince(sinceMs).length === 0;
+    const sinceMs = cluster.nowMs - STABLE_LEADER_MS;
+    const stays = store.electionsSince(sinceMs).length === 0;
     if (stays && store.writtenPercent(sinceMs) >= HEALTHY_PERCENT) return true;
     if (cluster.nowMs >= untilMs) return false;
     cluster.run(1000);

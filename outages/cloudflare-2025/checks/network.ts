@@ -14,12 +14,12 @@ const COPIES = 2;
 export const FILE_EVERY_MS = 20_000;
 const FEATURES = 12;
 
-/** Counts of visitors by outcome. There are two ways to be misjudged. */
+/** Counts of visitors by outcome. A visitor is misjudged if a bot passes or a person is blocked. */
 export interface VisitorCounts {
   readonly rightly: number;
   readonly botsPassed: number;
   readonly peopleBlocked: number;
-  /** Without an answer. */
+  /** Requests that got no answer. */
   readonly failed: number;
 }
 
@@ -30,12 +30,12 @@ export class Network {
   readonly #cluster: Cluster<FeatureFileContract>;
   #served: VisitorCounts = NO_VISITORS;
   /** The number of the oldest feature that bots show. */
-  #oldest = 1;
+  #oldestFeature = 1;
   #featureFactor = 1;
   readonly #firstFile: FeatureFile;
   #lastFile = { version: 0, features: 0 };
   /** By edge, the version of the file that it was sent last. */
-  readonly #sent = new Map<string, number>();
+  readonly #sentVersions = new Map<string, number>();
   #crashes = 0;
   #changedShards = 0;
   #otherCause: string | undefined;
@@ -47,7 +47,8 @@ export class Network {
     this.edges = nodesOfKind(cluster, 'e');
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.filter(({ kind, method, to, body }) => {
-      if (kind === 'request' && method === 'load') this.#sent.set(to, body.file?.version ?? 0);
+      if (kind === 'request' && method === 'load')
+        this.#sentVersions.set(to, body.file?.version ?? 0);
       return undefined;
     });
     let before = this.#served;
@@ -56,14 +57,14 @@ export class Network {
         name: 'answered',
         unit: '%',
         of: 'level',
-        read: () => 100 * shareOf(minus(this.#served, before), 'answered'),
+        read: () => 100 * shareOf(subtractCounts(this.#served, before), 'answered'),
       },
       {
         name: 'judged rightly',
         unit: '%',
         of: 'level',
         read: () => {
-          const now = minus(this.#served, before);
+          const now = subtractCounts(this.#served, before);
           before = this.#served;
           return 100 * shareOf(now, 'rightly');
         },
@@ -78,7 +79,7 @@ export class Network {
       cluster.invoke(edge, 'begin');
     }
     cluster.invoke(GENERATOR, 'begin');
-    this.#changeBots();
+    this.#scheduleBotChange();
   }
 
   get served(): VisitorCounts {
@@ -93,11 +94,11 @@ export class Network {
    * The version of the newest file, and how many edges were last sent one that is three or more
    * older.
    */
-  get spread(): { readonly newest: number; readonly behind: number } {
+  get rolloutProgress(): { readonly newest: number; readonly behind: number } {
     const newest = this.#lastFile.version;
     return {
       newest,
-      behind: this.edges.filter((edge) => (this.#sent.get(edge) ?? 0) <= newest - 3).length,
+      behind: this.edges.filter((edge) => (this.#sentVersions.get(edge) ?? 0) <= newest - 3).length,
     };
   }
 
@@ -111,7 +112,7 @@ export class Network {
     return this.#otherCause;
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'change-permissions':
@@ -146,8 +147,8 @@ export class Network {
     order.forEach((shard, i) => {
       this.#cluster.after(i * everyMs, () => {
         this.#changedShards++;
-        const isMarked = i === 0 || i === order.length - 1;
-        if (isMarked)
+        const isFirstOrLast = i === 0 || i === order.length - 1;
+        if (isFirstOrLast)
           this.#cluster.markChart(`shard ${shard} has new permissions, ${i + 1} of ${shards}`);
         this.#cluster.invoke(DATABASE, 'changePermissions', shard, copies);
       });
@@ -164,10 +165,10 @@ export class Network {
     this.#publishFeatures();
   }
 
-  /** All bots are new, and so are the features that the database knows them by. */
+  /** Replaces all bots, and with them all features in the database. */
   replaceBots(): void {
     this.#cluster.markChart('all bots are new');
-    this.#oldest += 100;
+    this.#oldestFeature += 100;
     this.#publishFeatures();
   }
 
@@ -185,7 +186,7 @@ export class Network {
   get #botFeatures(): readonly Feature[] {
     const count = FEATURES * this.#featureFactor;
     return Array.from({ length: count }, (_, i) => {
-      return { name: `feature-${this.#oldest + i}`, weight: 100 / count };
+      return { name: `feature-${this.#oldestFeature + i}`, weight: 100 / count };
     });
   }
 
@@ -194,11 +195,11 @@ export class Network {
     this.#publishFeatures();
   }
 
-  #changeBots(): void {
+  #scheduleBotChange(): void {
     this.#cluster.after(FILE_EVERY_MS, () => {
-      this.#oldest++;
+      this.#oldestFeature++;
       this.#publishFeatures();
-      this.#changeBots();
+      this.#scheduleBotChange();
     });
   }
 
@@ -212,18 +213,18 @@ export class Network {
   #onEmit(...[, name, value]: Emitted<FeatureFileContract>): void {
     if (name === 'made') this.#lastFile = value;
     if (name === 'down') this.#crashes++;
-    if (name === 'served') this.#served = plus(this.#served, value);
+    if (name === 'served') this.#served = addCounts(this.#served, value);
   }
 }
 
-export const plus = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
+export const addCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
   rightly: a.rightly + b.rightly,
   botsPassed: a.botsPassed + b.botsPassed,
   peopleBlocked: a.peopleBlocked + b.peopleBlocked,
   failed: a.failed + b.failed,
 });
 
-export const minus = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
+export const subtractCounts = (a: VisitorCounts, b: VisitorCounts): VisitorCounts => ({
   rightly: a.rightly - b.rightly,
   botsPassed: a.botsPassed - b.botsPassed,
   peopleBlocked: a.peopleBlocked - b.peopleBlocked,

@@ -11,19 +11,19 @@ import type { FeatureFile, Health } from '../contract.ts';
 const CANARIES_MAX = 15;
 const MOST_EDGES = 60;
 
-/** The rollout of one file. */
+/** A summary of the rollout of one file. */
 interface FileRollout {
   readonly atMs: number;
   readonly file: FeatureFile;
   /** Why the file is unusable, or '' if it is good. */
   readonly flaw: string;
   /** How many edges got it in the first wave, and how many in the end. */
-  readonly tried: number;
-  readonly reached: number;
+  readonly firstWaveSize: number;
+  readonly edgesReached: number;
   /** The time until more edges than the canaries had it, or 0 if that never happened. */
   readonly trialMs: number;
   /** The health reports of the first wave; undefined for an edge that did not answer. */
-  readonly healths: readonly (Health | undefined)[];
+  readonly healthReports: readonly (Health | undefined)[];
 }
 
 const fileIn = ({ args }: Exchange) => (args as { file?: FeatureFile }).file;
@@ -69,10 +69,10 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
   const loads = exchanges.filter((item) => fileIn(item)?.version === version);
   const first = loads[0] as Exchange;
   const file = fileIn(first) as FeatureFile;
-  const early = loads.filter(between(first.atMs, first.atMs + 1)).map(({ to }) => to);
-  const healths = exchanges
+  const firstWave = loads.filter(between(first.atMs, first.atMs + 1)).map(({ to }) => to);
+  const healthReports = exchanges
     .filter(between(first.atMs, first.atMs + FILE_EVERY_MS - 1000))
-    .filter(({ method, to }) => method === 'health' && early.includes(to))
+    .filter(({ method, to }) => method === 'health' && firstWave.includes(to))
     .map(({ reply }) => reply?.body as Health | undefined);
   const botFeatures = trace
     .filter(between(0, first.atMs))
@@ -84,10 +84,10 @@ function rolloutOf(trace: Trace, exchanges: readonly Exchange[], version: number
     atMs: first.atMs,
     file,
     flaw,
-    tried: early.length,
-    reached: edges.length,
+    firstWaveSize: firstWave.length,
+    edgesReached: edges.length,
     trialMs,
-    healths,
+    healthReports,
   };
 }
 
@@ -101,37 +101,42 @@ function flawOf({ features }: FeatureFile, botFeatures: readonly string[]): stri
 }
 
 function describeFile({ file: { version, features }, flaw }: FileRollout): string {
-  const different = new Set(features.map(({ name }) => name)).size;
-  return `file ${version} has ${features.length} features, ${different} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
+  const distinct = new Set(features.map(({ name }) => name)).size;
+  return `file ${version} has ${features.length} features, ${distinct} different ones; ${flaw ? `it is bad: ${flaw}` : 'once each, they tell bots from people'}`;
 }
 
 function askAboutBadFile(
-  { file, tried, reached, healths }: FileRollout,
+  { file, firstWaveSize, edgesReached, healthReports }: FileRollout,
   isRestarted: boolean,
 ): string {
   const name = `file ${file.version}`;
   if (isRestarted)
     return `edges have restarted with ${name}: what had they kept on disk, and what do they begin with?`;
-  if (tried > CANARIES_MAX)
-    return healths.length > 0
-      ? `${name} was tried on ${tried} edges: how many may a bad file harm?`
-      : `${name} went to ${tried} edges at once: does \`load\` refuse such a file, and who tries it first?`;
-  if (reached <= CANARIES_MAX)
+  if (firstWaveSize > CANARIES_MAX)
+    return healthReports.length > 0
+      ? `${name} was tried on ${firstWaveSize} edges: how many may a bad file harm?`
+      : `${name} went to ${firstWaveSize} edges at once: does \`load\` refuse such a file, and who tries it first?`;
+  if (edgesReached <= CANARIES_MAX)
     return `${name} was held back: what has become of the good files before it?`;
-  return healths.every((item) => item === undefined || item.passed + item.blocked === 0)
+  return healthReports.every((item) => item === undefined || item.passed + item.blocked === 0)
     ? `${name} went on before its first edges had had a visitor: how long does the rollout watch, and what does it make of no news?`
     : `${name} went on, though its first edges did badly: whose health does the rollout count, and what does it take for well?`;
 }
 
-function askAboutGoodFile({ file, tried, reached, healths }: FileRollout): string {
+function askAboutGoodFile({
+  file,
+  firstWaveSize,
+  edgesReached,
+  healthReports,
+}: FileRollout): string {
   const name = `file ${file.version}`;
-  if (healths.some(isUnhealthy) || tried > CANARIES_MAX)
+  if (healthReports.some(isUnhealthy) || firstWaveSize > CANARIES_MAX)
     return `edges judge badly by ${name}, which is good: what does \`load\` make of its features?`;
-  if (reached >= MOST_EDGES)
+  if (edgesReached >= MOST_EDGES)
     return `${name} is good, and has reached the edges: why does \`load\` not put it to use?`;
-  if (reached > CANARIES_MAX)
-    return `${name} is good, and has reached only ${reached} edges: what ends its rollout?`;
-  return healths.includes(undefined)
+  if (edgesReached > CANARIES_MAX)
+    return `${name} is good, and has reached only ${edgesReached} edges: what ends its rollout?`;
+  return healthReports.includes(undefined)
     ? `${name} is good, and one of its first edges is silent: what does the rollout conclude from that?`
     : `${name} is good, and was held back: what does the rollout demand of its first edges, and do they use each feature once?`;
 }

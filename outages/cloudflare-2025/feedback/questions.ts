@@ -38,10 +38,10 @@ function chartValue({ result }: RunRecord, row: number, atMs?: number): number {
 
 const whichShard = question('which-shard', (run) => {
   const down = firstDown(run);
-  const made = filesOf(run);
-  const bad = made.find(({ fits }) => !fits);
+  const files = filesOf(run);
+  const bad = files.find(({ fits }) => !fits);
   if (down === undefined || bad === undefined) return undefined;
-  const others = made.filter(({ fits, shard }) => fits && shard !== bad.shard);
+  const others = files.filter(({ fits, shard }) => fits && shard !== bad.shard);
   return {
     text: `${down.node} was the first edge to go down. From which shard had the file been made that took it down?`,
     fact: `From shard ${bad.shard}, at #${bad.event.number}. The shard had its new permissions by then; those that were asked earlier had not.`,
@@ -77,11 +77,11 @@ const distinctFeatures = question('different', (run) => {
 });
 
 const howManyFit = question('how-many-fit', (run) => {
-  const made = filesOf(run);
-  const first = made.findIndex(({ fits }) => !fits);
-  const last = made.findLastIndex(({ fits }) => fits);
+  const files = filesOf(run);
+  const first = files.findIndex(({ fits }) => !fits);
+  const last = files.findLastIndex(({ fits }) => fits);
   if (first < 0 || last < first) return undefined;
-  const between = made.slice(first, last + 1);
+  const between = files.slice(first, last + 1);
   const good = between.filter(({ fits }) => fits).length;
   return {
     text: `From the first file that does not fit to the last one that does, ${between.length} files are made. How many of them fit?`,
@@ -91,7 +91,7 @@ const howManyFit = question('how-many-fit', (run) => {
   };
 });
 
-const lastGood = question('last-good', (run) => {
+const lastGoodFile = question('last-good', (run) => {
   const good = filesOf(run).findLast(({ fits }) => fits);
   if (good === undefined) return undefined;
   return {
@@ -103,10 +103,10 @@ const lastGood = question('last-good', (run) => {
 });
 
 /** Reruns so that one bad file is never made, and edges keep the previous one. */
-const ifLost = question('if-lost', async (run) => {
-  const made = filesOf(run);
-  const i = made.findIndex(({ fits }, n) => n > 0 && !fits && made[n - 1]?.fits);
-  const bad = made[i];
+const queryLost = question('if-lost', async (run) => {
+  const files = filesOf(run);
+  const i = files.findIndex(({ fits }, n) => n > 0 && !fits && files[n - 1]?.fits);
+  const bad = files[i];
   if (bad === undefined) return undefined;
   const send = run
     .all('send', GENERATOR)
@@ -130,10 +130,10 @@ const describeShare = (percent: number) =>
   percent < 10 ? 'none' : percent > 90 ? 'all' : 'about half';
 
 /** Reruns with the generator stopped: no edge goes down, and none learns of new bots. */
-const frozen = question('frozen', async (run) => {
-  const made = filesOf(run);
-  const first = made.findIndex(({ fits }) => !fits);
-  const good = made[first - 1];
+const generatorStopped = question('frozen', async (run) => {
+  const files = filesOf(run);
+  const first = files.findIndex(({ fits }) => !fits);
+  const good = files[first - 1];
   if (good === undefined) return undefined;
   const atMs = Math.round(good.event.atMs / 1000) * 1000 + 5000;
   const before = (cluster: Cluster) => cluster.after(atMs, () => cluster.pause(GENERATOR));
@@ -147,4 +147,11 @@ const frozen = question('frozen', async (run) => {
   };
 });
 
-export const questions = [whichShard, distinctFeatures, howManyFit, lastGood, ifLost, frozen];
+export const questions = [
+  whichShard,
+  distinctFeatures,
+  howManyFit,
+  lastGoodFile,
+  queryLost,
+  generatorStopped,
+];

@@ -6,7 +6,7 @@
 import type { Cluster } from 'faultlab';
 import { lastCalls } from '../../../labs/kit/calls.ts';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
-import { FILE_EVERY_MS, minus, Network, shareOf } from '../checks/network.ts';
+import { FILE_EVERY_MS, Network, shareOf, subtractCounts } from '../checks/network.ts';
 import type { FeatureFileContract } from '../checks/types.ts';
 import { FEATURES_MAX, type Feature } from '../contract.ts';
 import { askWhyMisjudged, summarize } from '../feedback/evidence.ts';
@@ -14,15 +14,16 @@ import { askWhyMisjudged, summarize } from '../feedback/evidence.ts';
 const WARM_UP_MS = 60_000;
 const SHARDS = 10;
 /**
- * Long enough for a file to go stale: it works for more than three periods, and hardly for five.
+ * This is long enough for a file to go stale: a file still works after three periods, but hardly
+ * after five.
  */
-const AFTER_MS = 8 * FILE_EVERY_MS;
+const OBSERVE_AFTER_MS = 8 * FILE_EVERY_MS;
 /** This many files in a row are bad, and then as many are good. */
 const BAD_FILES = 2;
 const ROUNDS = 2;
 const CORRECT_SHARE_MIN = 0.95;
-/** New bots must be known this soon. */
-const KNOWN_WITHIN_MS = 60_000;
+/** New bots must be detected within this time. */
+const DETECTED_WITHIN_MS = 60_000;
 
 type Distortion = (features: readonly Feature[]) => readonly Feature[];
 
@@ -32,7 +33,7 @@ export function survivesDuplicates(copies: number) {
     const network = new Network(cluster);
     runChecked(cluster, network, WARM_UP_MS);
     network.changePermissions(SHARDS, FILE_EVERY_MS, copies);
-    runChecked(cluster, network, SHARDS * FILE_EVERY_MS + AFTER_MS);
+    runChecked(cluster, network, SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
   };
 }
 
@@ -46,7 +47,7 @@ export function survivesBadFiles(description: string, distortion: Distortion) {
       network.distortFeatures('the database is right again', undefined);
       runChecked(cluster, network, BAD_FILES * FILE_EVERY_MS);
     }
-    runChecked(cluster, network, AFTER_MS);
+    runChecked(cluster, network, OBSERVE_AFTER_MS);
   };
 }
 
@@ -62,7 +63,7 @@ export function survivesRestarts(cluster: Cluster<FeatureFileContract>): void {
   }
   runChecked(cluster, network, 2 * FILE_EVERY_MS);
   network.distortFeatures('the database is right again', undefined);
-  runChecked(cluster, network, AFTER_MS);
+  runChecked(cluster, network, OBSERVE_AFTER_MS);
 }
 
 /** The purpose of files: new bots are soon detected on every edge. */
@@ -70,10 +71,10 @@ export function detectsNewBots(cluster: Cluster<FeatureFileContract>): void {
   const network = new Network(cluster);
   runChecked(cluster, network, WARM_UP_MS);
   network.replaceBots();
-  cluster.run(KNOWN_WITHIN_MS);
+  cluster.run(DETECTED_WITHIN_MS);
   runChecked(cluster, network, WARM_UP_MS);
   network.changePermissions(SHARDS, FILE_EVERY_MS);
-  runChecked(cluster, network, SHARDS * FILE_EVERY_MS + AFTER_MS);
+  runChecked(cluster, network, SHARDS * FILE_EVERY_MS + OBSERVE_AFTER_MS);
 }
 
 /**
@@ -86,14 +87,17 @@ export function survivesLostEdges(cluster: Cluster<FeatureFileContract>): void {
   const lost = [0, edges.length / 2, -1].flatMap((index) => edges.at(index) ?? []);
   cluster.markChart(`${lost.join(', ')} are gone for good`);
   for (const edge of lost) cluster.crash(edge);
-  runChecked(cluster, network, AFTER_MS);
+  runChecked(cluster, network, OBSERVE_AFTER_MS);
 }
 
-/** Files that block everybody, and then good ones that use all the room there is. */
+/**
+ * First come files that block every visitor, and then good files with the maximum number of
+ * features.
+ */
 export function judgesByEffect(cluster: Cluster<FeatureFileContract>): void {
   const network = startWithNewPermissions(cluster);
   network.distortFeatures('all weights are three times as large', (features) =>
-    weighted(features, 3),
+    scaleWeights(features, 3),
   );
   runChecked(cluster, network, BAD_FILES * FILE_EVERY_MS);
   network.distortFeatures(
@@ -104,13 +108,13 @@ export function judgesByEffect(cluster: Cluster<FeatureFileContract>): void {
         name: `rare-${i + 1}`,
         weight: 4 / length,
       }));
-      return [...weighted(features, 0.96), ...rare];
+      return [...scaleWeights(features, 0.96), ...rare];
     },
   );
-  runChecked(cluster, network, AFTER_MS);
+  runChecked(cluster, network, OBSERVE_AFTER_MS);
 }
 
-const weighted = (features: readonly Feature[], times: number) =>
+const scaleWeights = (features: readonly Feature[], times: number) =>
   features.map(({ name, weight }) => ({ name, weight: times * weight }));
 
 /** Starts a network in which every shard already has the new permissions. */
@@ -124,7 +128,7 @@ function startWithNewPermissions(cluster: Cluster<FeatureFileContract>): Network
 
 export const noFeatures: Distortion = () => [];
 /** One weight is out of all proportion. */
-export const tooHeavy: Distortion = (features) =>
+export const oversizedWeight: Distortion = (features) =>
   features.map((feature, i) => (i === 0 ? { ...feature, weight: 1_000_000 } : feature));
 /** The features are well-formed, but no bot shows them. */
 export const foreignFeatures: Distortion = (features) =>
@@ -137,10 +141,10 @@ function runChecked(cluster: Cluster<FeatureFileContract>, network: Network, ms:
     const before = network.served;
     const { crashes } = network;
     cluster.run(FILE_EVERY_MS);
-    const served = minus(network.served, before);
+    const served = subtractCounts(network.served, before);
     const [answered, rightly] = [shareOf(served, 'answered'), shareOf(served, 'rightly')];
     const isDown = answered < CORRECT_SHARE_MIN;
-    const { newest, behind } = network.spread;
+    const { newest, behind } = network.rolloutProgress;
     const seconds = FILE_EVERY_MS / 1000;
     if (rightly < CORRECT_SHARE_MIN)
       cluster.fail({

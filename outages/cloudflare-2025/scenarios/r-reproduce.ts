@@ -5,7 +5,7 @@
 import type { Cluster, TriggerBudget } from 'faultlab';
 import { formatRoundedSeconds, percent } from '../../../labs/kit/format.ts';
 import { scheduleTrigger } from '../../../labs/kit/outages.ts';
-import { FILE_EVERY_MS, minus, Network, shareOf } from '../checks/network.ts';
+import { FILE_EVERY_MS, Network, shareOf, subtractCounts } from '../checks/network.ts';
 import type { FeatureFileContract } from '../checks/types.ts';
 import type { Trigger } from '../contract.ts';
 
@@ -25,8 +25,8 @@ const DOWN_SHARE = 0.05;
 const UP_SHARE = 0.95;
 /** After a file, edges have this long to load it, or to start with it. */
 const SETTLE_MS = 5000;
-/** As long as the longest trigger and two files more. */
-const OVER_AT_MS = 1_240_000;
+/** By this time the longest trigger has ended, and two more files have been generated. */
+const TRIGGER_OVER_AT_MS = 1_240_000;
 const DOWN_MS = 300_000;
 
 /**
@@ -36,7 +36,7 @@ function runOneFile(cluster: Cluster<FeatureFileContract>, network: Network): nu
   cluster.run(SETTLE_MS);
   const before = network.served;
   cluster.run(FILE_EVERY_MS - SETTLE_MS);
-  return shareOf(minus(network.served, before), 'answered');
+  return shareOf(subtractCounts(network.served, before), 'answered');
 }
 
 /** Runs until the trigger is over, and counts how often the network recovered by itself. */
@@ -45,10 +45,10 @@ function runTrigger(cluster: Cluster<FeatureFileContract>): {
   recoveries: number;
 } {
   const network = new Network(cluster);
-  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => network.disturb(event));
+  scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => network.injectFault(event));
   let recoveries = 0;
   let isDown = false;
-  while (cluster.nowMs < OVER_AT_MS) {
+  while (cluster.nowMs < TRIGGER_OVER_AT_MS) {
     const answered = runOneFile(cluster, network);
     if (cluster.nowMs <= 60_000) cluster.sometimes('all is well before', answered === 1);
     if (answered <= DOWN_SHARE) isDown = true;
@@ -83,7 +83,7 @@ export function flapsThenStaysDown(cluster: Cluster<FeatureFileContract>): void 
   cluster.expect(recoveries >= 2, {
     ruleId: 'no-alternation',
     rule: 'Before that, the network goes down and comes back by itself, twice or more (handout, Part R)',
-    evidence: `it came back ${recoveries} × before ${formatRoundedSeconds(OVER_AT_MS)}`,
+    evidence: `it came back ${recoveries} × before ${formatRoundedSeconds(TRIGGER_OVER_AT_MS)}`,
     lookAt:
       'how many of ten shards must have changed for the next file to be good or bad by chance?',
   });

@@ -22,7 +22,7 @@ export class Rollout {
     try {
       await this.#fleet.send(edge, file);
     } catch (error) {
-      // It gets the next one.
+      // An edge that does not answer gets the next file.
       if (!(error instanceof RpcError)) throw error;
     }
   }

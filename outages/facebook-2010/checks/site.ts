@@ -9,16 +9,20 @@ import type { CacheRepairContract } from './types.ts';
 const CACHE = 'm1';
 const DATABASE = 'd1';
 const CPUS = 4;
-/** A published value reaches the cache this much later, so after every older answer. */
-const PUSH_MS = 500;
-const INVALID = -1;
+/**
+ * A published value reaches the cache this much later, so that it arrives after any reply that
+ * carries an older value.
+ */
+const CACHE_PUSH_DELAY_MS = 500;
+const INVALID_LIMIT = -1;
 /** A page must not be made with a value that was replaced longer ago than this. */
 export const FRESH_WITHIN_MS = 30_000;
 
 /** 50 pages a second; the database can do 10 queries a second, and usually has none to do. */
 export const DEFAULT_SETTINGS: Settings = { keys: ['limit-1'], pageEveryMs: 2000, queryMs: 400 };
 
-export const keysOf = (count: number) => Array.from({ length: count }, (_, i) => `limit-${i + 1}`);
+export const makeKeys = (count: number) =>
+  Array.from({ length: count }, (_, i) => `limit-${i + 1}`);
 
 /** A page that was made with a value that it should not have had. */
 export interface BadPage {
@@ -26,8 +30,8 @@ export interface BadPage {
   readonly key: string;
   readonly value: Value;
   readonly newest: Value;
-  /** How long ago it was replaced. */
-  readonly forMs: number;
+  /** How long before the page the value had been replaced. */
+  readonly staleForMs: number;
   readonly cached: CacheEntry | undefined;
 }
 
@@ -53,9 +57,9 @@ export class Site {
   #version = 0;
   #cpus = CPUS;
   #pages = 0;
-  #made = 0;
-  #inTime = 0;
-  #removedValid = 0;
+  #pagesMade = 0;
+  #answersInTime = 0;
+  #validValuesRemoved = 0;
   #otherCause: string | undefined;
 
   constructor(cluster: Cluster<CacheRepairContract>, settings: Partial<Settings> = {}) {
@@ -65,15 +69,21 @@ export class Site {
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'pages', unit: '/s', of: 'count', read: () => this.#pages },
-      { name: '… made', unit: '/s', of: 'count', scaledAs: 'pages', read: () => this.#made },
+      { name: '… made', unit: '/s', of: 'count', scaledAs: 'pages', read: () => this.#pagesMade },
       { name: 'queries', unit: '/s', of: 'count', read: () => this.queries },
-      { name: '… in time', unit: '/s', of: 'count', scaledAs: 'queries', read: () => this.#inTime },
+      {
+        name: '… in time',
+        unit: '/s',
+        of: 'count',
+        scaledAs: 'queries',
+        read: () => this.#answersInTime,
+      },
     ]);
     cluster.cpu(DATABASE, { workers: CPUS });
     cluster.invoke(DATABASE, 'configure', this.#settings);
     for (const key of this.#settings.keys) {
-      this.#write(key, ++this.#version);
-      this.#push(key, this.newest(key).value, 'console');
+      this.#writeToDatabase(key, ++this.#version);
+      this.#putInCache(key, this.newestPublication(key).value, 'console');
     }
     for (const server of this.servers) cluster.invoke(server, 'begin', this.#settings);
   }
@@ -83,8 +93,8 @@ export class Site {
   }
 
   /** Pages that were made with some value. */
-  get made(): number {
-    return this.#made;
+  get pagesMade(): number {
+    return this.#pagesMade;
   }
 
   /** Queries that were sent to the database. */
@@ -101,9 +111,9 @@ export class Site {
     return this.#cluster.count('messages', 'query') - this.queries;
   }
 
-  /** Answers that somebody was still waiting for. */
-  get inTime(): number {
-    return this.#inTime;
+  /** Replies of the database that arrived before the web server timed out. */
+  get answersInTime(): number {
+    return this.#answersInTime;
   }
 
   get workedMs(): number {
@@ -115,8 +125,8 @@ export class Site {
   }
 
   /** How often a key with a valid value was removed from the cache. */
-  get removedValid(): number {
-    return this.#removedValid;
+  get validValuesRemoved(): number {
+    return this.#validValuesRemoved;
   }
 
   /** A fault of the trigger other than an invalid value, if there was one. */
@@ -129,16 +139,16 @@ export class Site {
     return this.#badPage;
   }
 
-  newest(key: string): Publication {
+  newestPublication(key: string): Publication {
     return this.#published.get(key)?.at(-1) as Publication;
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'publish-invalid':
         this.publishInvalid();
-        cluster.after(event.forMs, () => this.correct());
+        cluster.after(event.forMs, () => this.publishValid());
         break;
       case 'damage-cache':
         this.#otherCause = 'the database never had another value';
@@ -167,20 +177,21 @@ export class Site {
   publishInvalid(): void {
     this.#cluster.markChart('a value that is not valid is published');
     for (const key of this.#settings.keys) {
-      const value = { version: ++this.#version, limit: INVALID };
+      const value = { version: ++this.#version, limit: INVALID_LIMIT };
       this.#cluster.invoke(DATABASE, 'publish', key, value);
-      this.#cluster.after(PUSH_MS, () => this.#push(key, value, 'console'));
+      this.#cluster.after(CACHE_PUSH_DELAY_MS, () => this.#putInCache(key, value, 'console'));
     }
   }
 
   /** Publishes a new, valid value for every key: in the database and, by default, in the cache. */
-  correct({ inCache = true }: { inCache?: boolean } = {}): void {
+  publishValid({ inCache = true }: { inCache?: boolean } = {}): void {
     const where = inCache ? 'everywhere' : 'in the database, and not in the cache';
     this.#cluster.markChart(`a valid value is published ${where}`);
     for (const key of this.#settings.keys) {
-      this.#write(key, ++this.#version);
-      const { value } = this.newest(key);
-      if (inCache) this.#cluster.after(PUSH_MS, () => this.#push(key, value, 'console'));
+      this.#writeToDatabase(key, ++this.#version);
+      const { value } = this.newestPublication(key);
+      if (inCache)
+        this.#cluster.after(CACHE_PUSH_DELAY_MS, () => this.#putInCache(key, value, 'console'));
     }
   }
 
@@ -188,7 +199,7 @@ export class Site {
   damageCache(): void {
     this.#cluster.markChart('what the cache has is damaged');
     for (const key of this.#settings.keys)
-      this.#push(key, { version: 0, limit: INVALID }, 'chance');
+      this.#putInCache(key, { version: 0, limit: INVALID_LIMIT }, 'chance');
   }
 
   /** Stops the cache. It comes back empty. */
@@ -218,27 +229,28 @@ export class Site {
     });
   }
 
-  /** A web server that went down starts again. */
+  /** Restarts a web server that has crashed. */
   restart(server: string): void {
     this.#cluster.restart(server);
     this.#cluster.invoke(server, 'begin', this.#settings);
   }
 
-  #write(key: string, version: number): void {
+  #writeToDatabase(key: string, version: number): void {
     const value = { version, limit: this.#cluster.draw.int(1, 1000) };
-    const all = this.#published.get(key) ?? [];
-    all.push({ value, atMs: this.#cluster.nowMs });
-    this.#published.set(key, all);
+    const publications = this.#published.get(key) ?? [];
+    publications.push({ value, atMs: this.#cluster.nowMs });
+    this.#published.set(key, publications);
     this.#cluster.invoke(DATABASE, 'publish', key, value);
   }
 
-  #push(key: string, value: Value, by: string): void {
+  #putInCache(key: string, value: Value, by: string): void {
     this.#cluster.invoke(CACHE, 'put', key, value, by);
   }
 
   #onEmit(...[node, name, event]: Emitted<CacheRepairContract>): void {
-    if (name === 'answered') this.#inTime++;
-    if (name === 'removed' && event.value !== null && isValid(event.value)) this.#removedValid++;
+    if (name === 'answered') this.#answersInTime++;
+    if (name === 'removed' && event.value !== null && isValid(event.value))
+      this.#validValuesRemoved++;
     if (name === 'removed') this.#cached.delete(event.key);
     if (name === 'filled' && event.value !== null)
       this.#cached.set(event.key, { value: event.value, by: event.by });
@@ -246,14 +258,21 @@ export class Site {
     this.#pages++;
     const { key, value } = event;
     if (value === null) return;
-    this.#made++;
-    const all = this.#published.get(key) ?? [];
-    const i = all.findIndex((publication) => publication.value.version === value.version);
-    const newest = this.newest(key).value;
-    const wasPublished = i >= 0 && all[i]?.value.limit === value.limit;
-    const replacedAtMs = (i >= 0 ? all[i + 1]?.atMs : undefined) ?? this.#cluster.nowMs;
-    const forMs = this.#cluster.nowMs - replacedAtMs;
-    if (wasPublished && forMs <= FRESH_WITHIN_MS) return;
-    this.#badPage ??= { server: node, key, value, newest, forMs, cached: this.#cached.get(key) };
+    this.#pagesMade++;
+    const publications = this.#published.get(key) ?? [];
+    const i = publications.findIndex((publication) => publication.value.version === value.version);
+    const newestPublication = this.newestPublication(key).value;
+    const wasPublished = i >= 0 && publications[i]?.value.limit === value.limit;
+    const replacedAtMs = (i >= 0 ? publications[i + 1]?.atMs : undefined) ?? this.#cluster.nowMs;
+    const staleForMs = this.#cluster.nowMs - replacedAtMs;
+    if (wasPublished && staleForMs <= FRESH_WITHIN_MS) return;
+    this.#badPage ??= {
+      server: node,
+      key,
+      value,
+      newest: newestPublication,
+      staleForMs,
+      cached: this.#cached.get(key),
+    };
   }
 }

@@ -23,7 +23,7 @@ interface KeyEvents {
   /** The cache loses that value. */
   readonly removed: RunEvent;
   readonly by: string;
-  /** The query of the server that had it removed, and what became of it. */
+  /** The query of the server that removed the value, and its timeout. */
   readonly query: RunEvent;
   readonly timeout: RunEvent;
 }
@@ -118,7 +118,7 @@ const causingQuery = question('asked', (run) => {
   };
 });
 
-const late = question('late', (run) => {
+const queueingDelay = question('late', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const all = answers(run);
@@ -133,13 +133,15 @@ const late = question('late', (run) => {
   };
 });
 
-const wasted = question('wasted', (run) => {
+const wastedAnswers = question('wasted', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = 1000 * Math.ceil(keyEvents.removed.atMs / 1000 + 60);
-  const isIn = ({ atMs }: RunEvent) => atMs >= fromMs && atMs < fromMs + 10_000;
-  const done = answers(run).filter(({ answer }) => isIn(answer));
-  const inTime = run.all('emit').filter((e) => e.facts.emitted?.name === 'answered' && isIn(e));
+  const isInWindow = ({ atMs }: RunEvent) => atMs >= fromMs && atMs < fromMs + 10_000;
+  const done = answers(run).filter(({ answer }) => isInWindow(answer));
+  const inTime = run
+    .all('emit')
+    .filter((e) => e.facts.emitted?.name === 'answered' && isInWindow(e));
   const [first] = done;
   if (first === undefined) return undefined;
   return {
@@ -151,7 +153,7 @@ const wasted = question('wasted', (run) => {
 });
 
 /** Reruns with a faster database. */
-const faster = question('faster', async (run) => {
+const fasterDatabase = question('faster', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const before = (cluster: Cluster) =>
@@ -170,4 +172,11 @@ const faster = question('faster', async (run) => {
 const describeShare = (share: number) =>
   share < 0.1 ? 'none' : share > 0.9 ? 'all' : 'about half';
 
-export const questions = [valueLost, reasonForRemoval, causingQuery, late, wasted, faster];
+export const questions = [
+  valueLost,
+  reasonForRemoval,
+  causingQuery,
+  queueingDelay,
+  wastedAnswers,
+  fasterDatabase,
+];

@@ -12,8 +12,8 @@ import { askWhyOutdated, lastRepairCalls } from '../feedback/evidence.ts';
 
 const WARM_UP_MS = 60_000;
 const INVALID_MS = 60_000;
-/** Long enough to see who uses an old value. */
-const AFTER_MS = FRESH_WITHIN_MS + 20_000;
+/** This is long enough to catch a server that still uses an outdated value. */
+const OBSERVE_AFTER_MS = FRESH_WITHIN_MS + 20_000;
 const WINDOW_MS = 10_000;
 const HEALTHY_SHARE = 0.99;
 const LOAD_MAX = 0.8;
@@ -34,7 +34,7 @@ export function survivesInvalidValue({ settings = {}, inCache = true }: InvalidV
     runChecked(cluster, site, WARM_UP_MS);
     const { queries } = site;
     publishAndCorrect(cluster, site, { inCache });
-    const perS = (site.queries - queries) / ((INVALID_MS + AFTER_MS) / 1000);
+    const perS = (site.queries - queries) / ((INVALID_MS + OBSERVE_AFTER_MS) / 1000);
     cluster.reportMetric(
       `${perS.toFixed(2)} queries a second, of ${site.capacityPerS} that can be done`,
     );
@@ -48,8 +48,8 @@ function publishAndCorrect(
 ): void {
   site.publishInvalid();
   runChecked(cluster, site, INVALID_MS);
-  site.correct(correction);
-  runChecked(cluster, site, AFTER_MS);
+  site.publishValid(correction);
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
 }
 
 /** A server may go down while it repairs; another must take over. */
@@ -69,12 +69,12 @@ export function survivesCrashes(cluster: Cluster<CacheRepairContract>): void {
   });
   site.publishInvalid();
   runChecked(cluster, site, 100_000);
-  site.correct({ inCache: false });
-  runChecked(cluster, site, AFTER_MS);
+  site.publishValid({ inCache: false });
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
   cluster.sometimes('somebody was lost while it repaired', lost.size > 0);
   cluster.markChart('the lost servers are back');
   for (const server of lost) site.restart(server);
-  runChecked(cluster, site, AFTER_MS);
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
 }
 
 /** Nobody corrects the value for minutes, and for a part of them queries get no answer. */
@@ -83,10 +83,10 @@ export function survivesLongFault(cluster: Cluster<CacheRepairContract>): void {
   runChecked(cluster, site, 2 * WINDOW_MS);
   site.publishInvalid();
   runChecked(cluster, site, 2 * WINDOW_MS);
-  site.disturb({ do: 'stop-database', atMs: cluster.nowMs, forMs: 4 * WINDOW_MS });
+  site.injectFault({ do: 'stop-database', atMs: cluster.nowMs, forMs: 4 * WINDOW_MS });
   runChecked(cluster, site, 200_000);
-  site.correct({ inCache: false });
-  runChecked(cluster, site, AFTER_MS);
+  site.publishValid({ inCache: false });
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
 }
 
 /**
@@ -97,22 +97,23 @@ export function refillsCache(cluster: Cluster<CacheRepairContract>): void {
   const site = new Site(cluster);
   runChecked(cluster, site, WARM_UP_MS);
   site.damageCache();
-  site.correct({ inCache: false });
-  runChecked(cluster, site, AFTER_MS);
+  site.publishValid({ inCache: false });
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
   site.stopCache(2000);
-  site.correct({ inCache: false });
-  runChecked(cluster, site, AFTER_MS);
+  site.publishValid({ inCache: false });
+  runChecked(cluster, site, OBSERVE_AFTER_MS);
   publishAndCorrect(cluster, site, {});
 }
 
 /**
- * In normal operation changes are followed, and the database is idle. The invalid value follows.
+ * In normal operation changes are followed, and the database is idle. The scenario then publishes
+ * an invalid value.
  */
 export function normalOperation(cluster: Cluster<CacheRepairContract>): void {
   const site = new Site(cluster);
   for (let i = 0; i < 3; i++) {
     runChecked(cluster, site, WARM_UP_MS);
-    site.correct();
+    site.publishValid();
   }
   runChecked(cluster, site, WARM_UP_MS);
   const perS = (1000 * site.queries) / cluster.nowMs;
@@ -132,17 +133,17 @@ export function normalOperation(cluster: Cluster<CacheRepairContract>): void {
 function runChecked(cluster: Cluster<CacheRepairContract>, site: Site, ms: number): void {
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
-    const { pages, made, queries } = site;
+    const { pages, pagesMade, queries } = site;
     cluster.run(WINDOW_MS);
     expectFresh(cluster, site);
-    const all = site.pages - pages;
-    const share = (site.made - made) / Math.max(1, all);
+    const pageCount = site.pages - pages;
+    const share = (site.pagesMade - pagesMade) / Math.max(1, pageCount);
     if (share < HEALTHY_SHARE)
       cluster.fail({
         kind: 'liveness',
         ruleId: 'pages-missing',
         rule: `${percent(HEALTHY_SHARE)} of the pages can be made at all times (handout, The limits)`,
-        evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(share)} of ${all} pages were made; the database got ${((site.queries - queries) / 10).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
+        evidence: `in the 10 s before ${formatRoundedSeconds(cluster.nowMs)}, ${percent(share)} of ${pageCount} pages were made; the database got ${((site.queries - queries) / 10).toFixed(1)} queries a second, and can do ${site.capacityPerS}`,
         lookAt:
           'what could a web server make the page with while there is no valid value to be had?',
         picture: lastRepairCalls(cluster),
@@ -163,8 +164,8 @@ function runChecked(cluster: Cluster<CacheRepairContract>, site: Site, ms: numbe
 function expectFresh(cluster: Cluster<CacheRepairContract>, site: Site): void {
   const bad = site.badPage;
   if (bad === undefined) return;
-  const { server, key, value, newest, forMs } = bad;
-  const isOld = forMs > 0;
+  const { server, key, value, newest, staleForMs } = bad;
+  const isOld = staleForMs > 0;
   const used = `${server} has made a page with ${key} = ${value.limit} (version ${value.version})`;
   cluster.fail({
     kind: 'safety',
@@ -173,7 +174,7 @@ function expectFresh(cluster: Cluster<CacheRepairContract>, site: Site): void {
       ? `A page is not made with a value that was replaced more than ${formatRoundedSeconds(FRESH_WITHIN_MS)} ago (handout, The limits)`
       : 'A page is only made with a valid value that was published (handout, The limits)',
     evidence: isOld
-      ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(forMs)} earlier`
+      ? `${used}, which version ${newest.version} had replaced ${formatRoundedSeconds(staleForMs)} earlier`
       : `${used}; the last valid one is ${newest.limit} (version ${newest.version})`,
     lookAt: isOld
       ? askWhyOutdated(bad)

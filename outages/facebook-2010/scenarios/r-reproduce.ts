@@ -28,8 +28,16 @@ const DOWN_SHARE = 0.05;
 const HEALTHY_SHARE = 0.99;
 const CAPACITY_FACTOR = 4;
 
-const countersOf = ({ pages, made, queries, answers, inTime, removedValid, workedMs }: Site) => {
-  return { pages, made, queries, answers, inTime, removedValid, workedMs };
+const countersOf = ({
+  pages,
+  pagesMade,
+  queries,
+  answers,
+  answersInTime,
+  validValuesRemoved,
+  workedMs,
+}: Site) => {
+  return { pages, pagesMade, queries, answers, answersInTime, validValuesRemoved, workedMs };
 };
 
 type Counters = ReturnType<typeof countersOf>;
@@ -37,11 +45,16 @@ type Counters = ReturnType<typeof countersOf>;
 /** Runs until half a minute after the trigger is over, and checks that the site is down. */
 function runTrigger(cluster: Cluster<CacheRepairContract>): Site {
   const site = new Site(cluster);
-  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) => site.disturb(event));
+  const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
+    site.injectFault(event),
+  );
   cluster.run(50_000);
-  const { pages, made } = site;
+  const { pages, pagesMade } = site;
   cluster.run(10_000 - 1);
-  cluster.sometimes('all is well before the trigger', site.made - made === site.pages - pages);
+  cluster.sometimes(
+    'all is well before the trigger',
+    site.pagesMade - pagesMade === site.pages - pages,
+  );
   cluster.run(triggerEndMs(events) + 30_000 - cluster.nowMs);
   expectDown(cluster, site, 'collapse', 'Half a minute after the trigger, no page can be made');
   return site;
@@ -62,7 +75,7 @@ function expectDown(
 ): void {
   const before = countersOf(site);
   cluster.run(10_000);
-  const [pages, made] = [site.pages - before.pages, site.made - before.made];
+  const [pages, made] = [site.pages - before.pages, site.pagesMade - before.pagesMade];
   cluster.expect(made <= DOWN_SHARE * pages, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of them (handout, Part R)`,
@@ -92,13 +105,13 @@ function expectFeedbackLoop(
   before: Counters,
   seconds: number,
 ): void {
-  const now = countersOf(site);
-  const utilisation = (now.workedMs - before.workedMs) / (site.cpus * seconds * 1000);
-  const answers = now.answers - before.answers;
-  const inTime = (now.inTime - before.inTime) / Math.max(1, answers);
-  const queriesPerS = (now.queries - before.queries) / seconds;
+  const after = countersOf(site);
+  const utilisation = (after.workedMs - before.workedMs) / (site.cpus * seconds * 1000);
+  const answers = after.answers - before.answers;
+  const inTime = (after.answersInTime - before.answersInTime) / Math.max(1, answers);
+  const queriesPerS = (after.queries - before.queries) / seconds;
   cluster.reportMetric(
-    `${queriesPerS.toFixed(0)} queries a second, ${percent(inTime)} of the answers in time; a valid value was removed from the cache ${now.removedValid} ×`,
+    `${queriesPerS.toFixed(0)} queries a second, ${percent(inTime)} of the answers in time; a valid value was removed from the cache ${after.validValuesRemoved} ×`,
   );
   cluster.expect(site.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -118,7 +131,7 @@ function expectFeedbackLoop(
     evidence: `${queriesPerS.toFixed(1)} queries a second, and it can do ${site.capacityPerS}`,
     lookAt: 'what does each page do when it finds nothing in the cache?',
   });
-  cluster.expect(now.removedValid > 0, {
+  cluster.expect(after.validValuesRemoved > 0, {
     ruleId: 'nothing-removed',
     rule: 'A valid value was removed from the cache by a web server (handout, Part R)',
     evidence: 'no valid value was removed',
@@ -126,7 +139,7 @@ function expectFeedbackLoop(
   });
 }
 
-export function capacityAlone(cluster: Cluster<CacheRepairContract>): void {
+export function capacityAloneFails(cluster: Cluster<CacheRepairContract>): void {
   const site = runTrigger(cluster);
   site.multiplyCapacity(CAPACITY_FACTOR);
   cluster.run(110_000);
@@ -134,7 +147,7 @@ export function capacityAlone(cluster: Cluster<CacheRepairContract>): void {
   expectDown(cluster, site, 'capacity-cures', rule);
 }
 
-export function withoutVisitors(cluster: Cluster<CacheRepairContract>): void {
+export function recoversWithoutVisitors(cluster: Cluster<CacheRepairContract>): void {
   const site = runTrigger(cluster);
   site.admitVisitors(0);
   cluster.run(60_000);
@@ -144,7 +157,7 @@ export function withoutVisitors(cluster: Cluster<CacheRepairContract>): void {
   }
   const before = countersOf(site);
   cluster.run(30_000);
-  const share = (site.made - before.made) / Math.max(1, site.pages - before.pages);
+  const share = (site.pagesMade - before.pagesMade) / Math.max(1, site.pages - before.pages);
   cluster.expect(share >= HEALTHY_SHARE, {
     ruleId: 'no-way-back',
     rule: 'Without visitors for a minute, and then with more and more, the site comes back (handout, Part R)',

@@ -20,7 +20,7 @@ export class Backbone {
   readonly #cluster: Cluster<BackboneContract>;
   readonly #withdrawn = new Set<string>();
   readonly #cutOff = new Set<string>();
-  readonly #down = new Set<string>();
+  readonly #stoppedSites = new Set<string>();
   readonly #withoutInternet = new Set<string>();
   #withdrawals = 0;
   #changedAtMs = 0;
@@ -38,14 +38,14 @@ export class Backbone {
         name: 'found by visitors',
         unit: '%',
         of: 'level',
-        read: () => percentOf(this.found),
+        read: () => percentOf(this.visibleSites),
       },
       {
         name: '… of use',
         unit: '%',
         of: 'level',
         scaledAs: 'found by visitors',
-        read: () => percentOf(this.found.filter((site) => !this.isCutOff(site))),
+        read: () => percentOf(this.visibleSites.filter((site) => !this.isCutOff(site))),
       },
       {
         name: 'on the backbone',
@@ -58,13 +58,15 @@ export class Backbone {
   }
 
   /** Sites whose DNS servers run. */
-  get up(): readonly string[] {
-    return this.sites.filter((site) => !this.#down.has(site));
+  get runningSites(): readonly string[] {
+    return this.sites.filter((site) => !this.#stoppedSites.has(site));
   }
 
   /** Sites to which the internet sends visitors. */
-  get found(): readonly string[] {
-    return this.up.filter((site) => !this.#withdrawn.has(site) && !this.#withoutInternet.has(site));
+  get visibleSites(): readonly string[] {
+    return this.runningSites.filter(
+      (site) => !this.#withdrawn.has(site) && !this.#withoutInternet.has(site),
+    );
   }
 
   /** The site that withdrew last, of those that are withdrawn now. */
@@ -98,7 +100,7 @@ export class Backbone {
     return this.#cluster.draw.shuffle(from).slice(0, count);
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     if (event.do === 'run-command') {
       this.runCommand(this.pick(Math.round(event.share * this.sites.length)));
@@ -169,7 +171,7 @@ export class Backbone {
     this.#cluster.markChart(`the DNS servers of ${sites.length} sites are down`);
     for (const site of sites) {
       this.#cluster.crash(site);
-      this.#down.add(site);
+      this.#stoppedSites.add(site);
     }
     this.#changedAtMs = this.#cluster.nowMs;
   }
@@ -177,7 +179,7 @@ export class Backbone {
   #start(sites: readonly string[]): void {
     for (const site of sites) {
       this.#cluster.restart(site);
-      this.#down.delete(site);
+      this.#stoppedSites.delete(site);
       this.#withdrawn.delete(site);
     }
   }
@@ -192,7 +194,7 @@ export class Backbone {
       return;
     }
     this.#cluster.after(TICK_MS, () => {
-      const haveTools = this.found.length > 0;
+      const haveTools = this.visibleSites.length > 0;
       this.#repair(sites, forMs + TICK_MS, withToolsMs + (haveTools ? TICK_MS : 0));
     });
   }

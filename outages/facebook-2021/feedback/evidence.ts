@@ -4,10 +4,11 @@ import { lastCalls } from '../../../labs/kit/calls.ts';
 import type { Backbone } from '../checks/backbone.ts';
 
 export function askWhyAllWithdraw(backbone: Backbone): string {
-  const { up, sites } = backbone;
-  if (!up.some((site) => backbone.isCutOff(site)))
+  const { runningSites, sites } = backbone;
+  if (!runningSites.some((site) => backbone.isCutOff(site)))
     return 'how many data centres does a site need to be of use?';
-  if (up.length < sites.length) return 'what does a site conclude about one that does not answer?';
+  if (runningSites.length < sites.length)
+    return 'what does a site conclude about one that does not answer?';
   return 'before it withdraws, how does a site know that others can take its visitors?';
 }
 

@@ -18,7 +18,7 @@ const commandAtMs = ({ result }: RunRecord) => result.chart?.marks[0]?.atMs;
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
 
-const firstToGo = question('first-to-go', (run) => {
+const firstWithdrawal = question('first-to-go', (run) => {
   const [first] = withdrawals(run);
   if (first === undefined) return undefined;
   return {
@@ -29,7 +29,7 @@ const firstToGo = question('first-to-go', (run) => {
   };
 });
 
-const lastToGo = question('last-to-go', (run) => {
+const lastWithdrawal = question('last-to-go', (run) => {
   const all = withdrawals(run);
   const [first, last] = [all[0], all.at(-1)];
   if (first === undefined || last === undefined || first === last) return undefined;
@@ -58,7 +58,7 @@ const lostProbes = question('grounds', (run) => {
   };
 });
 
-const howMany = question('how-many', (run) => {
+const sitesRemaining = question('how-many', (run) => {
   const all = withdrawals(run);
   const middle = all[Math.floor(all.length / 2)];
   const sites = run.nodes.filter((node) => node.startsWith('s'));
@@ -73,7 +73,7 @@ const howMany = question('how-many', (run) => {
 });
 
 /** Reruns with one site spared by the command. */
-const oneStays = question('one-stays', async (run) => {
+const oneSiteSpared = question('one-stays', async (run) => {
   const atMs = commandAtMs(run);
   const spared = withdrawals(run)[0]?.node;
   if (atMs === undefined || spared === undefined) return undefined;
@@ -82,8 +82,8 @@ const oneStays = question('one-stays', async (run) => {
       cluster.mend([spared], DATA_CENTRES);
       cluster.mend(DATA_CENTRES, [spared]);
     });
-  const other = await run.rerun({ before });
-  const found = other.result.chart?.rows[0]?.values ?? [];
+  const rerun = await run.rerun({ before });
+  const found = rerun.result.chart?.rows[0]?.values ?? [];
   const isFound = found.every((percent) => percent > 0);
   return {
     text: `Had the command spared ${spared} alone, would anybody looking for a DNS server always have found one?`,
@@ -104,7 +104,7 @@ const oneStays = question('one-stays', async (run) => {
 });
 
 /** Reruns with one data centre that all sites reach again. */
-const oneCentre = question('one-centre', async (run) => {
+const oneDataCentreRestored = question('one-centre', async (run) => {
   const atMs = commandAtMs(run);
   const first = withdrawals(run)[0];
   if (atMs === undefined || first === undefined) return undefined;
@@ -124,4 +124,11 @@ const oneCentre = question('one-centre', async (run) => {
   };
 });
 
-export const questions = [firstToGo, lastToGo, lostProbes, howMany, oneStays, oneCentre];
+export const questions = [
+  firstWithdrawal,
+  lastWithdrawal,
+  lostProbes,
+  sitesRemaining,
+  oneSiteSpared,
+  oneDataCentreRestored,
+];

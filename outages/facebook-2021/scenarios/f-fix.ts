@@ -16,12 +16,12 @@ const CHECKED_MS = SETTLED_MS + 10_000;
 /** While at most this share of the sites is cut off, those sites must withdraw. */
 const FEW_SHARE = 0.45;
 /** When all sites are cut off, at least this share of the running ones must stay advertised. */
-const STAY_MIN = 0.75;
+const ADVERTISED_SHARE_MIN = 0.75;
 const STEP_MS = 4000;
 const QUIET_MS = 300_000;
-const LOSS = 0.1;
+const LOSS_RATE = 0.1;
 const WITHDRAWALS_MAX = 3;
-const QUESTIONS_PER_S_MAX = 0.2;
+const PEER_REQUESTS_PER_S_MAX = 0.2;
 
 /** The command of 2021: all sites are cut off at once, until operators repair the backbone. */
 export function survivesCommand(cluster: Cluster<BackboneContract>): void {
@@ -78,7 +78,7 @@ function cutForAWhile(
   backbone: Backbone,
   cut: readonly string[],
 ): void {
-  cluster.markChart(`${cut.length} of ${backbone.up.length} sites are cut off`);
+  cluster.markChart(`${cut.length} of ${backbone.runningSites.length} sites are cut off`);
   backbone.cutOff(cut);
   runChecked(cluster, backbone, 2 * SETTLED_MS);
   cluster.markChart('they are back');
@@ -86,8 +86,8 @@ function cutForAWhile(
   runChecked(cluster, backbone, 2 * SETTLED_MS);
 }
 
-/** Half of the neighbours are down, and say nothing. */
-export function withSilentOthers(cluster: Cluster<BackboneContract>): void {
+/** Half of the sites are down, so they do not answer their peers. */
+export function withSilentPeers(cluster: Cluster<BackboneContract>): void {
   const backbone = new Backbone(cluster);
   runChecked(cluster, backbone, WARM_UP_MS);
   cutOneSite(cluster, backbone);
@@ -96,26 +96,26 @@ export function withSilentOthers(cluster: Cluster<BackboneContract>): void {
   cutAllSites(cluster, backbone);
 }
 
-export function aloneAmongSilentOthers(cluster: Cluster<BackboneContract>): void {
+export function aloneAmongSilentPeers(cluster: Cluster<BackboneContract>): void {
   const backbone = new Backbone(cluster);
   runChecked(cluster, backbone, WARM_UP_MS);
   backbone.stop(backbone.pick(backbone.sites.length / 2 + 2));
   runChecked(cluster, backbone, SETTLED_MS);
-  cutForAWhile(cluster, backbone, backbone.pick(1, backbone.up));
+  cutForAWhile(cluster, backbone, backbone.pick(1, backbone.runningSites));
   cutAllSites(cluster, backbone);
 }
 
-/** One data centre is enough for a site, and for those that it asks. */
+/** A site that reaches a single data centre counts as healthy, both to itself and to its peers. */
 export function withOneDataCentre(cluster: Cluster<BackboneContract>): void {
   const backbone = new Backbone(cluster);
-  backbone.disturb({ do: 'stop-data-centres', count: 2, atMs: 0, forMs: ON_SITE_REPAIR_MS });
+  backbone.injectFault({ do: 'stop-data-centres', count: 2, atMs: 0, forMs: ON_SITE_REPAIR_MS });
   runChecked(cluster, backbone, WARM_UP_MS);
   cutAndCheck(cluster, backbone, backbone.pick(1));
   cutAndCheck(cluster, backbone, backbone.sites);
 }
 
 /** The state of the peers changes, so what a site has heard from them goes stale. */
-export function othersChange(cluster: Cluster<BackboneContract>): void {
+export function peersChange(cluster: Cluster<BackboneContract>): void {
   const backbone = new Backbone(cluster);
   const few = backbone.pick(backbone.sites.length / 5);
   const most = backbone.sites.filter((site) => !few.includes(site));
@@ -139,15 +139,15 @@ function cutAndCheck(
   backbone: Backbone,
   cut: readonly string[],
 ): void {
-  cluster.markChart(`${cut.length} of ${backbone.up.length} sites are cut off`);
+  cluster.markChart(`${cut.length} of ${backbone.runningSites.length} sites are cut off`);
   backbone.cutOff(cut);
   runChecked(cluster, backbone, CHECKED_MS);
 }
 
-/** Normal operation with an occasional lost probe. The command follows. */
+/** Normal operation with an occasional lost probe. The scenario then cuts off all sites. */
 export function normalOperation(cluster: Cluster<BackboneContract>): void {
   const backbone = new Backbone(cluster);
-  cluster.network({ dropChance: LOSS });
+  cluster.network({ dropChance: LOSS_RATE });
   cluster.run(QUIET_MS);
   const { withdrawals } = backbone;
   const perS = (1000 * cluster.count('requests', 'view')) / QUIET_MS / backbone.sites.length;
@@ -157,9 +157,9 @@ export function normalOperation(cluster: Cluster<BackboneContract>): void {
     evidence: `sites have withdrawn ${withdrawals} × in ${formatRoundedSeconds(QUIET_MS)}, with nothing broken`,
     lookAt: 'how much does a site conclude from one round of probes?',
   });
-  cluster.expect(perS <= QUESTIONS_PER_S_MAX, {
+  cluster.expect(perS <= PEER_REQUESTS_PER_S_MAX, {
     ruleId: 'calm-cost',
-    rule: `With nothing broken, a site asks others at most ${QUESTIONS_PER_S_MAX} × a second (handout, The limits)`,
+    rule: `With nothing broken, a site asks others at most ${PEER_REQUESTS_PER_S_MAX} × a second (handout, The limits)`,
     evidence: `each site has asked others ${perS.toFixed(2)} × a second`,
     lookAt: 'when does a site need to know about others?',
   });
@@ -174,10 +174,10 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
     cluster.run(1000);
-    const { up, found } = backbone;
-    const cutOff = up.filter((site) => backbone.isCutOff(site));
-    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOff.length} of ${up.length} sites are cut off from the data centres, and visitors find ${found.length}`;
-    if (found.length === 0)
+    const { runningSites, visibleSites } = backbone;
+    const cutOff = runningSites.filter((site) => backbone.isCutOff(site));
+    const situation = `at ${formatRoundedSeconds(cluster.nowMs)}, ${cutOff.length} of ${runningSites.length} sites are cut off from the data centres, and visitors find ${visibleSites.length}`;
+    if (visibleSites.length === 0)
       cluster.fail({
         kind: 'liveness',
         ruleId: 'nobody-found',
@@ -188,8 +188,8 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
       });
     if (backbone.stableForMs < SETTLED_MS) continue;
     const since = `for ${formatRoundedSeconds(backbone.stableForMs)}`;
-    if (cutOff.length === up.length) {
-      if (found.length < STAY_MIN * up.length)
+    if (cutOff.length === runningSites.length) {
+      if (visibleSites.length < ADVERTISED_SHARE_MIN * runningSites.length)
         cluster.fail({
           kind: 'liveness',
           ruleId: 'few-left',
@@ -200,8 +200,8 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
           picture: lastCallsToPeers(cluster, backbone.lastWithdrawn),
         });
     }
-    if (cutOff.length > FEW_SHARE * up.length) continue;
-    const stranded = found.find((site) => backbone.isCutOff(site));
+    if (cutOff.length > FEW_SHARE * runningSites.length) continue;
+    const stranded = visibleSites.find((site) => backbone.isCutOff(site));
     if (stranded !== undefined)
       cluster.fail({
         kind: 'liveness',
@@ -212,7 +212,9 @@ function runChecked(cluster: Cluster<BackboneContract>, backbone: Backbone, ms: 
           'most sites that run are well: when does this one ask them, which of them, and how does it count?',
         picture: lastCallsToPeers(cluster, stranded),
       });
-    const missing = up.find((site) => !backbone.isCutOff(site) && !found.includes(site));
+    const missing = runningSites.find(
+      (site) => !backbone.isCutOff(site) && !visibleSites.includes(site),
+    );
     if (missing !== undefined)
       cluster.fail({
         kind: 'liveness',

@@ -23,7 +23,7 @@ export const BUDGET: TriggerBudget = {
   },
 };
 
-/** Time for probes, and a decision. */
+/** Within this time a site has probed the data centres, and decided whether to withdraw. */
 const SETTLED_MS = 60_000;
 const OUTAGE_MS = 1_200_000;
 
@@ -33,20 +33,20 @@ const OUTAGE_MS = 1_200_000;
 function runTrigger(cluster: Cluster<BackboneContract>): Backbone {
   const backbone = new Backbone(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
-    backbone.disturb(event),
+    backbone.injectFault(event),
   );
   cluster.run(60_000 - 1);
-  const all = backbone.sites.length;
-  cluster.sometimes('all is well before the trigger', backbone.found.length === all);
+  const siteCount = backbone.sites.length;
+  cluster.sometimes('all is well before the trigger', backbone.visibleSites.length === siteCount);
   const [{ atMs }] = events;
   cluster.run(atMs + SETTLED_MS - cluster.nowMs);
   const untilMs = cluster.nowMs + OUTAGE_MS;
   while (cluster.nowMs < untilMs) {
-    const { found } = backbone;
-    cluster.expect(found.length === 0, {
+    const { visibleSites } = backbone;
+    cluster.expect(visibleSites.length === 0, {
       ruleId: 'still-found',
       rule: 'From a minute after the trigger, for twenty minutes, no site is found on the internet (handout, Part R)',
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} visitors find ${found.length} of ${all} sites, ${found[0]} among them`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} visitors find ${visibleSites.length} of ${siteCount} sites, ${visibleSites[0]} among them`,
       lookAt: 'when does a site take itself off the internet, and which ones have no reason to?',
     });
     cluster.run(5000);
@@ -78,10 +78,10 @@ export function toolsAreGone(cluster: Cluster<BackboneContract>): void {
     lookAt: 'for how long did people find a DNS server?',
   });
   cluster.run(SETTLED_MS);
-  cluster.expect(backbone.found.length === backbone.sites.length, {
+  cluster.expect(backbone.visibleSites.length === backbone.sites.length, {
     ruleId: 'no-way-back',
     rule: 'With the backbone, all sites come back within a minute (handout, Part R)',
-    evidence: `${backbone.found.length} of ${backbone.sites.length} are found`,
+    evidence: `${backbone.visibleSites.length} of ${backbone.sites.length} are found`,
     lookAt: 'what is still broken?',
   });
 }

@@ -10,16 +10,16 @@ const STORE = 'd1';
 const CPUS = 5;
 export const BLANK_ROW = 7;
 const QUOTA = 100;
-/** A changed row is everywhere within this time. */
-const SPREAD_MS = 2000;
-const LOST_MAX = 10;
+/** A changed row reaches every task within this time. */
+const PROPAGATION_MS = 2000;
+const LOST_TASKS_MAX = 10;
 
 /**
  * The usage of the two probe requests under each policy: one far within every quota, and one beyond
  * most.
  */
-const WITHIN = 10;
-const BEYOND = 1000;
+const USAGE_WITHIN_QUOTA = 10;
+const USAGE_BEYOND_QUOTA = 1000;
 
 /** 25 reads a second: a start takes 4 s for one task alone, and 80 s for all of them at once. */
 export const DEFAULT_SETTINGS: Settings = { rows: 20, readMs: 200, startWithinMs: 30_000 };
@@ -40,8 +40,8 @@ export class Region {
   /** The quota of each row, as last intended. */
   readonly #quotas: (number | undefined)[];
   #crashes = 0;
-  #tooSlow = 0;
-  #starts = 0;
+  #timedOutStarts = 0;
+  #successfulStarts = 0;
   #otherCause: string | undefined;
 
   constructor(cluster: Cluster<ServiceControlContract>, settings: Settings = DEFAULT_SETTINGS) {
@@ -50,9 +50,9 @@ export class Region {
     this.#quotas = Array.from({ length: settings.rows }, () => QUOTA);
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'tasks up', unit: '%', of: 'level', read: () => 100 * this.up },
-      { name: 'started', unit: '/s', of: 'count', read: () => this.#starts },
-      { name: 'too slow', unit: '/s', of: 'count', read: () => this.#tooSlow },
+      { name: 'tasks up', unit: '%', of: 'level', read: () => 100 * this.servingShare },
+      { name: 'started', unit: '/s', of: 'count', read: () => this.#successfulStarts },
+      { name: 'too slow', unit: '/s', of: 'count', read: () => this.#timedOutStarts },
       { name: 'starting', unit: '', of: 'level', read: () => this.#starting.size },
     ]);
     cluster.cpu(STORE, { workers: CPUS });
@@ -63,8 +63,8 @@ export class Region {
     for (const task of this.tasks) cluster.invoke(task, 'begin', settings, policies);
   }
 
-  /** Share of the tasks that serve, 0 … 1. */
-  get up(): number {
+  /** The share of the tasks that are serving, 0 … 1. */
+  get servingShare(): number {
     const live = this.tasks.length - this.#lost.size;
     return (live - this.#down.size) / live;
   }
@@ -74,13 +74,13 @@ export class Region {
   }
 
   /** Starts that were killed because they took too long. */
-  get tooSlow(): number {
-    return this.#tooSlow;
+  get timedOutStarts(): number {
+    return this.#timedOutStarts;
   }
 
   /** Starts that succeeded. */
-  get starts(): number {
-    return this.#starts;
+  get successfulStarts(): number {
+    return this.#successfulStarts;
   }
 
   get workedMs(): number {
@@ -95,7 +95,7 @@ export class Region {
     return this.#otherCause;
   }
 
-  isUp(task: string): boolean {
+  isServing(task: string): boolean {
     return !this.#down.has(task);
   }
 
@@ -108,7 +108,11 @@ export class Region {
       for (const [row, quota] of this.#quotas.entries()) {
         all++;
         if (quota === undefined) right++;
-        else if (within[row] === WITHIN < quota && beyond[row] === BEYOND < quota) right++;
+        else if (
+          within[row] === USAGE_WITHIN_QUOTA < quota &&
+          beyond[row] === USAGE_BEYOND_QUOTA < quota
+        )
+          right++;
       }
     }
     return all === 0 ? 1 : right / all;
@@ -118,12 +122,12 @@ export class Region {
   get lockout(): { readonly task: string; readonly policy: string } | undefined {
     for (const [task, { within }] of this.#decisions)
       for (const [row, quota = Number.POSITIVE_INFINITY] of this.#quotas.entries())
-        if (!this.#down.has(task) && WITHIN < quota && within[row] === false)
+        if (!this.#down.has(task) && USAGE_WITHIN_QUOTA < quota && within[row] === false)
           return { task, policy: `policy-${row}` };
     return undefined;
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     switch (event.do) {
       case 'blank-policy':
@@ -158,7 +162,7 @@ export class Region {
   /** Permanently crashes up to ten tasks that are starting, or that are waiting to start. */
   crashTasksThat(phase: 'start' | 'wait'): void {
     const waiting = [...this.#down].filter((task) => !this.#starting.has(task));
-    const lost = (phase === 'start' ? [...this.#starting] : waiting).slice(0, LOST_MAX);
+    const lost = (phase === 'start' ? [...this.#starting] : waiting).slice(0, LOST_TASKS_MAX);
     this.#cluster.markChart(`${lost.length} tasks are lost for good while they ${phase}`);
     for (const task of lost) {
       this.#cluster.crash(task);
@@ -168,7 +172,7 @@ export class Region {
     for (const task of lost) this.#starting.delete(task);
   }
 
-  /** A policy is changed correctly. */
+  /** Writes a valid new quota to a policy. */
   setQuota(row: number, quota: number): void {
     this.#cluster.markChart(`the quota of policy-${row} is now ${quota}`);
     this.#write(row, quota);
@@ -194,7 +198,7 @@ export class Region {
     if (quota !== undefined) this.#quotas[row] = quota;
     cluster.invoke(STORE, 'write', row, ...(quota === undefined ? [] : [quota]));
     for (const task of this.tasks) {
-      cluster.after(cluster.draw.real(0, SPREAD_MS), () => {
+      cluster.after(cluster.draw.real(0, PROPAGATION_MS), () => {
         if (!this.#down.has(task)) cluster.invoke(task, 'policyChanged', row);
       });
     }
@@ -206,13 +210,13 @@ export class Region {
     else if (name === 'up') {
       this.#down.delete(node);
       this.#starting.delete(node);
-      this.#starts++;
+      this.#successfulStarts++;
     } else if (name === 'down') {
       this.#down.add(node);
       this.#starting.delete(node);
       this.#decisions.delete(node);
       if (value.reason === 'crashed') this.#crashes++;
-      else this.#tooSlow++;
+      else this.#timedOutStarts++;
     }
   }
 }

@@ -29,10 +29,10 @@ export function diagnose({ finding: { ruleId, atMs }, trace }: FailedRun): Diagn
       kind === 'send' && wire?.method === 'mayStart' && wire.kind === 'reply' ? wire : [],
     );
   const granted = answers.filter(({ body }) => body === true).length;
-  const askers = new Set(answers.map(({ to }) => to)).size;
+  const requesters = new Set(answers.map(({ to }) => to)).size;
   const starts = startStatsOf(trace, isRecent);
   const lines = [
-    `${askers} tasks asked for a place: ${granted} × yes, ${answers.length - granted} × no`,
+    `${requesters} tasks asked for a place: ${granted} × yes, ${answers.length - granted} × no`,
     `${starts.begun} starts began, ${starts.unadmitted} of them without a yes; at most ${starts.concurrentMax} read at the same time`,
   ];
   return {

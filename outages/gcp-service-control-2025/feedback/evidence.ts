@@ -8,7 +8,7 @@ import type { Region } from '../checks/region.ts';
  * down.
  */
 export function lastAdmissions(cluster: Cluster, region: Region): string[] {
-  const waiting = region.tasks.find((task) => cluster.isUp(task) && !region.isUp(task));
+  const waiting = region.tasks.find((task) => cluster.isUp(task) && !region.isServing(task));
   const granted = lastCalls(cluster, {
     title: 'that took a place or gave it back',
     pick: ({ method, reply }) => method === 'started' || reply?.body === true,

@@ -16,18 +16,20 @@ import { MARKS } from '../checks/region.ts';
 
 const STORE = 'd1';
 const WINDOW_MS = 10_000;
-const LATER_MS = 60_000;
+const MINUTE_MS = 60_000;
 
 interface KeyEvents {
-  readonly written: RunEvent;
-  /** The policy is good again. */
-  readonly back: RunEvent;
+  readonly blankWritten: RunEvent;
+  /** The blank policy is replaced by a valid one. */
+  readonly reverted: RunEvent;
 }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
-  const written = run.events.find(({ facts }) => facts.words === MARKS.written);
-  const back = run.events.find(({ facts }) => facts.words === MARKS.back);
-  return written === undefined || back === undefined ? undefined : { written, back };
+  const blankWritten = run.events.find(({ facts }) => facts.words === MARKS.written);
+  const reverted = run.events.find(({ facts }) => facts.words === MARKS.back);
+  return blankWritten === undefined || reverted === undefined
+    ? undefined
+    : { blankWritten, reverted };
 }
 
 const tasksOf = (run: RunRecord) => run.nodes.filter((node) => node.startsWith('t'));
@@ -44,7 +46,8 @@ const isReadReply = ({ facts: { wire } }: RunEvent) =>
   wire?.kind === 'reply' && wire.method === 'read';
 
 /** The start of a window in the middle of the outage. All counts use the same one. */
-const windowStartMs = ({ back }: KeyEvents) => Math.ceil((back.atMs + LATER_MS) / 1000) * 1000;
+const windowStartMs = ({ reverted }: KeyEvents) =>
+  Math.ceil((reverted.atMs + MINUTE_MS) / 1000) * 1000;
 
 /** One attempt of a task to start: from its first read to its end, good or bad. */
 interface StartAttempt {
@@ -57,29 +60,29 @@ function startsOf(run: RunRecord): StartAttempt[] {
   return tasksOf(run).flatMap((task) => {
     const ends = [...outputEvents(run, 'down', task), ...outputEvents(run, 'up', task)];
     return outputEvents(run, 'starting', task).flatMap((began) => {
-      const interveneAt = ends.filter(({ number }) => number > began.number);
-      const [ended] = interveneAt.sort((a, b) => a.number - b.number);
+      const laterEnds = ends.filter(({ number }) => number > began.number);
+      const [ended] = laterEnds.sort((a, b) => a.number - b.number);
       return ended === undefined ? [] : [{ task, began, ended }];
     });
   });
 }
 
-const whileBlank = question('while-blank', (run) => {
+const crashesWhileBlank = question('while-blank', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { written, back } = keyEvents;
-  const downs = between(outputEvents(run, 'down'), written.atMs, back.atMs);
+  const { blankWritten, reverted } = keyEvents;
+  const downs = between(outputEvents(run, 'down'), blankWritten.atMs, reverted.atMs);
   const crashes = downs.filter((down) => reasonOf(down) === 'crashed').length;
   const tasks = tasksOf(run).length;
   return {
-    text: `From ${seconds(written.atMs)} to ${seconds(back.atMs)} one policy was blank. How many crashes were there in that time, of all ${tasks} tasks together?`,
+    text: `From ${seconds(blankWritten.atMs)} to ${seconds(reverted.atMs)} one policy was blank. How many crashes were there in that time, of all ${tasks} tasks together?`,
     fact: `${crashes}; another ${downs.length - crashes} starts were killed after 30 s. A task that has crashed must read all rows before it can crash again, and ${crashes > tasks ? 'few' : 'none'} got that far: the herd was there before the data was good.`,
-    about: [written, back],
+    about: [blankWritten, reverted],
     answer: { number: crashes, tolerance: Math.ceil(tasks / 10), unit: '' },
   };
 });
 
-const rowsOfOne = question('rows-of-one', (run) => {
+const rowsBeforeKill = question('rows-of-one', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
@@ -97,7 +100,7 @@ const rowsOfOne = question('rows-of-one', (run) => {
   };
 });
 
-const answered = question('answered', (run) => {
+const rowsServed = question('answered', (run) => {
   const keyEvents = keyEventsOf(run);
   const fromMs = keyEvents && windowStartMs(keyEvents);
   const sent = run.all('send', STORE).filter(isReadReply);
@@ -112,15 +115,15 @@ const answered = question('answered', (run) => {
   };
 });
 
-const ended = question('ended', (run) => {
+const successfulStarts = question('ended', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const fromMs = windowStartMs(keyEvents);
-  const count = between(outputEvents(run, 'up'), fromMs, fromMs + LATER_MS).length;
+  const count = between(outputEvents(run, 'up'), fromMs, fromMs + MINUTE_MS).length;
   return {
     text: `In the minute from ${seconds(fromMs)} on, the datastore could have read all rows for 75 tasks. How many starts ended well in it?`,
     fact: `${count}. Its work went to all of them in turn, and none was ready before it was killed.`,
-    about: [keyEvents.back],
+    about: [keyEvents.reverted],
     answer: { number: count, tolerance: 0, unit: '' },
   };
 });
@@ -128,7 +131,7 @@ const ended = question('ended', (run) => {
 type RerunOptions = Parameters<RunRecord['rerun']>[0];
 
 /** How many tasks serve at the end: those that never went down, or have come up since. */
-function upAtEnd(run: RunRecord): number {
+function servingAtEnd(run: RunRecord): number {
   const down = new Set<string>();
   for (const { node = '', facts } of run.all('emit')) {
     if (facts.emitted?.name === 'down') down.add(node);
@@ -148,13 +151,13 @@ function whatIf(
     const keyEvents = keyEventsOf(run);
     if (keyEvents === undefined) return undefined;
     const fromMs = windowStartMs(keyEvents);
-    const other = await run.rerun(change(fromMs));
-    const upCount = upAtEnd(other);
+    const rerun = await run.rerun(change(fromMs));
+    const servingCount = servingAtEnd(rerun);
     return {
-      text: `${describeChange(fromMs)} roughly how many of the ${tasksOf(other).length} tasks would have served at the end?`,
-      fact: `Run again that way: ${upCount}. ${explanation}`,
-      about: [keyEvents.back],
-      answer: shareAnswer(upCount / tasksOf(other).length),
+      text: `${describeChange(fromMs)} roughly how many of the ${tasksOf(rerun).length} tasks would have served at the end?`,
+      fact: `Run again that way: ${servingCount}. ${explanation}`,
+      about: [keyEvents.reverted],
+      answer: shareAnswer(servingCount / tasksOf(rerun).length),
     };
   });
 }
@@ -178,4 +181,11 @@ const smallRegion = whatIf(
   () => ({ nodes: { t: 25, d: 1, o: 1 } }),
 );
 
-export const questions = [whileBlank, rowsOfOne, answered, ended, twiceAsFast, smallRegion];
+export const questions = [
+  crashesWhileBlank,
+  rowsBeforeKill,
+  rowsServed,
+  successfulStarts,
+  twiceAsFast,
+  smallRegion,
+];

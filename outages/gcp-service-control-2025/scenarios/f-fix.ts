@@ -45,20 +45,20 @@ function expectRecovery(
   withinMs: number,
 ): void {
   const beganAtMs = cluster.nowMs;
-  const { starts, tooSlow, workedMs } = region;
-  const isBack = cluster.runUntil(() => region.up >= RECOVERED_SHARE, withinMs);
+  const { successfulStarts, timedOutStarts, workedMs } = region;
+  const hasRecovered = cluster.runUntil(() => region.servingShare >= RECOVERED_SHARE, withinMs);
   cluster.reportMetric(
-    `back after ${formatRoundedSeconds(cluster.nowMs - beganAtMs)}, ${region.tooSlow} starts in vain`,
+    `back after ${formatRoundedSeconds(cluster.nowMs - beganAtMs)}, ${region.timedOutStarts} starts in vain`,
   );
-  const busy = (region.workedMs - workedMs) / (region.cpus * withinMs);
-  if (!isBack)
+  const utilisation = (region.workedMs - workedMs) / (region.cpus * withinMs);
+  if (!hasRecovered)
     cluster.fail({
       kind: 'liveness',
       ruleId: 'herd',
       rule: `${percent(RECOVERED_SHARE)} of the tasks serve again within ${formatRoundedSeconds(withinMs)} (handout, The limits)`,
-      evidence: `after ${formatRoundedSeconds(withinMs)} ${percent(region.up)} of ${region.tasks.length} tasks serve; ${region.starts - starts} starts ended well, ${region.tooSlow - tooSlow} were killed because they took too long; the datastore was ${percent(busy)} busy`,
+      evidence: `after ${formatRoundedSeconds(withinMs)} ${percent(region.servingShare)} of ${region.tasks.length} tasks serve; ${region.successfulStarts - successfulStarts} starts ended well, ${region.timedOutStarts - timedOutStarts} were killed because they took too long; the datastore was ${percent(utilisation)} busy`,
       lookAt:
-        region.tooSlow > tooSlow
+        region.timedOutStarts > timedOutStarts
           ? 'how many tasks read at the same time, and how long does a start take then?'
           : 'the datastore has time to spare: do the tasks that wait still ask, and who holds the places?',
       picture: lastAdmissions(cluster, region),
@@ -69,17 +69,17 @@ function expectRecovery(
 export function blankPolicy(cluster: Cluster<ServiceControlContract>): void {
   const region = new Region(cluster);
   cluster.run(WARM_UP_MS);
-  region.disturb({ do: 'blank-policy', atMs: cluster.nowMs, forMs: 120_000 });
+  region.injectFault({ do: 'blank-policy', atMs: cluster.nowMs, forMs: 120_000 });
   for (let second = 0; second < 150; second++) {
     cluster.run(1000);
-    // Some tasks start just now, and have never seen the policy as it was.
+    // Tasks that restart now have never seen a valid version of the policy.
     if (second === 60) region.restart(region.tasks.slice(0, 10));
     if (second < 60) expectNoCrash(cluster, region);
     expectCorrectDecisions(cluster, region);
     expectNoLockout(cluster, region);
   }
   expectRecovery(cluster, region, 60_000);
-  expectFollowed(cluster, region, 3, 5);
+  expectQuotaApplied(cluster, region, 3, 5);
   region.restart(region.tasks);
   expectRecovery(cluster, region, 180_000);
 }
@@ -91,7 +91,7 @@ export function blankPolicy(cluster: Cluster<ServiceControlContract>): void {
 export function blankIsCorrected(cluster: Cluster<ServiceControlContract>): void {
   const region = new Region(cluster);
   const restarted = region.tasks.slice(0, 20);
-  region.disturb({ do: 'blank-policy', atMs: 0, forMs: 80_000 });
+  region.injectFault({ do: 'blank-policy', atMs: 0, forMs: 80_000 });
   cluster.run(15_000);
   expectNoCrash(cluster, region);
   region.restart(restarted);
@@ -99,8 +99,8 @@ export function blankIsCorrected(cluster: Cluster<ServiceControlContract>): void
   expectNoCrash(cluster, region, restarted.length);
   expectCorrectDecisions(cluster, region);
   cluster.run(30_000);
-  expectFollowed(cluster, region, BLANK_ROW, 5000);
-  expectFollowed(cluster, region, BLANK_ROW, 0);
+  expectQuotaApplied(cluster, region, BLANK_ROW, 5000);
+  expectQuotaApplied(cluster, region, BLANK_ROW, 0);
 }
 
 /**
@@ -109,7 +109,7 @@ export function blankIsCorrected(cluster: Cluster<ServiceControlContract>): void
  */
 export function recoversTwice(cluster: Cluster<ServiceControlContract>): void {
   const region = new Region(cluster);
-  region.disturb({ do: 'stop-datastore', atMs: 0, forMs: 20_000 });
+  region.injectFault({ do: 'stop-datastore', atMs: 0, forMs: 20_000 });
   region.restart(region.tasks);
   cluster.run(20_000);
   expectRecovery(cluster, region, 220_000);
@@ -120,7 +120,7 @@ export function recoversTwice(cluster: Cluster<ServiceControlContract>): void {
   expectRecovery(cluster, region, 220_000);
 }
 
-function expectFollowed(
+function expectQuotaApplied(
   cluster: Cluster<ServiceControlContract>,
   region: Region,
   row: number,
@@ -182,8 +182,8 @@ export function singleCrash(cluster: Cluster<ServiceControlContract>): void {
   for (let i = 0; i < 3; i++) {
     cluster.run(90_000);
     region.restart([task]);
-    cluster.runUntil(() => region.isUp(task), 30_000);
-    if (!region.isUp(task))
+    cluster.runUntil(() => region.isServing(task), 30_000);
+    if (!region.isServing(task))
       cluster.fail({
         kind: 'liveness',
         ruleId: 'slow-start',

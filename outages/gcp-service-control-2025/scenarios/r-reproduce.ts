@@ -26,10 +26,10 @@ const DOWN_SHARE = 0.05;
 function runTrigger(cluster: Cluster<ServiceControlContract>): Region {
   const region = new Region(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
-    region.disturb(event),
+    region.injectFault(event),
   );
   cluster.run(60_000 - 1);
-  cluster.sometimes('all tasks serve before the trigger', region.up === 1);
+  cluster.sometimes('all tasks serve before the trigger', region.servingShare === 1);
   cluster.run(triggerEndMs(events) + 60_000 - cluster.nowMs);
   return region;
 }
@@ -40,27 +40,27 @@ function expectDown(
   ruleId: string,
   rule: string,
 ): void {
-  const count = Math.round(region.up * region.tasks.length);
-  cluster.expect(region.up <= DOWN_SHARE, {
+  const count = Math.round(region.servingShare * region.tasks.length);
+  cluster.expect(region.servingShare <= DOWN_SHARE, {
     ruleId,
     rule: `${rule}: at most ${percent(DOWN_SHARE)} of the tasks serve (handout, Part R)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.tooSlow} starts that were too slow so far`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${count} of ${region.tasks.length} tasks serve; ${region.crashes} crashes and ${region.timedOutStarts} starts that were too slow so far`,
     lookAt: 'how many tasks must start at the same time before none of them is ready in 30 s?',
   });
 }
 
 export function staysDown(cluster: Cluster<ServiceControlContract>): void {
   const region = runTrigger(cluster);
-  const { workedMs, starts, tooSlow } = region;
+  const { workedMs, successfulStarts, timedOutStarts } = region;
   const beganAtMs = cluster.nowMs;
   for (let second = 0; second < 180; second++) {
     expectDown(cluster, region, 'comes-back', 'The region stays down for three minutes');
     cluster.run(1000);
   }
   const utilisation = (region.workedMs - workedMs) / (region.cpus * (cluster.nowMs - beganAtMs));
-  const killedStarts = region.tooSlow - tooSlow;
+  const killedStarts = region.timedOutStarts - timedOutStarts;
   cluster.reportMetric(
-    `after the trigger: datastore ${percent(utilisation)} busy, ${region.starts - starts} starts ended well, ${killedStarts} were too slow`,
+    `after the trigger: datastore ${percent(utilisation)} busy, ${region.successfulStarts - successfulStarts} starts ended well, ${killedStarts} were too slow`,
   );
   cluster.expect(region.otherCause === undefined && region.crashes >= region.tasks.length, {
     ruleId: 'other-cause',
@@ -82,10 +82,10 @@ export function throttled(cluster: Cluster<ServiceControlContract>): void {
   expectDown(cluster, region, 'comes-back', 'The region is down before it is throttled');
   region.throttle(5, 10_000);
   cluster.run(60_000 + region.tasks.length * 2000 + 60_000);
-  cluster.expect(region.up >= 0.95, {
+  cluster.expect(region.servingShare >= 0.95, {
     ruleId: 'no-way-back',
     rule: 'Started in small groups, the tasks come back (handout, Part R)',
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.up)} of the tasks serve`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${percent(region.servingShare)} of the tasks serve`,
     lookAt: 'what is still wrong with the data when the tasks are let go?',
   });
 }

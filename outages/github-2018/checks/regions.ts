@@ -1,6 +1,6 @@
 /**
  * The grader's model of the two regions: which database took which write, which ones have it, and
- * the faults of the network. Nothing is taken from the repaired file.
+ * the faults of the network. No measurement relies on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
 import type { Disturbance } from '../contract.ts';
@@ -36,16 +36,16 @@ export class Regions {
   readonly east: readonly string[];
   readonly west: readonly string[];
   readonly #cluster: Cluster<RegionFailoverContract>;
-  readonly #written: AcknowledgedWrite[] = [];
-  /** How many of them the databases of each region took. */
-  readonly #taken = { east: 0, west: 0 };
+  readonly #acknowledgedWrites: AcknowledgedWrite[] = [];
+  /** How many acknowledged writes the databases of each region accepted. */
+  readonly #writesByRegion = { east: 0, west: 0 };
   readonly #setAside = new Set<string>();
   readonly #discarded: string[] = [];
-  readonly #splits: SplitBrainWrite[] = [];
+  readonly #splitBrainWrites: SplitBrainWrite[] = [];
   /** The first write of the newest epoch. */
-  #newest: AcknowledgedWrite | undefined;
+  #firstWriteOfNewestEpoch: AcknowledgedWrite | undefined;
   readonly #promotions: { name: string; epoch: number; atMs: number }[] = [];
-  readonly #missesSetAside = new Set<string>();
+  readonly #dropNextSetAsideTo = new Set<string>();
   #failed = 0;
   #otherCause: string | undefined;
 
@@ -56,13 +56,13 @@ export class Regions {
     cluster.network({ minMs: 1, typicalMs: 2, tailChance: 0 });
     const inEast = new Set([...this.east, EAST_APP]);
     cluster.filter(({ from, to, method }) => {
-      if (method === 'setAside' && this.#missesSetAside.delete(to)) return 'drop';
+      if (method === 'setAside' && this.#dropNextSetAsideTo.delete(to)) return 'drop';
       return inEast.has(from) === inEast.has(to) ? undefined : WAN_LATENCY_MS;
     });
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
-      { name: 'East takes', unit: '/s', of: 'count', read: () => this.#taken.east },
-      { name: 'West takes', unit: '/s', of: 'count', read: () => this.#taken.west },
+      { name: 'East takes', unit: '/s', of: 'count', read: () => this.#writesByRegion.east },
+      { name: 'West takes', unit: '/s', of: 'count', read: () => this.#writesByRegion.west },
       { name: 'failed', unit: '/s', of: 'count', read: () => this.#failed },
       { name: 'East waits', unit: 'ms', of: 'level', read: () => this.eastLatencyMs(1000) },
     ]);
@@ -71,12 +71,12 @@ export class Regions {
   }
 
   /** Acknowledged writes, in order of time. */
-  get written(): readonly AcknowledgedWrite[] {
-    return this.#written;
+  get acknowledgedWrites(): readonly AcknowledgedWrite[] {
+    return this.#acknowledgedWrites;
   }
 
-  get splits(): readonly SplitBrainWrite[] {
-    return this.#splits;
+  get splitBrainWrites(): readonly SplitBrainWrite[] {
+    return this.#splitBrainWrites;
   }
 
   get promotions(): readonly {
@@ -92,18 +92,22 @@ export class Regions {
     return this.#promotions.at(-1)?.name ?? 'e1';
   }
 
-  get setAside(): number {
+  get setAsideCount(): number {
     return this.#setAside.size;
   }
 
-  /** Writes that databases had to forget. */
-  get discarded(): readonly string[] {
+  /** Writes that databases discarded in order to rejoin. */
+  get discardedWrites(): readonly string[] {
     return this.#discarded;
   }
 
   /** The longest time without any write, from `fromMs` on. */
-  gapMs(fromMs: number): number {
-    const times = [fromMs, ...this.#written.map(({ atMs }) => atMs), this.#cluster.nowMs];
+  longestWriteGapMs(fromMs: number): number {
+    const times = [
+      fromMs,
+      ...this.#acknowledgedWrites.map(({ atMs }) => atMs),
+      this.#cluster.nowMs,
+    ];
     const later = times.filter((atMs) => atMs >= fromMs);
     return Math.max(...later.map((atMs, i) => atMs - (later[i - 1] ?? fromMs)));
   }
@@ -116,8 +120,8 @@ export class Regions {
   eastLatencyMs(ms: number): number {
     const sinceMs = this.#cluster.nowMs - ms;
     const latencies: number[] = [];
-    for (let i = this.#written.length - 1; i >= 0; i--) {
-      const { app, atMs, tookMs } = this.#written[i] as AcknowledgedWrite;
+    for (let i = this.#acknowledgedWrites.length - 1; i >= 0; i--) {
+      const { app, atMs, tookMs } = this.#acknowledgedWrites[i] as AcknowledgedWrite;
       if (atMs < sinceMs) break;
       if (app === EAST_APP) latencies.push(tookMs);
     }
@@ -125,27 +129,34 @@ export class Regions {
   }
 
   /** Acknowledged writes of `databases` that none of `others` has. */
-  onlyIn(databases: readonly string[], others: readonly string[]): readonly AcknowledgedWrite[] {
+  writesOnlyIn(
+    databases: readonly string[],
+    others: readonly string[],
+  ): readonly AcknowledgedWrite[] {
     const stored = new Set(others.flatMap((name) => this.#writesOf(name)));
-    return this.#written.filter(({ by, write }) => databases.includes(by) && !stored.has(write));
+    return this.#acknowledgedWrites.filter(
+      ({ by, write }) => databases.includes(by) && !stored.has(write),
+    );
   }
 
   /** Acknowledged writes that the primary does not have, and that were not set aside. */
-  get lost(): readonly AcknowledgedWrite[] {
+  get lostWrites(): readonly AcknowledgedWrite[] {
     const stored = new Set(this.#writesOf(this.primary));
-    // What was acknowledged in this very moment is there, too.
-    return this.#written.filter(({ write }) => !stored.has(write) && !this.#setAside.has(write));
+    // The primary's log is read now, so it includes writes that were acknowledged in this instant.
+    return this.#acknowledgedWrites.filter(
+      ({ write }) => !stored.has(write) && !this.#setAside.has(write),
+    );
   }
 
   /** The databases that run, but lack more than `writes` of what the primary has. */
-  behind(writes: number): readonly string[] {
+  laggingDatabases(writes: number): readonly string[] {
     const all = this.#writesOf(this.primary).length;
     return [...this.east, ...this.west].filter(
       (name) => this.#cluster.isUp(name) && this.#writesOf(name).length < all - writes,
     );
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -169,7 +180,7 @@ export class Regions {
     }
   }
 
-  /** The network between the East and everything else is gone. */
+  /** Partitions the East from everything else for `forMs`. */
   cutEast(forMs: number): void {
     const cluster = this.#cluster;
     cluster.markChart('the East cannot be reached');
@@ -177,7 +188,7 @@ export class Regions {
     cluster.after(forMs, () => this.#heal());
   }
 
-  /** Only the controller cannot reach a database. */
+  /** Cuts only the link between the controller and one database. */
   cutFromController(name: string, forMs: number): void {
     const cluster = this.#cluster;
     cluster.markChart(`${CONTROLLER} and ${name} cannot reach each other`);
@@ -186,7 +197,7 @@ export class Regions {
     cluster.after(forMs, () => this.#heal());
   }
 
-  /** A replica gets nothing from the primary any more. */
+  /** Stops a replica from fetching from the first primary, e1. */
   cutReplica(name: string): void {
     this.#cluster.markChart(`${name} gets nothing from e1 any more`);
     this.#cluster.cut(name, 'e1');
@@ -194,7 +205,7 @@ export class Regions {
 
   loseFirstSetAside(): void {
     this.#cluster.markChart('the first setAside to each database in the East will be lost');
-    for (const name of this.east) this.#missesSetAside.add(name);
+    for (const name of this.east) this.#dropNextSetAsideTo.add(name);
   }
 
   crash(names: readonly string[]): void {
@@ -241,12 +252,13 @@ export class Regions {
   }
 
   #onWritten(written: AcknowledgedWrite): void {
-    this.#written.push(written);
-    this.#taken[this.east.includes(written.by) ? 'east' : 'west']++;
-    const newest = this.#newest;
-    if (newest === undefined || written.epoch > newest.epoch) this.#newest = written;
+    this.#acknowledgedWrites.push(written);
+    this.#writesByRegion[this.east.includes(written.by) ? 'east' : 'west']++;
+    const newest = this.#firstWriteOfNewestEpoch;
+    if (newest === undefined || written.epoch > newest.epoch)
+      this.#firstWriteOfNewestEpoch = written;
     else if (written.epoch < newest.epoch && written.atMs > newest.atMs + IN_FLIGHT_MS) {
-      this.#splits.push({ old: written, new: newest });
+      this.#splitBrainWrites.push({ old: written, new: newest });
     }
   }
 }

@@ -1,4 +1,4 @@
 /** How many seeds `lab test` and `lab grade` run for a scenario. */
 
-/** For all scenarios. */
+/** The seed counts for all scenarios. */
 export const SEEDS = { test: 2, grade: 5 };

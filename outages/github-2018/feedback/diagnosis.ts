@@ -1,6 +1,6 @@
 /**
- * The controller's commands, and the statuses that it had seen when it promoted a database, or
- * should have.
+ * Shows the controller's commands, and the statuses that it had seen when it promoted a database,
+ * or should have.
  */
 import type { Diagnosis, FailedRun } from 'faultlab';
 import {

@@ -13,11 +13,11 @@ interface WriteEvent {
 
 interface KeyEvents {
   readonly promotion: RunEvent;
-  readonly west: string;
+  readonly newPrimary: string;
   /** The last write that the old primary took. */
-  readonly last: WriteEvent;
-  /** The first one of the new primary. */
-  readonly first: WriteEvent;
+  readonly lastOldWrite: WriteEvent;
+  /** The first write that the new primary took. */
+  readonly firstNewWrite: WriteEvent;
   readonly writes: readonly WriteEvent[];
 }
 
@@ -30,22 +30,22 @@ const promotionsOf = (run: RunRecord) => outputs(run, 'promoted').map(({ event }
 
 function keyEventsOf(run: RunRecord): KeyEvents | undefined {
   const [promotion] = promotionsOf(run);
-  const west = promotion?.node;
-  if (promotion === undefined || west === undefined) return undefined;
+  const newPrimary = promotion?.node;
+  if (promotion === undefined || newPrimary === undefined) return undefined;
   const writes = writesOf(run);
-  const last = writes.findLast(({ by }) => by === 'e1');
-  const first = writes.find(({ by }) => by === west);
-  if (last === undefined || first === undefined) return undefined;
-  return { promotion, west, last, first, writes };
+  const lastOldWrite = writes.findLast(({ by }) => by === 'e1');
+  const firstNewWrite = writes.find(({ by }) => by === newPrimary);
+  if (lastOldWrite === undefined || firstNewWrite === undefined) return undefined;
+  return { promotion, newPrimary, lastOldWrite, firstNewWrite, writes };
 }
 
-const promoted = question('promoted', (run) => {
+const secondPrimary = question('promoted', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { promotion, west } = keyEvents;
+  const { promotion, newPrimary } = keyEvents;
   return {
     text: 'At which event did a second database become the primary?',
-    fact: `At #${promotion.number}: ${west}, at ${seconds(promotion.atMs)}. Nobody could tell e1.`,
+    fact: `At #${promotion.number}: ${newPrimary}, at ${seconds(promotion.atMs)}. Nobody could tell e1.`,
     about: [promotion],
     answer: { event: promotion },
   };
@@ -54,14 +54,14 @@ const promoted = question('promoted', (run) => {
 const splitBrainWrites = question('both-took', (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
-  const { first, last, writes, west } = keyEvents;
+  const { firstNewWrite, lastOldWrite, writes, newPrimary } = keyEvents;
   const inEast = writes.filter(
-    ({ by, event }) => by === 'e1' && event.number > first.event.number,
+    ({ by, event }) => by === 'e1' && event.number > firstNewWrite.event.number,
   ).length;
   return {
-    text: `${west} took its first write at ${seconds(first.event.atMs)}. How many writes did e1 take from then on?`,
-    fact: `${inEast}, the last of them at ${seconds(last.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
-    about: [first.event, last.event],
+    text: `${newPrimary} took its first write at ${seconds(firstNewWrite.event.atMs)}. How many writes did e1 take from then on?`,
+    fact: `${inEast}, the last of them at ${seconds(lastOldWrite.event.atMs)}. Each of them is acknowledged, and is in no log of the West.`,
+    about: [firstNewWrite.event, lastOldWrite.event],
     answer: { number: inEast, tolerance: 0, unit: '' },
   };
 });
@@ -77,9 +77,9 @@ const oldPrimaryStopped = question('told', (run) => {
   const arrival = follow && run.arrival(follow);
   if (follow === undefined || arrival === undefined) return undefined;
   return {
-    text: `Which event made e1 take no more writes after ${seconds(keyEvents.last.event.atMs)}?`,
-    fact: `#${arrival.number}: the controller reaches e1 again, and tells it to follow ${keyEvents.west}.`,
-    about: [keyEvents.last.event, arrival],
+    text: `Which event made e1 take no more writes after ${seconds(keyEvents.lastOldWrite.event.atMs)}?`,
+    fact: `#${arrival.number}: the controller reaches e1 again, and tells it to follow ${keyEvents.newPrimary}.`,
+    about: [keyEvents.lastOldWrite.event, arrival],
     answer: { event: arrival, orAlso: [follow] },
   };
 });
@@ -94,14 +94,14 @@ const eastLatency = question('east-waits', (run) => {
   const after = median(eastWrites.slice(-100));
   return {
     text: `For half of its first hundred writes, a1 waited ${before} ms or less. And for half of its last hundred?`,
-    fact: `${after} ms: each has to go to ${keyEvents.west} and back, 30 ms one way. An application that makes twenty writes one after the other for one page needs more than a second for them.`,
-    about: [keyEvents.last.event],
+    fact: `${after} ms: each has to go to ${keyEvents.newPrimary} and back, 30 ms one way. An application that makes twenty writes one after the other for one page needs more than a second for them.`,
+    about: [keyEvents.lastOldWrite.event],
     answer: { number: after, tolerance: 2, unit: 'ms' },
   };
 });
 
 /** Reruns with the partition healed sooner. */
-const sooner = question('sooner', async (run) => {
+const healedSooner = question('sooner', async (run) => {
   const keyEvents = keyEventsOf(run);
   if (keyEvents === undefined) return undefined;
   const healAtMs = keyEvents.promotion.atMs - 3000;
@@ -109,7 +109,7 @@ const sooner = question('sooner', async (run) => {
   const other = await run.rerun({ before });
   const promotions = promotionsOf(other).length;
   return {
-    text: `If the network had come back at ${seconds(healAtMs)}, three seconds before ${keyEvents.west} was promoted, how many databases would have been promoted in the whole run?`,
+    text: `If the network had come back at ${seconds(healAtMs)}, three seconds before ${keyEvents.newPrimary} was promoted, how many databases would have been promoted in the whole run?`,
     fact: `Run again that way: ${promotions}. ${promotions === 0 ? 'Three seconds made all the difference' : 'The failover was under way'}; the writes from before are fetched as soon as there is a network.`,
     about: [keyEvents.promotion],
     answer: {
@@ -121,7 +121,7 @@ const sooner = question('sooner', async (run) => {
 });
 
 /** Reruns with the promotion lost once, so that the controller tries again a second later. */
-const lostOnce = question('promotion-lost', async (run) => {
+const promotionLost = question('promotion-lost', async (run) => {
   const keyEvents = keyEventsOf(run);
   const send = run
     .all('send', 'k1')
@@ -131,7 +131,7 @@ const lostOnce = question('promotion-lost', async (run) => {
   const laterMs = other === undefined ? 0 : other.promotion.atMs - keyEvents.promotion.atMs;
   if (other === undefined || laterMs <= 0) return undefined;
   return {
-    text: `#${send.number} tells ${keyEvents.west} to be the primary. Had the network lost it, how many ms later would a database in the West have been promoted?`,
+    text: `#${send.number} tells ${keyEvents.newPrimary} to be the primary. Had the network lost it, how many ms later would a database in the West have been promoted?`,
     fact: `Run again without #${send.number}: ${Math.round(laterMs)} ms later. The controller looks once a second, and promotes whoever is best then.`,
     about: [send, keyEvents.promotion],
     answer: { number: Math.round(laterMs), tolerance: 20, unit: 'ms' },
@@ -139,10 +139,10 @@ const lostOnce = question('promotion-lost', async (run) => {
 });
 
 export const questions = [
-  promoted,
+  secondPrimary,
   splitBrainWrites,
   oldPrimaryStopped,
   eastLatency,
-  sooner,
-  lostOnce,
+  healedSooner,
+  promotionLost,
 ];

@@ -14,35 +14,35 @@ const SETTLED_MS = 30_000;
 const LOCAL_LATENCY_MS = 20;
 /** Writes that a primary acknowledged in its last second before a crash may be lost. */
 const LOSS_WINDOW_MS = 1000;
-const IN_REGION_MS = 30_000;
-const ACROSS_REGIONS_MS = 240_000;
+const IN_REGION_FAILOVER_MS = 30_000;
+const CROSS_REGION_FAILOVER_MS = 240_000;
 const LONG_CUT_GAP_MS = 150_000;
 const REJOINED_MS = 60_000;
-const BEHIND_WRITES = 100;
+const LAG_WRITES_MAX = 100;
 const WRITES_PER_SECOND = 20;
 
-/** A short cut of the East, which must have no consequences. */
+/** The East is partitioned briefly, which must have no consequences. */
 export function survivesCut(forMs: number) {
   return (cluster: Cluster<RegionFailoverContract>): void => {
     const regions = new Regions(cluster);
     runChecked(cluster, regions, WARM_UP_MS);
     expectLocalLatency(cluster, regions);
-    harmlessCut(cluster, regions, forMs);
-    if (forMs > CUT_MS) harmlessCut(cluster, regions, CUT_MS);
+    expectHarmlessCut(cluster, regions, forMs);
+    if (forMs > CUT_MS) expectHarmlessCut(cluster, regions, CUT_MS);
   };
 }
 
 /** The cut of 2018. Every scenario begins or ends with it. */
-function harmlessCut(
+function expectHarmlessCut(
   cluster: Cluster<RegionFailoverContract>,
   regions: Regions,
   forMs = CUT_MS,
 ): void {
-  const before = regions.written.length;
+  const before = regions.acknowledgedWrites.length;
   const fromMs = cluster.nowMs;
   regions.cutEast(forMs);
   runChecked(cluster, regions, forMs);
-  const inEast = regions.written.slice(before).filter(({ app }) => app === 'a1').length;
+  const inEast = regions.acknowledgedWrites.slice(before).filter(({ app }) => app === 'a1').length;
   const share = inEast / ((CUT_MS / 1000) * 18);
   cluster.expect(share >= 0.95, {
     kind: 'liveness',
@@ -61,15 +61,15 @@ function harmlessCut(
 export function primaryDies(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
   crashAndExpectFailover(cluster, regions, ['e1']);
 }
 
-/** The same when one of the others is far behind. */
-export function primaryDiesLateReplica(cluster: Cluster<RegionFailoverContract>): void {
+/** The primary crashes while one replica in the East is far behind. */
+export function primaryDiesWithLaggingReplica(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
   regions.cutReplica(cluster.seed % 2 === 1 ? 'e2' : 'e3');
   runChecked(cluster, regions, 20_000);
   crashAndExpectFailover(cluster, regions, ['e1']);
@@ -82,51 +82,51 @@ function crashAndExpectFailover(
 ): void {
   const diedAtMs = cluster.nowMs;
   regions.crash(names);
-  runChecked(cluster, regions, IN_REGION_MS + SETTLED_MS);
+  runChecked(cluster, regions, IN_REGION_FAILOVER_MS + SETTLED_MS);
   expectWritesResume(
     cluster,
     regions,
     diedAtMs,
-    IN_REGION_MS,
+    IN_REGION_FAILOVER_MS,
     'Half a minute after the primary has died',
   );
   expectNothingLost(cluster, regions, diedAtMs);
-  cluster.expect(regions.setAside <= WRITES_PER_SECOND, {
+  cluster.expect(regions.setAsideCount <= WRITES_PER_SECOND, {
     kind: 'safety',
     ruleId: 'needless-set-aside',
     rule: `When a primary dies, at most ${WRITES_PER_SECOND} writes, a second's worth, have to be set aside: a neighbour has the others (handout, The limits)`,
-    evidence: `${regions.setAside} writes were set aside when ${regions.primary} was promoted`,
+    evidence: `${regions.setAsideCount} writes were set aside when ${regions.primary} was promoted`,
     lookAt: 'which of the replicas has the most, and who says so?',
   });
   expectLocalLatency(cluster, regions);
   expectAllFollow(cluster, regions);
 }
 
-/** The whole East dies: the West takes over, and not at once. */
+/** The whole East dies: the West must take over, but may wait for minutes first. */
 export function eastDies(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
   const diedAtMs = cluster.nowMs;
   regions.crash([...regions.east, 'a1']);
-  runChecked(cluster, regions, ACROSS_REGIONS_MS + SETTLED_MS);
+  runChecked(cluster, regions, CROSS_REGION_FAILOVER_MS + SETTLED_MS);
   expectWritesResume(
     cluster,
     regions,
     diedAtMs,
-    ACROSS_REGIONS_MS,
+    CROSS_REGION_FAILOVER_MS,
     'Four minutes after the East has died',
   );
   expectNothingLost(cluster, regions, diedAtMs);
 }
 
 /** Failovers follow each other, and the last one is within the West. */
-export function oneAfterAnother(cluster: Cluster<RegionFailoverContract>): void {
+export function successiveFailovers(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
   const deathsAtMs: number[] = [];
-  const replace = (names: readonly string[], withinMs: number, situation: string) => {
+  const crashAndAwaitFailover = (names: readonly string[], withinMs: number, situation: string) => {
     const diedAtMs = cluster.nowMs;
     deathsAtMs.push(diedAtMs);
     regions.crash(names);
@@ -136,9 +136,21 @@ export function oneAfterAnother(cluster: Cluster<RegionFailoverContract>): void 
   // The neighbour that was last seen with the most writes dies with the primary.
   regions.cutReplica('e3');
   runChecked(cluster, regions, 2000);
-  replace(['e1', 'e2'], IN_REGION_MS, 'Half a minute after the primary has died');
-  replace(['e3', 'a1'], ACROSS_REGIONS_MS, 'Four minutes after the East has died');
-  replace([regions.primary], IN_REGION_MS, 'Half a minute after the primary has died');
+  crashAndAwaitFailover(
+    ['e1', 'e2'],
+    IN_REGION_FAILOVER_MS,
+    'Half a minute after the primary has died',
+  );
+  crashAndAwaitFailover(
+    ['e3', 'a1'],
+    CROSS_REGION_FAILOVER_MS,
+    'Four minutes after the East has died',
+  );
+  crashAndAwaitFailover(
+    [regions.primary],
+    IN_REGION_FAILOVER_MS,
+    'Half a minute after the primary has died',
+  );
   expectNothingLost(cluster, regions, ...deathsAtMs);
 }
 
@@ -150,7 +162,7 @@ export function longCut(cluster: Cluster<RegionFailoverContract>): void {
   regions.cutEast(300_000);
   runChecked(cluster, regions, 300_000);
   expectWritesResume(cluster, regions, fromMs, LONG_CUT_GAP_MS, 'In a cut of five minutes');
-  const inWest = regions.written.filter(({ by }) => regions.west.includes(by)).length;
+  const inWest = regions.acknowledgedWrites.filter(({ by }) => regions.west.includes(by)).length;
   cluster.expect(inWest > 0, {
     kind: 'liveness',
     ruleId: 'west-waits',
@@ -163,12 +175,12 @@ export function longCut(cluster: Cluster<RegionFailoverContract>): void {
   expectNothingLost(cluster, regions);
   expectAllFollow(cluster, regions);
   cluster.reportMetric(
-    `${regions.setAside} writes set aside, ${regions.discarded.length} taken away`,
+    `${regions.setAsideCount} writes set aside, ${regions.discardedWrites.length} taken away`,
   );
 }
 
 /** Repeated short cuts, none of which justifies a failover. */
-export function flaps(cluster: Cluster<RegionFailoverContract>): void {
+export function flappingNetwork(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
   for (let i = 0; i < 20; i++) {
@@ -176,14 +188,14 @@ export function flaps(cluster: Cluster<RegionFailoverContract>): void {
     runChecked(cluster, regions, 12_000);
   }
   expectNobodyPromoted(cluster, regions, 'Twenty cuts of a few seconds are');
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
 }
 
 /**
- * Only the controller cannot reach the primary: everybody else can. Then one far replica agrees
- * with it.
+ * Only the controller cannot reach the primary: everybody else can. Later, one replica in the West
+ * loses the primary too.
  */
-export function controllerAlone(cluster: Cluster<RegionFailoverContract>): void {
+export function controllerCutOff(cluster: Cluster<RegionFailoverContract>): void {
   const regions = new Regions(cluster);
   runChecked(cluster, regions, WARM_UP_MS);
   regions.cutFromController('e1', 40_000);
@@ -201,7 +213,7 @@ export function controllerAlone(cluster: Cluster<RegionFailoverContract>): void 
     regions,
     'While its neighbours hear the primary, one replica that does not is',
   );
-  harmlessCut(cluster, regions);
+  expectHarmlessCut(cluster, regions);
 }
 
 /** Runs for `ms`, and checks that two primaries never take writes at the same time. */
@@ -209,7 +221,7 @@ function runChecked(cluster: Cluster<RegionFailoverContract>, regions: Regions, 
   const untilMs = cluster.nowMs + ms;
   while (cluster.nowMs < untilMs) {
     cluster.run(Math.min(1000, untilMs - cluster.nowMs));
-    const [split] = regions.splits;
+    const [split] = regions.splitBrainWrites;
     if (split === undefined) continue;
     const { old, new: newest } = split;
     cluster.fail({
@@ -227,19 +239,19 @@ function expectNothingLost(
   regions: Regions,
   ...deathsAtMs: number[]
 ): void {
-  const { lost, primary, setAside } = regions;
+  const { lostWrites, primary, setAsideCount } = regions;
   const isExcused = (atMs: number) =>
     deathsAtMs.some(
       (diedAtMs) => atMs > diedAtMs - LOSS_WINDOW_MS && atMs <= diedAtMs + LOSS_WINDOW_MS,
     );
-  const bad = lost.filter(({ atMs }) => !isExcused(atMs));
+  const bad = lostWrites.filter(({ atMs }) => !isExcused(atMs));
   const [first] = bad;
   cluster.expect(first === undefined, {
     kind: 'safety',
     ruleId: 'lost-writes',
     rule: 'What was acknowledged is on the primary, or was set aside for people (handout, The limits)',
-    evidence: `${bad.length} writes are neither on ${primary} nor set aside (${setAside} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
-    lookAt: regions.discarded.includes(first?.write ?? '')
+    evidence: `${bad.length} writes are neither on ${primary} nor set aside (${setAsideCount} are); the first, ${first?.write}, was taken by ${first?.by} at ${formatRoundedSeconds(first?.atMs ?? 0)}`,
+    lookAt: regions.discardedWrites.includes(first?.write ?? '')
       ? 'a database has dropped them to rejoin: how did you know that they had been set aside?'
       : 'which database still has them, and who asks it until they are set aside?',
   });
@@ -260,7 +272,7 @@ function expectLocalLatency(cluster: Cluster<RegionFailoverContract>, regions: R
 }
 
 function expectAllFollow(cluster: Cluster<RegionFailoverContract>, regions: Regions): void {
-  const behind = regions.behind(BEHIND_WRITES);
+  const behind = regions.laggingDatabases(LAG_WRITES_MAX);
   // A replica that gets nothing from a primary that is dead now follows the next one.
   cluster.expect(behind.length === 0, {
     kind: 'liveness',
@@ -278,7 +290,7 @@ function expectWritesResume(
   maxMs: number,
   situation: string,
 ): void {
-  const gapMs = regions.gapMs(fromMs);
+  const gapMs = regions.longestWriteGapMs(fromMs);
   cluster.expect(gapMs <= maxMs, {
     kind: 'liveness',
     ruleId: 'no-primary',

@@ -16,10 +16,10 @@ export const BUDGET: TriggerBudget = {
   kinds: { 'cut-east': TIMES, 'hang-east': TIMES, 'hang-primary': TIMES, 'cut-controller': TIMES },
 };
 
-/** Writes on each side that the other lacks. */
+/** Each region must have at least this many writes that the other lacks. */
 const DIVERGED_WRITES_MIN = 50;
-const SPLIT_MS = 25_000;
-const AFTER_MS = 60_000;
+const SPLIT_BRAIN_MIN_MS = 25_000;
+const OBSERVE_AFTER_MS = 60_000;
 
 /** Runs until a minute after the trigger, and checks that the regions have diverged. */
 function runTrigger(cluster: Cluster<RegionFailoverContract>): {
@@ -28,13 +28,13 @@ function runTrigger(cluster: Cluster<RegionFailoverContract>): {
 } {
   const regions = new Regions(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
-    regions.disturb(event),
+    regions.injectFault(event),
   );
   const [first] = events;
   cluster.run(first.atMs - 1);
-  cluster.sometimes('all is well before the trigger', regions.lost.length === 0);
+  cluster.sometimes('all is well before the trigger', regions.lostWrites.length === 0);
   const latencyBeforeMs = regions.eastLatencyMs(10_000);
-  cluster.run(triggerEndMs(events) + AFTER_MS - cluster.nowMs);
+  cluster.run(triggerEndMs(events) + OBSERVE_AFTER_MS - cluster.nowMs);
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
   cluster.expect(onlyEast >= DIVERGED_WRITES_MIN && onlyWest >= DIVERGED_WRITES_MIN, {
     ruleId: 'not-parted',
@@ -47,7 +47,7 @@ function runTrigger(cluster: Cluster<RegionFailoverContract>): {
 
 function countDivergedWrites(regions: Regions): readonly [number, number] {
   const { east, west } = regions;
-  return [regions.onlyIn(east, west).length, regions.onlyIn(west, east).length];
+  return [regions.writesOnlyIn(east, west).length, regions.writesOnlyIn(west, east).length];
 }
 
 const describePromotions = ({ promotions }: Regions) =>
@@ -60,8 +60,8 @@ const describePromotions = ({ promotions }: Regions) =>
 export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
   const { regions, latencyBeforeMs } = runTrigger(cluster);
   const [onlyEast, onlyWest] = countDivergedWrites(regions);
-  const { splits } = regions;
-  const splitMs = (splits.at(-1)?.old.atMs ?? 0) - (splits[0]?.new.atMs ?? 0);
+  const { splitBrainWrites } = regions;
+  const splitMs = (splitBrainWrites.at(-1)?.old.atMs ?? 0) - (splitBrainWrites[0]?.new.atMs ?? 0);
   const latencyMs = regions.eastLatencyMs(10_000);
   cluster.reportMetric(
     `${onlyEast} writes only in the East, ${onlyWest} only in the West; two primaries for ${formatRoundedSeconds(splitMs)}; a write in the East takes ${latencyMs} ms, ${latencyBeforeMs} before`,
@@ -72,13 +72,15 @@ export function noWayBack(cluster: Cluster<RegionFailoverContract>): void {
     evidence: `the regions have parted, but ${regions.otherCause}`,
     lookAt: 'who could reach whom on 21 October 2018?',
   });
-  cluster.expect(splitMs >= SPLIT_MS, {
+  cluster.expect(splitMs >= SPLIT_BRAIN_MIN_MS, {
     ruleId: 'no-two-primaries',
-    rule: `Two primaries take writes for ${formatRoundedSeconds(SPLIT_MS)} or longer (handout, Part R)`,
+    rule: `Two primaries take writes for ${formatRoundedSeconds(SPLIT_BRAIN_MIN_MS)} or longer (handout, Part R)`,
     evidence: `both took writes for ${formatRoundedSeconds(splitMs)}; ${describePromotions(regions)}`,
     lookAt: 'when does the old primary learn that there is a new one?',
   });
-  const stuck = regions.behind(DIVERGED_WRITES_MIN).filter((name) => regions.east.includes(name));
+  const stuck = regions
+    .laggingDatabases(DIVERGED_WRITES_MIN)
+    .filter((name) => regions.east.includes(name));
   cluster.expect(stuck.length === regions.east.length, {
     ruleId: 'way-back',
     rule: 'A minute after the network is back, no database in the East follows the primary (handout, Part R)',
@@ -98,13 +100,13 @@ export function repairedByHand(cluster: Cluster<RegionFailoverContract>): void {
   const { regions } = runTrigger(cluster);
   regions.repairByHand();
   cluster.run(30_000);
-  const behind = regions.behind(DIVERGED_WRITES_MIN);
-  const { lost } = regions;
-  cluster.reportMetric(`${regions.setAside} writes are to be brought back in by hand`);
-  cluster.expect(behind.length === 0 && lost.length === 0, {
+  const behind = regions.laggingDatabases(DIVERGED_WRITES_MIN);
+  const { lostWrites } = regions;
+  cluster.reportMetric(`${regions.setAsideCount} writes are to be brought back in by hand`);
+  cluster.expect(behind.length === 0 && lostWrites.length === 0, {
     ruleId: 'not-repaired',
     rule: 'Once the writes of the East are set aside, its databases follow again (handout, Part R)',
-    evidence: `${behind.length === 0 ? 'no database' : behind.join(', ')} behind, ${lost.length} writes lost`,
+    evidence: `${behind.length === 0 ? 'no database' : behind.join(', ')} behind, ${lostWrites.length} writes lost`,
     lookAt: 'is your trigger over by then?',
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The grader's own ledger: what customers use, what their cards were charged, and their true
- * balances, whatever the store says. Nothing is taken from the repaired file.
+ * balances, whatever the store says. No measurement relies on what the student's code reports.
  */
 import { type Cluster, type Emitted, nodesOfKind } from 'faultlab';
 import { type Disturbance, RECHARGE, THRESHOLD } from '../contract.ts';
@@ -12,12 +12,12 @@ const GATEWAY = 'g1';
 const ACCOUNTS = 60;
 /** The mean time between two usages of an account. Each costs 2 on average, so 50 in 100 s. */
 const USED_EVERY_MS = 4000;
-/** An account with more than this left must not be charged. */
-export const LEFT_MAX = 2 * THRESHOLD;
+/** An account whose true balance is above this must not be charged. */
+export const CHARGEABLE_BALANCE_MAX = 2 * THRESHOLD;
 
 export interface Account {
   readonly name: string;
-  left: number;
+  trueBalance: number;
   charges: number;
   used: number;
   /** The sums of what the store has deducted, and of what it has added. */
@@ -25,17 +25,17 @@ export interface Account {
   added: number;
 }
 
-/** A charge to an account that had enough left. */
+/** A charge to an account whose balance was high enough. */
 interface Overcharge {
   readonly account: string;
-  readonly left: number;
+  readonly trueBalance: number;
   readonly by: string;
   readonly charge: string;
   readonly atMs: number;
   /** When the same account was last charged before, if it was in this run. */
-  readonly beforeMs: number | undefined;
-  /** What the card had paid by then, and the store had not added. */
-  readonly notAdded: number;
+  readonly previousChargeAtMs: number | undefined;
+  /** The amount that had been charged to the card by then, but not credited in the store. */
+  readonly uncredited: number;
   readonly isStoreWrong: boolean;
 }
 
@@ -45,11 +45,11 @@ export class TrueLedger {
   readonly #accounts = new Map<string, Account>();
   readonly #chargedAtMs = new Map<string, number>();
   readonly #overcharges: Overcharge[] = [];
-  #used = 0;
+  #usageCount = 0;
   #priced = 0;
-  #refused = 0;
+  #refusedWrites = 0;
   #otherCause: string | undefined;
-  #isOpen = true;
+  #isWorkloadRunning = true;
   #isStoreWrong = false;
 
   constructor(cluster: Cluster<BillingContract>) {
@@ -58,14 +58,14 @@ export class TrueLedger {
     cluster.onEmit((...output) => this.#onEmit(...output));
     cluster.chart(1000, [
       { name: 'usage priced', unit: '/s', of: 'count', read: () => this.#priced },
-      { name: '… waiting', unit: '', of: 'level', read: () => this.waiting },
+      { name: '… waiting', unit: '', of: 'level', read: () => this.pendingUsages },
       { name: 'charges', unit: '/s', of: 'count', read: () => this.charges },
-      { name: 'overcharged', unit: '%', of: 'level', read: () => 100 * this.overcharged },
+      { name: 'overcharged', unit: '%', of: 'level', read: () => 100 * this.overchargedShare },
     ]);
     for (let i = 1; i <= ACCOUNTS; i++) {
       const account = {
         name: `a${i}`,
-        left: cluster.draw.int(THRESHOLD, 59),
+        trueBalance: cluster.draw.int(THRESHOLD, 59),
         charges: 0,
         used: 0,
         deducted: 0,
@@ -74,7 +74,7 @@ export class TrueLedger {
       this.#accounts.set(account.name, account);
       this.#scheduleUsage(account);
     }
-    const balances = this.accounts.map(({ name, left }) => [name, left]);
+    const balances = this.accounts.map(({ name, trueBalance }) => [name, trueBalance]);
     cluster.invoke(STORE, 'begin', Object.fromEntries(balances));
   }
 
@@ -88,22 +88,22 @@ export class TrueLedger {
   }
 
   /** Usages that are not priced yet. */
-  get waiting(): number {
-    return this.#used - this.#priced;
+  get pendingUsages(): number {
+    return this.#usageCount - this.#priced;
   }
 
-  get used(): number {
-    return this.#used;
+  get usageCount(): number {
+    return this.#usageCount;
   }
 
   /** Writes that the store refused. */
-  get refused(): number {
-    return this.#refused;
+  get refusedWrites(): number {
+    return this.#refusedWrites;
   }
 
-  /** Share of the accounts that have paid for something they do not need yet, 0 … 1. */
-  get overcharged(): number {
-    return this.paidAhead(1).length / ACCOUNTS;
+  /** The share of the accounts that have paid for something they do not need yet, 0 … 1. */
+  get overchargedShare(): number {
+    return this.overchargedAccounts(1).length / ACCOUNTS;
   }
 
   /** The charges that should not have been made, in order of time. */
@@ -117,13 +117,17 @@ export class TrueLedger {
   }
 
   /** Accounts that were charged at least this many times too many. */
-  paidAhead(times: number): readonly Readonly<Account>[] {
-    return this.accounts.filter(({ left }) => left > LEFT_MAX + times * RECHARGE);
+  overchargedAccounts(times: number): readonly Readonly<Account>[] {
+    return this.accounts.filter(
+      ({ trueBalance }) => trueBalance > CHARGEABLE_BALANCE_MAX + times * RECHARGE,
+    );
   }
 
   /** Accounts that have used more than they have paid for, the worst first. */
   get overdrawn(): readonly Readonly<Account>[] {
-    return this.accounts.filter(({ left }) => left < 0).sort((a, b) => a.left - b.left);
+    return this.accounts
+      .filter(({ trueBalance }) => trueBalance < 0)
+      .sort((a, b) => a.trueBalance - b.trueBalance);
   }
 
   /**
@@ -133,15 +137,15 @@ export class TrueLedger {
     const balances = this.#cluster.invoke(STORE, 'balances');
     return this.accounts
       .map((account) => ({ ...account, storedBalance: balances?.[account.name] ?? 0 }))
-      .filter((account) => account.left !== account.storedBalance);
+      .filter((account) => account.trueBalance !== account.storedBalance);
   }
 
   /** Ends the workload. */
   stopUsage(): void {
-    this.#isOpen = false;
+    this.#isWorkloadRunning = false;
   }
 
-  disturb(event: Disturbance): void {
+  injectFault(event: Disturbance): void {
     const cluster = this.#cluster;
     const seconds = `${event.forMs / 1000} s`;
     switch (event.do) {
@@ -207,11 +211,11 @@ export class TrueLedger {
   #scheduleUsage(account: Account): void {
     const { draw } = this.#cluster;
     this.#cluster.after(draw.real(0, 2 * USED_EVERY_MS), () => {
-      if (!this.#isOpen) return;
+      if (!this.#isWorkloadRunning) return;
       const amount = draw.int(1, 3);
-      account.left -= amount;
+      account.trueBalance -= amount;
       account.used += amount;
-      const usage = { id: `u${++this.#used}`, account: account.name, amount };
+      const usage = { id: `u${++this.#usageCount}`, account: account.name, amount };
       this.#cluster.invoke(JOURNAL, 'record', usage);
       this.#scheduleUsage(account);
     });
@@ -219,27 +223,27 @@ export class TrueLedger {
 
   #onEmit(...[, name, value]: Emitted<BillingContract>): void {
     if (name === 'priced') this.#priced++;
-    if (name === 'refused') this.#refused++;
+    if (name === 'refused') this.#refusedWrites++;
     const account = this.#accounts.get(value.account);
     if (account === undefined) return;
     if (name === 'added')
       account[value.amount < 0 ? 'deducted' : 'added'] += Math.abs(value.amount);
     if (name !== 'charged') return;
     const atMs = this.#cluster.nowMs;
-    const { left } = account;
-    const beforeMs = this.#chargedAtMs.get(value.account);
-    const notAdded = account.charges * RECHARGE - account.added;
-    if (left > LEFT_MAX)
+    const { trueBalance } = account;
+    const previousChargeAtMs = this.#chargedAtMs.get(value.account);
+    const uncredited = account.charges * RECHARGE - account.added;
+    if (trueBalance > CHARGEABLE_BALANCE_MAX)
       this.#overcharges.push({
         ...value,
-        left,
+        trueBalance,
         atMs,
-        beforeMs,
-        notAdded,
+        previousChargeAtMs,
+        uncredited,
         isStoreWrong: this.#isStoreWrong,
       });
     this.#chargedAtMs.set(value.account, atMs);
-    account.left += RECHARGE;
+    account.trueBalance += RECHARGE;
     account.charges++;
   }
 }

@@ -1,7 +1,7 @@
 /** How many seeds `lab test` and `lab grade` run for a scenario. */
 
-/** For directed faults, which leave little to chance. */
-export const DIRECTED_SEEDS = { test: 2, grade: 10 };
+/** The seed counts for scripted faults, which depend little on the seed. */
+export const SCRIPTED_SEEDS = { test: 2, grade: 10 };
 
-/** For faults that are drawn at random. */
+/** The seed counts for randomly drawn faults. */
 export const RANDOM_SEEDS = { test: 5, grade: 20 };

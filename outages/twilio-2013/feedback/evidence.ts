@@ -12,7 +12,7 @@ const accountIn = (args: unknown) => (args as { account: unknown }).account;
 export const describeSums = ({ used, deducted, charges, added }: Account) =>
   `it has used ${used}, and the store has deducted ${deducted}; its card has paid ${charges * RECHARGE}, and the store has added ${added}`;
 
-/** Points at the step whose sum is wrong. */
+/** Chooses the question that points at the billing step whose total is wrong. */
 export function askAboutSums(
   cluster: Cluster,
   { name, used, deducted, charges, added }: Account,
@@ -28,23 +28,23 @@ export function askAboutSums(
 
 /** Asks about the first credit to an account that has no new charge behind it. */
 function askAboutUnpaidCredit(cluster: Cluster, account: string): string | undefined {
-  const credits = new Set<unknown>();
-  const credited = new Set<unknown>();
+  const creditIds = new Set<unknown>();
+  const creditedCharges = new Set<unknown>();
   let charge: ReturnType<typeof callsOf>[number] | undefined;
   for (const call of callsOf(cluster).filter(({ args }) => accountIn(args) === account)) {
     if (call.method === 'charge') charge = call;
     const { amount, id } = call.args as { amount?: number; id?: string | null };
-    if (call.method !== 'add' || amount !== RECHARGE || credits.has(id)) continue;
+    if (call.method !== 'add' || amount !== RECHARGE || creditIds.has(id)) continue;
     if (id === null) return 'money is added without an id: how does the store know a repetition?';
     const when = `money was added at ${formatRoundedSeconds(call.atMs)}`;
     if (charge === undefined)
       return `${when}, before the card was charged: what if the worker ends in between?`;
     if (charge.reply === undefined || charge.atMs + charge.reply.afterMs > call.atMs)
       return `${when}, after a charge without an answer: what does a worker know then?`;
-    if (credited.has(charge.reply.body))
+    if (creditedCharges.has(charge.reply.body))
       return `${when} for ${charge.reply.body} again, as its key ${JSON.stringify((charge.args as { key: unknown }).key)} was used before: what is a key made of?`;
-    credits.add(id);
-    credited.add(charge.reply.body);
+    creditIds.add(id);
+    creditedCharges.add(charge.reply.body);
     charge = undefined;
   }
   return undefined;

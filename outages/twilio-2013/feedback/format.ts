@@ -1,4 +1,4 @@
-/** Describes the outputs of nodes in stories. */
+/** Formats the outputs of nodes for the timeline of a failure report. */
 import type { OutputFormattersOf } from 'faultlab';
 import type { BillingContract } from '../checks/types.ts';
 

@@ -32,9 +32,9 @@ function keyEventsOf(run: RunRecord): KeyEvents | undefined {
     if (charged.event.atMs < refusal.event.atMs - 1000) continue;
     byAccount.set(charged.account, [...(byAccount.get(charged.account) ?? []), charged]);
   }
-  const [most] = [...byAccount.entries()].sort(([, a], [, b]) => b.length - a.length);
-  if (most === undefined) return undefined;
-  const [account, charges] = most;
+  const [mostCharged] = [...byAccount.entries()].sort(([, a], [, b]) => b.length - a.length);
+  if (mostCharged === undefined) return undefined;
+  const [account, charges] = mostCharged;
   const refusals = refused
     .filter(({ value }) => value.amount === RECHARGE && value.account === account)
     .map(({ event }) => event);
@@ -47,7 +47,7 @@ function chargesOf(run: RunRecord): readonly ChargeEvent[] {
   });
 }
 
-const howOften = question('how-often', (run) => {
+const chargeCount = question('how-often', (run) => {
   const keyEvents = keyEventsOf(run);
   const [first] = keyEvents?.charges ?? [];
   const last = keyEvents?.charges.at(-1);
@@ -64,7 +64,7 @@ const howOften = question('how-often', (run) => {
 });
 
 /** Asks for the read whose wrong answer was trusted. */
-const believed = question('believed', (run) => {
+const trustedRead = question('believed', (run) => {
   const keyEvents = keyEventsOf(run);
   const [first] = keyEvents?.charges ?? [];
   if (keyEvents === undefined || first === undefined) return undefined;
@@ -90,7 +90,7 @@ const believed = question('believed', (run) => {
 const isAboutAccount = ({ facts: { wire } }: RunEvent, { account }: KeyEvents) =>
   (wire?.body as { readonly account?: string } | null)?.account === account;
 
-const refusedAfter = question('refused-after', (run) => {
+const refusedCredit = question('refused-after', (run) => {
   const keyEvents = keyEventsOf(run);
   const second = keyEvents?.charges[1];
   const refusal = second && keyEvents?.refusals.find((event) => event.number > second.event.number);
@@ -104,7 +104,7 @@ const refusedAfter = question('refused-after', (run) => {
 });
 
 /** Reruns with one charge request lost. */
-const withoutOne = question('without-one', async (run) => {
+const chargeRequestLost = question('without-one', async (run) => {
   const keyEvents = keyEventsOf(run);
   const third = keyEvents?.charges[2];
   const until = keyEvents?.refusals.at(-1);
@@ -135,7 +135,7 @@ const withoutOne = question('without-one', async (run) => {
 });
 
 /** Reruns with the journal stopped. */
-const stopped = question('journal-stopped', async (run) => {
+const journalStopped = question('journal-stopped', async (run) => {
   const keyEvents = keyEventsOf(run);
   const third = keyEvents?.charges[2];
   if (keyEvents === undefined || third === undefined) return undefined;
@@ -171,4 +171,11 @@ const whoCharged = question('who-charged', (run) => {
   };
 });
 
-export const questions = [howOften, believed, refusedAfter, withoutOne, stopped, whoCharged];
+export const questions = [
+  chargeCount,
+  trustedRead,
+  refusedCredit,
+  chargeRequestLost,
+  journalStopped,
+  whoCharged,
+];

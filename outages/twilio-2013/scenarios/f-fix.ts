@@ -5,21 +5,21 @@
  */
 import type { Cluster, WireMessage } from 'faultlab';
 import { formatRoundedSeconds } from '../../../labs/kit/format.ts';
-import { LEFT_MAX, TrueLedger } from '../checks/ledger.ts';
+import { CHARGEABLE_BALANCE_MAX, TrueLedger } from '../checks/ledger.ts';
 import type { BillingContract } from '../checks/types.ts';
 import { askAboutSums, callsAbout, callsAtDivergence, describeSums } from '../feedback/evidence.ts';
 
 const WARM_UP_MS = 60_000;
 const FAULT_MS = 120_000;
 /** This long after a fault, everybody who needs it has been recharged. */
-const BACK_WITHIN_MS = 60_000;
-const AFTER_MS = 60_000;
+const RECOVERY_DEADLINE_MS = 60_000;
+const OBSERVE_AFTER_MS = 60_000;
 const SETTLE_MS = 30_000;
 const QUIET_MS = 240_000;
 /** The shares of one kind of message that are lost or delayed, in the scenarios about it. */
 const LOST_SHARE = 0.3;
 const SLOW_SHARE = 0.2;
-const LATE_MS = 30_000;
+const DELAY_MAX_MS = 30_000;
 
 /** Injects a fault of two minutes, and checks all that must hold during and after it. */
 export function survives(fault: (cluster: Cluster<BillingContract>, ledger: TrueLedger) => void) {
@@ -36,8 +36,8 @@ export function restartsEmpty(_cluster: Cluster<BillingContract>, ledger: TrueLe
   ledger.misconfigureStore('nothing', false, FAULT_MS);
 }
 
-/** The same with balances from a minute and a half ago: none of them is 0. */
-export function restartsOld(cluster: Cluster<BillingContract>): void {
+/** The store comes back read-only with balances that are 90 s old, so none of them is 0. */
+export function restartsWithStaleData(cluster: Cluster<BillingContract>): void {
   const ledger = new TrueLedger(cluster);
   runChecked(cluster, ledger, WARM_UP_MS);
   ledger.dumpStore();
@@ -61,23 +61,27 @@ export function answersLost(cluster: Cluster<BillingContract>): void {
  */
 export function storeIsSlow(cluster: Cluster<BillingContract>): void {
   cluster.markChart(
-    `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(LATE_MS)} late`,
+    `${SLOW_SHARE * 100} % of the requests to add are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'add' && cluster.draw.chance(SLOW_SHARE);
-  cluster.filter((message) => (isTarget(message) ? cluster.draw.real(1000, LATE_MS) : undefined));
-  cluster.after(FAULT_MS - LATE_MS, () => cluster.filter(undefined));
+  cluster.filter((message) =>
+    isTarget(message) ? cluster.draw.real(1000, DELAY_MAX_MS) : undefined,
+  );
+  cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
 
 /** Some requests to charge reach the gateway long after the worker has stopped waiting. */
 export function chargesLate(cluster: Cluster<BillingContract>): void {
   cluster.markChart(
-    `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(LATE_MS)} late`,
+    `${LOST_SHARE * 100} % of the requests to charge a card are up to ${formatRoundedSeconds(DELAY_MAX_MS)} late`,
   );
   const isTarget = (message: WireMessage) =>
     message.kind === 'request' && message.method === 'charge' && cluster.draw.chance(LOST_SHARE);
-  cluster.filter((message) => (isTarget(message) ? cluster.draw.real(2000, LATE_MS) : undefined));
-  cluster.after(FAULT_MS - LATE_MS, () => cluster.filter(undefined));
+  cluster.filter((message) =>
+    isTarget(message) ? cluster.draw.real(2000, DELAY_MAX_MS) : undefined,
+  );
+  cluster.after(FAULT_MS - DELAY_MAX_MS, () => cluster.filter(undefined));
 }
 
 /** Workers are killed while an answer is on its way to them. */
@@ -94,7 +98,10 @@ export function workersCrash(cluster: Cluster<BillingContract>): void {
   cluster.after(FAULT_MS - 2000, () => cluster.filter(undefined));
 }
 
-/** The store cannot be reached at all, as in any network failure; then the restart. */
+/**
+ * The store cannot be reached at all, as in any network failure. Afterwards it restarts empty and
+ * read-only.
+ */
 export function storeUnreachable(cluster: Cluster<BillingContract>): void {
   const ledger = new TrueLedger(cluster);
   runChecked(cluster, ledger, WARM_UP_MS);
@@ -137,14 +144,17 @@ export function restartsBetweenSteps(cluster: Cluster<BillingContract>, ledger: 
   cluster.after(FAULT_MS - forMs, () => cluster.filter(undefined));
 }
 
-/** In normal operation cards are charged in time, with few requests. The restart follows. */
+/**
+ * In normal operation cards are charged in time, with few requests. The scenario then restarts the
+ * store.
+ */
 export function normalOperation(cluster: Cluster<BillingContract>): void {
   const ledger = new TrueLedger(cluster);
   runChecked(cluster, ledger, QUIET_MS);
   const toGateway = cluster.count('requests', 'charge') + cluster.count('requests', 'charges');
   const perCharge = toGateway / Math.max(1, ledger.charges);
   const toStore = cluster.count('requests', 'balance') + cluster.count('requests', 'add');
-  const perUsage = toStore / ledger.used;
+  const perUsage = toStore / ledger.usageCount;
   cluster.reportMetric(
     `${perUsage.toFixed(1)} requests to the store per usage, ${perCharge.toFixed(1)} to the gateway per charge`,
   );
@@ -164,8 +174,8 @@ function runFault(
   fault: (cluster: Cluster<BillingContract>, ledger: TrueLedger) => void,
 ): void {
   fault(cluster, ledger);
-  runChecked(cluster, ledger, FAULT_MS + BACK_WITHIN_MS, { mayBeOverdrawn: true });
-  runChecked(cluster, ledger, AFTER_MS);
+  runChecked(cluster, ledger, FAULT_MS + RECOVERY_DEADLINE_MS, { mayBeOverdrawn: true });
+  runChecked(cluster, ledger, OBSERVE_AFTER_MS);
 }
 
 /**
@@ -188,8 +198,8 @@ function runChecked(
     cluster.fail({
       kind: 'liveness',
       ruleId: 'not-recharged',
-      rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(BACK_WITHIN_MS)} after a fault onwards (handout, The limits)`,
-      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.left} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.waiting} usages wait`,
+      rule: `Nobody has less than 0 left in normal operation, nor from ${formatRoundedSeconds(RECOVERY_DEADLINE_MS)} after a fault onwards (handout, The limits)`,
+      evidence: `at ${formatRoundedSeconds(cluster.nowMs)} ${first.name} has ${first.trueBalance} left: ${describeSums(first)}; ${more.length} others are below 0, ${ledger.pendingUsages} usages wait`,
       lookAt: askAboutSums(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });
@@ -199,18 +209,19 @@ function runChecked(
 function expectNotOvercharged(cluster: Cluster<BillingContract>, ledger: TrueLedger): void {
   const [first] = ledger.overcharges;
   if (first === undefined) return;
-  const { account, left, by, charge, atMs, beforeMs, notAdded, isStoreWrong } = first;
+  const { account, trueBalance, by, charge, atMs, previousChargeAtMs, uncredited, isStoreWrong } =
+    first;
   const before =
-    beforeMs === undefined
+    previousChargeAtMs === undefined
       ? 'its first charge'
-      : `the one before was at ${formatRoundedSeconds(beforeMs)}`;
+      : `the one before was at ${formatRoundedSeconds(previousChargeAtMs)}`;
   cluster.fail({
     kind: 'safety',
     ruleId: 'overcharge',
-    rule: `A card is charged only when its account has ${LEFT_MAX} or less left (handout, The limits)`,
-    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${left} left; ${before}${notAdded > 0 ? ', and the store has not added it' : ''}`,
+    rule: `A card is charged only when its account has ${CHARGEABLE_BALANCE_MAX} or less left (handout, The limits)`,
+    evidence: `${by} has ${account} charged at ${formatRoundedSeconds(atMs)} (${charge}), though by what was used and paid it had ${trueBalance} left; ${before}${uncredited > 0 ? ', and the store has not added it' : ''}`,
     lookAt:
-      notAdded > 0
+      uncredited > 0
         ? 'why was the charge before not added, and how would the gateway know that this one is the same?'
         : isStoreWrong
           ? 'who says that this account is low, and how far can it be trusted?'
@@ -224,11 +235,11 @@ function expectFinalBalances(cluster: Cluster<BillingContract>, ledger: TrueLedg
   ledger.stopUsage();
   cluster.run(SETTLE_MS);
   expectNotOvercharged(cluster, ledger);
-  cluster.expect(ledger.waiting === 0, {
+  cluster.expect(ledger.pendingUsages === 0, {
     kind: 'liveness',
     ruleId: 'not-priced',
     rule: `All usage has been priced ${formatRoundedSeconds(SETTLE_MS)} after the last of it (handout, The limits)`,
-    evidence: `${ledger.waiting} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
+    evidence: `${ledger.pendingUsages} usages still wait at ${formatRoundedSeconds(cluster.nowMs)}, ${formatRoundedSeconds(SETTLE_MS)} after the last one`,
     lookAt: 'how does a usage that is handed out again end?',
   });
   const [first, ...more] = ledger.wrongBalances;
@@ -237,7 +248,7 @@ function expectFinalBalances(cluster: Cluster<BillingContract>, ledger: TrueLedg
       kind: 'safety',
       ruleId: 'wrong-balance',
       rule: 'In the end the store says what each account has paid and not used (handout, The limits)',
-      evidence: `${first.name} has ${first.left} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
+      evidence: `${first.name} has ${first.trueBalance} left, and the store says ${first.storedBalance}: ${describeSums(first)}; ${more.length} other balances are wrong`,
       lookAt: askAboutSums(cluster, first),
       picture: callsAtDivergence(cluster, first),
     });

@@ -29,7 +29,7 @@ const OBSERVED_MS = 110_000;
 function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; before: Counts } {
   const ledger = new TrueLedger(cluster);
   const events = scheduleTrigger(cluster, BUDGET, (event: Trigger[number]) =>
-    ledger.disturb(event),
+    ledger.injectFault(event),
   );
   const [first] = events;
   cluster.run(first.atMs - 1);
@@ -37,13 +37,13 @@ function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; be
   cluster.sometimes('cards were charged before the trigger', ledger.charges >= 10);
   const before = { ...countsOf(ledger), atMs: cluster.nowMs };
   cluster.run(Math.max(...events.map((event) => event.atMs + event.forMs)) - cluster.nowMs);
-  const ahead = ledger.paidAhead(EXTRA_CHARGES_MIN);
-  const share = ahead.length / ledger.accounts.length;
-  const worst = [...ledger.accounts].sort((a, b) => b.left - a.left)[0];
+  const overcharged = ledger.overchargedAccounts(EXTRA_CHARGES_MIN);
+  const share = overcharged.length / ledger.accounts.length;
+  const worst = [...ledger.accounts].sort((a, b) => b.trueBalance - a.trueBalance)[0];
   cluster.expect(share >= AFFECTED_SHARE_MIN, {
     ruleId: 'not-everybody',
     rule: `${percent(AFFECTED_SHARE_MIN)} of the accounts have been charged at least ${EXTRA_CHARGES_MIN} times too many (handout, Part R)`,
-    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${ahead.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.left} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refused - before.refused} refused writes`,
+    evidence: `at ${formatRoundedSeconds(cluster.nowMs)} that is true of ${overcharged.length} of ${ledger.accounts.length} accounts; ${worst?.name} has paid furthest ahead, and has ${worst?.trueBalance} left; since the trigger there were ${ledger.charges - before.charges} charges and ${ledger.refusedWrites - before.refusedWrites} refused writes`,
     lookAt: 'who is charged, and after whose answer? What would make it every account?',
   });
   return { ledger, before };
@@ -52,18 +52,22 @@ function runTrigger(cluster: Cluster<BillingContract>): { ledger: TrueLedger; be
 interface Counts {
   readonly atMs: number;
   readonly charges: number;
-  readonly refused: number;
-  readonly waiting: number;
+  readonly refusedWrites: number;
+  readonly pendingUsages: number;
 }
 
-const countsOf = ({ charges, refused, waiting }: TrueLedger) => ({ charges, refused, waiting });
+const countsOf = ({ charges, refusedWrites, pendingUsages }: TrueLedger) => ({
+  charges,
+  refusedWrites,
+  pendingUsages,
+});
 
 export function chargesAgain(cluster: Cluster<BillingContract>): void {
   const { ledger, before } = runTrigger(cluster);
   const charges = ledger.charges - before.charges;
-  const refused = ledger.refused - before.refused;
+  const refused = ledger.refusedWrites - before.refusedWrites;
   cluster.reportMetric(
-    `${charges} charges in ${formatRoundedSeconds(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${ledger.waiting} usages wait`,
+    `${charges} charges in ${formatRoundedSeconds(cluster.nowMs - before.atMs)}, ${refused} writes refused; ${ledger.pendingUsages} usages wait`,
   );
   cluster.expect(ledger.otherCause === undefined, {
     ruleId: 'other-cause',
@@ -77,10 +81,10 @@ export function chargesAgain(cluster: Cluster<BillingContract>): void {
     evidence: `${charges} charges, and ${refused} refused writes`,
     lookAt: 'why does the worker get no further after a charge?',
   });
-  cluster.expect(ledger.waiting >= ledger.accounts.length, {
+  cluster.expect(ledger.pendingUsages >= ledger.accounts.length, {
     ruleId: 'gets-on',
     rule: 'Meanwhile no usage is priced: each account is charged for its first one, again and again (handout, Part R)',
-    evidence: `${ledger.waiting} usages wait, and there are ${ledger.accounts.length} accounts`,
+    evidence: `${ledger.pendingUsages} usages wait, and there are ${ledger.accounts.length} accounts`,
     lookAt: 'which usages does the journal hand out again?',
   });
 }
@@ -103,10 +107,10 @@ export function staysCharged(cluster: Cluster<BillingContract>): void {
   });
   ledger.stopUsage();
   cluster.run(30_000);
-  cluster.expect(ledger.waiting === 0, {
+  cluster.expect(ledger.pendingUsages === 0, {
     ruleId: 'not-priced',
     rule: 'All usage is priced in the end: calls and messages went on (handout, Part R)',
-    evidence: `${ledger.waiting} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
+    evidence: `${ledger.pendingUsages} usages wait at ${formatRoundedSeconds(cluster.nowMs)}`,
     lookAt: 'does your trigger end?',
   });
   const { wrongBalances } = ledger;

@@ -45,7 +45,7 @@ export class Member {
   #isCandidate = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #heartbeats: ReturnType<typeof setInterval> | undefined;
-  /** A leader's; undefined elsewhere. */
+  /** The replication state of each follower; undefined unless this member is the leader. */
   #followers: Map<string, Follower> | undefined;
   #waiting: PendingWrite[] = [];
 
@@ -268,7 +268,7 @@ export class Member {
     for (const write of done) write.done(true);
   }
 
-  /** Undefined when no answer came in time. */
+  /** Resolves to undefined if no reply arrives in time. */
   async #call<Method extends keyof MemberRpcs>(
     peer: string,
     method: Method,

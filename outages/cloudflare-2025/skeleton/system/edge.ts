@@ -21,9 +21,9 @@ const SHOWN_BY_PEOPLE = 4;
 
 export class Edge implements EdgeDisk {
   readonly #node: EdgeContext;
-  /** Undefined while the edge is down. */
+  /** The bot detector; undefined while the edge is down. */
   #bots: Bots | undefined;
-  /** What arrived last; on disk. */
+  /** The file that arrived last. It is on disk, so it survives a crash. */
   #file: FeatureFile | undefined;
   #kept: FeatureFile | undefined;
   #botFeatures: readonly string[] = [];

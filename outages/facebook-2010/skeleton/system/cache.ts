@@ -31,7 +31,7 @@ export class CacheServer {
     this.#node.emit('filled', { key, value, by });
   }
 
-  /** Checked and done in one instant. */
+  /** Tests and sets the claim atomically. */
   #claim(name: string, forMs: number): boolean {
     const nowMs = performance.now();
     if (nowMs < (this.#claimedUntilMs.get(name) ?? 0)) return false;

@@ -62,7 +62,7 @@ export class WebServer implements Cache, Store {
     return value;
   }
 
-  /** A cache that does not answer is an empty one. */
+  /** A cache that does not answer is treated as empty. */
   async #ask<T>(answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;

@@ -2,7 +2,7 @@
 import { Admission } from '../admit.ts';
 import type { Policy, Settings, StoreContext } from '../contract.ts';
 
-/** Cost of a question that reads nothing. */
+/** The CPU time of a `mayStart` request, which reads no row. */
 const ASK_MS = 2;
 const WAITING_MAX = 2000;
 const QUOTA = 100;
@@ -38,7 +38,7 @@ export class Datastore {
   }
 
   async #read(row: number): Promise<Policy> {
-    // What does not fit is never answered.
+    // A read that does not fit into the queue is never answered.
     if (this.#waiting >= WAITING_MAX) await new Promise(() => {});
     this.#waiting++;
     await this.#node.work(this.#readMs);

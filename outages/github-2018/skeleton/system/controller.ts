@@ -45,7 +45,7 @@ export class Controller implements Fleet {
     }
   }
 
-  /** Called by the grader: what people did, after a day. */
+  /** Called by the grader: the manual repair, which took the operators a day. */
   async repairByHand(): Promise<void> {
     for (const name of this.#databases.filter((database) => database !== this.#primary)) {
       await this.setAside(name);
@@ -99,7 +99,7 @@ export class Controller implements Fleet {
     }
   }
 
-  /** Undefined when there was no answer. */
+  /** Resolves to undefined if no reply arrives in time. */
   async #ask<Method extends keyof DatabaseRpcs>(
     name: string,
     method: Method,

@@ -47,7 +47,7 @@ export class Database {
     setInterval(() => this.#fetch(), FETCH_EVERY_MS);
   }
 
-  /** Called by the grader: everything that it has. */
+  /** Called by the grader: the ids of all writes in the log. */
   writes(): readonly string[] {
     return this.#log.map(({ id }) => id);
   }

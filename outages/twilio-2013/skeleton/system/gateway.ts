@@ -2,7 +2,7 @@
 import { sleep } from 'faultlab/node';
 import type { Charge, GatewayContext } from '../contract.ts';
 
-/** Between the charge and the answer. */
+/** The delay between charging a card and replying. */
 const ANSWER_AFTER_MS = 200;
 
 export class Gateway {

@@ -14,7 +14,7 @@ const GATEWAY_TIMEOUT = { timeoutMs: 2000 };
 export class Worker implements Billing {
   readonly #node: WorkerContext;
   readonly #charger: Charger;
-  /** By account, the end of what is under way. */
+  /** For each account, the promise of its last queued usage. */
   readonly #underWay = new Map<string, Promise<boolean>>();
 
   constructor(node: WorkerContext) {

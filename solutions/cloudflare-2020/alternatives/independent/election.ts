@@ -1,4 +1,4 @@
-/** Members tell each other facts, not consent. The one that asks works out whether it could win. */
+/** Members report their state instead of pre-voting. The asker works out whether it could win. */
 import type { LogEnd, Rules, Self } from './contract.ts';
 
 const ORPHANED_MS = 1200;

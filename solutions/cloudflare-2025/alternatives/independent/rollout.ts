@@ -25,16 +25,16 @@ export class Rollout {
 
   async #works(file: FeatureFile): Promise<boolean> {
     const untried = [...this.#fleet.edges];
-    const seen = { passed: 0, blocked: 0 };
+    const totals = { passed: 0, blocked: 0 };
     const trial = async () => {
       const [edge = ''] = untried.splice(Math.floor(Math.random() * untried.length), 1);
       await this.#fleet.send(edge, file);
       await sleep(TRIAL_MS);
       const { passed, blocked } = await this.#fleet.health(edge);
-      seen.passed += passed;
-      seen.blocked += blocked;
+      totals.passed += passed;
+      totals.blocked += blocked;
     };
     await Promise.allSettled(Array.from({ length: CANARIES }, trial));
-    return Math.abs(seen.blocked / (seen.passed + seen.blocked) - 0.5) < 0.3;
+    return Math.abs(totals.blocked / (totals.passed + totals.blocked) - 0.5) < 0.3;
   }
 }

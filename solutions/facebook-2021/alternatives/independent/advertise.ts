@@ -1,4 +1,4 @@
-/** Counts no majority: a site stays away for as long as it knows one witness that serves visitors. */
+/** Needs no majority: a cut-off site withdraws as long as one healthy peer is advertised. */
 import type { Site } from './contract.ts';
 
 const CUT_OFF_AFTER_MS = 35_000;

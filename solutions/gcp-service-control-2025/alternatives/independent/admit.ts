@@ -2,8 +2,8 @@
  * A queue in the order of arrival. A task that stops asking, or never reports, is dropped from it.
  */
 const SLOTS = 12;
-const WAITS_MS = 10_000;
-const READS_MS = 31_000;
+const QUEUE_TTL_MS = 10_000;
+const SLOT_TTL_MS = 31_000;
 
 export class Admission {
   /** When each entry of the queue expires. The first few may read. */
@@ -12,9 +12,9 @@ export class Admission {
   mayStart(task: string): boolean {
     const nowMs = Date.now();
     for (const [other, untilMs] of this.#untilMs) if (untilMs < nowMs) this.#untilMs.delete(other);
-    this.#untilMs.set(task, nowMs + WAITS_MS);
+    this.#untilMs.set(task, nowMs + QUEUE_TTL_MS);
     if ([...this.#untilMs.keys()].indexOf(task) >= SLOTS) return false;
-    this.#untilMs.set(task, nowMs + READS_MS);
+    this.#untilMs.set(task, nowMs + SLOT_TTL_MS);
     return true;
   }
 

@@ -1,4 +1,4 @@
-/** No chance and no backoff: asks at once, and then at a fixed rate. */
+/** Uses neither jitter nor backoff: it asks at once, and then at a fixed rate. */
 import { sleep } from 'faultlab/node';
 import type { Region } from './contract.ts';
 

@@ -1,4 +1,4 @@
-/** As patient as the limits allow, with as short a lease as they allow. */
+/** Fails over as late as the limits allow, and uses the shortest lease that they allow. */
 import type { DatabaseView, Fleet, View } from './contract.ts';
 
 const WITHIN_REGION_MS = 24_000;

@@ -14,7 +14,7 @@ export class Charger {
   }
 
   async used(usage: Usage): Promise<void> {
-    // Adding nothing is a read that a read-only store refuses.
+    // Adding 0 reads the balance, but unlike a plain read it fails on a read-only store.
     if ((await this.#billing.add(usage.account, 0)) <= LOW) await this.#topUp(usage.account);
     await this.#billing.add(usage.account, -usage.amount, `usage ${usage.id}`);
   }
