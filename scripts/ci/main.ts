@@ -23,7 +23,7 @@ import { formatResult, summarize } from './summary.ts';
 /** Fresh seeds stop this long after the start, so that a small change lands within half an hour. */
 const RESEEDED_UNTIL_MS = 24 * 60_000;
 /** Due suites stop then, and are named. With the installation, a run stays within 90 minutes. */
-const DUE_UNTIL_MS = 78 * 60_000;
+const DUE_UNTIL_MS = 75 * 60_000;
 
 const LEDGER_FILE = join(ROOT, '.ci', 'passed.json');
 const LOG_FOLDER = join(ROOT, '.lab', 'ci');
