@@ -7,7 +7,7 @@ import {
   testCpuMs,
 } from '../../grader/authoring/check.ts';
 import {
-  isFoundByAny,
+  isKilled,
   killMatrix,
   MATRIX_LEGEND,
   type MatrixRow,
@@ -118,5 +118,5 @@ async function printMatrix(ui: Ui, lab: Lab, mutants: readonly Mutant[]): Promis
     ui.err(`${`${++done}/${killable.length}`.padStart(9)}  ${name}`);
   const rows = await killMatrix({ lab, mutants, onRow });
   ui.out(...matrixLines(scenarios, rows), '', ...MATRIX_LEGEND);
-  return rows.every(isFoundByAny) ? 0 : 1;
+  return rows.every(isKilled) ? 0 : 1;
 }

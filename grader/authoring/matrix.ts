@@ -14,7 +14,7 @@ export interface MatrixRow {
   /** The scenario that is meant to kill the mutant. */
   readonly killedBy: string;
   /** The first seed that killed the mutant, by scenario: 0 if none did, undefined if undecided. */
-  readonly foundAt: ReadonlyMap<string, number | undefined>;
+  readonly firstKillingSeed: ReadonlyMap<string, number | undefined>;
 }
 
 export interface MatrixOptions {
@@ -32,8 +32,8 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
   const { lab, mutants, mode = 'test', onRow } = options;
   const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
   const rows = new Map<Mutant, MatrixRow>();
-  const addRow = (mutant: Mutant, foundAt: MatrixRow['foundAt']) => {
-    const row = { name: mutant.name, killedBy: mutant.killedBy, foundAt };
+  const addRow = (mutant: Mutant, firstKillingSeed: MatrixRow['firstKillingSeed']) => {
+    const row = { name: mutant.name, killedBy: mutant.killedBy, firstKillingSeed };
     rows.set(mutant, row);
     onRow?.(row);
   };
@@ -53,7 +53,7 @@ export async function killMatrix(options: MatrixOptions): Promise<readonly Matri
   return killable.map((mutant) => rows.get(mutant) as MatrixRow);
 }
 
-function firstKillingSeedsOf(outcomes: readonly ScenarioOutcome[]): MatrixRow['foundAt'] {
+function firstKillingSeedsOf(outcomes: readonly ScenarioOutcome[]): MatrixRow['firstKillingSeed'] {
   const entries = outcomes.map(({ scenario, failures: [first] }) => {
     if (first === undefined) return [scenario, 0] as const;
     return [scenario, first.verdict === 'failed' ? first.seed : undefined] as const;
@@ -65,7 +65,7 @@ async function firstKillingSeedsByGrading(
   lab: Lab,
   { edit }: Mutant,
   mode: 'test' | 'grade',
-): Promise<MatrixRow['foundAt']> {
+): Promise<MatrixRow['firstKillingSeed']> {
   const used = (lab.uses ?? []).map((slug) => [slug, solutionFolder(slug)]);
   const report = await grade({
     lab: lab.slug,
@@ -100,18 +100,18 @@ export function matrixLines(scenarios: readonly string[], rows: readonly MatrixR
     return `${' '.repeat(name + 2)}${scenarios.map((id) => id[i] ?? ' ').join('')}`.trimEnd();
   });
   const lines = rows.map((row) => {
-    const isKilledByItsScenario = (row.foundAt.get(row.killedBy) ?? 0) > 0;
+    const isKilledByItsScenario = (row.firstKillingSeed.get(row.killedBy) ?? 0) > 0;
     return `${truncate(row.name).padEnd(name)}  ${marks(row)}  ${row.killedBy}${isKilledByItsScenario ? '' : ' !'}`;
   });
   const total = `${'bugs found'.padEnd(name)}  `;
   const soleKillerIds = scenarios.filter((id) => rows.some((row) => soleKillerOf(row) === id));
   const withoutKills = scenarios.filter((id) =>
-    rows.every((row) => (row.foundAt.get(id) ?? 0) === 0),
+    rows.every((row) => (row.firstKillingSeed.get(id) ?? 0) === 0),
   );
   return [
     ...headerLines,
     ...lines,
-    `${total}${rows.filter((row) => isFoundByAny(row)).length} of ${rows.length}`,
+    `${total}${rows.filter((row) => isKilled(row)).length} of ${rows.length}`,
     ...summaryLines('the only one to find some bug', soleKillerIds),
     ...summaryLines('finds none of these bugs', withoutKills),
   ];
@@ -123,19 +123,19 @@ export const MATRIX_LEGEND = [
   'right: the scenario that was written for the bug; ! if it does not find it',
 ];
 
-function markOf({ foundAt }: MatrixRow, scenario: string): string {
-  if (!foundAt.has(scenario)) return ' ';
-  const seed = foundAt.get(scenario);
+function markOf({ firstKillingSeed }: MatrixRow, scenario: string): string {
+  if (!firstKillingSeed.has(scenario)) return ' ';
+  const seed = firstKillingSeed.get(scenario);
   if (seed === undefined) return '?';
   return seed === 0 ? '·' : seed === 1 ? '●' : '○';
 }
 
 /** Whether some scenario kills the mutant. */
-export const isFoundByAny = ({ foundAt }: MatrixRow) =>
-  [...foundAt.values()].some((seed) => (seed ?? 0) > 0);
+export const isKilled = ({ firstKillingSeed }: MatrixRow) =>
+  [...firstKillingSeed.values()].some((seed) => (seed ?? 0) > 0);
 
-function soleKillerOf({ foundAt }: MatrixRow): string | undefined {
-  const killers = [...foundAt].filter(([, seed]) => (seed ?? 0) > 0);
+function soleKillerOf({ firstKillingSeed }: MatrixRow): string | undefined {
+  const killers = [...firstKillingSeed].filter(([, seed]) => (seed ?? 0) > 0);
   return killers.length === 1 ? killers[0]?.[0] : undefined;
 }
 

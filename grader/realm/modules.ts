@@ -47,7 +47,8 @@ export function defaultExportOf({ evaluate }: ModuleLoader): unknown {
 
 /**
  * A `module` whose exports can be set only once. A bundle sets them before any of its files runs,
- * so no file can replace a given program. It is a class for the reason given in `cluster/invariant-context.ts`.
+ * so no file can replace a given program. It is a class for the reason given in
+ * `cluster/invariant-context.ts`.
  */
 class Module {
   #exports: Exports = {};

@@ -99,7 +99,9 @@ export const QUIET_BYTES_MAX = 20_000;
  * forgotten everything, so all is delivered to it again.
  */
 export interface GossipLike {
-  /** Publishes an operation. Each is a distinct string. It is delivered here before this returns. */
+  /**
+   * Publishes an operation. Each is a distinct string. It is delivered here before this returns.
+   */
   publish(operation: string): void;
 }
 

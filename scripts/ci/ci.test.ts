@@ -10,7 +10,7 @@ import { hashOfPath } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
 import { readLedger, recordPass } from './ledger.ts';
 import { deepSuites, fixedJobs } from './plan.ts';
-import { reseededJobs, runJobs } from './schedule.ts';
+import { reseededJobs, retryServerJobs, runJobs } from './schedule.ts';
 import { summarize } from './summary.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'faultlab-ci-'));
@@ -106,24 +106,46 @@ describe('the scheduler', () => {
     ]);
   });
 
-  test('fills each lane, and no more', async () => {
-    const [running, peak] = [
-      { cpu: 0, servers: 0 },
-      { cpu: 0, servers: 0 },
-    ];
-    const jobs = ['a', 'b', 'c'].flatMap((name) => [jobOf(name), jobOf(name, 'servers')]);
-    await runJobs(jobs, {
-      concurrency: { cpu: 1, servers: 2 },
-      leftMs: () => 1,
-      expectedMs: () => 0,
-      async run(job) {
-        peak[job.lane] = Math.max(peak[job.lane], ++running[job.lane]);
-        await new Promise(setImmediate);
-        running[job.lane]--;
-        return resultOf(job, 'passed');
+  test('fills each lane and no more, and runs an exclusive job alone', async () => {
+    const lanes = ['exclusive', 'cpu', 'servers'] as const;
+    const running: Job['lane'][] = [];
+    const mixes = new Set<string>();
+    await runJobs(
+      ['a', 'b', 'c'].flatMap((name) => lanes.map((lane) => jobOf(name, lane))),
+      {
+        concurrency: { cpu: 1, servers: 2 },
+        leftMs: () => 1,
+        expectedMs: () => 0,
+        async run(job) {
+          running.push(job.lane);
+          mixes.add(running.toSorted().join());
+          await new Promise(setImmediate);
+          running.splice(running.indexOf(job.lane), 1);
+          return resultOf(job, 'passed');
+        },
       },
+    );
+    expect([...mixes].filter((mix) => /exclusive|servers,servers|cpu,cpu/.test(mix))).toEqual([
+      'cpu,servers,servers',
+      'exclusive',
+    ]);
+  });
+
+  test.each([
+    ['servers', 'passed', 'passed'],
+    ['servers', 'failed', 'failed'],
+    ['servers', 'out of time', 'failed'],
+    ['cpu', 'passed', 'failed'],
+    ['exclusive', 'passed', 'failed'],
+  ] as const)('a failed %s job whose second run is %s has %s', async (lane, second, expected) => {
+    const results = await retryServerJobs([resultOf(jobOf('job', lane), 'failed')], {
+      leftMs: () => 1,
+      run: async (job) => resultOf(job, second),
     });
-    expect(peak).toEqual({ cpu: 1, servers: 2 });
+    expect(results.map(({ status }) => status)).toEqual([expected]);
+    expect(
+      summarize(results, []).lines.includes('Failed beside other jobs, and passed alone: job'),
+    ).toBe(expected === 'passed');
   });
 
   test('a commit chooses the fresh seeds and their order', () => {

@@ -7,10 +7,10 @@ export interface Job {
   /** For bash, in the root of the repository. */
   readonly command: string;
   /**
-   * What limits its speed. A `cpu` job fills all cores. A `servers` job mostly waits for real time
-   * to pass, so several of them run beside one `cpu` job.
+   * What may run beside it. A `cpu` job fills all cores. A `servers` job waits for real time to
+   * pass, so several of them run beside one `cpu` job. An `exclusive` job needs an idle machine.
    */
-  readonly lane: 'cpu' | 'servers';
+  readonly lane: 'cpu' | 'servers' | 'exclusive';
 }
 
 /**
@@ -42,4 +42,6 @@ export interface JobResult {
   readonly seconds: number;
   /** The end of what it printed. */
   readonly tail: string;
+  /** It failed beside other jobs, and this is the result of its second run. */
+  readonly wasRetried?: boolean;
 }

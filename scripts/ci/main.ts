@@ -16,14 +16,16 @@ import { execute, killRunningJobs } from './execute.ts';
 import { Fingerprinter } from './fingerprint.ts';
 import type { Job, JobResult, Suite } from './job.ts';
 import { readLedger, recordPass } from './ledger.ts';
-import { deepSuites, fixedJobs, NPM_TEST } from './plan.ts';
-import { reseededJobs, runJobs } from './schedule.ts';
+import { deepSuites, fixedJobs } from './plan.ts';
+import { reseededJobs, retryServerJobs, runJobs } from './schedule.ts';
 import { formatResult, summarize } from './summary.ts';
 
 /** Fresh seeds stop this long after the start, so that a small change lands within half an hour. */
 const RESEEDED_UNTIL_MS = 24 * 60_000;
-/** Due suites stop then, and are named. With the installation, a run stays within 90 minutes. */
-const DUE_UNTIL_MS = 75 * 60_000;
+/** Due suites stop then, and are named. */
+const DUE_UNTIL_MS = 65 * 60_000;
+/** Second runs stop then. With the installation, CI stays within 90 minutes. */
+const RETRY_UNTIL_MS = 82 * 60_000;
 
 const LEDGER_FILE = join(ROOT, '.ci', 'passed.json');
 const LOG_FOLDER = join(ROOT, '.lab', 'ci');
@@ -68,28 +70,41 @@ async function record({ job, seconds }: JobResult): Promise<void> {
   else console.log(`${suite.name} is not recorded: its inputs changed while it ran`);
 }
 
-/** @param untilMs counted from the start of this process */
-function runAll(jobs: readonly Job[], untilMs: (job: Job) => number): Promise<JobResult[]> {
-  return runJobs(jobs, {
-    concurrency: { cpu: 1, servers: serverJobs },
-    leftMs: (job) => untilMs(job) - performance.now(),
-    expectedMs: ({ name }) => 1000 * (ledger[name.split(' ')[0] as string]?.seconds ?? 0),
-    async run(job, limitMs) {
-      console.log(`${'started'.padEnd(20)}${job.name}`);
-      const result = await execute(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
-      console.log(formatResult(result));
-      if (result.status === 'passed') await record(result);
-      return result;
-    },
-  });
+async function run(job: Job, limitMs: number): Promise<JobResult> {
+  console.log(`${'started'.padEnd(20)}${job.name}`);
+  const result = await execute(job, { cwd: ROOT, logFolder: LOG_FOLDER, limitMs });
+  console.log(formatResult(result));
+  if (result.status === 'passed') await record(result);
+  return result;
 }
 
 const noLimit = () => Number.POSITIVE_INFINITY;
 
+/** The times count from the start of this process. */
+async function runAll(
+  jobs: readonly Job[],
+  untilMs: (job: Job) => number,
+  retryUntilMs = noLimit(),
+): Promise<JobResult[]> {
+  const results = await runJobs(jobs, {
+    concurrency: { cpu: 1, servers: serverJobs },
+    leftMs: (job) => untilMs(job) - performance.now(),
+    expectedMs: ({ name }) => 1000 * (ledger[name.split(' ')[0] as string]?.seconds ?? 0),
+    run,
+  });
+  return retryServerJobs(results, { leftMs: () => retryUntilMs - performance.now(), run });
+}
+
 async function runEverything(due: readonly Job[]): Promise<JobResult[]> {
-  const first = await runAll([NPM_TEST], noLimit);
+  const fixed = fixedJobs(labs);
+  const isExclusive = ({ lane }: Job) => lane === 'exclusive';
+  const first = await runAll(fixed.filter(isExclusive), noLimit);
   const limitOf = (job: Job) => (due.includes(job) ? DUE_UNTIL_MS : noLimit());
-  const rest = await runAll([...fixedJobs(labs), ...due], limitOf);
+  const rest = await runAll(
+    [...fixed.filter((job) => !isExclusive(job)), ...due],
+    limitOf,
+    RETRY_UNTIL_MS,
+  );
   const commit = await execa({ cwd: ROOT, reject: false })`git rev-parse HEAD`;
   const reseeded = reseededJobs(allSuites, commit.failed ? '0' : commit.stdout);
   return [...first, ...rest, ...(await runAll(reseeded, () => RESEEDED_UNTIL_MS))];

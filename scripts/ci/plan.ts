@@ -17,14 +17,16 @@ function onLocalServers(lab: ServerLab, args: string): string {
   return `FAULTLAB_BACKEND=local ${jars}${npm('servers', `--lab ${lab.slug} ${args}`)}`;
 }
 
-/** The README's test command. It runs first and alone, as its duration is a promise to users. */
-export const NPM_TEST: Job = { name: 'npm test', command: 'npm test', lane: 'cpu' };
+/** These keep both cores busy and have tight deadlines: beside other jobs, they end undecided. */
+const laneOf = (lab: ServerLab) =>
+  isOnJvm(lab) || lab.store !== undefined ? 'exclusive' : 'servers';
 
-/** What every run checks after {@link NPM_TEST}, whatever has changed. */
+/** What every run checks, whatever has changed. */
 export function fixedJobs(labs: readonly Lab[]): Job[] {
   const cpu = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
-  const servers = (name: string, command: string): Job => ({ name, command, lane: 'servers' });
   return [
+    // The README's command. Its duration is a promise to users.
+    { name: 'npm test', command: 'npm test', lane: 'exclusive' },
     cpu('demo', 'npx lab demo'),
     ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo'))),
     cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
@@ -33,11 +35,15 @@ export function fixedJobs(labs: readonly Lab[]): Job[] {
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
     ),
-    ...labs.filter(isOnServers).map((lab) => {
+    ...labs.filter(isOnServers).map((lab): Job => {
       const scenario = isOnJvm(lab) ? ` --scenario ${lab.parts[0]?.scenarios[0]?.id}` : '';
-      return servers(`${lab.slug}:reference`, onLocalServers(lab, `--only reference${scenario}`));
+      return {
+        name: `${lab.slug}:reference`,
+        command: onLocalServers(lab, `--only reference${scenario}`),
+        lane: laneOf(lab),
+      };
     }),
-    servers('containers', 'bash scripts/verify/backends.sh containers'),
+    { name: 'containers', command: 'bash scripts/verify/backends.sh containers', lane: 'servers' },
   ];
 }
 
@@ -53,7 +59,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     (lab: ServerLab): Suite => ({
       name: `${lab.slug}:${name}`,
       command: onLocalServers(lab, `--only ${only}`),
-      lane: 'servers',
+      lane: laneOf(lab),
       inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
     });
   return [
@@ -110,7 +116,9 @@ function backendSuites(labs: readonly ServerLab[]): Suite[] {
   const suite = (name: string, slugs: readonly string[]): Suite => ({
     name: `backend:${name}`,
     command: `bash ${script} ${name}`,
-    lane: 'servers',
+    lane: labs.some((lab) => slugs.includes(lab.slug) && laneOf(lab) === 'exclusive')
+      ? 'exclusive'
+      : 'servers',
     inputs: { labs: slugs, paths: [script] },
   });
   const onPostgres = labs.filter(({ on }) => on === 'postgres').map(({ slug }) => slug);

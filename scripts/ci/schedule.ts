@@ -5,7 +5,7 @@ import type { Job, JobResult, Suite } from './job.ts';
 
 export interface ScheduleOptions {
   /** How many jobs of each lane run at a time. */
-  readonly concurrency: Readonly<Record<Job['lane'], number>>;
+  readonly concurrency: Readonly<Record<'cpu' | 'servers', number>>;
   /** The time that is left for this job. */
   readonly leftMs: (job: Job) => number;
   /** How long the job took before; 0 if unknown. A job that would not finish is not started. */
@@ -14,7 +14,8 @@ export interface ScheduleOptions {
 }
 
 /**
- * Runs the jobs of each lane in their order, and goes on after a failure. Every job gets a result.
+ * Runs the jobs of each lane in their order, the exclusive ones last, and goes on after a failure.
+ * Every job gets a result.
  */
 export async function runJobs(
   jobs: readonly Job[],
@@ -34,7 +35,28 @@ export async function runJobs(
     return Array.from({ length: count }, () => drain(queue));
   });
   await Promise.all(workers);
+  await drain(jobs.filter(({ lane }) => lane === 'exclusive').values());
   return jobs.flatMap((job) => results.get(job) ?? []);
+}
+
+/**
+ * Runs each `servers` job that failed once more, with nothing beside it: the load of the other jobs
+ * may have made it miss a deadline. A failure stands unless that run passes.
+ */
+export async function retryServerJobs(
+  results: readonly JobResult[],
+  { leftMs, run }: Pick<ScheduleOptions, 'leftMs' | 'run'>,
+): Promise<JobResult[]> {
+  const final: JobResult[] = [];
+  for (const result of results) {
+    const { job, status } = result;
+    const deservesRetry = status === 'failed' && job.lane === 'servers' && leftMs(job) > 0;
+    const second = deservesRetry ? await run(job, leftMs(job)) : undefined;
+    final.push(
+      second && second.status !== 'out of time' ? { ...second, wasRetried: true } : result,
+    );
+  }
+  return final;
 }
 
 /**

@@ -17,6 +17,9 @@ export function summarize(
     ...(failed.length > 0 ? ['', 'To repeat what failed:'] : []),
     ...failed.map(({ job }) => `  ${job.command}`),
     '',
+    ...passed
+      .filter(({ wasRetried }) => wasRetried)
+      .map(({ job }) => `Failed beside other jobs, and passed alone: ${job.name}`),
     ...dueLines(stillDue),
     `${passed.length} passed, ${failed.length} failed`,
   ];

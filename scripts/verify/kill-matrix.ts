@@ -13,7 +13,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import {
-  isFoundByAny,
+  isKilled,
   killMatrix,
   type MatrixRow,
   matrixLines,
@@ -42,18 +42,18 @@ const selectsCells = options.scenario !== undefined || options.new || options.ki
 const runsAllCells = options.mutant === undefined && !selectsCells;
 const hasAllRows = options.mutant === undefined || selectsCells || options.update;
 
-const isKilledByItsScenario = ({ foundAt, killedBy }: MatrixRow) =>
-  (foundAt.get(killedBy) ?? 0) > 0;
+const isKilledByItsScenario = ({ firstKillingSeed, killedBy }: MatrixRow) =>
+  (firstKillingSeed.get(killedBy) ?? 0) > 0;
 
 /**
  * Prints the mutant with the scenario that it names, and below it each kill as `A7:12`: scenario
  * and seed.
  */
 function printRow(row: MatrixRow): void {
-  const kills = [...row.foundAt].flatMap(([id, seed]) =>
+  const kills = [...row.firstKillingSeed].flatMap(([id, seed]) =>
     seed === 0 ? [] : `${id}:${seed ?? '?'}`,
   );
-  const mark = isKilledByItsScenario(row) ? ' ' : isFoundByAny(row) ? '!' : '✗';
+  const mark = isKilledByItsScenario(row) ? ' ' : isKilled(row) ? '!' : '✗';
   console.log(`${mark} ${row.name.padEnd(46)}${kills.length > 0 ? row.killedBy : 'survives'}`);
   if (kills.length > 0) for (const line of wrap(kills.join(' '), 74)) console.log(`      ${line}`);
 }
@@ -84,11 +84,13 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
     name: mutant.name,
     killedBy: mutant.killedBy,
     edit: mutant.edit,
-    foundAt: new Map(scenarios.map((scenario) => [scenario.id, knownCell(mutant, scenario)])),
+    firstKillingSeed: new Map(
+      scenarios.map((scenario) => [scenario.id, knownCell(mutant, scenario)]),
+    ),
   }));
   const tasks = rows.flatMap((row) => {
     const open = scenarios
-      .filter(({ id }) => row.foundAt.get(id) === undefined)
+      .filter(({ id }) => row.firstKillingSeed.get(id) === undefined)
       .map((scenario) => ({ id: scenario.id, seeds: seedCounts(lab, scenario).test }));
     return open.length === 0
       ? []
@@ -100,8 +102,8 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
       scenario,
       failures: [first],
     } of cells) {
-      if (first === undefined) row.foundAt.set(scenario, 0);
-      else if (first.verdict === 'failed') row.foundAt.set(scenario, first.seed);
+      if (first === undefined) row.firstKillingSeed.set(scenario, 0);
+      else if (first.verdict === 'failed') row.firstKillingSeed.set(scenario, first.seed);
     }
     printRow(row);
   });
@@ -165,8 +167,8 @@ async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<bool
     onRow: printRow,
   });
 
-  const killedByTest = rows.filter(isFoundByAny).length;
-  const survivors = graded.filter((row) => !isFoundByAny(row)).length;
+  const killedByTest = rows.filter(isKilled).length;
+  const survivors = graded.filter((row) => !isKilled(row)).length;
   const misattributed = graded.filter((row) => !isKilledByItsScenario(row)).length - survivors;
   console.log(
     `\nlab test kills ${killedByTest} of ${rows.length}, lab grade ${rows.length - survivors}; ${misattributed} not by the scenario they name; ${all.length - rows.length} equivalent or left out`,

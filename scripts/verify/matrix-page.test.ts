@@ -4,8 +4,8 @@ import { cellsOnPage, withMatrix } from './matrix-page.ts';
 
 const IDS = ['A9', 'A10', 'B1', 'B2'];
 const LONG = 'long-'.repeat(20);
-const foundAt = new Map(Object.entries({ A9: 1, A10: 0, B1: 4, B2: undefined }));
-const rows = ['short', `${LONG}one`].map((name) => ({ name, killedBy: 'A9', foundAt }));
+const firstKillingSeed = new Map(Object.entries({ A9: 1, A10: 0, B1: 4, B2: undefined }));
+const rows = ['short', `${LONG}one`].map((name) => ({ name, killedBy: 'A9', firstKillingSeed }));
 const page = withMatrix('# Bugs\n', { slug: 'raft', title: 'Raft' }, matrixLines(IDS, rows));
 
 test('decided cells are read back, also under a shortened name', () => {

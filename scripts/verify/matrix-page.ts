@@ -38,7 +38,7 @@ export function cellsOnPage(
   page: string,
   slug: string,
   names: readonly string[],
-): ReadonlyMap<string, MatrixRow['foundAt']> {
+): ReadonlyMap<string, MatrixRow['firstKillingSeed']> {
   const [, table = ''] =
     sectionsOf(page)
       .sections.get(slug)
@@ -52,7 +52,7 @@ export function cellsOnPage(
       .join('')
       .trim();
   const rows = lines.map((line) => line.split(/ +/));
-  const cells = new Map<string, MatrixRow['foundAt']>();
+  const cells = new Map<string, MatrixRow['firstKillingSeed']>();
   for (const [label = '', marks = ''] of rows) {
     const [name, ...others] = names.filter((candidate) =>
       label.endsWith('…')

@@ -1,7 +1,7 @@
 /**
  * Decides when a run may use shared code: classes and functions that are compiled once for all
- * incarnations (see `bundler/shared-code.ts`). It saves about a fifth of the time, and it must never
- * change a verdict.
+ * incarnations (see `bundler/shared-code.ts`). It saves about a fifth of the time, and it must
+ * never change a verdict.
  */
 import type { LoadedBundle } from '../../bundler/loaded-bundle.ts';
 import type { SimulationRun } from './run.ts';
