@@ -294,7 +294,7 @@ function historyBlock(): string {
   const text = readFileSync(join(ROOT, 'grader', 'checkers', 'testdata', 'write-skew.edn'), 'utf8');
   const result = checkListAppend(readTransactions(readHistory(text)), { level: 'serializable' });
   const command =
-    'npx lab check-history write-skew.edn --model list-append --consistency serializable';
+    'npx lab check-history grader/checkers/testdata/write-skew.edn --model list-append --consistency serializable';
   const [first, ...rest] = describeTransactionResult(result);
   return consoleBlock(command, [`✗ ${first}`, ...rest]);
 }
