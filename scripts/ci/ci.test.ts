@@ -1,10 +1,18 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { course } from '../../grader/lab/catalog.ts';
 import { isOnServers, isSpecification } from '../../grader/lab/lab.ts';
-import { labFolder } from '../../grader/os/paths.ts';
+import { labFolder, ROOT } from '../../grader/os/paths.ts';
 import { execute } from './execute.ts';
 import { hashOfPath } from './fingerprint.ts';
 import type { Job, JobResult } from './job.ts';
@@ -34,11 +42,16 @@ const resultOf = (job: Job, status: JobResult['status'], tail = ''): JobResult =
 describe('the plan', () => {
   const names = [...fixedJobs(labs), ...suites].map(({ name }) => name);
 
+  test('names only inputs that exist', () => {
+    const paths = suites.flatMap(({ inputs }) => inputs.paths ?? []);
+    expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
+  });
+
   test('names each job once', () => expect(new Set(names).size).toBe(names.length));
 
   // The long tests try all mutants and variants of a lab about a specification in every run.
   test.each(labs.filter((lab) => !isSpecification(lab)))('covers $slug', (lab) => {
-    const kinds = [...(isOnServers(lab) ? ['reference'] : []), 'variants', 'mutants'];
+    const kinds = [isOnServers(lab) ? 'reference' : 'contract', 'variants', 'mutants'];
     for (const kind of kinds) expect(names).toContain(`${lab.slug}:${kind}`);
     for (const suite of suites.filter(({ name }) => name.startsWith(`${lab.slug}:`)))
       expect(suite.inputs.labs).toEqual([lab.slug]);

@@ -1,7 +1,7 @@
 /**
  * The fingerprint of a suite is a hash of all that its outcome depends on. Code counts without its
  * comments, types and formatting. The simulator counts through the trace hashes that it produces,
- * so a change to it that moves no hash makes no lab due.
+ * so a change to it that moves no hash changes no lab's fingerprint.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -22,7 +22,8 @@ const hashOf = (parts: readonly string[]) =>
 
 /** Hashes a file, or all files below a folder with their names. */
 export function hashOfPath(path: string): string {
-  if (!existsSync(path)) throw new Error(`an input of a suite does not exist: ${path}`);
+  // A new lab has no `messages.txt` until its contract has run.
+  if (!existsSync(path)) return 'absent';
   if (!statSync(path).isDirectory()) return hashOf([contentOf(path)]);
   const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
     .map((name) => name.replaceAll('\\', '/'))

@@ -5,6 +5,8 @@ import type { Job, Suite } from './job.ts';
 const npm = (script: string, args = '') => `npm run --silent ${script} -- ${args}`.trim();
 const onNode = (version: number, args: string) => `npx -y -p node@${version} node ${args}`;
 
+const contractTestOf = ({ slug }: Lab) => `tests/contract/${slug}.test.ts`;
+
 const NODE_VERSIONS = [22, 24, 26];
 
 /**
@@ -23,6 +25,11 @@ const laneOf = (lab: ServerLab) =>
 
 /** What every run checks, whatever has changed. */
 export function fixedJobs(labs: readonly Lab[]): Job[] {
+  // The long tests in these files are deep suites.
+  const withoutContracts = labs
+    .filter(isSimulated)
+    .map((lab) => `--exclude=${contractTestOf(lab)}`)
+    .join(' ');
   const cpu = (name: string, command: string): Job => ({ name, command, lane: 'cpu' });
   return [
     // The README's command. Its duration is a promise to users.
@@ -30,7 +37,10 @@ export function fixedJobs(labs: readonly Lab[]): Job[] {
     cpu('demo', 'npx lab demo'),
     ...NODE_VERSIONS.map((n) => cpu(`demo on Node ${n}`, onNode(n, 'bin/lab.mjs demo'))),
     cpu('references and alternatives', npm('soundness', '--alternatives --seeds 2 --reference 2')),
-    cpu('long tests', `bash scripts/verify/backends.sh with-images ${npm('test:long')}`),
+    cpu(
+      'long tests',
+      `bash scripts/verify/backends.sh with-images ${npm('test:long', withoutContracts)}`,
+    ),
     cpu(
       'editor tests',
       'npx vitest run --no-isolate --dir labs && npx vitest run --no-isolate --dir outages',
@@ -51,7 +61,7 @@ const SIMULATOR = ['sim', 'realm', 'cluster', 'trace', 'bundler', 'runners/simul
   (layer) => `grader/${layer}`,
 );
 
-/** The deep suites. Those that could show a false positive come first. */
+/** The deep suites, in the order in which they run: the most telling ones first. */
 export function deepSuites(labs: readonly Lab[]): Suite[] {
   const [simulated, onServers] = [labs.filter(isSimulated), labs.filter(isOnServers)];
   const serverSuite =
@@ -63,6 +73,7 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
       inputs: { labs: [lab.slug], paths: ['scripts/verify/servers.ts', 'scripts/verify/no-op.ts'] },
     });
   return [
+    ...simulated.map(contractSuite),
     ...simulated.map(soundnessSuite),
     // Every run has tried the whole reference of the others.
     ...onServers.map((lab) =>
@@ -74,6 +85,22 @@ export function deepSuites(labs: readonly Lab[]): Suite[] {
     ...backendSuites(onServers),
     ...graderSuites(),
   ];
+}
+
+/**
+ * The long tests of a lab's contract. They compare failure messages, so they depend on what writes
+ * those.
+ */
+function contractSuite(lab: Lab): Suite {
+  const tests = ['contract', 'messages', 'no-op'].map((name) => `tests/contract/${name}.ts`);
+  const reporting = ['grader/report/terminal.ts', 'grader/results'];
+  const own = [contractTestOf(lab), `solutions/${lab.slug}/messages.txt`];
+  return {
+    name: `${lab.slug}:contract`,
+    command: npm('test:long', contractTestOf(lab)),
+    lane: 'cpu',
+    inputs: { labs: [lab.slug], paths: [...own, ...tests, ...reporting, ...SIMULATOR] },
+  };
 }
 
 /** One seed of this lab costs as much as five of any other. */
