@@ -97,9 +97,7 @@ describe('the package', LONG, () => {
 
     const hasPostgres = existsSync('/usr/lib/postgresql');
     test.skipIf(!hasPostgres)('starts real servers', async () => {
-      await lab(
-        'grade node_modules/faultlab/solutions/postgres-lag --lab postgres-lag --scenario A1 --seeds 1',
-      );
+      await lab('grade node_modules/faultlab/solutions/postgres-lag --lab postgres-lag --seeds 1');
     });
 
     test('takes a lab of one’s own in every command', async () => {
