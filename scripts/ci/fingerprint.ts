@@ -17,6 +17,9 @@ import type { Suite } from './job.ts';
 /** Handouts, approved messages and tests decide no verdict. */
 const IRRELEVANT = /\.(md|txt|snap)$|\.test\.ts$|(^|\/)testdata\//;
 
+/** The files beside a reference solution that list other programs. */
+const CONTRACT_FILES = ['mutants.ts', 'variants.ts', 'no-ops.ts', 'survivors.ts'];
+
 const hashOf = (parts: readonly string[]) =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 
@@ -74,11 +77,15 @@ function graderPathsOf(lab: Lab, definition: string): string[] {
   return [...checkers, ...systems, 'grader/servers/harness', 'grader/runners/servers'];
 }
 
-/** The code that a lab contributes to those that use it. Its scenarios are no part of that. */
-const programPathsOf = (slug: string) =>
-  [`labs/${slug}/contract.ts`, `labs/${slug}/skeleton`, `solutions/${slug}`].filter((path) =>
-    existsSync(join(ROOT, path)),
-  );
+/** The code that a lab contributes to those that use it: not its scenarios, nor its mutants. */
+function programPathsOf(slug: string): string[] {
+  const skeleton = `labs/${slug}/skeleton`;
+  const solution = readdirSync(join(ROOT, 'solutions', slug))
+    .filter((name) => name.endsWith('.ts') && !CONTRACT_FILES.includes(name))
+    .sort()
+    .map((name) => `solutions/${slug}/${name}`);
+  return [`labs/${slug}/contract.ts`, skeleton, ...solution];
+}
 
 /** Reads each input once. Make a new one to see later edits. */
 export class Fingerprinter {
