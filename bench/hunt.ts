@@ -37,10 +37,10 @@ for (const { name, edit } of selected) {
 
 /** With the seeds of `lab test`, as the kill matrix says. It cuts long names short. */
 function countKillingScenarios(mutant: string): number {
-  const [, table = ''] = readFileSync('docs/kill-matrix.md', 'utf8').split(`<!-- ${LAB} -->`);
+  const table = readFileSync(`solutions/${LAB}/kill-matrix.txt`, 'utf8');
   for (const [, name = '', cut, marks = ''] of table.matchAll(/^([\w-]+)(…?) +([●○·?]+)/gm))
     if (cut ? mutant.startsWith(name) : mutant === name) return marks.replace(/[·?]/g, '').length;
-  throw new Error(`docs/kill-matrix.md lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
+  throw new Error(`the kill matrix lacks ${mutant}: npm run mutants -- --lab ${LAB} --update`);
 }
 
 async function search(session: SimulationSession): Promise<[how: string, seconds: number]> {

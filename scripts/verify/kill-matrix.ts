@@ -1,15 +1,15 @@
 /**
  * Runs every mutant against every scenario. With the seeds of `lab test`, at least 95 % of the
  * mutants must be killed. With those of `lab grade` all must be, each by the scenario that it
- * names. docs/kill-matrix.md must be up to date.
+ * names. `solutions/<lab>/kill-matrix.txt` must be up to date.
  *
  *     npm run mutants [-- --lab SLUG --mutant NAME,NAME --scenario ID,ID --new --kills --update]
  *
  * Without further options all cells are run. Otherwise `--mutant` selects rows, `--scenario`
- * columns, `--new` the cells that the page lacks, and `--kills` those and every kill that it
- * claims. Cells that are not run are taken from the page. `--update` writes the page.
+ * columns, `--new` the cells that the file lacks, and `--kills` those and every kill that it
+ * claims. Cells that are not run are taken from the file. `--update` writes the file.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runTasks } from '../../grader/authoring/bulk-runs.ts';
 import {
@@ -22,13 +22,16 @@ import { course } from '../../grader/lab/catalog.ts';
 import { isSimulated, type SimulatedLab, scenariosOf, seedCounts } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
 import type { Scenario } from '../../grader/lab/scenario.ts';
-import { ROOT } from '../../grader/os/paths.ts';
+import { solutionFolder } from '../../grader/os/paths.ts';
 import { wrap } from '../../grader/results/text.ts';
 import { parseOptions, selectNames } from '../options.ts';
-import { cellsOnPage, withMatrix } from './matrix-page.ts';
+import { parseMatrix } from './matrix-file.ts';
 
 const KILLED_BY_TEST_MIN = 0.95;
-const PAGE = join(ROOT, 'docs', 'kill-matrix.md');
+
+const fileOf = ({ slug }: SimulatedLab) => join(solutionFolder(slug), 'kill-matrix.txt');
+const readMatrix = (lab: SimulatedLab) =>
+  existsSync(fileOf(lab)) ? readFileSync(fileOf(lab), 'utf8') : '';
 
 const options = parseOptions('mutants', {
   lab: { type: 'string' },
@@ -110,7 +113,7 @@ async function fillMatrix(lab: SimulatedLab, mutants: readonly Mutant[], knownCe
   return { rows, rerun: new Set(tasks.map(({ name }) => name)) };
 }
 
-/** Says which cells the options leave to the page. */
+/** Says which cells the options leave to the file. */
 function knownCellsOf(
   lab: SimulatedLab,
   names: readonly string[],
@@ -119,29 +122,22 @@ function knownCellsOf(
   const ids = scenariosOf(lab).map(({ id }) => id);
   const columns =
     options.scenario === undefined ? new Set() : selectNames('scenario', ids, options.scenario);
-  const onPage = cellsOnPage(readFileSync(PAGE, 'utf8'), lab.slug, names);
+  const recorded = parseMatrix(readMatrix(lab), names);
   return (mutant, scenario) => {
     if (isUnaffected(lab, mutant, scenario)) return 0;
     if (runsAllCells || rows.has(mutant.name) || columns.has(scenario.id)) return undefined;
-    const seed = onPage.get(mutant.name)?.get(scenario.id);
+    const seed = recorded.get(mutant.name)?.get(scenario.id);
     return options.kills && seed !== 0 ? undefined : seed;
   };
 }
 
-/**
- * Compares the matrix with the page, and writes it if asked to. Returns false if the page stays out
- * of date.
- */
-function syncPage(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
-  const before = readFileSync(PAGE, 'utf8');
+/** Compares the matrix with its file, and writes it if asked to. False if it stays out of date. */
+function syncFile(lab: SimulatedLab, rows: readonly MatrixRow[]): boolean {
   const ids = scenariosOf(lab).map(({ id }) => id);
-  const page = withMatrix(before, lab, matrixLines(ids, rows));
-  if (page === before) return true;
-  if (options.update) writeFileSync(PAGE, page);
-  else
-    console.log(
-      `docs/kill-matrix.md is out of date: npm run mutants -- --lab ${lab.slug} --update`,
-    );
+  const text = `${matrixLines(ids, rows).join('\n')}\n`;
+  if (text === readMatrix(lab)) return true;
+  if (options.update) writeFileSync(fileOf(lab), text);
+  else console.log(`The matrix is out of date: npm run mutants -- --lab ${lab.slug} --update`);
   return options.update;
 }
 
@@ -155,7 +151,7 @@ async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<bool
   );
   console.log(`${lab.slug}: mutants × ${scenariosOf(lab).length} scenarios, seeds of lab test`);
   const { rows, rerun } = await fillMatrix(lab, mutants, knownCellsOf(lab, names, selected));
-  const isPageCurrent = !hasAllRows || syncPage(lab, rows);
+  const isFileCurrent = !hasAllRows || syncFile(lab, rows);
 
   const missed = rows.filter((row) => rerun.has(row.name) && !isKilledByItsScenario(row));
   if (missed.length > 0)
@@ -174,7 +170,7 @@ async function checkLab(lab: SimulatedLab, all: readonly Mutant[]): Promise<bool
     `\nlab test kills ${killedByTest} of ${rows.length}, lab grade ${rows.length - survivors}; ${misattributed} not by the scenario they name; ${all.length - rows.length} equivalent or left out`,
   );
   return (
-    isPageCurrent &&
+    isFileCurrent &&
     killedByTest >= KILLED_BY_TEST_MIN * rows.length &&
     survivors + misattributed === 0
   );
