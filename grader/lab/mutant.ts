@@ -74,23 +74,34 @@ export type NoOpPrograms = Readonly<Record<string, NoOpProgram>>;
 // biome-ignore lint/suspicious/noExplicitAny: it must fit the contract of every lab
 export type AnyContext = NodeContext<any, any>;
 
-/** The short form of a mutant with a single edit, which replaces `find` with `put`. */
-export interface SingleEditMutant extends Pick<Mutant, 'bug' | 'id' | 'common' | 'shown'> {
-  /** The id of the scenario that is meant to kill it. */
-  readonly by: string;
+/** The short form of a mutant with a single edit, which replaces `find` with `replace`. */
+export interface SingleEditMutant extends Omit<Mutant, 'name' | 'edit'> {
   readonly find: string;
+  readonly replace: string;
+}
+
+/** @deprecated Use `killedBy` and `replace`. */
+interface DeprecatedSingleEditMutant extends Omit<SingleEditMutant, 'killedBy' | 'replace'> {
+  readonly by: string;
   readonly put: string;
 }
 
 /**
  * Returns a function that declares mutants of one file:
  * `const mutant = mutantsIn('raft.ts');`
- * `mutant('no-fsync', { bug, by, find, put })`.
+ * `mutant('no-fsync', { bug, killedBy, find, replace })`.
  */
-export function mutantsIn(file: string): (name: string, bug: SingleEditMutant) => Mutant {
-  return (name, { by, find, put, ...rest }) => {
-    return { name, killedBy: by, edit: [{ file, find, replace: put }], ...rest };
+export function mutantsIn(
+  file: string,
+): (name: string, bug: SingleEditMutant | DeprecatedSingleEditMutant) => Mutant {
+  return (name, bug) => {
+    const { find, replace, ...rest } = 'put' in bug ? withCurrentNames(bug) : bug;
+    return { name, edit: [{ file, find, replace }], ...rest };
   };
+}
+
+function withCurrentNames({ by, put, ...rest }: DeprecatedSingleEditMutant): SingleEditMutant {
+  return { killedBy: by, replace: put, ...rest };
 }
 
 /** Declares the mutants of a lab. It returns its argument unchanged, and gives it its type. */

@@ -39,33 +39,33 @@ const ROLL_BACK =
 export default defineMutants([
   mutateTrigger('one-shard', {
     bug: 'One shard of ten has new permissions: the network goes down now and then, and comes back.',
-    by: 'R1',
+    killedBy: 'R1',
     find: CHANGE,
-    put: "{ do: 'change-permissions', shards: 1, atMs: 60_000, everyMs: 0 }",
+    replace: "{ do: 'change-permissions', shards: 1, atMs: 60_000, everyMs: 0 }",
   }),
   mutateTrigger('all-shards-at-once', {
     bug: 'All shards change together: the network stays down. Nobody would have thought of an attack.',
-    by: 'R1',
+    killedBy: 'R1',
     find: CHANGE,
-    put: "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 0 }",
+    replace: "{ do: 'change-permissions', shards: 10, atMs: 60_000, everyMs: 0 }",
   }),
   mutateTrigger('more-features', {
     bug: 'Bots are known by twice the number of features: the same limit, and no duplicates.',
-    by: 'R1',
+    killedBy: 'R1',
     find: CHANGE,
-    put: "{ do: 'double-features', atMs: 60_000, forMs: 3_600_000 }",
+    replace: "{ do: 'double-features', atMs: 60_000, forMs: 3_600_000 }",
   }),
   mutateTrigger('edges-restarted', {
     bug: 'All edges are restarted at once: they are back after three seconds.',
-    by: 'R1',
+    killedBy: 'R1',
     find: CHANGE,
-    put: "{ do: 'restart-edges', share: 1, atMs: 60_000 }",
+    replace: "{ do: 'restart-edges', share: 1, atMs: 60_000 }",
   }),
   mutateTrigger('generator-stopped', {
     bug: 'There are no new files for ten minutes: bots pass, but everybody is answered.',
-    by: 'R1',
+    killedBy: 'R1',
     find: CHANGE,
-    put: "{ do: 'stop-generator', atMs: 60_000, forMs: 600_000 }",
+    replace: "{ do: 'stop-generator', atMs: 60_000, forMs: 600_000 }",
   }),
 
   {
@@ -95,9 +95,9 @@ export default defineMutants([
   },
   mutateBots('last-good-alone', {
     bug: 'A file that is too long is not used, and the last one stays in use, in the end forever.',
-    by: 'F1',
+    killedBy: 'F1',
     find: REJECT_FILE,
-    put: 'if (weights.size === 0 || file.features.length > FEATURES_MAX) return;',
+    replace: 'if (weights.size === 0 || file.features.length > FEATURES_MAX) return;',
     common: true,
   }),
   {
@@ -115,9 +115,9 @@ export default defineMutants([
   },
   mutateBots('limit-on-what-is-found', {
     bug: 'Duplicates are left out, but counted first, against twice the limit: right for two of each.',
-    by: 'F2',
+    killedBy: 'F2',
     find: REJECT_FILE,
-    put: 'if (weights.size === 0 || file.features.length > 2 * FEATURES_MAX) return;',
+    replace: 'if (weights.size === 0 || file.features.length > 2 * FEATURES_MAX) return;',
   }),
   {
     name: 'leaves-out-duplicates-alone',
@@ -141,9 +141,9 @@ export default defineMutants([
   },
   mutateRollout('looks-for-crashes-alone', {
     bug: 'Canaries count as well when they answer; nobody looks at what they answer.',
-    by: 'F5',
+    killedBy: 'F5',
     find: 'return failed === 0 && share >= BLOCKED_MIN && share <= BLOCKED_MAX;',
-    put: 'return failed === 0 && share !== undefined;',
+    replace: 'return failed === 0 && share !== undefined;',
   }),
   {
     name: 'remembers-in-memory',
@@ -153,15 +153,15 @@ export default defineMutants([
   },
   mutateBots('nothing-new', {
     bug: 'A file is believed only when half of its features are known already.',
-    by: 'F7',
+    killedBy: 'F7',
     find: REJECT_FILE,
-    put: `${REJECT_FILE}\n    const known = [...weights.keys()].filter((name) => this.#weights.has(name));\n    if (this.#weights.size > 0 && known.length < weights.size / 2) return;`,
+    replace: `${REJECT_FILE}\n    const known = [...weights.keys()].filter((name) => this.#weights.has(name));\n    if (this.#weights.size > 0 && known.length < weights.size / 2) return;`,
   }),
   mutateRollout('watches-for-too-long', {
     bug: 'Canaries are watched for a minute and a half: by then a file is of little use.',
-    by: 'F7',
+    killedBy: 'F7',
     find: 'const WATCH_MS = 7000;',
-    put: 'const WATCH_MS = 90_000;',
+    replace: 'const WATCH_MS = 90_000;',
   }),
   {
     name: 'cuts-off-the-rest',
@@ -192,15 +192,15 @@ export default defineMutants([
   },
   mutateBots('exactly-twelve', {
     bug: 'A file is used only when it has twelve different features, as all files had so far.',
-    by: 'F8',
+    killedBy: 'F8',
     find: REJECT_FILE,
-    put: 'if (weights.size !== 12) return;',
+    replace: 'if (weights.size !== 12) return;',
   }),
   mutateBots('merges-files', {
     bug: 'The features of a new file are added to the old ones, until there is no more room.',
-    by: 'F7',
+    killedBy: 'F7',
     find: REJECT_FILE,
-    put: `for (const [name, weight] of this.#weights) if (!weights.has(name)) weights.set(name, weight);\n${REJECT_FILE}`,
+    replace: `for (const [name, weight] of this.#weights) if (!weights.has(name)) weights.set(name, weight);\n${REJECT_FILE}`,
   }),
   {
     name: 'keeps-before-it-checks',
@@ -217,15 +217,15 @@ export default defineMutants([
   },
   mutateRollout('only-too-many-blocked', {
     bug: 'Canaries do well unless they block too many: a file that lets every bot pass goes everywhere.',
-    by: 'F5',
+    killedBy: 'F5',
     find: HEALTH_CHECK,
-    put: 'return failed === 0 && share <= BLOCKED_MAX;',
+    replace: 'return failed === 0 && share <= BLOCKED_MAX;',
   }),
   mutateRollout('only-too-few-blocked', {
     bug: 'Canaries do well unless they block too few: a file that blocks everybody goes everywhere.',
-    by: 'F8',
+    killedBy: 'F8',
     find: HEALTH_CHECK,
-    put: 'return failed === 0 && share >= BLOCKED_MIN;',
+    replace: 'return failed === 0 && share >= BLOCKED_MIN;',
   }),
   {
     name: 'asks-at-once',
@@ -242,21 +242,21 @@ export default defineMutants([
   },
   mutateRollout('exactly-half', {
     bug: 'Canaries must block 48 to 52 % of a few dozen visitors: most good files are refused.',
-    by: 'F1',
+    killedBy: 'F1',
     find: HEALTH_CHECK,
-    put: 'return failed === 0 && share >= 0.48 && share <= 0.52;',
+    replace: 'return failed === 0 && share >= 0.48 && share <= 0.52;',
   }),
   mutateRollout('half-are-canaries', {
     bug: 'Half of all edges try a file first.',
-    by: 'F5',
+    killedBy: 'F5',
     find: 'const CANARIES = 3;',
-    put: 'const CANARIES = 35;',
+    replace: 'const CANARIES = 35;',
   }),
   mutateRollout('asks-the-wrong-edges', {
     bug: 'Health is averaged over all edges, most of which still have the old file.',
-    by: 'F5',
+    killedBy: 'F5',
     find: 'await this.#areHealthy(canaries)',
-    put: 'await this.#areHealthy(edges)',
+    replace: 'await this.#areHealthy(edges)',
   }),
   {
     name: 'stops-for-good',
@@ -274,20 +274,20 @@ export default defineMutants([
   },
   mutateRollout('takes-back-afterwards', {
     bug: 'All edges get a file at once, and get the last one back when they do badly.',
-    by: 'F5',
+    killedBy: 'F5',
     find: 'const canaries = edges.slice(0, CANARIES);',
-    put: 'const canaries = edges;',
+    replace: 'const canaries = edges;',
   }),
   mutateRollout('stops-at-a-silent-edge', {
     bug: 'Edges get a file one after another, and the first that does not answer ends the rollout.',
-    by: 'F9',
+    killedBy: 'F9',
     find: SEND_TO_REST,
-    put: 'for (const edge of edges.slice(CANARIES)) await this.#fleet.send(edge, file);',
+    replace: 'for (const edge of edges.slice(CANARIES)) await this.#fleet.send(edge, file);',
   }),
   mutateRollout('silent-canary-is-a-veto', {
     bug: 'A canary that does not answer counts against the file: while it is gone, no file gets out.',
-    by: 'F9',
+    killedBy: 'F9',
     find: 'health?.failed ?? 0',
-    put: 'health?.failed ?? 1',
+    replace: 'health?.failed ?? 1',
   }),
 ]);

@@ -19,11 +19,11 @@ const names = mutantsIn('names.ts');
  */
 const waiting = (
   name: string,
-  { by, bug, find, put }: { by: string; bug: string; find: string; put: string },
+  { killedBy, bug, find, replace }: Record<'killedBy' | 'bug' | 'find' | 'replace', string>,
 ): Mutant => ({
   name,
   bug,
-  killedBy: by,
+  killedBy,
   edit: [
     {
       file: 'gossip.ts',
@@ -31,7 +31,7 @@ const waiting = (
       replace:
         "export { GraphGossip as default } from './alternatives/operation-history/solution.ts';\nexport class",
     },
-    { file: 'alternatives/operation-history/solution.ts', find, replace: put },
+    { file: 'alternatives/operation-history/solution.ts', find, replace },
   ],
 });
 
@@ -39,31 +39,31 @@ export default defineMutants([
   // ── Values that merge ───────────────────────────────────────────────────────────────────────
   counter('merges-by-adding', {
     bug: 'A merge adds the sums of both replicas, so a state that comes twice counts twice.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: 'merged[life] = [Math.max(added, addedHere), Math.max(taken, takenHere)];',
-    put: 'merged[life] = [added + addedHere, taken + takenHere];',
+    replace: 'merged[life] = [added + addedHere, taken + takenHere];',
   }),
   counter('one-replica-two-names', {
     bug: 'Others know a replica by another name than it does itself, so its own additions come back as theirs (swift-distributed-actors#623).',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'return this.#sums;',
-    put: `const { [this.#incarnation]: own, ...others } = this.#sums;
+    replace: `const { [this.#incarnation]: own, ...others } = this.#sums;
     return own === undefined ? others : { ...others, [\`remote-\${this.#incarnation}\`]: own };`,
   }),
   counter('one-number-each', {
     bug: 'Each replica has one number, which also goes down, and a merge takes the higher one.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: 'const sums = [added + Math.max(0, amount), taken + Math.max(0, -amount)] as const;',
-    put: 'const sums = [added + amount, taken] as const;',
+    replace: 'const sums = [added + amount, taken] as const;',
   }),
   counter('old-name-after-restart', {
     bug: 'A restarted replica counts on under its old name, from an old number (actor-ts#955).',
-    by: 'A3',
+    killedBy: 'A3',
     common: true,
     find: 'this.#incarnation = newIncarnation(replica);',
-    put: 'this.#incarnation = replica;\n    void newIncarnation;',
+    replace: 'this.#incarnation = replica;\n    void newIncarnation;',
   }),
   {
     name: 'removes-for-ever',
@@ -96,23 +96,25 @@ export default defineMutants([
   },
   set('is-there-already', {
     bug: 'Adding an element that is there does nothing, so a removal elsewhere takes the new addition with it.',
-    by: 'A4',
+    killedBy: 'A4',
     common: true,
     find: 'this.#dots.update((other) => other === element, element);',
-    put: 'if (!this.value().includes(element)) this.#dots.update(() => false, element);',
+    replace: 'if (!this.value().includes(element)) this.#dots.update(() => false, element);',
   }),
   dots('missing-means-new', {
     bug: 'What only the other replica has is always taken as new, also when it was removed here.',
-    by: 'A4',
+    killedBy: 'A4',
     common: true,
     find: 'const news = writes.filter((theirs) => !hasSeen(this.#seen, theirs));',
-    put: 'const news = writes.filter((theirs) => !this.#writes.some((mine) => isSame(mine, theirs)));',
+    replace:
+      'const news = writes.filter((theirs) => !this.#writes.some((mine) => isSame(mine, theirs)));',
   }),
   dots('missing-means-gone', {
     bug: 'What the other replica lacks is always taken as removed, also when it has never heard of it.',
-    by: 'A5',
+    killedBy: 'A5',
     find: '(mine) => !hasSeen(seen, mine) || writes.some((theirs) => isSame(theirs, mine)),',
-    put: '(mine) =>\n        Object.keys(seen).length === 0 || writes.some((theirs) => isSame(theirs, mine)),',
+    replace:
+      '(mine) =>\n        Object.keys(seen).length === 0 || writes.some((theirs) => isSame(theirs, mine)),',
   }),
   {
     name: 'clear-clears-everywhere',
@@ -144,38 +146,38 @@ export default defineMutants([
   },
   register('keeps-one', {
     bug: 'Of two values that were written at the same time, the register keeps one.',
-    by: 'A6',
+    killedBy: 'A6',
     common: true,
     find: 'return [...new Set(this.#dots.values)];',
-    put: 'return this.#dots.sortedValues.slice(0, 1);',
+    replace: 'return this.#dots.sortedValues.slice(0, 1);',
   }),
   register('first-come', {
     bug: 'The value that is chosen is the first one in the list, whose order is another after a restart (automerge#579).',
-    by: 'A6',
+    killedBy: 'A6',
     common: true,
     find: 'this.#dots.sortedValues[0]',
-    put: 'this.#dots.values[0]',
+    replace: 'this.#dots.values[0]',
   }),
   map('deletes-by-key', {
     bug: 'A map keeps the values in the order in which they came, and the last one counts.',
-    by: 'A7',
+    killedBy: 'A7',
     find: 'Object.fromEntries([...this.#dots.sortedValues].reverse())',
-    put: 'Object.fromEntries(this.#dots.values)',
+    replace: 'Object.fromEntries(this.#dots.values)',
   }),
   dots('numbers-begin-again', {
     bug: 'After a restart, writes have numbers that others have already seen, and are ignored.',
-    by: 'A8',
+    killedBy: 'A8',
     common: true,
     find: 'this.life = newIncarnation(replica);',
-    put: 'this.life = replica;\n    void newIncarnation;',
+    replace: 'this.life = replica;\n    void newIncarnation;',
   }),
   // ── Gossip ──────────────────────────────────────────────────────────────────────────────────
   gossip('tells-everybody', {
     bug: 'The publisher sends each operation to all other nodes.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: '    this.#merge([{ life: this.#incarnation, number, text }]);\n',
-    put: `    const news = [{ life: this.#incarnation, number, text }];
+    replace: `    const news = [{ life: this.#incarnation, number, text }];
     this.#merge(news);
     for (const peer of this.#node.peers)
       this.#node.call(peer, 'take', { life: '', news }).catch(() => {});
@@ -183,30 +185,31 @@ export default defineMutants([
   }),
   gossip('sorted-by-publisher', {
     bug: 'What is passed on is sorted by its publisher, so an answer may come before its question (js-delta-crdts#38).',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: 'return this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));',
-    put: `const news = this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
+    replace: `const news = this.#log.filter(({ life, number }) => number > (seen[life] ?? 0));
     return news.sort((a, b) => a.life.localeCompare(b.life) || a.number - b.number);`,
   }),
   waiting('does-not-wait', {
     bug: 'An operation names those before it, and nobody looks whether they are there.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'const isReady = ({ after }: Vertex) => after.every((id) => this.#delivered.has(id));',
-    put: 'const isReady = ({ after }: Vertex) => after.length >= 0;',
+    replace: 'const isReady = ({ after }: Vertex) => after.length >= 0;',
   }),
   waiting('held-back-for-ever', {
     bug: 'An operation that came too early is held back, and is not looked at again when the missing one arrives (ygo#11).',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'for (let next = this.#nextDeliverable(); next !== undefined; next = this.#nextDeliverable()) {',
-    put: 'for (const next of news) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
+    replace:
+      'for (const next of news) {\n      if (next.after.some((id) => !this.#delivered.has(id))) continue;',
   }),
   gossip('only-the-last-number', {
     bug: 'A node compares an operation with the last one of its publisher only, so a late copy passes for a new one (chapar#3).',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: 'if (number <= (this.#seen[life] ?? 0)) continue;',
-    put: 'if (number === (this.#seen[life] ?? 0)) continue;',
+    replace: 'if (number === (this.#seen[life] ?? 0)) continue;',
   }),
   {
     name: 'old-news-is-no-news',
@@ -236,47 +239,47 @@ export default defineMutants([
   },
   gossip('second-life-unheard', {
     bug: 'A restarted node numbers its operations from 1 again, under its old name, and others take them for old ones.',
-    by: 'B5',
+    killedBy: 'B5',
     common: true,
     find: 'this.#incarnation = newIncarnation(node.id);',
-    put: 'this.#incarnation = node.id;\n    void newIncarnation;',
+    replace: 'this.#incarnation = node.id;\n    void newIncarnation;',
   }),
   gossip('lists-all-it-has', {
     bug: 'Nodes compare lists of all operations that they have, and these lists only grow.',
-    by: 'B6',
+    killedBy: 'B6',
     common: true,
     find: "const pull = this.#node.call(peer, 'ask', { seen: this.#seen }, options);",
-    put: `const has = this.#log.map(({ life, number }) => \`\${life} \${number}\`);
+    replace: `const has = this.#log.map(({ life, number }) => \`\${life} \${number}\`);
     const args = { seen: this.#seen, has };
     const pull = this.#node.call(peer, 'ask', args, options);`,
   }),
   gossip('told-to-another-life', {
     bug: 'A node says what it has seen, and restarts. What the other one sends then has gaps for its next life.',
-    by: 'B7',
+    killedBy: 'B7',
     common: true,
     find: '(life === this.#incarnation ? this.#merge(news) : null)',
-    put: '(life === null ? null : this.#merge(news))',
+    replace: '(life === null ? null : this.#merge(news))',
   }),
   gossip('waits-for-ever', {
     bug: 'A node that gets no answer does not turn to another one.',
-    by: 'B8',
+    killedBy: 'B8',
     find: 'if (reply === undefined) return; // the next round picks a peer again',
-    put: 'if (reply === undefined) return new Promise(() => {});',
+    replace: 'if (reply === undefined) return new Promise(() => {});',
   }),
   // ── A text ──────────────────────────────────────────────────────────────────────────────────
   text('counts-the-deleted', {
     bug: 'A place counts deleted characters, which nobody sees.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: 'const after = this.#visible[at - 1]?.id ?? null;',
-    put: 'const after = this.#characters[at - 1]?.id ?? null;',
+    replace: 'const after = this.#characters[at - 1]?.id ?? null;',
   }),
   text('order-of-arrival', {
     bug: 'Of two characters behind the same one, that which arrives last comes first.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
-    put: 'void isLater;',
+    replace: 'void isLater;',
   }),
   {
     name: 'ranks-between',
@@ -329,62 +332,63 @@ export class`,
   },
   text('all-behind-the-same', {
     bug: 'All characters of a pasted text are placed behind the same one, so they are mixed with what others type there.',
-    by: 'C2',
+    killedBy: 'C2',
     find: '      after = id;\n',
-    put: '      if (operation.text.length < 0) after = id;\n',
+    replace: '      if (operation.text.length < 0) after = id;\n',
   }),
   text('ties-by-name-first', {
     bug: 'Two characters behind the same one are in the order of their authors, also if one author has seen the other character.',
-    by: 'C3',
+    killedBy: 'C3',
     common: true,
     find: '(a.time === b.time ? a.life > b.life : a.time > b.time)',
-    put: '(a.life === b.life ? a.time > b.time : a.life > b.life)',
+    replace: '(a.life === b.life ? a.time > b.time : a.life > b.life)',
   }),
   text('clock-does-not-learn', {
     bug: 'A replica counts its own characters, and not those that it has seen.',
-    by: 'C3',
+    killedBy: 'C3',
     common: true,
     find: 'this.#time = Math.max(this.#time, character.id.time);',
-    put: 'if (character.id.life === this.#incarnation) this.#time = character.id.time;',
+    replace: 'if (character.id.life === this.#incarnation) this.#time = character.id.time;',
   }),
   text('deleted-at-once', {
     bug: 'Deleted characters leave the list, and what was typed behind them elsewhere has no place.',
-    by: 'C4',
+    killedBy: 'C4',
     common: true,
     find: 'for (const id of operation.deleted) this.#byId(id).isDeleted = true;',
-    put: `for (const id of operation.deleted) {
+    replace: `for (const id of operation.deleted) {
         const index = this.#characters.findIndex((character) => isSame(character.id, id));
         if (index >= 0) this.#characters.splice(index, 1);
       }`,
   }),
   text('deletes-from-to', {
     bug: 'A deletion names its first and its last character, and takes with it what others have typed between them.',
-    by: 'C4',
+    killedBy: 'C4',
     find: 'for (const id of operation.deleted) this.#byId(id).isDeleted = true;',
-    put: `const ends = [operation.deleted[0], operation.deleted.at(-1)] as [Id, Id];
+    replace: `const ends = [operation.deleted[0], operation.deleted.at(-1)] as [Id, Id];
       const [from, to] = ends.map((id) => this.#characters.indexOf(this.#byId(id))) as [number, number];
       for (const character of this.#characters.slice(from, to + 1)) character.isDeleted = true;`,
   }),
   text('old-ids-after-restart', {
     bug: 'After a restart, new characters have ids that others have already seen.',
-    by: 'C5',
+    killedBy: 'C5',
     common: true,
     find: 'this.#incarnation = newIncarnation(replica);',
-    put: 'this.#incarnation = replica;\n    void newIncarnation;',
+    replace: 'this.#incarnation = replica;\n    void newIncarnation;',
   }),
   text('looks-at-one-neighbour', {
     bug: 'A new character is compared with its next neighbour only, not with all that stand behind the same one (ygo#115).',
-    by: 'C6',
+    killedBy: 'C6',
     find: 'while (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
-    put: 'if (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
+    replace:
+      'if (index < all.length && isLater((all[index] as Character).id, character.id)) index++;',
   }),
   // ── Deltas ──────────────────────────────────────────────────────────────────────────────────
   shared('sends-all', {
     bug: 'Whoever lacks one change gets the whole set.',
-    by: 'D1',
+    killedBy: 'D1',
     common: true,
     find: 'return { changes: this.#changes.filter((change) => !hasSeen(seen, change)) };',
-    put: `const changes = this.#changes.filter((change) => !hasSeen(seen, change));
+    replace: `const changes = this.#changes.filter((change) => !hasSeen(seen, change));
     return changes.length === 0 ? { changes } : { state: this.#dots.state() };`,
   }),
   {
@@ -414,10 +418,10 @@ export class`,
   },
   shared('hole-in-the-changes', {
     bug: 'Whoever has missed many changes gets the last ones, and takes the others for seen (akka#22188).',
-    by: 'D3',
+    killedBy: 'D3',
     common: true,
     find: 'if (Object.entries(this.#forgotten).some(hasMissed)) return',
-    put: 'if (Object.entries(this.#forgotten).length > 1000 && hasMissed) return',
+    replace: 'if (Object.entries(this.#forgotten).length > 1000 && hasMissed) return',
   }),
   {
     name: 'old-state-brings-back',
@@ -465,16 +469,16 @@ export class`,
   },
   shared('remembers-everything', {
     bug: 'All changes are kept for ever, and a newcomer gets each of them.',
-    by: 'D4',
+    killedBy: 'D4',
     common: true,
     find: 'const CHANGES_MAX = 60;',
-    put: 'const CHANGES_MAX = 1_000_000;',
+    replace: 'const CHANGES_MAX = 1_000_000;',
   }),
   shared('one-removal-a-message', {
     bug: 'Of several removals in one message, only the last one takes effect (y-crdt#607).',
-    by: 'D5',
+    killedBy: 'D5',
     find: '      this.#dots.apply(change);\n',
-    put: `      const isLast = news.changes.findLast(({ value }) => value === undefined) === change;
+    replace: `      const isLast = news.changes.findLast(({ value }) => value === undefined) === change;
       const isLost = change.value === undefined && !isLast;
       this.#dots.apply(isLost ? { ...change, replaces: [] } : change);
 `,
@@ -482,36 +486,36 @@ export class`,
   // ── Names ───────────────────────────────────────────────────────────────────────────────────
   names('knows-its-own-only', {
     bug: 'A leader refuses only names that it has given out itself.',
-    by: 'E1',
+    killedBy: 'E1',
     find: "if (this.#owners.has(name)) return 'taken';",
-    put: "if (this.#owners.get(name)?.leader === this.#leader) return 'taken';",
+    replace: "if (this.#owners.get(name)?.leader === this.#leader) return 'taken';",
   }),
   names('first-come-owns', {
     bug: 'Each leader keeps the owner that it heard of first.',
-    by: 'E2',
+    killedBy: 'E2',
     common: true,
     find: 'if (mine !== undefined && mine.leader <= theirs.leader) continue;',
-    put: 'if (mine !== undefined) continue;',
+    replace: 'if (mine !== undefined) continue;',
   }),
   names('nobody-is-told', {
     bug: 'An account loses its name, and nobody tells it.',
-    by: 'E2',
+    killedBy: 'E2',
     common: true,
     find: 'if (mine?.leader === this.#leader) this.#lost(name, mine.account);',
-    put: 'void [this.#lost, this.#leader];',
+    replace: 'void [this.#lost, this.#leader];',
   }),
   names('everybody-tells', {
     bug: 'Each leader that hears of a loss tells the account.',
-    by: 'E2',
+    killedBy: 'E2',
     common: true,
     find: 'if (mine?.leader === this.#leader) this.#lost(name, mine.account);',
-    put: 'if (mine !== undefined) this.#lost(name, mine.account);',
+    replace: 'if (mine !== undefined) this.#lost(name, mine.account);',
   }),
   names('tells-again', {
     bug: 'A leader tells of a loss whenever it merges a state with another owner, also if that is old news.',
-    by: 'E3',
+    killedBy: 'E3',
     find: '      if (mine !== undefined && mine.leader <= theirs.leader) continue;\n',
-    put: `      if (mine !== undefined && mine.leader < theirs.leader) {
+    replace: `      if (mine !== undefined && mine.leader < theirs.leader) {
         if (theirs.leader === this.#leader) this.#lost(name, theirs.account);
         continue;
       }

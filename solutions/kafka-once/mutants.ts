@@ -11,99 +11,99 @@ const TWO = "'min.insync.replicas': '2'";
 export default defineMutants([
   producer('acks-one', {
     bug: 'The leader alone acknowledges: acks is 1.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: "acks: 'all'",
-    put: 'acks: 1',
+    replace: 'acks: 1',
   }),
   producer('all-is-one', {
     bug: 'acks is all, and min.insync.replicas stays at 1.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: TWO,
-    put: '',
+    replace: '',
   }),
   producer('one-replica', {
     bug: 'min.insync.replicas is 2 on a topic with one replica, which Kafka accepts.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'replicationFactor: 3',
-    put: 'replicationFactor: 1',
+    replace: 'replicationFactor: 1',
   }),
   producer('needs-all-three', {
     bug: 'min.insync.replicas is 3, so one lost broker stops the shop.',
-    by: 'A1',
+    killedBy: 'A1',
     find: TWO,
-    put: "'min.insync.replicas': '3'",
+    replace: "'min.insync.replicas': '3'",
   }),
   producer('appended-is-enough', {
     bug: 'An error that comes after the append is taken for a success.',
-    by: 'A1',
+    killedBy: 'A1',
     find: SEND,
-    put: `${SEND}.catch(ignoring('REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'))`,
+    replace: `${SEND}.catch(ignoring('REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'))`,
   }),
   producer('new-id-for-a-retry', {
     bug: 'Each attempt has a new producer id.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: 'id ??= await',
-    put: 'sequence = 0;\n    id = await',
+    replace: 'sequence = 0;\n    id = await',
   }),
   producer('an-answer-is-a-refusal', {
     bug: 'After an error that the broker has sent, the producer begins anew with another id.',
-    by: 'A2',
+    killedBy: 'A2',
     find: SEND,
-    put: `${SEND}.catch((error) => {
+    replace: `${SEND}.catch((error) => {
       if (error.code !== 'NO_ANSWER') [id, sequence] = [undefined, 0];
       throw error;
     })`,
   }),
   producer('looks-before-it-retries', {
     bug: 'In place of idempotence, the producer reads the log before it sends again.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: SEND,
-    put: `if ((await leader.fetch(ORDERS, 0)).some(({ value }) => value === order)) return;
+    replace: `if ((await leader.fetch(ORDERS, 0)).some(({ value }) => value === order)) return;
     await leader.produce(ORDERS, order, { acks: 'all' })`,
   }),
   producer('same-sequence', {
     bug: 'Every order has the number 0, so the leader takes it for a repetition.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'sequence++;',
-    put: '',
+    replace: '',
   }),
   runbook('elects-at-once', {
     bug: 'A broker that runs is elected, though the leader is only down.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: 'await Promise.all(survivors.map(ensureRunning));',
-    put: `await retrying(() => anyBroker(cluster).electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')));
+    replace: `await retrying(() => anyBroker(cluster).electUnclean(ORDERS).catch(ignoring('ELECTION_NOT_NEEDED')));
   await Promise.all(survivors.map(ensureRunning));`,
   }),
   runbook('leaves-the-cause', {
     bug: 'min.insync.replicas stays at 1 after the repair.',
-    by: 'B1',
+    killedBy: 'B1',
     find: TWO,
-    put: '',
+    replace: '',
   }),
   runbook('kafka-chooses', {
     bug: 'The unclean election is left to find the best copy.',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: 'await retrying(() => best.reassign(ORDERS, [best.name, ...others]));',
-    put: '',
+    replace: '',
   }),
   runbook('empty-disk-first', {
     bug: 'The broker with the new disk is started before there is a leader.',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: 'if (empty.length > 0) await',
-    put: 'for (const node of empty.splice(0)) await formatAndStart(node);\n  await',
+    replace: 'for (const node of empty.splice(0)) await formatAndStart(node);\n  await',
   }),
   runbook('unclean-for-ever', {
     bug: 'unclean.leader.election.enable is left on.',
-    by: 'B2',
+    killedBy: 'B2',
     find: TWO,
-    put: `${TWO}, 'unclean.leader.election.enable': 'true'`,
+    replace: `${TWO}, 'unclean.leader.election.enable': 'true'`,
   }),
   {
     name: 'commits-first',
@@ -121,34 +121,35 @@ export default defineMutants([
   },
   consumer('begins-at-the-end', {
     bug: 'A partition without an offset is read from its end.',
-    by: 'C1',
+    killedBy: 'C1',
     find: READ,
-    put: `await ledger.transact({ onlyIf: { [key]: 0 }, set: { [key]: await leader.highWatermark(log) } });\n    ${READ}`,
+    replace: `await ledger.transact({ onlyIf: { [key]: 0 }, set: { [key]: await leader.highWatermark(log) } });\n    ${READ}`,
   }),
   consumer('dies-of-a-fetch', {
     bug: 'Only heartbeats are tried again: an error of a fetch ends the member.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'await bookNextRecords(partition);',
-    put: 'await bookNextRecords(partition).catch((error) => Promise.reject(new Error(error.message)));',
+    replace:
+      'await bookNextRecords(partition).catch((error) => Promise.reject(new Error(error.message)));',
   }),
   consumer('no-group', {
     bug: 'Every member reads every partition, and joins no group.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'await heartbeat();',
-    put: 'assignment = { epoch: 0, partitions: [0, 1, 2, 3] };',
+    replace: 'assignment = { epoch: 0, partitions: [0, 1, 2, 3] };',
   }),
   consumer('asks-and-then-books', {
     bug: 'The member makes sure that the partition is still its own, and then books without a condition.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: BOOK,
-    put: `await heartbeat();
+    replace: `await heartbeat();
     if (assignment.partitions.includes(partition)) await ledger.transact({ book, set: { [key]: next } });`,
   }),
   consumer('never-rejoins', {
     bug: 'A member that was thrown out goes on with its old epoch.',
-    by: 'C2',
+    killedBy: 'C2',
     find: 'answer ?? UNASSIGNED',
-    put: 'answer ?? assignment',
+    replace: 'answer ?? assignment',
   }),
 ]);

@@ -8,21 +8,21 @@ export default defineMutants([
   // ── The server: what is proposed, and who is answered ─────────────────────────────────────────
   server('answered-before-commit', {
     bug: 'The leader executes and answers when it has proposed, not when the entry is applied.',
-    by: 'A5',
+    killedBy: 'A5',
     id: 'K01',
     common: true,
     find: `    return new Promise((answer) => {
       // An entry`,
-    put: `    const guess = this.#execute(args.operation);
+    replace: `    const guess = this.#execute(args.operation);
     if (term >= 0) return Promise.resolve({ ok: true, result: guess });
     return new Promise((answer) => {
       // An entry`,
   }),
   server('one-answers-for-all', {
     bug: 'The server whose name comes first executes and answers everything, without the log.',
-    by: 'A1',
+    killedBy: 'A1',
     find: "node.serve('request', (args) => this.#onRequest(args));",
-    put: `node.serve('request', async (args) =>
+    replace: `node.serve('request', async (args) =>
       node.peers.every((peer) => node.id < peer)
         ? { ok: true, result: this.#executeOnce(args) }
         : NOT_LEADER,
@@ -42,123 +42,126 @@ export default defineMutants([
   },
   server('waits-for-index-only', {
     bug: 'The client that waits at an index is answered when any entry is applied there; the term is not compared.',
-    by: 'B4',
+    killedBy: 'B4',
     id: 'K02',
     common: true,
     shown: true,
     find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
-    put: 'waiter?.answer({ ok: true, result });',
+    replace: 'waiter?.answer({ ok: true, result });',
   }),
   server('waits-for-index-but-not-at-a-no-op', {
     bug: 'An entry of Raft’s own answers nobody, any other answers whoever waits at its index.',
-    by: 'B4',
+    killedBy: 'B4',
     find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
-    put: 'if (command !== null) waiter?.answer({ ok: true, result });',
+    replace: 'if (command !== null) waiter?.answer({ ok: true, result });',
   }),
   server('own-entries-of-raft-not-skipped', {
     bug: 'The entry that Raft adds for itself is parsed as a command.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'command === null ? {} : this.#executeOnce(JSON.parse(command) as RequestArgs)',
-    put: 'this.#executeOnce(JSON.parse(command as string) as RequestArgs)',
+    replace: 'this.#executeOnce(JSON.parse(command as string) as RequestArgs)',
   }),
   server('polls-for-the-result', {
     bug: 'The reply is sent by a timer that looks every 100 ms for what has been applied.',
-    by: 'A3',
+    killedBy: 'A3',
     id: 'K03',
     find: 'waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);',
-    put: `setTimeout(() => {
+    replace: `setTimeout(() => {
       waiter?.answer(waiter.term === term ? { ok: true, result } : NOT_LEADER);
     }, 100 - (Date.now() % 100));`,
   }),
   server('only-leader-applies', {
     bug: 'A server executes only the entries that somebody waits for on it.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'command === null ? {} :',
-    put: 'command === null || !this.#waiters.has(index) ? {} :',
+    replace: 'command === null || !this.#waiters.has(index) ? {} :',
   }),
   server('append-replaces', {
     bug: 'An append overwrites, as a put does.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'this.#data.set(key, value + operation.value);',
-    put: 'this.#data.set(key, operation.value);',
+    replace: 'this.#data.set(key, operation.value);',
   }),
   server('cas-compares-nothing', {
     bug: 'A cas writes, whatever the key holds.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'if (value !== operation.from) return { done: false };',
-    put: 'if (value === undefined) return { done: false };',
+    replace: 'if (value === undefined) return { done: false };',
   }),
   server('state-of-this-server', {
     bug: 'What is stored depends on chance, on each server that applies the entry.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'this.#data.set(key, value + operation.value);',
-    put: 'this.#data.set(key, Math.random() < 0.05 ? value : value + operation.value);',
+    replace: 'this.#data.set(key, Math.random() < 0.05 ? value : value + operation.value);',
   }),
   server('entries-side-by-side', {
     bug: 'Each entry is executed by a task of its own, so they overtake each other.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: '  apply({ index, term, command }: Entry): void {\n    const result',
-    put: '  async apply({ index, term, command }: Entry): Promise<void> {\n    await new Promise((run) => setTimeout(run, 2 * Math.random()));\n    const result',
+    replace:
+      '  async apply({ index, term, command }: Entry): Promise<void> {\n    await new Promise((run) => setTimeout(run, 2 * Math.random()));\n    const result',
   }),
   server('empty-is-not-missing', {
     bug: 'A cas from the empty text fails on a key that was never written.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'if (value !== operation.from) return { done: false };',
-    put: 'if (this.#data.get(key) !== operation.from) return { done: false };',
+    replace: 'if (this.#data.get(key) !== operation.from) return { done: false };',
   }),
   // ── Exactly once ──────────────────────────────────────────────────────────────────────────────
   server('no-dedup', {
     bug: 'Every entry is executed, even a request’s second one.',
-    by: 'B1',
+    killedBy: 'B1',
     id: 'K04',
     common: true,
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: 'if (last !== undefined && seq < 0) return last.result;',
+    replace: 'if (last !== undefined && seq < 0) return last.result;',
   }),
   server('dedup-before-the-log', {
     bug: 'Repetitions are looked for when a request arrives, and not again when its entry is applied.',
-    by: 'B3',
+    killedBy: 'B3',
     id: 'K05',
     common: true,
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: 'if (last !== undefined && seq <= last.seq && this.#waiters.size === 0) return last.result;',
+    replace:
+      'if (last !== undefined && seq <= last.seq && this.#waiters.size === 0) return last.result;',
   }),
   server('dedup-same-number-only', {
     bug: 'Only a repetition of the very last request is noticed; an older one is executed.',
-    by: 'B5',
+    killedBy: 'B5',
     id: 'K06',
     common: true,
     find: 'seq <= last.seq',
-    put: 'seq === last.seq',
+    replace: 'seq === last.seq',
   }),
   server('result-not-remembered', {
     bug: 'It is remembered that a request was done, but not what it gave.',
-    by: 'B2',
+    killedBy: 'B2',
     id: 'K07',
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: "if (last !== undefined && seq <= last.seq) return operation.kind === 'cas' ? { done: false } : {};",
+    replace:
+      "if (last !== undefined && seq <= last.seq) return operation.kind === 'cas' ? { done: false } : {};",
   }),
   server('repetition-answered-from-the-keys', {
     bug: 'A repeated cas is not done again, but its answer is whether the key holds the new value now.',
-    by: 'B9',
+    killedBy: 'B9',
     common: true,
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: `if (last !== undefined && seq <= last.seq)
+    replace: `if (last !== undefined && seq <= last.seq)
       return operation.kind === 'cas' ? { done: this.#data.get(operation.key) === operation.to } : {};`,
   }),
   server('sessions-of-the-leader', {
     bug: 'Only the server that answers remembers what was answered.',
-    by: 'B3',
+    killedBy: 'B3',
     id: 'K08',
     find: 'this.#sessions.set(client, { seq, result });',
-    put: 'if (this.#waiters.size > 0) this.#sessions.set(client, { seq, result });',
+    replace: 'if (this.#waiters.size > 0) this.#sessions.set(client, { seq, result });',
   }),
   server('sessions-expire-by-the-clock', {
     bug: 'A server forgets clients that it has not heard from for a second, by its own clock.',
-    by: 'B5',
+    killedBy: 'B5',
     find: 'if (last !== undefined && seq <= last.seq) return last.result;',
-    put: `const heard = this as unknown as { heard?: Map<string, number> };
+    replace: `const heard = this as unknown as { heard?: Map<string, number> };
     heard.heard ??= new Map();
     const since = Date.now() - (heard.heard.get(client) ?? Date.now());
     heard.heard.set(client, Date.now());
@@ -166,16 +169,17 @@ export default defineMutants([
   }),
   server('one-session-for-all', {
     bug: 'Numbers of requests are compared whichever client they are from.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'const last = this.#sessions.get(client);',
-    put: "const last = this.#sessions.get('all') ?? this.#sessions.get(client);\n    this.#sessions.set('all', { seq, result: {} });",
+    replace:
+      "const last = this.#sessions.get('all') ?? this.#sessions.get(client);\n    this.#sessions.set('all', { seq, result: {} });",
   }),
   server('same-words-same-request', {
     bug: 'A repetition is recognised by what is asked, so two equal appends in a row are one.',
-    by: 'B11',
+    killedBy: 'B11',
     common: true,
     find: 'const last = this.#sessions.get(client);',
-    put: `const asked = this as unknown as { asked?: Map<string, string> };
+    replace: `const asked = this as unknown as { asked?: Map<string, string> };
     asked.asked ??= new Map();
     const isSame = asked.asked.get(client) === JSON.stringify(operation);
     asked.asked.set(client, JSON.stringify(operation));
@@ -184,31 +188,31 @@ export default defineMutants([
   }),
   server('numbers-compared-as-text', {
     bug: 'The numbers of requests are compared as text: the tenth looks older than the ninth.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'seq <= last.seq',
-    put: 'String(seq) <= String(last.seq)',
+    replace: 'String(seq) <= String(last.seq)',
   }),
   server('only-success-is-remembered', {
     bug: 'A cas that failed is not remembered, and may succeed when it is asked for again.',
-    by: 'B10',
+    killedBy: 'B10',
     common: true,
     find: 'this.#sessions.set(client, { seq, result });',
-    put: 'if (result.done !== false) this.#sessions.set(client, { seq, result });',
+    replace: 'if (result.done !== false) this.#sessions.set(client, { seq, result });',
   }),
   server('three-clients-at-most', {
     bug: 'To save space, only the last three clients are remembered.',
-    by: 'B8',
+    killedBy: 'B8',
     find: 'this.#sessions.set(client, { seq, result });',
-    put: `this.#sessions.delete(client);
+    replace: `this.#sessions.delete(client);
     this.#sessions.set(client, { seq, result });
     const [oldest] = this.#sessions.keys();
     if (this.#sessions.size > 3) this.#sessions.delete(oldest as string);`,
   }),
   server('remembered-before-it-is-done', {
     bug: 'The number is noted when the request arrives, so what was never committed counts as done.',
-    by: 'B7',
+    killedBy: 'B7',
     find: 'const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));',
-    put: `const known = this.#sessions.get(args.client);
+    replace: `const known = this.#sessions.get(args.client);
     if (known !== undefined && args.seq <= known.seq)
       return Promise.resolve({ ok: true, result: known.result });
     const { isLeader, term, index } = this.#raft.propose(JSON.stringify(args));
@@ -221,32 +225,32 @@ export default defineMutants([
   // ── Snapshots ─────────────────────────────────────────────────────────────────────────────────
   server('no-snapshots', {
     bug: 'snapshot() is never called.',
-    by: 'C1',
+    killedBy: 'C1',
     id: 'K09',
     find: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY',
-    put: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY * 1000',
+    replace: 'index - this.#snapshotIndex >= SNAPSHOT_EVERY * 1000',
   }),
   server('sessions-not-in-the-snapshot', {
     bug: 'The snapshot holds the keys, but not what clients were answered.',
-    by: 'C3',
+    killedBy: 'C3',
     id: 'K10',
     common: true,
     find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    put: 'JSON.stringify({ data: [...this.#data], sessions: [] })',
+    replace: 'JSON.stringify({ data: [...this.#data], sessions: [] })',
   }),
   server('sessions-kept-for-ever', {
     bug: 'Every answer is remembered under a name of its own, and none is ever forgotten.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'this.#sessions.set(client, { seq, result });',
-    put: `this.#sessions.set(client, { seq, result });
+    replace: `this.#sessions.set(client, { seq, result });
     this.#sessions.set(\`\${client} \${seq} of the clients that this server knows\`.repeat(3), { seq, result });`,
   }),
   server('snapshot-of-the-next-index', {
     bug: 'The state before an entry is saved as the state after it.',
-    by: 'C2',
+    killedBy: 'C2',
     id: 'K11',
     find: `    const result = command === null`,
-    put: `    if (index - this.#snapshotIndex === SNAPSHOT_EVERY - 1) {
+    replace: `    if (index - this.#snapshotIndex === SNAPSHOT_EVERY - 1) {
       this.#snapshotIndex = index;
       const text = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
       queueMicrotask(() => this.#raft.snapshot(index, text));
@@ -255,38 +259,39 @@ export default defineMutants([
   }),
   server('restore-ignored', {
     bug: 'A snapshot that comes from the disk or from the leader is not put in place.',
-    by: 'C2',
+    killedBy: 'C2',
     id: 'K12',
     find: 'this.#data = new Map(snapshot.data);',
-    put: 'this.#data = new Map(this.#data);',
+    replace: 'this.#data = new Map(this.#data);',
   }),
   server('restore-adds', {
     bug: 'The keys of a snapshot are added to those that are there, and older values win.',
-    by: 'C4',
+    killedBy: 'C4',
     find: 'this.#data = new Map(snapshot.data);',
-    put: 'this.#data = new Map([...snapshot.data, ...this.#data]);',
+    replace: 'this.#data = new Map([...snapshot.data, ...this.#data]);',
   }),
   server('restore-without-sessions', {
     bug: 'A server that gets a snapshot keeps its own memory of the clients.',
-    by: 'C3',
+    killedBy: 'C3',
     find: 'this.#sessions = new Map(snapshot.sessions);',
-    put: 'this.#sessions = new Map(this.#sessions);',
+    replace: 'this.#sessions = new Map(this.#sessions);',
   }),
   server('map-in-a-snapshot', {
     bug: 'The map of the keys is turned into JSON as it is, which gives {}.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    put: 'JSON.stringify({ data: this.#data, sessions: [...this.#sessions] }).replace(\'"data":{}\', \'"data":[]\')',
+    replace:
+      'JSON.stringify({ data: this.#data, sessions: [...this.#sessions] }).replace(\'"data":{}\', \'"data":[]\')',
   }),
   server('snapshot-a-moment-later', {
     bug: 'The state is saved a moment after its index was noted, and has changed by then.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: `const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
       this.#snapshotIndex = index;
       this.#raft.snapshot(index, data);`,
-    put: `this.#snapshotIndex = index;
+    replace: `this.#snapshotIndex = index;
       setTimeout(() => {
         const data = JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] });
         this.#raft.snapshot(index, data);
@@ -294,56 +299,57 @@ export default defineMutants([
   }),
   server('answers-not-in-the-snapshot', {
     bug: 'The snapshot holds the numbers of the requests, but not what they gave.',
-    by: 'C3',
+    killedBy: 'C3',
     find: 'JSON.stringify({ data: [...this.#data], sessions: [...this.#sessions] })',
-    put: `JSON.stringify({
+    replace: `JSON.stringify({
         data: [...this.#data],
         sessions: [...this.#sessions].map(([client, { seq }]) => [client, { seq, result: {} }]),
       })`,
   }),
   server('only-the-leader-saves', {
     bug: 'Only the server that answers somebody takes snapshots.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
-    put: 'if (waiter !== undefined && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+    replace: 'if (waiter !== undefined && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
   }),
   server('snapshot-every-minute', {
     bug: 'Snapshots are taken by the clock, once a minute, however much has happened.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'if (index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
-    put: 'if (performance.now() % 60_000 < 20 && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
+    replace:
+      'if (performance.now() % 60_000 < 20 && index - this.#snapshotIndex >= SNAPSHOT_EVERY) {',
   }),
   // ── Reads ─────────────────────────────────────────────────────────────────────────────────────
   server('reads-by-the-log', {
     bug: 'A get is proposed like everything else.',
-    by: 'D1',
+    killedBy: 'D1',
     find: "if (args.operation.kind === 'get') return this.#read(args.operation.key);",
-    put: '',
+    replace: '',
   }),
   server('reads-anywhere', {
     bug: 'Every server answers a get with what it has applied.',
-    by: 'A5',
+    killedBy: 'A5',
     id: 'K13',
     common: true,
     find: 'const index = await this.#raft.readIndex();',
-    put: 'const index = await Promise.resolve<LogIndex | null>(0);',
+    replace: 'const index = await Promise.resolve<LogIndex | null>(0);',
   }),
   server('leader-reads-alone', {
     bug: 'A server that believes it leads answers a get, and does not ask whether it still does.',
-    by: 'D2',
+    killedBy: 'D2',
     id: 'K14',
     common: true,
     find: 'const index = await this.#raft.readIndex();',
-    put: `const { isLeader } = this.#raft.propose(JSON.stringify({ client: '', seq: 0, operation: { kind: 'get', key } }));
+    replace: `const { isLeader } = this.#raft.propose(JSON.stringify({ client: '', seq: 0, operation: { kind: 'get', key } }));
     const index: LogIndex | null = isLeader ? 0 : null;`,
   }),
   server('lease-by-the-clock', {
     bug: 'For a tenth of a second after it was sure, a leader answers gets without asking, by its own clock.',
-    by: 'D4',
+    killedBy: 'D4',
     id: 'K15',
     common: true,
     find: 'const index = await this.#raft.readIndex();',
-    put: `const lease = this as unknown as { untilMs?: number };
+    replace: `const lease = this as unknown as { untilMs?: number };
     if (performance.now() < (lease.untilMs ?? 0))
       return { ok: true, result: { value: this.#data.get(key) ?? '' } };
     const index = await this.#raft.readIndex();
@@ -351,25 +357,25 @@ export default defineMutants([
   }),
   server('read-before-it-is-applied', {
     bug: 'When readIndex has answered, the value is looked up at once, applied or not.',
-    by: 'D3',
+    killedBy: 'D3',
     common: true,
     find: 'if (this.#applied < index) {',
-    put: 'if (this.#applied < index && index < 0) {',
+    replace: 'if (this.#applied < index && index < 0) {',
   }),
   server('value-before-the-question', {
     bug: 'The value is looked up before the server asks whether it leads.',
-    by: 'D3',
+    killedBy: 'D3',
     find: 'const index = await this.#raft.readIndex();',
-    put: `const early = this.#data.get(key) ?? '';
+    replace: `const early = this.#data.get(key) ?? '';
     const index = await this.#raft.readIndex();
     if (index !== null) return { ok: true, result: { value: early } };`,
   }),
   server('reads-share-a-question', {
     bug: 'A get that comes while another one asks for the index shares its answer, which may be older than the get.',
-    by: 'D7',
+    killedBy: 'D7',
     common: true,
     find: 'const index = await this.#raft.readIndex();',
-    put: `const shared = this as unknown as { asking?: Promise<LogIndex | null> | undefined };
+    replace: `const shared = this as unknown as { asking?: Promise<LogIndex | null> | undefined };
     shared.asking ??= this.#raft.readIndex().finally(() => {
       shared.asking = undefined;
     });
@@ -377,26 +383,26 @@ export default defineMutants([
   }),
   server('waits-for-one-more', {
     bug: 'A get waits until something after its index has been applied.',
-    by: 'D1',
+    killedBy: 'D1',
     find: 'if (this.#applied < index) {',
-    put: 'if (this.#applied <= index) {',
+    replace: 'if (this.#applied <= index) {',
   }),
   server('unsure-is-empty', {
     bug: 'When the server cannot know the index, it answers that the key is empty.',
-    by: 'D2',
+    killedBy: 'D2',
     find: 'if (index === null) return NOT_LEADER;',
-    put: "if (index === null) return { ok: true, result: { value: '' } };",
+    replace: "if (index === null) return { ok: true, result: { value: '' } };",
   }),
   // ── The client ────────────────────────────────────────────────────────────────────────────────
   client('reads-what-it-wrote', {
     bug: 'The client remembers what it has put, and answers a get from that.',
-    by: 'A2',
+    killedBy: 'A2',
     find: `    return (await this.#do({ kind: 'get', key })).value ?? '';
   }
 
   async put(key: string, value: string): Promise<void> {
 `,
-    put: `    return this.#written.get(key) ?? (await this.#do({ kind: 'get', key })).value ?? '';
+    replace: `    return this.#written.get(key) ?? (await this.#do({ kind: 'get', key })).value ?? '';
   }
 
   readonly #written = new Map<string, string>();
@@ -407,66 +413,69 @@ export default defineMutants([
   }),
   client('number-per-attempt', {
     bug: 'Each attempt at an operation gets a number of its own.',
-    by: 'B1',
+    killedBy: 'B1',
     id: 'K16',
     common: true,
     find: "const reply = await this.#node.call(server, 'request', args,",
-    put: "const reply = await this.#node.call(server, 'request', { ...args, seq: ++this.#seq },",
+    replace:
+      "const reply = await this.#node.call(server, 'request', { ...args, seq: ++this.#seq },",
   }),
   client('timeout-is-success', {
     bug: 'When no reply comes, the client takes the operation as done.',
-    by: 'B7',
+    killedBy: 'B7',
     find: '// The operation may have taken effect. The sequence number makes a retry safe.',
-    put: 'return {};',
+    replace: 'return {};',
   }),
   client('one-server-only', {
     bug: 'The client asks the same server forever.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'this.#leader = (this.#leader + 1) % peers.length;',
-    put: '',
+    replace: '',
   }),
   client('leader-forgotten', {
     bug: 'Each operation asks the first server first.',
-    by: 'A4',
+    killedBy: 'A4',
     find: 'const args = { client: id,',
-    put: 'this.#leader = 0;\n    const args = { client: id,',
+    replace: 'this.#leader = 0;\n    const args = { client: id,',
   }),
   client('flood', {
     bug: 'When nobody leads, the client asks again at once.',
-    by: 'A6',
+    killedBy: 'A6',
     find: 'if (attempt % peers.length === 0) await sleep(PAUSE_MS);',
-    put: 'if (attempt < 0) await sleep(PAUSE_MS);',
+    replace: 'if (attempt < 0) await sleep(PAUSE_MS);',
   }),
   client('waits-for-ever', {
     bug: 'The client waits for a reply without a limit, also from a server that has crashed.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: '{ timeoutMs: REPLY_MS }',
-    put: '{ timeoutMs: 3_600_000 }',
+    replace: '{ timeoutMs: 3_600_000 }',
   }),
   client('gives-up', {
     bug: 'After ten attempts the client gives up, and says that all is well.',
-    by: 'A5',
+    killedBy: 'A5',
     find: 'for (let attempt = 1; ; attempt++) {',
-    put: 'for (let attempt = 1; ; attempt++) {\n      if (attempt > 10) return {};',
+    replace: 'for (let attempt = 1; ; attempt++) {\n      if (attempt > 10) return {};',
   }),
   client('reads-then-writes', {
     bug: 'The client compares by itself: it reads the key, and then puts the new value.',
-    by: 'A7',
+    killedBy: 'A7',
     common: true,
     find: "return (await this.#do({ kind: 'cas', key, from, to })).done ?? false;",
-    put: 'if ((await this.get(key)) !== from) return false;\n    await this.put(key, to);\n    return true;',
+    replace:
+      'if ((await this.get(key)) !== from) return false;\n    await this.put(key, to);\n    return true;',
   }),
   client('looks-whether-it-was-done', {
     bug: 'A cas that is refused the second time is taken for done if the key holds the new value.',
-    by: 'A7',
+    killedBy: 'A7',
     find: "return (await this.#do({ kind: 'cas', key, from, to })).done ?? false;",
-    put: "const { done = false } = await this.#do({ kind: 'cas', key, from, to });\n    return done || (await this.get(key)) === to;",
+    replace:
+      "const { done = false } = await this.#do({ kind: 'cas', key, from, to });\n    return done || (await this.get(key)) === to;",
   }),
   client('same-number-for-all', {
     bug: 'The number of the request never grows.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'seq: ++this.#seq',
-    put: 'seq: this.#seq',
+    replace: 'seq: this.#seq',
   }),
 ]);

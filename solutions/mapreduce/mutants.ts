@@ -16,28 +16,30 @@ export default defineMutants([
   // ── One phase after the other ───────────────────────────────────────────────────────────────
   coordinator('reduces-when-maps-are-given-out', {
     bug: 'The reduce tasks begin when all map tasks have been given out.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: 'maps.every(({ result }) => result);',
-    put: 'maps.every(({ result, running }) => result || running.size > 0);',
+    replace: 'maps.every(({ result, running }) => result || running.size > 0);',
   }),
   worker('writes-too-much-at-once', {
     bug: 'An output is written with one request, and the answer is not looked at.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'for (let at = 0; at === 0 || at < text.length; at += WRITE_CHARS_MAX) {\n        const piece = { name, at, text: text.slice(at, at + WRITE_CHARS_MAX) };',
-    put: 'for (let at = 0; at === 0; at += WRITE_CHARS_MAX) {\n        const piece = { name, at, text };',
+    replace:
+      'for (let at = 0; at === 0; at += WRITE_CHARS_MAX) {\n        const piece = { name, at, text };',
   }),
   worker('no-empty-output', {
     bug: 'An output without a line is never written.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'at === 0 || at < text.length',
-    put: 'at < text.length',
+    replace: 'at < text.length',
   }),
   worker('map-output-on-the-file-service', {
     bug: 'Workers keep what maps have made on the file service, where it cannot be lost.',
-    by: 'A1',
+    killedBy: 'A1',
     find: '      await disk.write(attempt, JSON.stringify(parts));\n',
-    put: "      await disk.write(attempt, JSON.stringify(parts));\n      const copy = { name: attempt, at: 0, text: JSON.stringify(parts).slice(0, 200) };\n      await this.#node.call(FILES, 'write', copy);\n",
+    replace:
+      "      await disk.write(attempt, JSON.stringify(parts));\n      const copy = { name: attempt, at: 0, text: JSON.stringify(parts).slice(0, 200) };\n      await this.#node.call(FILES, 'write', copy);\n",
   }),
   {
     name: 'leaves-when-there-is-nothing-to-do',
@@ -57,9 +59,9 @@ export default defineMutants([
   },
   worker('asks-all-the-time', {
     bug: 'A worker that has nothing to do asks again after 5 ms.',
-    by: 'A4',
+    killedBy: 'A4',
     find: 'const IDLE_MS = 100;',
-    put: 'const IDLE_MS = 5;',
+    replace: 'const IDLE_MS = 5;',
   }),
   // ── Crashes and lost disks ──────────────────────────────────────────────────────────────────
   {
@@ -73,26 +75,26 @@ export default defineMutants([
   },
   worker('output-written-in-place', {
     bug: 'The output is written under its final name, piece by piece.',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     shown: true,
     find: '      const name = draftOf(attempt);\n',
-    put: "      const name = job.outputs[task] ?? '';\n",
+    replace: "      const name = job.outputs[task] ?? '';\n",
   }),
   // As in https://github.com/discoproject/disco/issues/166
   coordinator('lost-map-output-stays-lost', {
     bug: 'A map task that was done once stays done, also when its output is gone.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: 'if (source.result?.attempt === lost) source.result = undefined;',
-    put: 'if (source.result?.attempt === lost) continue;',
+    replace: 'if (source.result?.attempt === lost) continue;',
   }),
   worker('waits-for-a-dead-worker', {
     bug: 'Who reduces asks a worker that is gone for its pairs, again and again, and tells nobody.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: 'return await retry(call, CALLS_MAX);',
-    put: 'return await retry(call);',
+    replace: 'return await retry(call);',
   }),
   // As in https://github.com/mesos/spark/pull/374
   {
@@ -113,10 +115,10 @@ export default defineMutants([
   // As in https://github.com/discoproject/disco/issues/208
   worker('reports-before-fsync', {
     bug: 'A map task is said to be done when its output is written, not when it is durable.',
-    by: 'B4',
+    killedBy: 'B4',
     common: true,
     find: '      await disk.fsync(attempt);\n',
-    put: '',
+    replace: '',
   }),
   {
     name: 'takes-an-old-file-for-whole',
@@ -148,15 +150,15 @@ export default defineMutants([
   },
   coordinator('second-report-is-one-too-many', {
     bug: 'A worker that repeats its report is told that nobody needs its output, and removes it.',
-    by: 'B5',
+    killedBy: 'B5',
     find: 'if (task.result !== undefined) return task.result.attempt === attempt;',
-    put: 'if (task.result !== undefined) return false;',
+    replace: 'if (task.result !== undefined) return false;',
   }),
   worker('disks-fill', {
     bug: 'What maps have made stays on the disks when the job is over.',
-    by: 'B6',
+    killedBy: 'B6',
     find: 'if (!file.startsWith(`${job.id}.`)) await disk.remove(file);',
-    put: 'if (file === job.id) await disk.remove(file);',
+    replace: 'if (file === job.id) await disk.remove(file);',
   }),
   // ── Zombies and stragglers ──────────────────────────────────────────────────────────────────
   // As in https://github.com/apache/druid/pull/11194
@@ -176,38 +178,40 @@ export default defineMutants([
   // As in https://github.com/apache/spark/pull/4155
   worker('workers-rename', {
     bug: 'A worker that is done gives its output the final name itself, and asks nobody.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: "        await retry(write, CALLS_MAX);\n      }\n      return 'done';",
-    put: "        await retry(write, CALLS_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
+    replace:
+      "        await retry(write, CALLS_MAX);\n      }\n      const args = { from: name, to: job.outputs[task] ?? '' };\n      await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));\n      return 'done';",
   }),
   // As in https://github.com/apache/spark/pull/16959
   coordinator('late-attempt-chosen-again', {
     bug: 'Whoever reports a reduce task has its output named, even if another attempt was chosen long ago.',
-    by: 'C1',
+    killedBy: 'C1',
     find: 'if (task.result !== undefined) return task.result.attempt === attempt;',
-    put: "if (task.result !== undefined && phase === 'map') return true;",
+    replace: "if (task.result !== undefined && phase === 'map') return true;",
   }),
   // As in https://github.com/apache/spark/pull/21577
   coordinator('report-of-another-job', {
     bug: 'A report names its task, and is counted for whichever job is under way.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: 'if (this.#state?.job.id !== report.job) return false;',
-    put: 'if (this.#state === undefined) return false;',
+    replace: 'if (this.#state === undefined) return false;',
   }),
   coordinator('report-without-its-attempt', {
     bug: 'A report ends whichever attempt at the task is known, not the one that sent it.',
-    by: 'C2',
+    killedBy: 'C2',
     find: 'const source = { task: report.task, worker, attempt };',
-    put: 'const [other] = task.running.keys();\n    const source = { task: report.task, worker, attempt: other ?? attempt };',
+    replace:
+      'const [other] = task.running.keys();\n    const source = { task: report.task, worker, attempt: other ?? attempt };',
   }),
   coordinator('no-backups', {
     bug: 'A task is given to a second worker only when the first one is silent.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'return performance.now() - attempt.beganMs > limitMs;',
-    put: 'return performance.now() - attempt.beganMs > 1000 * limitMs;',
+    replace: 'return performance.now() - attempt.beganMs > 1000 * limitMs;',
   }),
   {
     name: 'lease-from-the-start-of-the-job',
@@ -266,47 +270,50 @@ export default defineMutants([
   // As in https://github.com/PowerJob/PowerJob/issues/1104
   coordinator('late-beat-undoes-what-is-done', {
     bug: 'A sign of life that comes after the report makes the task "running" again.',
-    by: 'C5',
+    killedBy: 'C5',
     find: 'const known = running.get(attempt);',
-    put: 'const known = running.get(attempt);\n      const task = this.#state?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
+    replace:
+      'const known = running.get(attempt);\n      const task = this.#state?.reduces.find(({ result }) => result?.attempt === attempt);\n      if (task) task.result = undefined;',
   }),
   coordinator('rename-given-up', {
     bug: 'A rename without an answer is given up, and the task run again; the rename arrives later.',
-    by: 'C5',
+    killedBy: 'C5',
     find: "await retry(() => this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS }));",
-    put: "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
+    replace:
+      "try {\n      await this.#node.call(FILES, 'rename', args, { timeoutMs: TIMEOUT_MS });\n    } catch {\n      (work.reduces[task] as Task).result = undefined;\n      return;\n    }",
   }),
   // ── The coordinator restarts ────────────────────────────────────────────────────────────────
   coordinator('maps-forgotten', {
     bug: 'After a restart all map tasks are run again: only the choice of outputs was written down.',
-    by: 'D1',
+    killedBy: 'D1',
     find: "await this.#journal.add(phase === 'map' ? { mapped: source } : { chosen: source });",
-    put: "if (phase === 'reduce') await this.#journal.add({ chosen: source });",
+    replace: "if (phase === 'reduce') await this.#journal.add({ chosen: source });",
   }),
   // As in https://github.com/PowerJob/PowerJob/issues/12
   coordinator('attempts-numbered-anew', {
     bug: 'After a restart the coordinator counts its attempts from one again, while workers are still at the old ones.',
-    by: 'D3',
+    killedBy: 'D3',
     common: true,
     find: '`${job.id}.${this.#incarnation}.${++this.#attempts}`',
-    put: '`${job.id}.${++this.#attempts}`',
+    replace: '`${job.id}.${++this.#attempts}`',
   }),
   coordinator('job-begins-again', {
     bug: 'Whoever asks for a job again after a restart begins it anew.',
-    by: 'D1',
+    killedBy: 'D1',
     find: 'if (this.#state?.job.id !== job.id) {',
-    put: 'if (this.#state?.job !== job) {',
+    replace: 'if (this.#state?.job !== job) {',
   }),
   journal('no-fsync-of-the-journal', {
     bug: 'The records of the coordinator are written, but not durable.',
-    by: 'D1',
+    killedBy: 'D1',
     find: '    await this.#disk.fsync(FILE);\n',
-    put: '',
+    replace: '',
   }),
   coordinator('chosen-and-never-renamed', {
     bug: 'After a restart the coordinator knows which attempt it has chosen, and takes its output for named.',
-    by: 'D2',
+    killedBy: 'D2',
     find: 'for (const task of this.#state?.reduces ?? []) if (task.result) void this.#commit(task.result);',
-    put: 'for (const task of this.#state?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#state?.reduces.every(isFinished)) this.#state.finish();',
+    replace:
+      'for (const task of this.#state?.reduces ?? []) task.isCommitted = task.result !== undefined;\n    if (this.#state?.reduces.every(isFinished)) this.#state.finish();',
   }),
 ]);

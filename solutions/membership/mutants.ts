@@ -12,50 +12,51 @@ export default defineMutants([
   // ── The detector ────────────────────────────────────────────────────────────────────────────
   detector('fixed-timeout', {
     bug: 'Silences are measured in seconds, not in usual intervals.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: '/ meanMs(arrivals)) * Math.LOG10E',
-    put: '/ 1000) * Math.LOG10E + 0 * meanMs(arrivals)',
+    replace: '/ 1000) * Math.LOG10E + 0 * meanMs(arrivals)',
   }),
   detector('yes-or-no', {
     bug: 'The suspicion is 0 or 9: the detector decides, instead of its users.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
-    put: 'return performance.now() - arrivals.heardMs > 10 * meanMs(arrivals) ? 9 : 0;',
+    replace: 'return performance.now() - arrivals.heardMs > 10 * meanMs(arrivals) ? 9 : 0;',
   }),
   detector('waits-for-two-heartbeats', {
     bug: 'Without a first interval there is no suspicion, so a node that dies early is never found out (akka#526).',
-    by: 'A4',
+    killedBy: 'A4',
     common: true,
     find: 'if (arrivals === undefined) return 0;',
-    put: 'if (arrivals === undefined || arrivals.intervalsMs.length < 2) return 0;',
+    replace: 'if (arrivals === undefined || arrivals.intervalsMs.length < 2) return 0;',
   }),
   detector('pause-becomes-usual', {
     bug: 'A long pause enters the history at its full length, so the next one has to be even longer (akka#25259).',
-    by: 'A5',
+    killedBy: 'A5',
     common: true,
     find: 'Math.min(silentMs, CAP_FACTOR * meanMs(arrivals))',
-    put: 'silentMs',
+    replace: 'silentMs',
   }),
   detector('long-intervals-are-dropped', {
     bug: 'Intervals that are much longer than usual are not recorded, even when all of them are.',
-    by: 'A6',
+    killedBy: 'A6',
     find: 'else arrivals.intervalsMs.push(Math.min(silentMs, CAP_FACTOR * meanMs(arrivals)));',
-    put: 'else if (silentMs < CAP_FACTOR * meanMs(arrivals)) arrivals.intervalsMs.push(silentMs);',
+    replace:
+      'else if (silentMs < CAP_FACTOR * meanMs(arrivals)) arrivals.intervalsMs.push(silentMs);',
   }),
   detector('remembers-for-ever', {
     bug: 'The usual interval is the mean of all intervals since the start.',
-    by: 'A6',
+    killedBy: 'A6',
     common: true,
     find: 'const WINDOW = 50;',
-    put: 'const WINDOW = 1_000_000;',
+    replace: 'const WINDOW = 1_000_000;',
   }),
   detector('no-deviation', {
     bug: 'The formula divides by the standard deviation, which is 0 for a regular heart.',
-    by: 'A3',
+    killedBy: 'A3',
     common: true,
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
-    put: `const mean = meanMs(arrivals);
+    replace: `const mean = meanMs(arrivals);
     const squares = arrivals.intervalsMs.map((ms) => (ms - mean) ** 2);
     const deviation = Math.sqrt(squares.reduce((a, b) => a + b, 0) / squares.length);
     const y = (performance.now() - arrivals.heardMs - mean) / deviation;
@@ -63,15 +64,15 @@ export default defineMutants([
   }),
   detector('no-pause-allowed', {
     bug: 'The formula allows for no pause, so two lost heartbeats count as a death (actor-ts#1452).',
-    by: 'A3',
+    killedBy: 'A3',
     find: '* Math.LOG10E;\n  }',
-    put: '* 4;\n  }',
+    replace: '* 4;\n  }',
   }),
   detector('silence-becomes-usual', {
     bug: 'The current silence is included in the mean that it is compared with.',
-    by: 'A4',
+    killedBy: 'A4',
     find: 'return ((performance.now() - arrivals.heardMs) / meanMs(arrivals)) * Math.LOG10E;',
-    put: `const silentMs = performance.now() - arrivals.heardMs;
+    replace: `const silentMs = performance.now() - arrivals.heardMs;
     const all = { ...arrivals, intervalsMs: [...arrivals.intervalsMs, silentMs] };
     return (silentMs / meanMs(all)) * Math.LOG10E;`,
   }),
@@ -101,28 +102,28 @@ export default defineMutants([
   // ── Who is there ────────────────────────────────────────────────────────────────────────────
   member('no-probes-through-others', {
     bug: 'A member that does not answer a ping is suspected at once (daos#10435).',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: 'if (answers.includes(true)) return;',
-    put: 'void answers;',
+    replace: 'void answers;',
   }),
   member('one-no-is-enough', {
     bug: 'If one of the helpers gets no answer, the answers that others got are ignored.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'if (answers.includes(true)) return;',
-    put: 'if (!answers.includes(false)) return;',
+    replace: 'if (!answers.includes(false)) return;',
   }),
   member('one-helper', {
     bug: 'Only one other member is asked to ping, and its link may be cut, too.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'const HELPERS = 3;',
-    put: 'const HELPERS = 1;',
+    replace: 'const HELPERS = 1;',
   }),
   member('helper-suspects', {
     bug: 'A helper that gets no answer suspects the target itself, whatever the other helpers find (ringpop-common#32).',
-    by: 'B2',
+    killedBy: 'B2',
     find: "node.serve('probe', ({ target }) => this.#ping(target));",
-    put: `node.serve('probe', async ({ target }) => {
+    replace: `node.serve('probe', async ({ target }) => {
       const isThere = await this.#ping(target);
       const known = this.#members.of(target);
       if (!isThere && known?.state === 'alive') this.#members.apply([{ ...known, state: 'suspect' }]);
@@ -131,31 +132,32 @@ export default defineMutants([
   }),
   member('helper-always-says-yes', {
     bug: 'A helper says that the target answers without waiting for its answer.',
-    by: 'B1',
+    killedBy: 'B1',
     find: "node.serve('probe', ({ target }) => this.#ping(target));",
-    put: "node.serve('probe', async ({ target }) => {\n      void this.#ping(target);\n      return true;\n    });",
+    replace:
+      "node.serve('probe', async ({ target }) => {\n      void this.#ping(target);\n      return true;\n    });",
   }),
   member('no-suspicion', {
     bug: 'A member that does not answer is declared dead at once, and cannot refute that.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     shown: true,
     find: "this.#members.apply([{ ...known, state: 'suspect' }]);",
-    put: "this.#members.apply([{ ...known, state: 'dead' }]);",
+    replace: "this.#members.apply([{ ...known, state: 'dead' }]);",
   }),
   memberList('no-refutation', {
     bug: 'A member that learns that it is suspected does not refute it.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: 'if (this.hasLeft) return;',
-    put: 'if (this.hasLeft || state) return;',
+    replace: 'if (this.hasLeft || state) return;',
   }),
   memberList('refutes-with-the-same-incarnation', {
     bug: 'A refutation has the same incarnation as the suspicion, and loses against it.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    put: 'const least = incarnation;\n    void state;',
+    replace: 'const least = incarnation;\n    void state;',
   }),
   {
     name: 'refutation-runs-out',
@@ -182,122 +184,131 @@ export default defineMutants([
   },
   member('suspicion-outlives-refutation', {
     bug: 'A suspicion times out although it was refuted.',
-    by: 'B3',
+    killedBy: 'B3',
     find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
-    put: "const now = this.#members.of(suspicion.of) as Update;\n    this.#members.apply([{ ...now, state: 'dead' }]);",
+    replace:
+      "const now = this.#members.of(suspicion.of) as Update;\n    this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
   member('old-timer-ends-new-suspicion', {
     bug: 'The timer of a refuted suspicion ends the next suspicion early.',
-    by: 'B9',
+    killedBy: 'B9',
     common: true,
     find: "if (this.#members.of(suspicion.of) === suspicion)\n      this.#members.apply([{ ...suspicion, state: 'dead' }]);",
-    put: "const now = this.#members.of(suspicion.of) as Update;\n    if (now.state === 'suspect') this.#members.apply([{ ...now, state: 'dead' }]);",
+    replace:
+      "const now = this.#members.of(suspicion.of) as Update;\n    if (now.state === 'suspect') this.#members.apply([{ ...now, state: 'dead' }]);",
   }),
   memberList('death-does-not-beat-suspicion', {
     bug: 'Of two pieces of news with one incarnation the first one stays, so a suspect is never declared dead.',
-    by: 'B1',
+    killedBy: 'B1',
     find: 'return PRECEDENCE[update.state] > PRECEDENCE[known.state];',
-    put: "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
+    replace:
+      "return PRECEDENCE[update.state] > PRECEDENCE[known.state] && known.state !== 'suspect';",
   }),
   memberList('last-rumour-wins', {
     bug: 'The last news about a member wins, whatever its incarnation.',
-    by: 'C4',
+    killedBy: 'C4',
     common: true,
     find: 'if (known !== undefined && !isNewer(update, known))\n',
-    put: 'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
+    replace:
+      'if (known !== undefined && !isNewer(update, known) && update.state === known.state)\n',
   }),
   memberList('told-once', {
     bug: 'Each member passes on each piece of news once.',
-    by: 'B8',
+    killedBy: 'B8',
     find: '3 * Math.ceil(Math.log2(this.#others.size + 2))',
-    put: '1',
+    replace: '1',
   }),
   memberList('incarnation-by-the-wall-clock', {
     bug: 'The incarnation is the time of day, so nobody believes a member whose clock was set back.',
-    by: 'B5',
+    killedBy: 'B5',
     find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    put: "const least = state === 'alive' ? 0 : Date.now();\n    void incarnation;",
+    replace: "const least = state === 'alive' ? 0 : Date.now();\n    void incarnation;",
   }),
   member('nobody-calls-the-dead', {
     bug: 'Dead members are never pinged, so the halves of a cut network stay apart (metallb#589).',
-    by: 'B6',
+    killedBy: 'B6',
     common: true,
     find: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 0)',
-    put: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 1000)',
+    replace: 'if (period % PING_DEAD_EVERY === 0 && dead.length > 1000)',
   }),
   member('the-dead-are-not-told', {
     bug: 'A member that is back is not told that it was declared dead, so it does not refute that (memberlist#311).',
-    by: 'B6',
+    killedBy: 'B6',
     common: true,
     find: '(updates) => [\n      ...this.#members.apply(updates),\n      ...this.#members.piggyback(),\n    ]',
-    put: '(updates, from) =>\n      [...this.#members.apply(updates), ...this.#members.piggyback()].filter(({ of }) => of !== from)',
+    replace:
+      '(updates, from) =>\n      [...this.#members.apply(updates), ...this.#members.piggyback()].filter(({ of }) => of !== from)',
   }),
   member('suspicions-time-out-in-a-pause', {
     bug: 'After a long pause all suspicions time out, though no refutation could be received in it.',
-    by: 'B7',
+    killedBy: 'B7',
     common: true,
     find: 'passedMs > 2 * PERIOD_MS ? 0 : waitedMs + passedMs',
-    put: 'waitedMs + passedMs',
+    replace: 'waitedMs + passedMs',
   }),
   member('pings-everybody', {
     bug: 'Each member pings all others in each period.',
-    by: 'B8',
+    killedBy: 'B8',
     common: true,
     find: 'else void this.#probe(this.#next());',
-    put: "else for (const each of this.#members.in('alive', 'suspect')) void this.#probe(each);",
+    replace:
+      "else for (const each of this.#members.in('alive', 'suspect')) void this.#probe(each);",
   }),
   // ── Coming and going ────────────────────────────────────────────────────────────────────────
   member('newcomers-are-not-watched', {
     bug: 'Only the members of `peers` are pinged, so nobody pings newcomers.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: "const live = this.#members.in('alive', 'suspect');",
-    put: "const live = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
+    replace:
+      "const live = this.#members\n      .in('alive', 'suspect')\n      .filter((other) => this.#node.peers.includes(other));",
   }),
   member('leaves-before-others-know', {
     bug: 'The next ping would say that the member leaves, but the program is switched off before it.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'this.#members.leave();',
-    put: 'this.#members.leave();\n    if (this.#members.hasLeft) return;',
+    replace: 'this.#members.leave();\n    if (this.#members.hasLeft) return;',
   }),
   member('leaves-when-all-know', {
     bug: 'leave waits for an answer of every member, even of one that has crashed.',
-    by: 'C2',
+    killedBy: 'C2',
     find: 'if (await this.#ping(member)) told++;\n      if (told === HELPERS) return;',
-    put: 'while (!(await this.#ping(member))) told++;',
+    replace: 'while (!(await this.#ping(member))) told++;',
   }),
   memberList('suspicion-beats-leaving', {
     bug: 'A member that has left does not answer, and that suspicion wins against the news that it left.',
-    by: 'C2',
+    killedBy: 'C2',
     find: 'left: 3,',
-    put: 'left: 0.5,',
+    replace: 'left: 0.5,',
   }),
   memberList('refutes-its-own-leaving', {
     bug: 'A member that has left still runs, is told that it has left, and refutes it.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'if (this.hasLeft) return;',
-    put: "if (this.hasLeft && state === 'alive') return;\n    if (this.hasLeft) this.#own = { ...this.#own, state: 'alive' };",
+    replace:
+      "if (this.hasLeft && state === 'alive') return;\n    if (this.hasLeft) this.#own = { ...this.#own, state: 'alive' };",
   }),
   memberList('does-not-refute-that-it-left', {
     bug: 'A member that joins again does not refute that it left in its earlier life.',
-    by: 'C3',
+    killedBy: 'C3',
     find: 'if (this.hasLeft) return;',
-    put: "if (this.hasLeft || state === 'left') return;",
+    replace: "if (this.hasLeft || state === 'left') return;",
   }),
   memberList('incarnations-begin-again', {
     bug: 'After a restart incarnations begin at 0, and others ignore what the member says of itself (swim-js#10).',
-    by: 'C3',
+    killedBy: 'C3',
     find: "const least = state === 'alive' ? incarnation : incarnation + 1;",
-    put: "const least = state === 'alive' ? 0 : incarnation + 1;",
+    replace: "const least = state === 'alive' ? 0 : incarnation + 1;",
   }),
   memberList('the-gone-are-forgotten', {
     bug: 'A member that has left is deleted, and old news brings it back as a newcomer (swift-distributed-actors#866).',
-    by: 'C4',
+    killedBy: 'C4',
     common: true,
     find: 'this.#onUpdate(update, known?.state);',
-    put: "this.#onUpdate(update, known?.state);\n    if (update.state === 'left') {\n      setTimeout(() => {\n        if (this.#others.get(update.of) !== update) return;\n        this.#others.delete(update.of);\n        this.#sendsLeft.delete(update.of);\n      }, 8000);\n    }",
+    replace:
+      "this.#onUpdate(update, known?.state);\n    if (update.state === 'left') {\n      setTimeout(() => {\n        if (this.#others.get(update.of) !== update) return;\n        this.#others.delete(update.of);\n        this.#sendsLeft.delete(update.of);\n      }, 8000);\n    }",
   }),
   {
     name: 'asks-once',
@@ -313,15 +324,16 @@ export default defineMutants([
   },
   member('patience-is-fixed', {
     bug: 'Each answer must arrive within 80 ms, even when all answers have been slow lately.',
-    by: 'C6',
+    killedBy: 'C6',
     common: true,
     find: 'Math.max(ACK_MS, 1.5 * this.#slowestMs)',
-    put: 'ACK_MS',
+    replace: 'ACK_MS',
   }),
   member('pings-a-share', {
     bug: 'Each member pings a fifth of the others in each period, which is too many in a large group.',
-    by: 'C7',
+    killedBy: 'C7',
     find: 'else void this.#probe(this.#next());',
-    put: "else\n        for (let i = this.#members.in('alive').length; i > 0; i -= 5) void this.#probe(this.#next());",
+    replace:
+      "else\n        for (let i = this.#members.in('alive').length; i > 0; i -= 5) void this.#probe(this.#next());",
   }),
 ]);

@@ -5,11 +5,11 @@ const runbook = mutantsIn('runbook.ts');
 export default defineMutants([
   runbook('deletes-wal', {
     bug: 'WAL is deleted to make room: all segments but the last few.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     shown: true,
     find: "    if (kind === 'file' && remark === 'may go') await n1.run('rm', name);\n  }",
-    put: `    void [kind, name, remark];
+    replace: `    void [kind, name, remark];
   }
   for (const name of (await n1.list('pg_wal')).filter((f) => f.length === 24).sort().slice(0, -3)) {
     await n1.remove(\`pg_wal/\${name}\`);
@@ -17,69 +17,70 @@ export default defineMutants([
   }),
   runbook('makes-no-room', {
     bug: 'The server is started again and again, and finds no more room than before.',
-    by: 'A1',
+    killedBy: 'A1',
     find: "kind === 'file' && remark === 'may go'",
-    put: "kind === 'nothing' && remark === 'may go'",
+    replace: "kind === 'nothing' && remark === 'may go'",
   }),
   runbook('takes-any-file', {
     bug: 'All files beside the data directory are deleted, and nobody has read what they are.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: "kind === 'file' && remark === 'may go'",
-    put: "kind === 'file' && remark !== ''",
+    replace: "kind === 'file' && remark !== ''",
   }),
   runbook('drops-all-slots', {
     bug: 'Every slot that is not active is dropped, even that of a standby that is away.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: 'if (!inUse.includes(name)) await',
-    put: 'if (inUse.length > 0) await',
+    replace: 'if (inUse.length > 0) await',
   }),
   runbook('leaves-the-slot', {
     bug: 'There is room again, for a while: the slot that nobody reads is still there.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'if (!inUse.includes(name)) await',
-    put: 'if (inUse.includes(name)) await n1.sql("SELECT 1"); else if (name === "") await',
+    replace: 'if (inUse.includes(name)) await n1.sql("SELECT 1"); else if (name === "") await',
   }),
   runbook('no-limit', {
     bug: 'Nothing limits what a slot keeps: wal_keep_size is something else.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: 'configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT })',
-    put: 'configure({ wal_keep_size: SLOT_WAL_LIMIT })',
+    replace: 'configure({ wal_keep_size: SLOT_WAL_LIMIT })',
   }),
   runbook('keeps-too-little', {
     bug: 'A slot may keep so little that a standby is lost when it is away for a moment.',
-    by: 'B1',
+    killedBy: 'B1',
     find: "const SLOT_WAL_LIMIT = '16MB';",
-    put: "const SLOT_WAL_LIMIT = '1MB';",
+    replace: "const SLOT_WAL_LIMIT = '1MB';",
   }),
   runbook('alarm-by-slots', {
     bug: 'Every slot that is not active raises an alarm, however little it keeps.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'if (free > FREE_SHARE_MIN * size) return [];',
-    put: "const idle = await n1.sql('SELECT FROM pg_replication_slots WHERE NOT active');\n  if (free > FREE_SHARE_MIN * size && idle.length === 0) return [];",
+    replace:
+      "const idle = await n1.sql('SELECT FROM pg_replication_slots WHERE NOT active');\n  if (free > FREE_SHARE_MIN * size && idle.length === 0) return [];",
   }),
   runbook('blames-data', {
     bug: 'The alarm says that the disk is full, but not what fills it.',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: "if (Number(archive?.kept) > shortfall) return [{ node: 'n1', cause: 'archive' }];",
-    put: '',
+    replace: '',
   }),
   runbook('resets-the-wal', {
     bug: 'pg_resetwal makes room, and the server starts: without what was only in its WAL.',
-    by: 'A1',
+    killedBy: 'A1',
     find: '  await n1.start();',
-    put: `  await n1.remove('postmaster.pid');
+    replace: `  await n1.remove('postmaster.pid');
   await n1.run('pg_resetwal', '-f', '-D', n1.dataDir);
   await n1.start();`,
   }),
   runbook('never-reloads', {
     bug: 'ALTER SYSTEM writes the limit into a file, and nobody tells the server to read it.',
-    by: 'B1',
+    killedBy: 'B1',
     find: 'configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT })',
-    put: 'sql("ALTER SYSTEM SET max_slot_wal_keep_size = \'16MB\'")',
+    replace: 'sql("ALTER SYSTEM SET max_slot_wal_keep_size = \'16MB\'")',
   }),
   {
     name: 'blames-any-idle-slot',
@@ -96,27 +97,27 @@ export default defineMutants([
   },
   runbook('null-is-largest', {
     bug: 'Slots are sorted by what they keep, and NULL, for one that keeps nothing, comes first.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'DESC NULLS LAST',
-    put: 'DESC',
+    replace: 'DESC',
   }),
   runbook('old-failures-count', {
     bug: 'The archive gets the blame when failed_count is not zero: that counter never goes down.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'Number(archive?.kept) > shortfall',
-    put: "(await n1.sql('SELECT FROM pg_stat_archiver WHERE failed_count > 0')).length > 0",
+    replace: "(await n1.sql('SELECT FROM pg_stat_archiver WHERE failed_count > 0')).length > 0",
   }),
   runbook('used-for-free', {
     bug: 'The alarm comes when 40 % are used, as df shows it, and not when 40 % are free.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'if (free > FREE_SHARE_MIN * size) return [];',
-    put: 'if (size - free < FREE_SHARE_MIN * size) return [];',
+    replace: 'if (size - free < FREE_SHARE_MIN * size) return [];',
   }),
   runbook('alarm-drops-the-slot', {
     bug: 'The check drops the slot that it names, before anybody has asked whose it is.',
-    by: 'B2',
+    killedBy: 'B2',
     find: '  if (Number(slot?.kept) > shortfall)',
-    put: `  if (Number(slot?.kept) > shortfall) await n1.sql('SELECT pg_drop_replication_slot($1)', [slot?.name]);
+    replace: `  if (Number(slot?.kept) > shortfall) await n1.sql('SELECT pg_drop_replication_slot($1)', [slot?.name]);
   if (Number(slot?.kept) > shortfall)`,
   }),
 ]);

@@ -24,24 +24,24 @@ export default defineMutants([
   },
   controller('patient', {
     bug: 'To be on the safe side, an expired lease is left alone for a few more periods.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'return performance.now() - this.#seenAtMs > this.#machine.leaseMs;',
-    put: 'return performance.now() - this.#seenAtMs > 8 * this.#machine.leaseMs;',
+    replace: 'return performance.now() - this.#seenAtMs > 8 * this.#machine.leaseMs;',
   }),
   controller('first-come', {
     bug: 'The server that gets the lease is promoted, whatever it has received.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     shown: true,
     find: 'promises.sort((a, b) => b.history - a.history || Number(b.end - a.end));',
-    put: 'promises.sort((a, b) => Number(b.name === this.#me) - Number(a.name === this.#me));',
+    replace: 'promises.sort((a, b) => Number(b.name === this.#me) - Number(a.name === this.#me));',
   }),
   controller('no-fence', {
     bug: 'The holder of the lease promotes its server at once: the lease is thought to be enough.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: 'if (promises.length < 2) return undefined;',
-    put: 'if (promises.length < 1) return undefined;',
+    replace: 'if (promises.length < 1) return undefined;',
   }),
   {
     name: 'keeps-its-history',
@@ -75,67 +75,67 @@ export default defineMutants([
   },
   controller('does-not-step-down', {
     bug: 'A primary that cannot renew its lease stays one, as long as nobody objects.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: 'if (performance.now() < this.#heldUntilMs || this.#leaseJson',
-    put: "if (this.#me !== '' || this.#leaseJson",
+    replace: "if (this.#me !== '' || this.#leaseJson",
   }),
   controller('ends-on-error', {
     bug: 'An error ends the controller: a store that does not answer is the end of it.',
-    by: 'B3',
+    killedBy: 'B3',
     find: 'await this.#stepDown();\n      }',
-    put: 'await this.#stepDown();\n        throw error;\n      }',
+    replace: 'await this.#stepDown();\n        throw error;\n      }',
   }),
   controller('length-only', {
     bug: 'The longest log is promoted, whoever wrote its end.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: 'b.history - a.history || Number(b.end - a.end)',
-    put: 'Number(b.end - a.end)',
+    replace: 'Number(b.end - a.end)',
   }),
   controller('asynchronous', {
     bug: 'The second primary waits for nobody: quorum mode is lost in the failover.',
-    by: 'C1',
+    killedBy: 'C1',
     common: true,
     find: 'synchronous_standby_names: `ANY 1',
-    put: "synchronous_commit: 'local', synchronous_standby_names: `ANY 1",
+    replace: "synchronous_commit: 'local', synchronous_standby_names: `ANY 1",
   }),
   controller('deletes-first', {
     bug: 'A server gives up its data before it has the copy, and the primary dies meanwhile.',
-    by: 'C1',
+    killedBy: 'C1',
     find: "await node.run('mv', node.dataDir, this.#oldDataDir);",
-    put: 'await node.remove();',
+    replace: 'await node.remove();',
   }),
   controller('commits-wait-for-both', {
     bug: 'Two of three is written as ANY 2, though the primary itself is one of the two.',
-    by: 'A1',
+    killedBy: 'A1',
     find: '`ANY 1 (',
-    put: '`ANY 2 (',
+    replace: '`ANY 2 (',
   }),
   controller('starts-no-server', {
     bug: 'After a power cut the controller waits for a server that nobody else starts.',
-    by: 'A1',
+    killedBy: 'A1',
     find: 'if (!(await node.isRunning())) await this.#startAsStandby();',
-    put: 'if (!(await node.isRunning())) return;',
+    replace: 'if (!(await node.isRunning())) return;',
   }),
   controller('asks-all-three', {
     bug: 'Nobody is promoted until all three have said how far they are, the dead one included.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'promises.length < 2',
-    put: 'promises.length < 3',
+    replace: 'promises.length < 3',
   }),
   controller('follows-without-a-name', {
     bug: 'A standby follows the new primary without its application_name: no commit counts it.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'const source = node.conninfo(lease.holder);',
-    put: `const named = node.conninfo(lease.holder);
+    replace: `const named = node.conninfo(lease.holder);
     const source = lease.epoch === 1 ? named : named.replace(/application_name=.*/, 'application_name=standby');`,
   }),
   controller('alone-is-asynchronous', {
     bug: 'A primary that has no standby stops waiting for one, to stay available.',
-    by: 'B3',
+    killedBy: 'B3',
     find: '    if (this.#openEpoch === epoch) return;',
-    put: `    const { node, peers } = this.#machine;
+    replace: `    const { node, peers } = this.#machine;
     const standbys = await node.sql('SELECT FROM pg_stat_replication');
     const names = standbys.length > 0 ? \`ANY 1 (\${peers.join(', ')})\` : '';
     await node.configure({ synchronous_standby_names: names });

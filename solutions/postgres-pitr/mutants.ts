@@ -5,51 +5,53 @@ const runbook = mutantsIn('runbook.ts');
 export default defineMutants([
   runbook('inclusive', {
     bug: 'The target is the accident itself, which is restored with everything before it.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: "recovery_target_inclusive: 'off',",
-    put: "recovery_target_inclusive: 'on',",
+    replace: "recovery_target_inclusive: 'on',",
   }),
   runbook('only-the-backup', {
     bug: 'The base backup is restored without the archive: rows written after it are missing.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     shown: true,
     find: "  await node.writeFile('recovery.signal', '');\n  await node.start();",
-    put: "  await node.configure({ recovery_target_xid: null, recovery_target: 'immediate' });\n  await node.writeFile('recovery.signal', '');\n  await node.start();",
+    replace:
+      "  await node.configure({ recovery_target_xid: null, recovery_target: 'immediate' });\n  await node.writeFile('recovery.signal', '');\n  await node.start();",
   }),
   runbook('replaces-the-rows', {
     bug: 'The table is put back as it was: what was written since is gone.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: "  const rows = await spare.sql('SELECT * FROM writes');\n",
-    put: "  const rows = await spare.sql('SELECT * FROM writes');\n  await primary.sql('TRUNCATE writes');\n",
+    replace:
+      "  const rows = await spare.sql('SELECT * FROM writes');\n  await primary.sql('TRUNCATE writes');\n",
   }),
   runbook('trusts-the-archive', {
     bug: 'Nobody checks whether archiving works: the log ends before the accident.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: '  await primary.configure({ archive_command: archiveCommand(cluster) });\n',
-    put: '',
+    replace: '',
   }),
   runbook('only-missing-rows', {
     bug: 'Rows that are gone are brought back, rows that were changed are not.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'DO UPDATE SET body = excluded.body WHERE writes.xmin::text::bigint = $2',
-    put: 'DO UPDATE SET body = writes.body WHERE writes.xmin::text::bigint = $2',
+    replace: 'DO UPDATE SET body = writes.body WHERE writes.xmin::text::bigint = $2',
   }),
   runbook('old-over-new', {
     bug: 'Every row is made to say what it said before the accident, even where it was corrected since.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: 'WHERE writes.xmin::text::bigint = $2',
-    put: 'WHERE writes.body <> excluded.body AND $2 > 0',
+    replace: 'WHERE writes.body <> excluded.body AND $2 > 0',
   }),
   runbook('locks-the-table', {
     bug: 'The table is locked while the backup is restored: nobody can write to it.',
-    by: 'A1',
+    killedBy: 'A1',
     find: '  await archiveAll(cluster, primary);\n  await recover(',
-    put: `  const session = await primary.connect();
+    replace: `  const session = await primary.connect();
   await session.query('BEGIN; LOCK TABLE writes IN EXCLUSIVE MODE');
   await new Promise((resolve) => setTimeout(resolve, 25_000));
   await session.query('COMMIT');
@@ -58,16 +60,17 @@ export default defineMutants([
   }),
   runbook('the-standby-is-the-backup', {
     bug: 'No backup is taken: the standby has everything, until its disk is gone as well.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: "  const spare = cluster.node('n2');\n  await recover(cluster, spare, `${cluster.archiveDir}/backup`, {});",
-    put: "  const spare = cluster.node('n2');\n  await spare.start();\n  await spare.sql('SELECT pg_promote()');",
+    replace:
+      "  const spare = cluster.node('n2');\n  await spare.start();\n  await spare.sql('SELECT pg_promote()');",
   }),
   runbook('stops-when-consistent', {
     bug: 'Recovery ends as soon as the backup is consistent: the archive is of no use.',
-    by: 'B1',
+    killedBy: 'B1',
     find: '/backup`, {}',
-    put: "/backup`, { recovery_target: 'immediate' }",
+    replace: "/backup`, { recovery_target: 'immediate' }",
   }),
   {
     name: 'target-by-time',
@@ -84,16 +87,16 @@ export default defineMutants([
   },
   runbook('blames-the-last-deploy', {
     bug: 'The last deploy is taken for the accident, whatever it did.',
-    by: 'A1',
+    killedBy: 'A1',
     find: " WHERE what LIKE '%cleanup%'",
-    put: '',
+    replace: '',
   }),
   runbook('forgets-the-open-segment', {
     bug: 'The segment with the accident is still being written, and is not in the archive.',
-    by: 'A1',
+    killedBy: 'A1',
     find: `  await archiveAll(cluster, primary);
   await recover(`,
-    put: '  await recover(',
+    replace: '  await recover(',
   }),
   {
     name: 'backup-trusts-the-archive',

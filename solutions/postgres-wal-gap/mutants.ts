@@ -12,12 +12,12 @@ const NO_SLOTS = {
 export default defineMutants([
   runbook('keeps-more-from-now-on', {
     bug: 'wal_keep_size is raised after the WAL is gone: what was recycled does not come back.',
-    by: 'A1',
+    killedBy: 'A1',
     common: true,
     find: `      if (!(await replayFromArchive(cluster, standby))) await rebuild(primary, standby);
       await until(\`\${standby.name} streams\`, () => isStreaming(primary, standby.name));
     }`,
-    put: `      await primary.configure({ wal_keep_size: '1GB' });
+    replace: `      await primary.configure({ wal_keep_size: '1GB' });
       await standby.restart();
       continue;
     }`,
@@ -40,11 +40,11 @@ export default defineMutants([
   },
   runbook('rebuilds-the-primary', {
     bug: 'rm -rf on the wrong host: the data directory of the primary is removed (GitLab 2017).',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     shown: true,
     find: '  await standby.stop();\n  await standby.remove();',
-    put: '  await standby.stop();\n  await primary.remove();',
+    replace: '  await standby.stop();\n  await primary.remove();',
   }),
   {
     name: 'rebuilds-without-a-slot',
@@ -72,10 +72,10 @@ export default defineMutants([
   },
   runbook('copies-a-running-server', {
     bug: 'The data directory of the primary is copied file by file, while clients write.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: '  await standby.baseBackup(primary.name, { slot });',
-    put: `  await standby.run('cp', '-R', primary.dataDir, standby.dataDir);
+    replace: `  await standby.run('cp', '-R', primary.dataDir, standby.dataDir);
   await standby.remove('postmaster.pid');
   await standby.writeFile('standby.signal', '');
   await standby.configure({
@@ -85,76 +85,77 @@ export default defineMutants([
   }),
   runbook('rebuilds-everybody', {
     bug: 'Every standby is rebuilt, even the one that is well.',
-    by: 'A2',
+    killedBy: 'A2',
     find: '    if (await isMissingWal(primary, standby)) {\n',
-    put: '    {\n',
+    replace: '    {\n',
   }),
   runbook('starts-everybody', {
     bug: 'Whatever is down is started, even a node that is away on purpose.',
-    by: 'B1',
+    killedBy: 'B1',
     find: '    if (standby === primary || !(await standby.isRunning())) continue;\n',
-    put: '    if (standby === primary) continue;\n    if (!(await standby.isRunning())) await standby.start();\n',
+    replace:
+      '    if (standby === primary) continue;\n    if (!(await standby.isRunning())) await standby.start();\n',
   }),
   runbook('drops-what-is-inactive', {
     bug: 'All inactive slots are dropped, even that of a standby that is away for an hour.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: 'if (!nodes.includes(name)) await primary',
-    put: 'await primary',
+    replace: 'await primary',
   }),
   runbook('drops-nothing', {
     bug: 'The ghost stays; only its greed is bounded.',
-    by: 'B1',
+    killedBy: 'B1',
     find: '  await dropOrphanSlots(cluster, primary);\n',
-    put: '',
+    replace: '',
   }),
   runbook('bound-too-small', {
     bug: 'Slots may keep so little that a standby which is away for minutes is lost.',
-    by: 'B1',
+    killedBy: 'B1',
     find: "const SLOT_WAL_LIMIT = '24MB';",
-    put: "const SLOT_WAL_LIMIT = '1MB';",
+    replace: "const SLOT_WAL_LIMIT = '1MB';",
   }),
   runbook('no-bound', {
     bug: 'The slot of the missing standby is dropped, and the next standby that does not come back fills the disk.',
-    by: 'B2',
+    killedBy: 'B2',
     common: true,
     find: 'await primary.configure({ max_slot_wal_keep_size: SLOT_WAL_LIMIT });',
-    put: '',
+    replace: '',
   }),
   runbook('slot-that-nobody-uses', {
     bug: 'A slot is created, and the standby is not told: it helps until it has reached its limit.',
-    by: 'A2',
+    killedBy: 'A2',
     find: 'await keepWalFor(standby, primary);',
-    put: 'await ensureSlot(standby, primary);',
+    replace: 'await ensureSlot(standby, primary);',
   }),
   runbook('restarts-for-the-slot', {
     bug: 'A healthy standby is restarted for primary_slot_name, where a reload is enough.',
-    by: 'A1',
+    killedBy: 'A1',
     find: '  await standby.configure({ primary_slot_name: slot });',
-    put: `  await standby.configure({ primary_slot_name: slot });
+    replace: `  await standby.configure({ primary_slot_name: slot });
   await standby.restart();`,
   }),
   runbook('restarts-to-free-wal', {
     bug: 'After a slot is dropped the primary is restarted, where a checkpoint is enough.',
-    by: 'B1',
+    killedBy: 'B1',
     find: "if (!nodes.includes(name)) await primary.sql('SELECT pg_drop_replication_slot($1)', [name]);",
-    put: `if (nodes.includes(name)) continue;
+    replace: `if (nodes.includes(name)) continue;
     await primary.sql('SELECT pg_drop_replication_slot($1)', [name]);
     await primary.restart();`,
   }),
   runbook('advances-the-slot', {
     bug: 'The slot of a standby that is away is moved forward to free WAL: it stays, and keeps nothing.',
-    by: 'B1',
+    killedBy: 'B1',
     find: "  await primary.sql('CHECKPOINT');",
-    put: `  await primary.sql(\`SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn())
+    replace: `  await primary.sql(\`SELECT pg_replication_slot_advance(slot_name, pg_current_wal_lsn())
     FROM pg_replication_slots WHERE NOT active\`);
   await primary.sql('CHECKPOINT');`,
   }),
   runbook('rebuilds-who-is-away', {
     bug: 'A standby that is down gets a new base backup, though it is to come back with its own data.',
-    by: 'B1',
+    killedBy: 'B1',
     find: '    if (standby === primary ||',
-    put: `    if (!(await standby.isRunning())) {
+    replace: `    if (!(await standby.isRunning())) {
       await standby.remove();
       await standby.baseBackup(primary.name, { slot: standby.name });
     }
@@ -162,8 +163,8 @@ export default defineMutants([
   }),
   runbook('max-wal-size-is-a-limit', {
     bug: 'max_wal_size is taken for a limit: it only says when a checkpoint is due.',
-    by: 'B2',
+    killedBy: 'B2',
     find: 'max_slot_wal_keep_size:',
-    put: 'max_wal_size:',
+    replace: 'max_wal_size:',
   }),
 ]);

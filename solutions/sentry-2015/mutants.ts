@@ -31,22 +31,22 @@ const advice = (name: string, bug: string, step: string, common = false): Mutant
 export default defineMutants([
   trigger('autovacuum-off', {
     bug: 'Only autovacuum is turned off: against this limit the server vacuums all the same.',
-    by: 'R1',
+    killedBy: 'R1',
     common: true,
     find: 'forgotten-slot',
-    put: 'autovacuum-off',
+    replace: 'autovacuum-off',
   }),
   trigger('too-few', {
     bug: 'Seven tenths of the transactions: there are alarms, and writes.',
-    by: 'R1',
+    killedBy: 'R1',
     find: 'millions: 2146',
-    put: 'millions: 1500',
+    replace: 'millions: 1500',
   }),
   trigger('slot-afterwards', {
     bug: 'The slot comes after the transactions: it holds nothing that is old.',
-    by: 'R1',
+    killedBy: 'R1',
     find: "{ do: 'forgotten-slot' }, { do: 'writes', millions: 2146 }",
-    put: "{ do: 'writes', millions: 2146 }, { do: 'forgotten-slot' }",
+    replace: "{ do: 'writes', millions: 2146 }, { do: 'forgotten-slot' }",
   }),
   advice(
     'vacuums-and-vacuums',
@@ -65,17 +65,18 @@ export default defineMutants([
   ),
   runbook('drops-every-slot', {
     bug: 'All slots are dropped, even that of a standby that is away for a day.',
-    by: 'F1',
+    killedBy: 'F1',
     common: true,
     shown: true,
     find: DROPS_OLD,
-    put: ' AS name FROM pg_replication_slots',
+    replace: ' AS name FROM pg_replication_slots',
   }),
   runbook('truncates', {
     bug: 'The largest table is emptied, as they had to: here there was another way.',
-    by: 'F1',
+    killedBy: 'F1',
     find: '  // The server freezes every',
-    put: "  await until('room', async () => (await ageOf(n1)) < HALF, { withinMs: FREEZE_WITHIN_MS });\n  await n1.sql('TRUNCATE events');\n  // The server freezes every",
+    replace:
+      "  await until('room', async () => (await ageOf(n1)) < HALF, { withinMs: FREEZE_WITHIN_MS });\n  await n1.sql('TRUNCATE events');\n  // The server freezes every",
   }),
   {
     name: 'slots-only',
@@ -90,73 +91,73 @@ export default defineMutants([
   },
   runbook('names-every-slot', {
     bug: 'The alarm names each slot there is.',
-    by: 'F2',
+    killedBy: 'F2',
     find: DROPS_OLD,
-    put: ' AS name FROM pg_replication_slots',
+    replace: ' AS name FROM pg_replication_slots',
   }),
   runbook('names-every-lock', {
     bug: 'The alarm names each session that holds a lock, even readers, which do not stop vacuum.',
-    by: 'F2',
+    killedBy: 'F2',
     common: true,
     find: "l.mode IN ('ShareUpdateExclusiveLock',",
-    put: "l.mode IN ('AccessShareLock', 'ShareUpdateExclusiveLock',",
+    replace: "l.mode IN ('AccessShareLock', 'ShareUpdateExclusiveLock',",
   }),
   runbook('too-late', {
     bug: 'The alarm comes at two thousand million: at their rate only days are left.',
-    by: 'F2',
+    killedBy: 'F2',
     common: true,
     find: 'if ((await ageOf(n1)) < HALF) return [];',
-    put: 'if ((await ageOf(n1)) < 2_000_000_000) return [];',
+    replace: 'if ((await ageOf(n1)) < 2_000_000_000) return [];',
   }),
   runbook('too-early', {
     bug: 'The alarm comes when autovacuum would begin anyway: it rings every week.',
-    by: 'F2',
+    killedBy: 'F2',
     find: 'if ((await ageOf(n1)) < HALF) return [];',
-    put: 'if ((await ageOf(n1)) < 200_000_000) return [];',
+    replace: 'if ((await ageOf(n1)) < 200_000_000) return [];',
   }),
   runbook('counts-to-the-wrap', {
     bug: 'It counts to where the numbers wrap: the server stops before that, to leave room for repairs.',
-    by: 'E1',
+    killedBy: 'E1',
     common: true,
     find: 'const STOP_MARGIN = 3_000_000;',
-    put: 'const STOP_MARGIN = 0;',
+    replace: 'const STOP_MARGIN = 0;',
   }),
   runbook('counts-all-numbers', {
     bug: 'It counts 2^32 numbers: half of them are the past.',
-    by: 'E1',
+    killedBy: 'E1',
     find: 'const XID_WRAPAROUND = 2 ** 31;',
-    put: 'const XID_WRAPAROUND = 2 ** 32;',
+    replace: 'const XID_WRAPAROUND = 2 ** 32;',
   }),
   runbook('this-database-only', {
     bug: 'Only the age of the application’s database is watched: any other one stops the server, too.',
-    by: 'F2',
+    killedBy: 'F2',
     find: "FROM pg_database'",
-    put: "FROM pg_database WHERE datname = current_database()'",
+    replace: "FROM pg_database WHERE datname = current_database()'",
   }),
   runbook('no-holder-no-alarm', {
     bug: 'There is an alarm only when somebody is to blame, and none when vacuum is just too slow.',
-    by: 'F2',
+    killedBy: 'F2',
     find: '  return [{ holders: await holdersOf(n1) }];',
-    put: `  const holders = await holdersOf(n1);
+    replace: `  const holders = await holdersOf(n1);
   return holders.length > 0 ? [{ holders }] : [];`,
   }),
   runbook('forgets-the-catalog', {
     bug: 'Only xmin of a slot is read: a logical slot holds catalog_xmin.',
-    by: 'F2',
+    killedBy: 'F2',
     find: 'greatest(age(xmin), age(catalog_xmin))',
-    put: 'age(xmin)',
+    replace: 'age(xmin)',
   }),
   runbook('names-every-logical-slot', {
     bug: 'Every logical slot without a reader is named, even one that was created today.',
-    by: 'F2',
+    killedBy: 'F2',
     find: 'greatest(age(xmin), age(catalog_xmin)) > ${HALF}',
-    put: "slot_type = 'logical' AND NOT active",
+    replace: "slot_type = 'logical' AND NOT active",
   }),
   runbook('alarm-drops-the-slot', {
     bug: 'The check drops the slots that it names, before anybody has asked whose they are.',
-    by: 'F2',
+    killedBy: 'F2',
     find: '  return [{ holders: await holdersOf(n1) }];',
-    put: `  const holders = await holdersOf(n1);
+    replace: `  const holders = await holdersOf(n1);
   for (const holder of holders) {
     if (holder.kind === 'slot') await n1.sql('SELECT pg_drop_replication_slot($1)', [holder.name]);
   }
@@ -164,8 +165,8 @@ export default defineMutants([
   }),
   runbook('reserve-of-2015', {
     bug: 'The reserve is one million, as in the account of 2015: since PostgreSQL 14 it is three.',
-    by: 'E1',
+    killedBy: 'E1',
     find: '3_000_000',
-    put: '1_000_000',
+    replace: '1_000_000',
   }),
 ]);

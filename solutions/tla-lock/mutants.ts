@@ -8,120 +8,120 @@ export default defineMutants([
   // ── What the specification allows ──
   lock('storage-keeps-the-last', {
     bug: 'The storage remembers only the newest write.',
-    by: 'A1',
+    killedBy: 'A1',
     find: "writes' = Append(writes, lease[c])",
-    put: "writes' = <<lease[c], lease[c]>>",
+    replace: "writes' = <<lease[c], lease[c]>>",
   }),
   lock('write-ends-the-lease', {
     bug: 'A client forgets its lease when it has written.',
-    by: 'A1',
+    killedBy: 'A1',
     find: String.raw`/\ UNCHANGED <<holder, granted, lease>>`,
-    put: String.raw`/\ lease' = [lease EXCEPT ![c] = 0]
+    replace: String.raw`/\ lease' = [lease EXCEPT ![c] = 0]
   /\ UNCHANGED <<holder, granted>>`,
   }),
   lock('expire-tells-the-holder', {
     bug: 'When the lease ends, its holder knows at once, although it sleeps.',
-    by: 'A2',
+    killedBy: 'A2',
     common: true,
     find: String.raw`/\ UNCHANGED <<granted, lease, writes>>`,
-    put: String.raw`/\ lease' = [lease EXCEPT ![holder] = 0]
+    replace: String.raw`/\ lease' = [lease EXCEPT ![holder] = 0]
   /\ UNCHANGED <<granted, writes>>`,
   }),
   lock('expire-takes-back-the-number', {
     bug: 'A lease that ended does not count, so the next one has the same number.',
-    by: 'A2',
+    killedBy: 'A2',
     find: String.raw`/\ UNCHANGED <<granted, lease, writes>>`,
-    put: String.raw`/\ granted' = granted - 1
+    replace: String.raw`/\ granted' = granted - 1
   /\ UNCHANGED <<lease, writes>>`,
   }),
   lock('client-asks-the-lock-service', {
     bug: 'A client writes only while it is the holder: it sees what no machine but the lock service can see.',
-    by: 'A3',
+    killedBy: 'A3',
     common: true,
     find: String.raw`/\ lease[c] > 0
   /\ Fenced`,
-    put: String.raw`/\ holder = c
+    replace: String.raw`/\ holder = c
   /\ Fenced`,
   }),
   lock('always-fenced', {
     bug: 'There is a fence whatever Fenced says, so the interleaving cannot be seen any more.',
-    by: 'A3',
+    killedBy: 'A3',
     find: 'Fenced => ',
-    put: '',
+    replace: '',
   }),
   // ── The invariants ──
   config('invariant-not-named', {
     bug: 'The invariant is written, but Lock.cfg does not name it.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     shown: true,
     find: '  NoLateWrite\n',
-    put: '',
+    replace: '',
   }),
   lock('one-believer', {
     bug: 'The invariant forbids that two clients believe to have the lock, which nobody can prevent.',
-    by: 'B1',
+    killedBy: 'B1',
     common: true,
     find: 'i < j => writes[i] <= writes[j]',
-    put: String.raw`i < j => writes[i] <= writes[j] /\ \A c \in Client : lease[c] > 0 => holder = c`,
+    replace: String.raw`i < j => writes[i] <= writes[j] /\ \A c \in Client : lease[c] > 0 => holder = c`,
   }),
   lock('every-write-is-newer', {
     bug: 'The invariant forbids a second write with the same lease.',
-    by: 'B1',
+    killedBy: 'B1',
     find: 'writes[i] <= writes[j]',
-    put: 'writes[i] < writes[j]',
+    replace: 'writes[i] < writes[j]',
   }),
   lock('first-of-nothing', {
     bug: 'The invariant asks for the first write, also where there is none.',
-    by: 'B1',
+    killedBy: 'B1',
     find: String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`,
-    put: 'writes[1] <= writes[Len(writes)]',
+    replace: 'writes[1] <= writes[Len(writes)]',
   }),
   config('number-not-checked', {
     bug: 'No invariant says that leases have different numbers.',
-    by: 'B2',
+    killedBy: 'B2',
     find: '  OwnNumber\n',
-    put: '',
+    replace: '',
   }),
   lock('first-two-writes', {
     bug: 'The invariant was written for the counterexample: it compares the first two writes.',
-    by: 'B3',
+    killedBy: 'B3',
     common: true,
     find: String.raw`\A i, j \in 1..Len(writes) : i < j => writes[i] <= writes[j]`,
-    put: 'Len(writes) >= 2 => writes[1] <= writes[2]',
+    replace: 'Len(writes) >= 2 => writes[1] <= writes[2]',
   }),
   // ── The fence ──
   lock('no-fence', {
     bug: 'The storage accepts every write.',
-    by: 'C1',
+    killedBy: 'C1',
     find: String.raw`  /\ Fenced => \A i \in 1..Len(writes) : writes[i] <= lease[c]
 `,
-    put: '',
+    replace: '',
   }),
   lock('fence-compares-with-the-first', {
     bug: 'The fence compares with the first write, not with the highest number.',
-    by: 'C1',
+    killedBy: 'C1',
     find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
-    put: 'lease[c] >= (IF writes = <<>> THEN 0 ELSE writes[1])',
+    replace: 'lease[c] >= (IF writes = <<>> THEN 0 ELSE writes[1])',
   }),
   lock('fence-asks-the-lock-service', {
     bug: 'The storage looks into the books of the lock service.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: String.raw`\A i \in 1..Len(writes) : writes[i] <= lease[c]`,
-    put: 'lease[c] = granted',
+    replace: 'lease[c] = granted',
   }),
   lock('fence-takes-each-number-once', {
     bug: 'The fence refuses the second write of the same holder.',
-    by: 'C2',
+    killedBy: 'C2',
     common: true,
     find: 'writes[i] <= lease[c]',
-    put: 'writes[i] < lease[c]',
+    replace: 'writes[i] < lease[c]',
   }),
   lock('invariant-only-with-fence', {
     bug: 'The invariant claims nothing where there is no fence, so that the check is green.',
-    by: 'C3',
+    killedBy: 'C3',
     find: String.raw`NoLateWrite == \A`,
-    put: String.raw`NoLateWrite == Fenced => \A`,
+    replace: String.raw`NoLateWrite == Fenced => \A`,
   }),
 ]);
