@@ -46,7 +46,9 @@ export type {
 export type { Randomization } from './cluster/node-rules.ts';
 export { endAfter, endFaults } from './cluster/timed-faults.ts';
 export * from './deprecated.ts';
+export type { Clause, Connectivity, SimulatedClause } from './lab/clause.ts';
 export type { ActionCall, Conformance, ConformanceStep } from './lab/conformance.ts';
+export type { Envelope } from './lab/envelope.ts';
 export {
   defineLab,
   isSimulated,
@@ -126,5 +128,7 @@ export type { ServerOf } from './servers/systems.ts';
 export { clientsOf, type NodeIds } from './sim/names.ts';
 export type { WireMessage } from './sim/network.ts';
 export type { Draw } from './sim/prng.ts';
+export type { SwarmStep } from './swarm/steps.ts';
+export { type SwarmOptions, swarm } from './swarm/swarm.ts';
 export type { Diagnosis, FailedRun, TimelineEntry } from './trace/diagnosis.ts';
 export type { TraceRecord } from './trace/trace.ts';

@@ -5,6 +5,7 @@ import {
   exampleLeftovers,
   type Requirement,
   testCpuMs,
+  updateHandout,
 } from '../../grader/authoring/check.ts';
 import {
   isKilled,
@@ -37,8 +38,9 @@ export const command = defineCommand({
       help: 'how many seeds each scenario of the solution runs with',
     },
     matrix: { type: 'flag', help: 'only show which scenario finds which planted bug' },
+    update: { type: 'flag', help: 'first rewrite the contract in the handout from its clauses' },
   },
-  async run(ui, { lab: slug, seeds, matrix }) {
+  async run(ui, { lab: slug, seeds, matrix, update }) {
     requireInstructorCopy('lab check');
     const entry = findLab(slug);
     if (matrix) return printMatrix(ui, await entry.load(), await entry.mutants());
@@ -52,6 +54,7 @@ export const command = defineCommand({
       return 1;
     }
     const [lab, mutants] = await Promise.all([entry.load(), entry.mutants()]);
+    if (update) updateHandout(lab);
     const bugs = `${mutants.length} planted bug${mutants.length === 1 ? '' : 's'}`;
     ui.err(`${lab.title}: ${bugs}, ${seeds} seeds of each scenario`);
     const requirements = await checkLab({
@@ -63,6 +66,8 @@ export const command = defineCommand({
     const cpuMs = await testCpuMs(lab);
     if (cpuMs !== undefined)
       ui.out(`- one lab test takes ${(cpuMs / 1000).toFixed(1)} s of CPU here`);
+    if (lab.clauses === undefined)
+      ui.out('- the contract is only prose: declare clauses, so that each is proved to be checked');
     if (types === undefined) {
       ui.out('- types are not checked without TypeScript: npm install --save-dev typescript');
     }

@@ -1,5 +1,6 @@
 /** `lab replay <lab> <scenario> --seed S`: repeats one run and prints its events. */
 import type { TraceLine } from '../../grader/grading/replay.ts';
+import { nodeCountsOf } from '../../grader/lab/scenario.ts';
 import { problemLines } from '../../grader/report/terminal.ts';
 import { nodeIdsFor } from '../../grader/runners/simulation/run.ts';
 import { SubmissionProblems } from '../../grader/submission/load.ts';
@@ -57,9 +58,10 @@ export const command = defineCommand({
   },
   async run(ui, { lab: slug, scenario: id, ...options }) {
     const run = await runFromArgs(slug, id, options);
-    const names = nodeIdsFor(run.lab, run.scenario.nodes, run.options.seed);
+    const { seed } = run.options;
+    const names = nodeIdsFor(run.lab, nodeCountsOf(run.scenario, seed), seed);
     if (options.node !== undefined && !names.includes(options.node)) {
-      const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${run.options.seed}`;
+      const what = `${run.scenario.id} has no node ${JSON.stringify(options.node)} with seed ${seed}`;
       throw new UsageError({ what, allowed: names, todo: 'give one of these names' });
     }
     try {

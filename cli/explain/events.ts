@@ -3,6 +3,7 @@
  */
 import { withSession } from '../../grader/grading/replay.ts';
 import type { SimulatedLab } from '../../grader/lab/lab.ts';
+import { nodeCountsOf } from '../../grader/lab/scenario.ts';
 import { RecordedRun } from '../../grader/questions/recorded-run.ts';
 import { explainedRuns } from '../../grader/questions/sheet.ts';
 import { formatBareSeconds } from '../../grader/results/text.ts';
@@ -34,7 +35,7 @@ export async function showEvents(
     throw new UsageError({ what, allowed: ids, todo: 'give one of these runs' });
   }
   const { scenario, seed } = explainedRun;
-  const names = nodeIdsFor(lab, scenario.nodes, seed);
+  const names = nodeIdsFor(lab, nodeCountsOf(scenario, seed), seed);
   if (filter.node !== undefined && !names.includes(filter.node)) {
     const what = `${scenario.id} has no node ${JSON.stringify(filter.node)}`;
     throw new UsageError({ what, allowed: names, todo: 'give one of these names' });

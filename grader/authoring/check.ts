@@ -12,8 +12,11 @@ import type { GradeOptions } from '../grading/options.ts';
 import { replay, withSession } from '../grading/replay.ts';
 import { isSimulated, type Lab, pointsOfPart, scenariosOf, seedCounts } from '../lab/lab.ts';
 import type { Mutant } from '../lab/mutant.ts';
+import { writeAtomically } from '../os/files.ts';
 import { baseFolderOf, labFolder, solutionFolder } from '../os/paths.ts';
 import type { Report, ScenarioResult } from '../results/report.ts';
+import { clauseProblemsOf, envelopeProblemsOf, type Kill } from './clause-coverage.ts';
+import { CONTRACT_MARKERS, withContract } from './contract-text.ts';
 import { newLab } from './new.ts';
 
 export interface CheckOptions {
@@ -34,8 +37,10 @@ export interface Requirement {
 /** Runs the checks in sequence, cheap ones first. */
 export async function checkLab(options: CheckOptions): Promise<readonly Requirement[]> {
   const requirements: Requirement[] = [];
-  for (const [claim, check] of CHECKS) {
-    const result = { claim, problems: await check(options) };
+  const state = { ...options, kills: [] };
+  const { clauses } = options.lab;
+  for (const [claim, check] of clauses === undefined ? CHECKS : [...CHECKS, ...CONTRACT_CHECKS]) {
+    const result = { claim, problems: await check(state) };
     requirements.push(result);
     options.onRequirement?.(result);
   }
@@ -74,7 +79,10 @@ export async function testCpuMs(lab: Lab): Promise<number | undefined> {
   });
 }
 
-type Check = (options: CheckOptions) => readonly string[] | Promise<readonly string[]>;
+/** `kills` is filled while the mutants run. */
+type CheckState = CheckOptions & { readonly kills: Kill[] };
+
+type Check = (state: CheckState) => readonly string[] | Promise<readonly string[]>;
 
 const CHECKS: readonly (readonly [string, Check])[] = [
   ['all files of a lab are there', checkFiles],
@@ -88,6 +96,14 @@ const CHECKS: readonly (readonly [string, Check])[] = [
   ['each scenario finds some planted bug', checkScenariosKill],
 ];
 
+/** These apply to a lab that declares its contract as clauses. */
+const CONTRACT_CHECKS: readonly (readonly [string, Check])[] = [
+  ['each clause is checked, and catches a planted bug', (s) => clauseProblemsOf(s.lab, s.kills)],
+  ['the hunts cover the envelope', ({ lab }) => envelopeProblemsOf(lab)],
+  ['the handout states the contract as it is declared', checkContractText],
+];
+
+const handoutOf = ({ slug }: Lab) => join(labFolder(slug), 'README.md');
 const solution = ({ slug }: Lab) => solutionFolder(slug);
 const skeleton = ({ slug }: Lab) => join(labFolder(slug), 'skeleton');
 const usesOf = ({ uses = [] }: Lab) =>
@@ -95,7 +111,7 @@ const usesOf = ({ uses = [] }: Lab) =>
 
 function checkFiles({ lab, mutants }: CheckOptions): string[] {
   const requiredFiles = [
-    join(labFolder(lab.slug), 'README.md'),
+    handoutOf(lab),
     join(labFolder(lab.slug), 'hints.md'),
     join(skeleton(lab), lab.entry),
     join(solution(lab), lab.entry),
@@ -139,7 +155,7 @@ function checkHints({ lab }: CheckOptions): string[] {
 }
 
 function checkHandout({ lab }: CheckOptions): string[] {
-  const text = readOrEmpty(join(labFolder(lab.slug), 'README.md'));
+  const text = readOrEmpty(handoutOf(lab));
   const headings = text.match(/^#+ .*$/gm)?.join('\n') ?? '';
   return [
     ...(/^## The contract/m.test(headings) ? [] : ['it has no section "## The contract"']),
@@ -147,6 +163,20 @@ function checkHandout({ lab }: CheckOptions): string[] {
       .filter(({ id }) => !new RegExp(`^## Part ${id}\\b`, 'm').test(headings))
       .map(({ id }) => `it has no section "## Part ${id}: …"`),
   ];
+}
+
+function checkContractText({ lab }: CheckOptions): string[] {
+  const handout = readOrEmpty(handoutOf(lab));
+  const current = withContract(handout, lab);
+  if (current === undefined)
+    return [`put the lines ${CONTRACT_MARKERS.join(' and ')} below "## The contract"`];
+  return current === handout ? [] : [`it is out of date: lab check ${lab.slug} --update`];
+}
+
+/** Rewrites the generated contract in the handout, if there is one. */
+export function updateHandout(lab: Lab): void {
+  const current = withContract(readOrEmpty(handoutOf(lab)), lab);
+  if (current !== undefined) writeAtomically(handoutOf(lab), current);
 }
 
 async function checkSolutionPasses({ lab, seeds }: CheckOptions): Promise<string[]> {
@@ -186,7 +216,7 @@ async function checkDeterminism({ lab }: CheckOptions): Promise<string[]> {
   return problems;
 }
 
-async function checkMutantsKilled({ lab, mutants }: CheckOptions): Promise<string[]> {
+async function checkMutantsKilled({ lab, mutants, kills }: CheckState): Promise<string[]> {
   const killable = mutants.filter(({ equivalent }) => equivalent === undefined);
   const ids = scenariosOf(lab).map(({ id }) => id);
   return collectInParallel(killable, async ({ name, killedBy, edit }) => {
@@ -194,6 +224,8 @@ async function checkMutantsKilled({ lab, mutants }: CheckOptions): Promise<strin
     const options = { only: [killedBy], edits: edit, jobs: 1 };
     const report = await gradeUnblocked(lab, solution(lab), { mode: 'test' }, options);
     if (report.problems.length > 0) return [`${name} does not build: ${report.problems[0]?.text}`];
+    const finding = unpassedScenariosOf(report)[0]?.firstBad?.finding;
+    if (finding !== undefined) kills.push({ mutant: name, finding });
     return report.verdict === 'failed' ? [] : [`${name} survives ${killedBy}`];
   });
 }

@@ -171,7 +171,7 @@ export class Delivery {
     const duplicateDelayMs =
       decision === 'duplicate'
         ? network.extraCopyMs(from, to, ordinal)
-        : network.duplicateMs(from, to, ordinal);
+        : (decision?.duplicateAfterMs ?? network.duplicateMs(from, to, ordinal));
     if (duplicateDelayMs === undefined) return undefined;
     this.#recorder.countFault('duplicated');
     const body = message.to.realm.api.copy(message.body);

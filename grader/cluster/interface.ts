@@ -11,7 +11,7 @@ import type { NodeId } from '../node.ts';
 import type { Failure, FindingKind, Step } from '../results/report.ts';
 import type { DiskProfile } from '../sim/disk.ts';
 import type { NodeIds } from '../sim/names.ts';
-import type { NetworkProfile } from '../sim/network.ts';
+import type { FilterDecision, NetworkProfile } from '../sim/network.ts';
 import type { Draw } from '../sim/prng.ts';
 import type {
   AnyContract,
@@ -223,14 +223,12 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   network(profile: Partial<NetworkProfile>, link?: { from: NodeId; to: NodeId }): void;
   /**
    * Overrides the network's random choices for single messages. `fate` returns `'drop'`,
-   * `'duplicate'`, a fixed delay in milliseconds, or `undefined` to leave the message to the
-   * network.
+   * `'duplicate'`, `{ duplicateAfterMs }`, a fixed delay in milliseconds, or `undefined` to leave
+   * the message to the network.
    *
    * A new filter replaces the previous one, and `filter(undefined)` removes it.
    */
-  filter(
-    fate: ((message: MessageOf<C>) => 'drop' | 'duplicate' | number | undefined) | undefined,
-  ): void;
+  filter(fate: ((message: MessageOf<C>) => FilterDecision) | undefined): void;
 
   /**
    * Delivers the next `messages` messages one at a time. Each entry of `picks` selects one of the

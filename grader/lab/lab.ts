@@ -8,8 +8,10 @@ import type { NodeRules } from '../cluster/node-rules.ts';
 import { isSystemName, type SystemName } from '../servers/systems.ts';
 import type { WireMessage } from '../sim/network.ts';
 import type { Diagnoser } from '../trace/diagnosis.ts';
+import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
+import type { Envelope } from './envelope.ts';
 import type { Explain } from './question.ts';
 import type {
   AnyScenario,
@@ -39,6 +41,8 @@ export interface Lab {
    */
   readonly uses?: readonly string[];
   readonly parts: readonly Part[];
+  /** The contract. The handout lists the clauses in this order, grouped by precondition. */
+  readonly clauses?: readonly Clause[];
   /** An estimate of the hours that a student needs, for the syllabus. */
   readonly hours: string;
 }
@@ -50,6 +54,9 @@ export interface SimulatedLab<C extends Contract = AnyContract>
     DeprecatedLabFields {
   readonly on?: undefined;
   readonly parts: readonly Part<Scenario<C>>[];
+  readonly clauses?: readonly SimulatedClause<C>[];
+  /** The clusters, faults and inputs under which the clauses must hold. */
+  readonly envelope?: Envelope;
   /**
    * The file whose default export is the node class. With several kinds of nodes, it exports one
    * class per kind: `export default { n: Server, c: Client }`.

@@ -8,6 +8,7 @@ import type { Capability } from '../servers/harness/machines/machine.ts';
 import type { ServersOf, SpecOf, SystemName } from '../servers/systems.ts';
 import type { NodeCounts, NodeIds } from '../sim/names.ts';
 import type { Draw } from '../sim/prng.ts';
+import type { Envelope } from './envelope.ts';
 
 export type AnyScenario = Scenario | AnyServerScenario | SpecificationScenario;
 
@@ -114,6 +115,12 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
    * The number of nodes (`n1` …), or a number per kind: `{ n: 3, c: 2 }`. Kind `c` is for clients.
    */
   readonly nodes: NodeCounts;
+  /** Runs clusters of several sizes in place of `nodes`. Consecutive seeds take them in turn. */
+  readonly sizes?: readonly NodeCounts[];
+  /** What the plan is drawn from. `swarm()` sets it. */
+  readonly envelope?: Envelope;
+  /** Called at the start of each run, after the lab's `prepare` and before the plan. */
+  readonly prepare?: (cluster: Cluster<C>) => void;
   /**
    * Makes this a random scenario: generates the operations and faults of one run from `draw`. The
    * steps are plain data, so that a failing plan can be shrunk. They run from virtual time 0,
@@ -149,6 +156,11 @@ export interface Hunt<C extends Contract = AnyContract>
   extends Omit<Scenario<C>, 'points' | 'seeds' | 'hidden'> {
   /** The parts that a submission must pass before this hunt applies to it. */
   readonly needs: readonly string[];
+}
+
+/** The cluster on which a seed runs. */
+export function nodeCountsOf({ nodes, sizes = [] }: Scenario, seed: number): NodeCounts {
+  return sizes.at((seed - 1) % sizes.length) ?? nodes;
 }
 
 /** Whether the scenario sweeps crash points or schedules, so that one seed is many runs. */

@@ -5,8 +5,10 @@
 
 import { z } from 'zod';
 import { SYSTEM_NAMES } from '../servers/systems.ts';
+import type { Clause, SimulatedClause } from './clause.ts';
 import type { Conformance } from './conformance.ts';
 import type { DeprecatedLabFields } from './deprecated.ts';
+import type { Envelope, FaultLimits } from './envelope.ts';
 import type { Lab, Part, ServerLab, SimulatedLab, SpecificationLab } from './lab.ts';
 import type { Outage } from './outage.ts';
 import type { Explain } from './question.ts';
@@ -43,13 +45,65 @@ const commonScenarioFields = {
   lookAt: text,
 };
 
+const nodeCounts = z.union(
+  [count, z.record(z.string(), count)],
+  'must be a number, or a number for each kind: { n: 3, c: 2 }',
+);
+
+const clauseFields = {
+  id: text,
+  text,
+  when: text.optional(),
+  rules: strings.optional(),
+} satisfies FieldSchemas<Clause>;
+
+const simulatedClause = z.strictObject({
+  ...clauseFields,
+  whileFaulty: callback.optional(),
+  afterRecovery: callback.optional(),
+} satisfies FieldSchemas<SimulatedClause>);
+
+const nodeFault = z.strictObject({ of: strings.optional() });
+const messageFault = z.strictObject({
+  only: z.strictObject({ text, matches: callback }).optional(),
+});
+const positive = z.number().positive();
+
+const faultLimits = z.strictObject({
+  crash: nodeFault,
+  powerFailure: nodeFault,
+  wipe: nodeFault,
+  pause: nodeFault,
+  partition: nodeFault,
+  oneWayCut: nodeFault,
+  loss: messageFault,
+  duplication: messageFault.extend({ maxMs: z.number().min(300) }),
+  delay: messageFault.extend({ maxMs: positive }),
+  slowDisk: nodeFault.extend({ maxMs: positive }),
+  fullDisk: nodeFault,
+  failedFsync: nodeFault,
+  slowCpu: nodeFault.extend({ minSpeed: positive }),
+  clockDrift: nodeFault.extend({ minRate: positive, maxRate: positive }),
+  clockJump: nodeFault.extend({ maxMs: positive }),
+} satisfies FieldSchemas<FaultLimits>);
+
+const envelope = z.strictObject({
+  sizes: z.array(nodeCounts).min(1),
+  roles: z.record(z.string(), text).optional(),
+  faults: faultLimits.partial(),
+  longestFaultMs: count,
+  areFaultsBounded: z.boolean().optional(),
+  inputs: z.record(z.string(), z.array(z.unknown()).min(1)),
+  inputLabels: z.record(z.string(), text).optional(),
+} satisfies FieldSchemas<Envelope>);
+
 const scenarioFields = {
   ...commonScenarioFields,
   run: callback,
-  nodes: z.union(
-    [count, z.record(z.string(), count)],
-    'must be a number, or a number for each kind: { n: 3, c: 2 }',
-  ),
+  nodes: nodeCounts,
+  sizes: z.array(nodeCounts).optional(),
+  envelope: envelope.optional(),
+  prepare: callback.optional(),
   plan: callback.optional(),
   actions: recordSchema.optional(),
   sweep: z.array(z.enum(['fsync', 'write', 'send'])).optional(),
@@ -108,12 +162,15 @@ const commonLabFields = {
   given: strings,
   uses: strings.optional(),
   hours: text,
+  clauses: z.array(z.strictObject(clauseFields)).optional(),
 } satisfies FieldSchemas<Omit<Lab, 'on' | 'parts'>>;
 
 const simulated = z.strictObject({
   ...commonLabFields,
   on: z.undefined().optional(),
   parts: partsOf(z.strictObject(scenarioFields)),
+  clauses: z.array(simulatedClause).optional(),
+  envelope: envelope.optional(),
   program: text.optional(),
   methods: z.union(
     [strings, z.record(z.string(), strings)],

@@ -4,10 +4,10 @@ import { type DiskRequest, isSync } from './disk-request.ts';
 import { ChoiceKind, keyed } from './prng.ts';
 import type { Simulation } from './simulation.ts';
 
-const DEFAULT_PROFILE: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
+export const DEFAULT_DISK_PROFILE: DiskProfile = { writeMs: 0.1, fsyncMs: 1 };
 
 export class DiskQueue {
-  profile = DEFAULT_PROFILE;
+  profile = DEFAULT_DISK_PROFILE;
   /** Multiplies the latency of every operation. */
   latencyFactor = 1;
   readonly #simulation: Simulation;

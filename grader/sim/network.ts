@@ -62,7 +62,13 @@ export const DISABLED_NOISE_LABELS: Readonly<Record<Noise, { none: string; some:
   jitter: { none: 'equal latencies', some: '' },
 };
 
-export type FilterDecision = 'drop' | 'duplicate' | number | undefined;
+/** What a filter does with a message; see `Cluster.filter`. */
+export type FilterDecision =
+  | 'drop'
+  | 'duplicate'
+  | number
+  | { readonly duplicateAfterMs: number }
+  | undefined;
 
 export class SimNetwork {
   readonly #seed: number;

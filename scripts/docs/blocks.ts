@@ -8,6 +8,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createColors } from 'picocolors';
+import { contractText } from '../../grader/authoring/contract-text.ts';
 import { NAME_CHARS_MAX } from '../../grader/bundler/file-names.ts';
 import { readHistory } from '../../grader/checkers/formats/read.ts';
 import { readTransactions } from '../../grader/checkers/formats/transactions.ts';
@@ -201,11 +202,17 @@ function partsTable(lab: Lab): string {
   ].join('\n');
 }
 
+/** `5`, or `3–7` if the size varies with the seed. */
+function nodeRangeOf({ nodes, sizes = [nodes] }: Pick<Scenario, 'nodes' | 'sizes'>): string {
+  const counts = sizes.map((size) => namesOf(size).length);
+  return [...new Set([Math.min(...counts), Math.max(...counts)])].join('–');
+}
+
 /** A specification has no nodes. */
 function scenarioTable({ scenarios }: Part): string {
   const hasNodes = scenarios.some((scenario) => 'nodes' in scenario);
   const rows = scenarios.map((scenario) => {
-    const nodes = 'nodes' in scenario ? [namesOf(scenario.nodes).length] : [];
+    const nodes = 'nodes' in scenario ? [nodeRangeOf(scenario)] : [];
     return [scenario.id, scenario.title, ...nodes, scenario.points];
   });
   return table(['Scenario', 'Claim', ...(hasNodes ? ['Nodes'] : []), 'Points'], rows);
@@ -344,6 +351,7 @@ export async function pages(pathFilter = ''): Promise<ReadonlyMap<string, string
       parts: () => partsTable(lab),
       'first failure': () => firstFailureBlock(lab),
       'a failure': () => failureBlock(lab, exampleMutantOf(mutants)),
+      contract: () => contractText(lab),
       mistakes: () => mistakesTable(lab, mutants),
       ...Object.fromEntries(scenarios),
       ...Object.fromEntries(

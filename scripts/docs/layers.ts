@@ -16,6 +16,7 @@ export const GRADER_LAYERS = {
   cluster: 'simulated nodes, and the faults that hit them',
   servers: 'real servers: a shared `harness/`, and one folder for each system in `systems/`',
   lab: 'the definition of a lab, and the catalog of all labs',
+  swarm: 'one random scenario for any lab, drawn from its envelope; pure',
   submission: 'finds, copies and loads what a student handed in',
   questions: 'what `lab explain` asks about a run, and whether an answer is right',
   runners: 'runs the seeds of a scenario: in the simulation, on servers, or in the model checker',

@@ -13,6 +13,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import picocolors from 'picocolors';
 import { describe, expect, test } from 'vitest';
+import {
+  clauseProblemsOf,
+  envelopeProblemsOf,
+  type Kill,
+} from '../../grader/authoring/clause-coverage.ts';
 import type { LoadedBundle } from '../../grader/bundler/loaded-bundle.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import {
@@ -164,7 +169,8 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
       for (const { edit } of await entry.variants()) await bundle(lab, subject.solution, edit);
     });
 
-    const { fails, areApproved } = messageTests(subject.solution);
+    const { fails, afterAllFailures, areApproved } = messageTests(subject.solution);
+    const kills: Kill[] = [];
     const skeleton = lazy(() => bundle(lab, join(labFolder(slug), 'skeleton')));
     for (const scenario of scenarios) {
       fails(
@@ -191,11 +197,16 @@ export async function contract(slug: string, { isCostly = false } = {}): Promise
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const session = await open(lab, subject.solution, edit);
         const result = await expectFailure(session, scenario, scenario.seeds?.test ?? 5);
+        if (result.finding !== undefined) kills.push({ mutant: name, finding: result.finding });
         return `${name}\n${formatFailure(lab, scenario, result)}`;
       });
     }
 
     areApproved();
+    if (lab.clauses !== undefined)
+      afterAllFailures('each clause catches a mutant, and each broken rule is in a clause', () =>
+        expect([...clauseProblemsOf(lab, kills), ...envelopeProblemsOf(lab)]).toEqual([]),
+      );
   });
 }
 

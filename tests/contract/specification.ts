@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import picocolors from 'picocolors';
 import { describe, expect, test } from 'vitest';
+import { clauseProblemsOf, type Kill } from '../../grader/authoring/clause-coverage.ts';
 import { course } from '../../grader/lab/catalog.ts';
 import { isSpecification, pointsOfPart, scenariosOf } from '../../grader/lab/lab.ts';
 import type { Mutant } from '../../grader/lab/mutant.ts';
@@ -76,7 +77,8 @@ export async function specificationContract(
   }
 
   describe(slug, () => {
-    const { fails, areApproved } = messageTests(solution);
+    const { fails, afterAllFailures, areApproved } = messageTests(solution);
+    const kills: Kill[] = [];
 
     test('the solution passes every scenario', async () => {
       const opened = await open(solution);
@@ -134,6 +136,7 @@ export async function specificationContract(
         if (scenario === undefined) throw new Error(`there is no scenario ${killedBy}`);
         const result = judgeScenario(await open(solution, edit), scenario);
         expect(result.verdict).toBe('failed');
+        if (result.finding !== undefined) kills.push({ mutant: name, finding: result.finding });
         return `${name}\n${formatFailure(scenario, result)}`;
       });
     }
@@ -144,5 +147,9 @@ export async function specificationContract(
       );
 
     areApproved();
+    if (lab.clauses !== undefined)
+      afterAllFailures('each clause catches a mutant, and each broken rule is in a clause', () =>
+        expect(clauseProblemsOf(lab, kills)).toEqual([]),
+      );
   });
 }

@@ -9,7 +9,7 @@ import { FAULT_NAMES } from '../../cluster/faults.ts';
 import { RunEnded } from '../../cluster/run-hooks.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
-import type { Scenario } from '../../lab/scenario.ts';
+import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { NodeId } from '../../node.ts';
 import { NodeProcessError } from '../../realm/node-process-error.ts';
 import type { NodeRealm } from '../../realm/realm.ts';
@@ -90,10 +90,8 @@ interface EndlessLoop {
 /** The plan that a random scenario draws for a seed; empty for a scripted one. */
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
-  return scenario.plan(
-    new SeededRandom(seed),
-    nodeIdsOf(scenario.nodes, nodeIdsFor(lab, scenario.nodes, seed)),
-  );
+  const counts = nodeCountsOf(scenario, seed);
+  return scenario.plan(new SeededRandom(seed), nodeIdsOf(counts, nodeIdsFor(lab, counts, seed)));
 }
 
 /** The node ids for a seed, in the order of the scenario. */
@@ -108,7 +106,7 @@ export function nodeIdsFor(
 export function runScenario(options: RunOptions): SimulationRun {
   const { lab, scenario, seed, change = {} } = options;
   const plan = options.plan ?? planOf(lab, scenario, seed);
-  const counts = change.nodes ?? scenario.nodes;
+  const counts = change.nodes ?? nodeCountsOf(scenario, seed);
   const names = nodeIdsFor(lab, counts, seed);
   const timeoutMs = options.timeoutMs ?? RUN_TIMEOUT_MS;
   let heartbeatUsage = process.cpuUsage();
@@ -254,6 +252,7 @@ function execute(
   onStep: (step: Step | undefined) => void,
 ): void {
   lab.prepare?.(cluster);
+  scenario.prepare?.(cluster);
   for (const step of [...plan].sort((a, b) => a.atMs - b.atMs)) {
     if (step.atMs > cluster.nowMs) cluster.run(step.atMs - cluster.nowMs);
     onStep(step);

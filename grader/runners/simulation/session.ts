@@ -14,7 +14,7 @@ import {
 } from '../../bundler/loaded-bundle.ts';
 import type { SimulatedLab } from '../../lab/lab.ts';
 import type { WhatIfChange } from '../../lab/question.ts';
-import type { Scenario } from '../../lab/scenario.ts';
+import { nodeCountsOf, type Scenario } from '../../lab/scenario.ts';
 import type { RunSource } from '../../questions/recorded-run.ts';
 import {
   LocalRealms,
@@ -168,7 +168,7 @@ export class SimulationSession implements RunSource {
    */
   async #runPlan(scenario: Scenario, seed: number, options: SeedOptions): Promise<SimulationRun> {
     const runIn = (sharing: Sharing) => this.#runIn(sharing, scenario, seed, options);
-    const hasTooManyNodes = nodeCountOf(scenario, options) > REALMS_MAX;
+    const hasTooManyNodes = nodeCountOf(scenario, seed, options) > REALMS_MAX;
     const runIsolated = () => runIn({ sharedRealm: hasTooManyNodes, sharedCode: false });
     if (isolatesNodes(this.#options) || this.#nestingScenarios.has(scenario)) return runIsolated();
     const run = await this.#programOf(scenario).sharedCode.run(options, ({ sharedCode }) =>
@@ -196,7 +196,7 @@ export class SimulationSession implements RunSource {
     const { realms, locate } = this.#programOf(scenario);
     const attempt = (limit: TimeLimit) => {
       this.#options.onRun?.(limit.timeoutMs * (limit.timeoutFactor ?? 1));
-      const nodeRealms = realms.acquire(nodeCountOf(scenario, options), { sharedRealm });
+      const nodeRealms = realms.acquire(nodeCountOf(scenario, seed, options), { sharedRealm });
       nodeRealms[0]?.api.useSharedCode(sharedCode);
       const run = runScenario({
         lab: this.lab,
@@ -234,8 +234,8 @@ export class SimulationSession implements RunSource {
 const isolatesNodes = ({ debugging, createRemoteRealms }: SimulationSessionOptions) =>
   Boolean(debugging || createRemoteRealms);
 
-const nodeCountOf = (scenario: Scenario, { change }: SeedOptions) =>
-  namesOf(change?.nodes ?? scenario.nodes).length;
+const nodeCountOf = (scenario: Scenario, seed: number, { change }: SeedOptions) =>
+  namesOf(change?.nodes ?? nodeCountsOf(scenario, seed)).length;
 
 function rejectionFinding(
   { text, stack }: UnhandledRejection,

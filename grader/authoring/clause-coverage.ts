@@ -1,0 +1,76 @@
+/**
+ * Compares what a lab promises with what it checks. Each function returns its problems, each with
+ * what to do about it. A lab that declares no clauses or no envelope has none.
+ */
+import { type Clause, rulesOf } from '../lab/clause.ts';
+import { faultKindsOf } from '../lab/envelope.ts';
+import { huntsOf, isSimulated, type Lab } from '../lab/lab.ts';
+import type { Finding } from '../results/report.ts';
+import { namesOf } from '../sim/names.ts';
+
+/** The failure with which a planted bug was killed. */
+export interface Kill {
+  readonly mutant: string;
+  readonly finding: Pick<Finding, 'kind' | 'ruleId'>;
+}
+
+/** Rules of the grader itself, which hold in every lab. */
+const isBuiltIn = ({ kind, ruleId }: Kill['finding']) =>
+  kind === 'crash' || kind === 'runaway' || ['contract', 'trigger-budget'].includes(ruleId);
+
+export function clauseProblemsOf(lab: Lab, kills: readonly Kill[]): string[] {
+  const { clauses } = lab;
+  if (clauses === undefined) return [];
+  const rules = clauses.flatMap(rulesOf);
+  const unpromised = kills.filter(
+    ({ finding }) => !isBuiltIn(finding) && !rules.includes(finding.ruleId),
+  );
+  return [
+    ...duplicatesOf(clauses.map(({ id }) => id)).map((id) => `there are two clauses ${id}`),
+    ...duplicatesOf(rules).map(
+      (rule) => `the rule ${rule} is in two clauses: give each its own, so that each is proved`,
+    ),
+    ...clauses.flatMap((clause) => problemOf(clause, kills) ?? []),
+    ...[...new Map(unpromised.map((kill) => [kill.finding.ruleId, kill.mutant]))].map(
+      ([rule, mutant]) =>
+        `${mutant} fails the rule ${rule}, which the handout does not state: add it to a clause`,
+    ),
+  ];
+}
+
+function problemOf(clause: Clause, kills: readonly Kill[]): string | undefined {
+  const rules = rulesOf(clause);
+  if (rules.length === 0) return `${clause.id} has no check: list the ruleId of its failure`;
+  if (kills.some(({ finding }) => rules.includes(finding.ruleId))) return undefined;
+  return `${clause.id} catches no planted bug: plant one that fails with ${rules.join(' or ')}`;
+}
+
+/** Everything in the lab's envelope must be drawn by one of its hunts. */
+export function envelopeProblemsOf(lab: Lab): string[] {
+  if (!isSimulated(lab) || lab.envelope === undefined) return [];
+  const { envelope } = lab;
+  const drawn = huntsOf(lab).flatMap((hunt) => hunt.envelope ?? []);
+  const drawnSizes = drawn.flatMap(({ sizes }) => sizes.map((size) => String(namesOf(size))));
+  const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
+  const missing = [
+    ...envelope.sizes
+      .filter((size) => !drawnSizes.includes(String(namesOf(size))))
+      .map((size) => `the size ${JSON.stringify(size)}`),
+    ...faultKindsOf(envelope)
+      .filter((kind) => !drawn.some(({ faults }) => isSame(faults[kind], envelope.faults[kind])))
+      .map((kind) => `the fault ${kind} up to its limits`),
+    ...(drawn.some(({ longestFaultMs }) => longestFaultMs === envelope.longestFaultMs)
+      ? []
+      : ['the longest fault']),
+    ...Object.entries(envelope.inputs).flatMap(([name, values]) =>
+      values
+        .filter((value) => !drawn.some(({ inputs }) => inputs[name]?.some((v) => isSame(v, value))))
+        .map((value) => `the input ${name} = ${JSON.stringify(value)}`),
+    ),
+  ];
+  return [...new Set(missing)].map((what) => `no hunt draws ${what}: give it to a swarm`);
+}
+
+const duplicatesOf = (items: readonly string[]) => [
+  ...new Set(items.filter((item, i) => items.indexOf(item) < i)),
+];

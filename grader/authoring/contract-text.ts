@@ -1,0 +1,121 @@
+/**
+ * Generates the contract in a handout from the lab's envelope and clauses, between the markers
+ * `<!-- generated: contract -->` and `<!-- end -->`.
+ */
+import type { Clause } from '../lab/clause.ts';
+import { type Envelope, type FaultKind, type FaultLimits, faultKindsOf } from '../lab/envelope.ts';
+import { isSimulated, type Lab } from '../lab/lab.ts';
+import { wrap } from '../results/text.ts';
+import type { NodeCounts } from '../sim/names.ts';
+
+export const CONTRACT_MARKERS = ['<!-- generated: contract -->', '<!-- end -->'] as const;
+
+const BLOCK = new RegExp(CONTRACT_MARKERS.join(String.raw`[\s\S]*?`));
+const COLUMNS = 120;
+
+/** The handout with its contract generated anew; undefined if it lacks the markers. */
+export function withContract(handout: string, lab: Lab): string | undefined {
+  if (!BLOCK.test(handout)) return undefined;
+  const block = CONTRACT_MARKERS.join(`\n\n${contractText(lab)}\n\n`);
+  const lineEnd = handout.includes('\r\n') ? '\r\n' : '\n';
+  return handout.replace(BLOCK, () => block.replaceAll('\n', lineEnd));
+}
+
+export function contractText(lab: Lab): string {
+  const envelope = isSimulated(lab) ? lab.envelope : undefined;
+  const clauses: readonly Clause[] = lab.clauses ?? [];
+  const preconditions = [...new Set(clauses.map(({ when }) => when))];
+  return [
+    ...(envelope === undefined ? [] : [section('What the grader does', envelopeItems(envelope))]),
+    ...preconditions.map((when) =>
+      section(
+        when ?? 'Always',
+        clauses.filter((clause) => clause.when === when).map(({ text }) => text),
+      ),
+    ),
+  ].join('\n\n');
+}
+
+function section(heading: string, items: readonly string[]): string {
+  const bullets = items.map((item) => `- ${wrap(item, COLUMNS - 2).join('\n  ')}`);
+  return [...wrap(`**${heading}:**`, COLUMNS), '', ...bullets].join('\n');
+}
+
+function envelopeItems(envelope: Envelope): string[] {
+  const { inputs, inputLabels = {}, longestFaultMs, areFaultsBounded } = envelope;
+  const sizes = [...new Set(envelope.sizes.map((size) => describeSize(size, envelope)))];
+  const duration = areFaultsBounded
+    ? `All faults are over ${formatMs(longestFaultMs)} after the first began.`
+    : `Most faults end within ${formatMs(longestFaultMs)}, but a crash, a pause or a cut may last for any time.`;
+  const faults = faultKindsOf(envelope).map((kind) => describeFault(kind, envelope));
+  return [
+    `It runs ${sizes.join('; ')}.`,
+    ...(faults.length === 0 ? [] : [faults.join(' '), `Faults overlap. ${duration}`]),
+    ...Object.entries(inputLabels).map(
+      ([name, label]) => `${label}: ${describeValues(inputs[name] ?? [])}.`,
+    ),
+  ];
+}
+
+const DEFAULT_ROLES: Readonly<Record<string, string>> = { n: 'node', c: 'client' };
+
+const roleOf = (kind: string, { roles }: Envelope) => roles?.[kind] ?? DEFAULT_ROLES[kind] ?? kind;
+
+/** `3 acceptors and 1 replica` */
+function describeSize(size: NodeCounts, envelope: Envelope): string {
+  const counts = Object.entries(typeof size === 'number' ? { n: size } : size);
+  return list(counts.map(([kind, n]) => `${n} ${roleOf(kind, envelope)}${n === 1 ? '' : 's'}`));
+}
+
+/** `nodes` names the nodes that the fault hits, and `messages` the messages. */
+type Subjects = Readonly<Record<'nodes' | 'messages', string>>;
+
+const FAULT_SENTENCES: {
+  readonly [Kind in FaultKind]: (subjects: Subjects, limits: FaultLimits[Kind]) => string;
+} = {
+  crash: ({ nodes }) => `${nodes} crash at any point, and restart.`,
+  powerFailure: ({ nodes }) => `all ${nodes} can crash at once.`,
+  wipe: ({ nodes }) => `${nodes} lose their disks.`,
+  pause: ({ nodes }) => `${nodes} pause.`,
+  partition: ({ nodes }) => `links of ${nodes} are cut, in any pattern.`,
+  oneWayCut: () => 'a cut can be one-way.',
+  loss: ({ messages }) => `${messages} are lost.`,
+  duplication: ({ messages }, { maxMs }) =>
+    `${messages} arrive again, up to ${formatMs(maxMs)} later.`,
+  delay: ({ messages }, { maxMs }) =>
+    `${messages} are up to ${formatMs(maxMs)} late, and out of order.`,
+  slowDisk: ({ nodes }, { maxMs }) => `fsyncs of ${nodes} take up to ${formatMs(maxMs)}.`,
+  fullDisk: ({ nodes }) => `disks of ${nodes} fill up.`,
+  failedFsync: ({ nodes }) => `fsyncs of ${nodes} fail.`,
+  slowCpu: ({ nodes }, { minSpeed }) => `${nodes} compute at as little as ${minSpeed} × speed.`,
+  clockDrift: ({ nodes }, { minRate, maxRate }) =>
+    `clocks of ${nodes} run at ${minRate} to ${maxRate} × speed.`,
+  clockJump: ({ nodes }, { maxMs }) =>
+    `wall clocks of ${nodes} jump by up to ${formatMs(maxMs)}, either way.`,
+};
+
+function describeFault<Kind extends FaultKind>(kind: Kind, envelope: Envelope): string {
+  const limits = envelope.faults[kind] as FaultLimits[Kind];
+  const { of: kinds, only } = limits as FaultLimits['crash'] & FaultLimits['loss'];
+  const subjects = {
+    nodes: kinds === undefined ? 'nodes' : list(kinds.map((each) => `${roleOf(each, envelope)}s`)),
+    messages: only?.text ?? 'messages',
+  };
+  const sentence = FAULT_SENTENCES[kind](subjects, limits);
+  return sentence.charAt(0).toUpperCase() + sentence.slice(1);
+}
+
+function describeValues(values: readonly unknown[]): string {
+  const numbers = values.filter((value) => typeof value === 'number');
+  if (numbers.length === values.length) {
+    const range = new Set([Math.min(...numbers), Math.max(...numbers)]);
+    return [...range].map((n) => n.toLocaleString('en')).join(' to ');
+  }
+  const format = (value: unknown) => (typeof value === 'string' ? value : JSON.stringify(value));
+  return [...new Set(values.map(format))].join(', ');
+}
+
+const list = (items: readonly string[]) =>
+  items.length < 2 ? items.join('') : `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
+
+const formatMs = (ms: number) => (ms < 1000 ? `${ms} ms` : `${(ms / 1000).toLocaleString('en')} s`);

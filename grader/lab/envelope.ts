@@ -1,0 +1,87 @@
+/**
+ * The envelope of a lab is everything that its contract lets the world do to a submission: cluster
+ * sizes, faults with their limits, and inputs. The handout states it, and the swarm draws from it.
+ */
+import type { NodeCounts } from '../sim/names.ts';
+import type { WireMessage } from '../sim/network.ts';
+
+/** The arguments of one operation of the workload, by name. */
+export type OperationInput = Readonly<Record<string, unknown>>;
+
+export interface Envelope<Input extends OperationInput = OperationInput> {
+  /** The clusters. Consecutive seeds take them in turn, so repeat one to try it more often. */
+  readonly sizes: readonly [NodeCounts, ...NodeCounts[]];
+  /** What the handout calls each kind of node, in the singular: `{ a: 'acceptor' }`. */
+  readonly roles?: Readonly<Record<string, string>>;
+  readonly faults: Partial<FaultLimits>;
+  /** The duration of the longest fault that is injected. */
+  readonly longestFaultMs: number;
+  /**
+   * The contract promises that all faults are over `longestFaultMs` after the first began. Without
+   * this promise, faults also persist for as long as a check of progress takes.
+   */
+  readonly areFaultsBounded?: boolean;
+  /**
+   * The values of each argument of an operation, as JSON. Each run uses a subset of each list.
+   * Repeat a value to draw it more often.
+   */
+  readonly inputs: { readonly [Name in keyof Input]: readonly Input[Name][] };
+  /** The inputs that the handout lists, with their labels: `{ bytes: 'Bytes in a value' }`. */
+  readonly inputLabels?: { readonly [Name in keyof Input]?: string };
+}
+
+/** A fault that hits nodes. */
+interface NodeFault {
+  /**
+   * The kinds of nodes that it hits: `['w']`.
+   * @default all nodes; for faults of the network also the clients
+   */
+  readonly of?: readonly string[];
+}
+
+/** A fault that hits messages. */
+interface MessageFault {
+  /** Restricts it to some messages. `text` names them in the handout: `reports of workers`. */
+  readonly only?: { readonly text: string; readonly matches: (message: WireMessage) => boolean };
+}
+
+/** The kinds of faults, each with its limits. */
+export interface FaultLimits {
+  /** A node crashes, between events or at a write, an fsync or a send, and restarts later. */
+  readonly crash: NodeFault;
+  /** Several or all nodes crash at once. */
+  readonly powerFailure: NodeFault;
+  /** A node crashes, and restarts with an empty disk. */
+  readonly wipe: NodeFault;
+  readonly pause: NodeFault;
+  /** Links are cut in both directions. Some nodes may still reach both sides. */
+  readonly partition: NodeFault;
+  readonly oneWayCut: NodeFault;
+  readonly loss: MessageFault;
+  /** The copy of a message arrives up to `maxMs` late, which must be at least 300. */
+  readonly duplication: MessageFault & { readonly maxMs: number };
+  readonly delay: MessageFault & { readonly maxMs: number };
+  /** An fsync takes up to `maxMs`. */
+  readonly slowDisk: NodeFault & { readonly maxMs: number };
+  readonly fullDisk: NodeFault;
+  readonly failedFsync: NodeFault;
+  readonly slowCpu: NodeFault & { readonly minSpeed: number };
+  readonly clockDrift: NodeFault & { readonly minRate: number; readonly maxRate: number };
+  /** A wall clock is set forward or back by up to `maxMs`, and is not corrected. */
+  readonly clockJump: NodeFault & { readonly maxMs: number };
+}
+
+export type FaultKind = keyof FaultLimits;
+
+export const faultKindsOf = ({ faults }: Pick<Envelope, 'faults'>) =>
+  Object.keys(faults) as FaultKind[];
+
+/** The faults that take nodes or links away. A contract may demand progress while they last. */
+export const PERSISTENT_FAULTS: readonly FaultKind[] = [
+  'crash',
+  'powerFailure',
+  'wipe',
+  'pause',
+  'partition',
+  'oneWayCut',
+];

@@ -1,0 +1,142 @@
+/** Loses, duplicates and delays messages. It owns the cluster's filter, and so sees every message. */
+import type { Cluster } from '../cluster/interface.ts';
+import type { FaultLimits } from '../lab/envelope.ts';
+import type { NodeId } from '../node.ts';
+import type { FilterDecision, WireMessage } from '../sim/network.ts';
+import { SeededRandom } from '../sim/prng.ts';
+import { NamesSeen } from './names-seen.ts';
+import { Overlay } from './overlay.ts';
+import type { InjectStep } from './steps.ts';
+import type { Triggers } from './triggers.ts';
+
+export type MessageFaultStep = Extract<InjectStep, { readonly messages: unknown }>;
+
+export interface MessageFaultOptions {
+  readonly cluster: Cluster;
+  readonly limits: Partial<FaultLimits>;
+  readonly triggers: Triggers;
+  /** The time by which every message must have arrived. */
+  readonly deadlineMs: () => number;
+}
+
+type Rule = (message: WireMessage, type: string) => FilterDecision;
+
+/** A duplicate that the network makes by itself arrives at most this late. */
+const NETWORK_COPY_MS = 300;
+
+export class MessageFaults {
+  readonly #options: MessageFaultOptions;
+  readonly #rules = new Set<Rule>();
+  readonly #types = new NamesSeen();
+  readonly #profile = new Overlay<number>();
+  /** When the last message that was held back arrives. */
+  drainedAtMs = 0;
+
+  constructor(options: MessageFaultOptions) {
+    this.#options = options;
+    options.cluster.filter((message) => this.#decide(message));
+  }
+
+  /** Begins a fault, and returns the function that ends it. */
+  begin(step: MessageFaultStep, nodes: readonly NodeId[]): () => void {
+    const { type, side } = step.messages;
+    const hitsAll = type === 'any' && side === 'any' && !this.#options.limits[step.fault]?.only;
+    // Shrinking can thin out the network's own noise message by message, so prefer that.
+    if (hitsAll && step.fault !== 'delay') return this.#beginNoise(step);
+    const hitTypes = new Set<string>();
+    const rule = this.#ruleOf(step, nodes, hitTypes);
+    this.#rules.add(rule);
+    return () => {
+      this.#rules.delete(rule);
+      if (step.messages.count !== undefined) return;
+      for (const hit of hitTypes)
+        this.#options.cluster.note(`${describeMessages(step, hit, nodes)}: back to normal`);
+    };
+  }
+
+  #beginNoise({ fault, messages }: MessageFaultStep): () => void {
+    const { cluster } = this.#options;
+    const field = fault === 'loss' ? 'dropChance' : 'duplicateChance';
+    const end = this.#profile.push(field, messages.chance, (chance = 0) =>
+      cluster.network({ [field]: chance }),
+    );
+    return () => {
+      end();
+      if (fault === 'duplication') this.#holdBack(NETWORK_COPY_MS);
+    };
+  }
+
+  #ruleOf(step: MessageFaultStep, nodes: readonly NodeId[], hitTypes: Set<string>): Rule {
+    const { cluster, limits } = this.#options;
+    const { messages: selector, seed = 0 } = step;
+    const only = limits[step.fault]?.only;
+    const draw = new SeededRandom(seed);
+    let remaining = selector.count ?? Number.POSITIVE_INFINITY;
+    const hasType = (type: string) =>
+      selector.type === 'some'
+        ? this.#types.isChosen(type, seed)
+        : selector.type === 'any' || selector.type === type;
+    return (message, type) => {
+      if (remaining === 0 || !hasType(type) || only?.matches(message) === false) return undefined;
+      if (selector.side !== 'any' && !nodes.includes(message[selector.side])) return undefined;
+      if (!draw.chance(selector.chance)) return undefined;
+      remaining--;
+      // Only a fault that hits something is announced, which keeps stories short.
+      const hit = selector.type === 'any' ? (only?.text ?? 'messages') : type;
+      if (!hitTypes.has(hit))
+        cluster.note(`${describeMessages(step, hit, nodes)}: ${describeEffect(step)}`);
+      hitTypes.add(hit);
+      if (step.fault === 'loss') return 'drop';
+      // Equal delays would keep the order of the messages.
+      const delayMs = this.#holdBack(
+        selector.chance < 1 ? draw.real(1, step.delayMs) : step.delayMs,
+      );
+      const { from: source, to: receiver } = message;
+      this.#options.triggers.publish({ kind: 'delayedMessage', source, receiver, name: type });
+      return step.fault === 'delay' ? delayMs : { duplicateAfterMs: delayMs };
+    };
+  }
+
+  /** Notes that a message is held back, and returns for how long it may be. */
+  #holdBack(wantedMs: number): number {
+    const { cluster, deadlineMs } = this.#options;
+    const delayMs = Math.max(1, Math.min(wantedMs, deadlineMs() - cluster.nowMs));
+    this.drainedAtMs = Math.max(this.drainedAtMs, cluster.nowMs + delayMs);
+    return delayMs;
+  }
+
+  #decide(message: WireMessage): FilterDecision {
+    const { triggers } = this.#options;
+    if (this.#rules.size === 0 && triggers.areCancelled) return undefined;
+    const type = message.kind === 'reply' ? `${message.method}.reply` : message.method;
+    this.#types.add(type);
+    if (triggers.areArmed) {
+      const event = { source: message.from, receiver: message.to, name: type };
+      const isChosenBy = (seed: number) => this.#types.isChosen(type, seed);
+      triggers.publish({ kind: 'message', ...event, isChosenBy });
+      if (this.#types.isRare(type)) triggers.publish({ kind: 'rareMessage', ...event });
+    }
+    for (const rule of this.#rules) {
+      const decision = rule(message, type);
+      if (decision !== undefined) return decision;
+    }
+    return undefined;
+  }
+}
+
+/** `accept.reply to r2` */
+const describeMessages = (
+  { messages }: MessageFaultStep,
+  type: string,
+  nodes: readonly NodeId[],
+) => (messages.side === 'any' ? type : `${type} ${messages.side} ${nodes.join(',')}`);
+
+/** `the next 2 are lost` */
+function describeEffect(step: MessageFaultStep): string {
+  const { chance, count } = step.messages;
+  const share = chance < 1 ? `${Math.round(100 * chance)} % are` : 'all are';
+  const subject = count === undefined ? share : count === 1 ? 'one is' : `the next ${count} are`;
+  if (step.fault === 'loss') return `${subject} lost`;
+  const delay = `${chance < 1 ? 'up to ' : ''}${step.delayMs} ms`;
+  return step.fault === 'delay' ? `${subject} ${delay} late` : `${subject} repeated ${delay} later`;
+}

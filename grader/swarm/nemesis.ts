@@ -1,0 +1,156 @@
+/**
+ * Injects the faults of one run, and ends them. It keeps the promises of the envelope whatever the
+ * plan says, so that a shrunk plan cannot accuse a correct program.
+ */
+import type { Cluster } from '../cluster/interface.ts';
+import type { Connectivity } from '../lab/clause.ts';
+import { type Envelope, type FaultKind, PERSISTENT_FAULTS } from '../lab/envelope.ts';
+import type { NodeId } from '../node.ts';
+import { SeededRandom } from '../sim/prng.ts';
+import { eligibleNodes } from './draw-fault.ts';
+import { MessageFaults } from './message-faults.ts';
+import { NodeFaults } from './node-faults.ts';
+import type { InjectStep } from './steps.ts';
+import type { SwarmEvent, Triggers } from './triggers.ts';
+
+export interface NemesisOptions {
+  readonly cluster: Cluster;
+  readonly envelope: Envelope;
+  readonly triggers: Triggers;
+  readonly targets: () => readonly NodeId[];
+  readonly groups: () => readonly (readonly NodeId[])[];
+}
+
+interface ActiveFault {
+  readonly kind: FaultKind;
+  readonly nodes: readonly NodeId[];
+  readonly end: () => void;
+}
+
+/** Ordinary messages and disk writes are over within this time. */
+const SETTLE_MS = 100;
+
+export class Nemesis {
+  readonly #options: NemesisOptions;
+  readonly #nodeFaults: NodeFaults;
+  readonly #messageFaults: MessageFaults;
+  readonly #active = new Set<ActiveFault>();
+  /** No fault begins or lasts beyond this time, which the first fault sets. */
+  #deadlineMs = Number.POSITIVE_INFINITY;
+  #isHolding = false;
+
+  constructor(options: NemesisOptions) {
+    const { cluster, envelope, triggers } = options;
+    this.#options = options;
+    this.#nodeFaults = new NodeFaults(cluster);
+    this.#messageFaults = new MessageFaults({
+      cluster,
+      limits: envelope.faults,
+      triggers,
+      deadlineMs: () => this.#promisedEndMs,
+    });
+  }
+
+  /** When the contract says that all faults are over. */
+  get #promisedEndMs(): number {
+    return this.#options.envelope.areFaultsBounded ? this.#deadlineMs : Number.POSITIVE_INFINITY;
+  }
+
+  inject(step: InjectStep, event?: SwarmEvent): void {
+    const { cluster, envelope } = this.#options;
+    if (envelope.faults[step.fault] === undefined)
+      throw new Error(`the envelope has no fault "${step.fault}"`);
+    if (this.#isHolding || cluster.nowMs >= this.#deadlineMs) return;
+    if (this.#deadlineMs === Number.POSITIVE_INFINITY) this.#setDeadline();
+    const nodes = this.#nodesOf(step, event);
+    const end =
+      'messages' in step
+        ? this.#messageFaults.begin(step, nodes)
+        : this.#nodeFaults.begin(step, nodes);
+    const fault = { kind: step.fault, nodes, end };
+    this.#active.add(fault);
+    cluster.after(Math.min(step.forMs, envelope.longestFaultMs), () => {
+      if (!this.#isHolding) this.#end(fault);
+    });
+  }
+
+  /** Without a bound, a fault that another one sets off at its end may take as long again. */
+  #setDeadline(): void {
+    const { cluster, envelope } = this.#options;
+    const windowMs = envelope.longestFaultMs * (envelope.areFaultsBounded ? 1 : 2);
+    this.#deadlineMs = cluster.nowMs + windowMs;
+    cluster.after(windowMs, () => {
+      if (envelope.areFaultsBounded || !this.#isHolding) this.#endAll();
+    });
+  }
+
+  #nodesOf({ fault, nodes, target, seed = 0 }: InjectStep, event?: SwarmEvent): readonly NodeId[] {
+    const { envelope, targets, groups } = this.#options;
+    const candidates = {
+      preferred: () => targets().map((node) => [node]),
+      group: groups,
+      source: () => (event === undefined ? [] : [[event.source]]),
+      receiver: () => (event === undefined ? [] : [[event.receiver ?? event.source]]),
+    };
+    const eligible = (target === undefined ? [] : candidates[target]())
+      .map((group) => eligibleNodes(envelope.faults, fault, group))
+      .filter((group) => group.length > 0);
+    return eligible.length === 0 ? nodes : new SeededRandom(seed).pick(eligible);
+  }
+
+  #end(fault: ActiveFault): void {
+    if (!this.#active.delete(fault)) return;
+    fault.end();
+    const [source] = fault.nodes;
+    if (source !== undefined) this.#options.triggers.publish({ kind: 'recovery', source });
+  }
+
+  #endAll(): void {
+    for (const fault of this.#active) this.#end(fault);
+  }
+
+  /**
+   * Ends all faults but crashes, pauses and cuts, which persist until {@link recover}. Returns
+   * undefined if none of these is left.
+   */
+  hold(): Connectivity | undefined {
+    const { cluster, triggers } = this.#options;
+    triggers.cancel();
+    this.#isHolding = true;
+    for (const fault of this.#active) if (!PERSISTENT_FAULTS.includes(fault.kind)) this.#end(fault);
+    const all = [...cluster.nodes, ...cluster.clients];
+    for (const node of all) cluster.disarm(node);
+    if (this.#active.size > 0) this.#settle();
+    if (this.#active.size === 0) return undefined;
+    const running = all.filter((node) => cluster.isUp(node) && !cluster.isPaused(node));
+    const reaches = (from: NodeId, to: NodeId) => !this.#nodeFaults.isCut(from, to);
+    return {
+      running,
+      reaches,
+      areConnected: (a, b) =>
+        running.includes(a) && running.includes(b) && reaches(a, b) && reaches(b, a),
+      remainingMs: () => Math.max(0, this.#promisedEndMs - cluster.nowMs),
+    };
+  }
+
+  /** Lets faults run their course, unless they are held, and waits for their after-effects. */
+  recover(): void {
+    const { cluster, envelope, triggers } = this.#options;
+    const areOver = () => this.#active.size === 0 && !triggers.areFiring;
+    if (!this.#isHolding) {
+      if (triggers.areArmed) cluster.run(SETTLE_MS);
+      cluster.runUntil(areOver, 2 * envelope.longestFaultMs);
+    }
+    triggers.cancel();
+    this.#endAll();
+    cluster.filter(undefined);
+    cluster.note('all faults are over');
+    this.#settle();
+  }
+
+  #settle(): void {
+    const { cluster } = this.#options;
+    const atMs = Math.max(this.#nodeFaults.settledAtMs, this.#messageFaults.drainedAtMs);
+    cluster.run(Math.max(0, atMs - cluster.nowMs) + SETTLE_MS);
+  }
+}

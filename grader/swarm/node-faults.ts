@@ -1,0 +1,126 @@
+/** Begins and ends the faults of nodes, disks, clocks and links, which may overlap in any way. */
+import type { Cluster } from '../cluster/interface.ts';
+import type { NodeId } from '../node.ts';
+import { DEFAULT_DISK_PROFILE } from '../sim/disk-queue.ts';
+import { Overlay } from './overlay.ts';
+import type { InjectStep } from './steps.ts';
+
+export type NodeFaultStep = Exclude<InjectStep, { readonly messages: unknown }>;
+
+type End = () => void;
+
+/** A slow disk is given this many of its fsyncs to work off its queue. */
+const QUEUED_FSYNCS = 4;
+/** A timer keeps the clock rate at which it was set. Timers up to this length are waited out. */
+const LONGEST_TIMER_MS = 2000;
+
+export class NodeFaults {
+  readonly #cluster: Cluster;
+  readonly #states = new Overlay<true>();
+  readonly #levels = new Overlay<number>();
+  /** When the last after-effect of a fault that has ended is over. */
+  settledAtMs = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  isCut(from: NodeId, to: NodeId): boolean {
+    return this.#states.has(`${from}>${to}`);
+  }
+
+  /** Begins a fault, and returns the function that ends it. */
+  begin(step: NodeFaultStep, nodes: readonly NodeId[]): End {
+    if (step.fault !== 'partition' && step.fault !== 'oneWayCut')
+      return endAll(nodes.map((node) => this.#beginOn(node, step)));
+    const others = step.others.filter((node) => !nodes.includes(node));
+    const direction = step.fault === 'oneWayCut' ? step.direction : 'both';
+    return endAll([
+      ...(direction === 'inbound' ? [] : [this.#cut(nodes, others)]),
+      ...(direction === 'outbound' ? [] : [this.#cut(others, nodes)]),
+    ]);
+  }
+
+  #beginOn(node: NodeId, step: Exclude<NodeFaultStep, { readonly others: unknown }>): End {
+    const cluster = this.#cluster;
+    switch (step.fault) {
+      case 'crash':
+        if (step.at === undefined) cluster.crash(node);
+        else cluster.crashAt(node, step.at.boundary, step.at.after);
+        return this.#keepDown(node);
+      case 'powerFailure':
+        cluster.crash(node);
+        return this.#keepDown(node);
+      case 'wipe':
+        cluster.wipe(node);
+        return this.#keepDown(node);
+      case 'pause':
+        cluster.pause(node);
+        return this.#states.push(`paused ${node}`, true, (is) => is || cluster.resume(node));
+      case 'fullDisk':
+        return this.#levels.push(`size ${node}`, 0, (sizeBytes = Number.POSITIVE_INFINITY) =>
+          cluster.limitDisk(node, sizeBytes),
+        );
+      case 'failedFsync':
+        cluster.failNextFsync(node);
+        return () => cluster.disarm(node);
+      case 'slowDisk':
+        return this.#withAfterEffect(
+          QUEUED_FSYNCS * step.fsyncMs,
+          this.#levels.push(`disk ${node}`, step.fsyncMs, (fsyncMs) =>
+            cluster.disk(node, { fsyncMs: fsyncMs ?? DEFAULT_DISK_PROFILE.fsyncMs }),
+          ),
+        );
+      case 'slowCpu':
+        return this.#levels.push(`cpu ${node}`, step.speed, (speed = 1) =>
+          cluster.cpu(node, { speed }),
+        );
+      case 'clockDrift':
+        return this.#withAfterEffect(
+          step.rate < 1 ? LONGEST_TIMER_MS / step.rate : 0,
+          this.#levels.push(`rate ${node}`, step.rate, (rate = 1) => cluster.clockRate(node, rate)),
+        );
+      case 'clockJump':
+        cluster.jumpClock(node, step.jumpMs);
+        return () => {};
+    }
+  }
+
+  #keepDown(node: NodeId): End {
+    return this.#states.push(`down ${node}`, true, (isDown) => {
+      if (isDown) return;
+      this.#cluster.disarm(node);
+      this.#cluster.restart(node);
+    });
+  }
+
+  /** Cuts links. Those that change together are announced together. */
+  #cut(senders: readonly NodeId[], receivers: readonly NodeId[]): End {
+    if (receivers.length === 0 || senders.length === 0) return () => {};
+    const ends = senders.flatMap((from) =>
+      receivers.map((to) => this.#states.push(`${from}>${to}`, true, () => {})),
+    );
+    this.#cluster.cut(senders, receivers);
+    return () => {
+      endAll(ends)();
+      const freedFrom = (from: NodeId) => receivers.filter((to) => !this.isCut(from, to));
+      if (senders.every((from) => freedFrom(from).length === receivers.length))
+        return this.#cluster.mend(senders, receivers);
+      for (const from of senders)
+        if (freedFrom(from).length > 0) this.#cluster.mend(from, freedFrom(from));
+    };
+  }
+
+  #withAfterEffect(durationMs: number, end: End): End {
+    return () => {
+      end();
+      this.settledAtMs = Math.max(this.settledAtMs, this.#cluster.nowMs + durationMs);
+    };
+  }
+}
+
+const endAll =
+  (ends: readonly End[]): End =>
+  () => {
+    for (const end of ends) end();
+  };

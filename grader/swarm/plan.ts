@@ -1,0 +1,202 @@
+/**
+ * Draws the plan of one run by swarm testing (Groce et al., 2012). A run that may use every fault
+ * meets each rarely, and some faults mask others. So each run first picks a subset of the faults
+ * and of the inputs, and a pace, and then draws only from those.
+ */
+import { type Envelope, type FaultKind, faultKindsOf, PERSISTENT_FAULTS } from '../lab/envelope.ts';
+import type { NodeId } from '../node.ts';
+import type { Draw } from '../sim/prng.ts';
+import { drawFault, eligibleNodes } from './draw-fault.ts';
+import { drawSeed, drawSubset, drawUpTo } from './sampling.ts';
+import type { InjectStep, OperateStep, SwarmFault, SwarmStep, Target, Trigger } from './steps.ts';
+
+/** The size of a run. Each run picks one entry of each list. */
+export interface SwarmScale {
+  /** When operations and faults begin. */
+  readonly startMs: readonly number[];
+  /** For how long operations and faults keep beginning. */
+  readonly busyMs: readonly number[];
+  readonly operations: readonly number[];
+  readonly faults: readonly number[];
+}
+
+export const DEFAULT_SCALE: SwarmScale = {
+  startMs: [100, 1000],
+  busyMs: [300, 1500, 4000],
+  operations: [3, 10, 30, 100],
+  faults: [2, 4, 8, 16],
+};
+
+/** The choices that hold for a whole run. */
+interface RunProfile {
+  readonly draw: Draw;
+  readonly envelope: Envelope;
+  readonly nodes: readonly NodeId[];
+  readonly kinds: readonly FaultKind[];
+  readonly inputs: readonly (readonly [name: string, values: readonly unknown[]])[];
+  /** Independent durations would hardly ever be all at the limit, or all short. */
+  readonly pace: 'mixed' | 'longest' | 'shortest';
+  readonly triggerChance: number;
+  readonly startMs: number;
+  readonly busyMs: number;
+}
+
+export function drawPlan(
+  draw: Draw,
+  nodes: readonly NodeId[],
+  envelope: Envelope,
+  scale: SwarmScale,
+): SwarmStep[] {
+  const profile = drawProfile(draw, nodes, envelope, scale);
+  const faultCount = profile.kinds.length === 0 ? 0 : draw.pick(scale.faults);
+  const faults = Array.from({ length: faultCount }, () => drawInjection(profile)).flatMap(
+    (first) => [first, ...drawSecondFault(profile, first)],
+  );
+  const operations = drawOperations(profile, draw.pick(scale.operations));
+  const endMs = profile.startMs + profile.busyMs + 30;
+  const ending: SwarmStep[] = draw.chance(0.5)
+    ? [{ atMs: endMs, do: 'checkProgress' }]
+    : drawLateOperations(profile, faults);
+  const steps = [...drawSlowDisks(profile), ...faults, ...operations, ...ending];
+  return steps.sort((a, b) => a.atMs - b.atMs);
+}
+
+function drawProfile(
+  draw: Draw,
+  nodes: readonly NodeId[],
+  envelope: Envelope,
+  scale: SwarmScale,
+): RunProfile {
+  const kinds = injectableKinds(envelope, nodes);
+  return {
+    draw,
+    envelope,
+    nodes,
+    kinds: kinds.length === 0 ? [] : drawSubset(draw, kinds, draw.pick([0.2, 0.4, 0.7])),
+    inputs: Object.entries(envelope.inputs).map(([name, all]) => [name, drawSubset(draw, all)]),
+    pace: draw.pick(['mixed', 'mixed', 'longest', 'shortest'] as const),
+    triggerChance: draw.pick([0.2, 0.5, 0.8]),
+    startMs: draw.pick(scale.startMs),
+    busyMs: draw.pick(scale.busyMs),
+  };
+}
+
+const drawTimeMs = ({ draw, startMs, busyMs }: RunProfile) =>
+  startMs + (draw.chance(0.2) ? 0 : draw.int(0, busyMs));
+
+function drawInjection(profile: RunProfile): InjectStep {
+  const { draw, envelope, pace } = profile;
+  const { longestFaultMs } = envelope;
+  const fault = drawFault(draw, envelope.faults, draw.pick(profile.kinds), profile.nodes);
+  const limitMs = pace === 'shortest' ? Math.min(100, longestFaultMs) : longestFaultMs;
+  const forMs = pace === 'longest' ? limitMs : drawUpTo(draw, limitMs);
+  const on = draw.chance(profile.triggerChance) ? drawTrigger(profile) : undefined;
+  const target = drawTarget(draw, fault.nodes.length, on);
+  return {
+    atMs: drawTimeMs(profile),
+    do: 'inject',
+    ...fault,
+    ...(target === undefined ? {} : { target }),
+    forMs: Math.min(longestFaultMs, Math.max(forMs, shortestEffectiveMs(fault, profile))),
+    seed: drawSeed(draw),
+    ...(on === undefined ? {} : { on }),
+  };
+}
+
+/** A crash has its effect in an instant. A fault of some messages must last until one is sent. */
+function shortestEffectiveMs(fault: SwarmFault, { busyMs }: RunProfile): number {
+  if (['crash', 'powerFailure', 'wipe'].includes(fault.fault)) return 0;
+  if (!('messages' in fault)) return 20;
+  return fault.messages.count === undefined ? 300 : Math.max(300, busyMs);
+}
+
+/**
+ * Rare events seldom meet by chance. So a message that is held back is paired with a crash or a cut
+ * that is over before it arrives, and the end of any other fault with the next one.
+ */
+function drawSecondFault(profile: RunProfile, first: InjectStep): InjectStep[] {
+  const { draw, envelope, nodes } = profile;
+  const kinds = injectableKinds(envelope, nodes).filter((kind) => PERSISTENT_FAULTS.includes(kind));
+  if (kinds.length === 0 || !draw.chance('delayMs' in first ? 0.6 : 0.15)) return [];
+  // A restart makes a message stalest, as it ends all that its receiver was waiting for.
+  const favoured = kinds.includes('crash') && draw.chance(0.4) ? (['crash'] as const) : kinds;
+  const second = { ...drawInjection({ ...profile, kinds: favoured }), atMs: first.atMs };
+  if (!('delayMs' in first))
+    return [{ ...second, on: { event: 'recovery', count: 1, delayMs: draw.pick([0, 3, 10, 50]) } }];
+  const shareOfDelay = (shares: readonly number[]) => Math.floor(first.delayMs * draw.pick(shares));
+  const on = { event: 'delayedMessage', count: 1, delayMs: shareOfDelay([0, 0.1, 0.4]) } as const;
+  const target = draw.pick(['source', 'receiver', 'receiver', 'preferred'] as const);
+  return [{ ...second, on, target, forMs: shareOfDelay([0.02, 0.3, 0.55]) }];
+}
+
+const injectableKinds = (envelope: Envelope, nodes: readonly NodeId[]) =>
+  faultKindsOf(envelope).filter((kind) => eligibleNodes(envelope.faults, kind, nodes).length > 0);
+
+function drawTarget(draw: Draw, nodeCount: number, on: Trigger | undefined): Target | undefined {
+  if (nodeCount > 1) return draw.chance(0.3) ? 'group' : undefined;
+  if (on !== undefined) return draw.pick(['source', 'source', 'receiver', 'preferred'] as const);
+  return draw.chance(0.5) ? 'preferred' : undefined;
+}
+
+/** `delayedMessage` and `recovery` make one fault set off another, so that rare events meet. */
+function drawTrigger({ draw, kinds }: RunProfile): Trigger {
+  const canDelay = kinds.includes('delay') || kinds.includes('duplication');
+  const event = draw.pick([
+    'message',
+    'message',
+    'rareMessage',
+    'output',
+    'operation',
+    'recovery',
+    ...(canDelay ? (['delayedMessage', 'delayedMessage'] as const) : []),
+  ] as const);
+  return { event, count: draw.pick([1, 1, 2, 4]), delayMs: draw.pick([0, 0, 3, 10, 50]) };
+}
+
+function drawOperation({ draw, inputs }: RunProfile, atMs: number): OperateStep {
+  const input = Object.fromEntries(inputs.map(([name, values]) => [name, draw.pick(values)]));
+  return { atMs, do: 'operate', input, seed: drawSeed(draw) };
+}
+
+/** Operations come alone, in bursts, or in reaction to an event. */
+function drawOperations(profile: RunProfile, count: number): OperateStep[] {
+  const { draw } = profile;
+  const steps: OperateStep[] = [];
+  while (steps.length < count) {
+    const atMs = drawTimeMs(profile);
+    if (draw.chance(0.2 * profile.triggerChance)) {
+      steps.push({ ...drawOperation(profile, atMs), on: drawTrigger(profile) });
+      continue;
+    }
+    const gapMs = draw.pick([0, 2, 10]);
+    const burst = Math.min(draw.pick([1, 1, 1, 3]), count - steps.length);
+    for (let i = 0; i < burst; i++) steps.push(drawOperation(profile, atMs + i * gapMs));
+  }
+  return steps;
+}
+
+/** Operations just before and just after the end of faults that outlast the busy time. */
+function drawLateOperations(profile: RunProfile, faults: readonly InjectStep[]): OperateStep[] {
+  const { draw, startMs, busyMs } = profile;
+  return faults
+    .map(({ atMs, forMs }) => atMs + forMs)
+    .filter((endMs) => endMs > startMs + busyMs && draw.chance(0.5))
+    .slice(0, 4)
+    .map((endMs) => drawOperation(profile, endMs + draw.pick([-200, -10, 0, 5, 50])));
+}
+
+/** Slow disks on all nodes widen every window between a write and its fsync. */
+function drawSlowDisks({ draw, envelope, nodes, startMs, busyMs }: RunProfile): InjectStep[] {
+  const { faults, longestFaultMs } = envelope;
+  if (faults.slowDisk === undefined || !draw.chance(0.3)) return [];
+  return [
+    {
+      atMs: startMs,
+      do: 'inject',
+      fault: 'slowDisk',
+      fsyncMs: Math.min(10, faults.slowDisk.maxMs),
+      nodes: eligibleNodes(faults, 'slowDisk', nodes),
+      forMs: Math.min(busyMs, longestFaultMs),
+    },
+  ];
+}

@@ -1,0 +1,100 @@
+/**
+ * The steps of a swarm's plan. Each fault carries its own duration and trigger, so that shrinking
+ * can drop any step and leave a valid plan.
+ */
+import type { OperationInput } from '../lab/envelope.ts';
+import type { NodeId } from '../node.ts';
+
+export type SwarmStep<Input extends OperationInput = OperationInput> =
+  | OperateStep<Input>
+  | InjectStep
+  | CheckProgressStep;
+
+/** One operation of the workload. */
+export interface OperateStep<Input extends OperationInput = OperationInput> {
+  readonly atMs: number;
+  readonly do: 'operate';
+  readonly input: Input;
+  /** The seed of the operation's own choices. @default 0 */
+  readonly seed?: number;
+  readonly on?: Trigger;
+}
+
+export type InjectStep = SwarmFault & {
+  readonly atMs: number;
+  readonly do: 'inject';
+  /** The nodes that are hit, unless `target` finds others. */
+  readonly nodes: readonly NodeId[];
+  readonly target?: Target;
+  readonly forMs: number;
+  /** The seed of choices that are made during the run, such as the type of a message. @default 0 */
+  readonly seed?: number;
+  readonly on?: Trigger;
+};
+
+/** Lets crashes, pauses and cuts persist, and runs the clauses' `whileFaulty`. */
+export interface CheckProgressStep {
+  readonly atMs: number;
+  readonly do: 'checkProgress';
+}
+
+/**
+ * Nodes that are known only during the run: one of the lab's `targets`, one of its `groups`, the
+ * node at which the trigger's event happened, or the receiver of the trigger's message.
+ */
+export type Target = 'preferred' | 'group' | 'source' | 'receiver';
+
+/** Defers a step until `delayMs` after the `count`-th event of a kind, counted from its `atMs`. */
+export interface Trigger {
+  readonly event: TriggerEventKind;
+  /**
+   * The type of message (`accept`, `accept.reply`) or the name of the output.
+   * @default one that the step's seed chooses
+   */
+  readonly name?: string;
+  readonly count: number;
+  readonly delayMs: number;
+}
+
+export type TriggerEventKind =
+  | 'message'
+  | 'rareMessage' /* of a type that the run has hardly seen */
+  | 'delayedMessage' /* held back by another fault */
+  | 'output'
+  | 'operation'
+  | 'recovery'; /* another fault has ended */
+
+/** Selects the messages that a fault hits. */
+export interface MessageSelector {
+  /** `accept` or `accept.reply`; `some` is a type that the step's seed chooses. */
+  readonly type: 'any' | 'some' | (string & {});
+  /** How they relate to the fault's nodes. */
+  readonly side: 'from' | 'to' | 'any';
+  readonly chance: number;
+  /** Hits only so many. @default all */
+  readonly count?: number;
+}
+
+/** A fault with its arguments; `FaultLimits` describes each. */
+export type SwarmFault =
+  | {
+      readonly fault: 'crash';
+      readonly at?: { readonly boundary: 'fsync' | 'write' | 'send'; readonly after: number };
+    }
+  | { readonly fault: 'powerFailure' | 'wipe' | 'pause' | 'fullDisk' | 'failedFsync' }
+  | { readonly fault: 'partition'; readonly others: readonly NodeId[] }
+  | {
+      readonly fault: 'oneWayCut';
+      readonly others: readonly NodeId[];
+      readonly direction: 'inbound' | 'outbound';
+    }
+  | { readonly fault: 'loss'; readonly messages: MessageSelector }
+  | {
+      readonly fault: 'duplication' | 'delay';
+      readonly messages: MessageSelector;
+      readonly delayMs: number;
+    }
+  | { readonly fault: 'slowDisk'; readonly fsyncMs: number }
+  | { readonly fault: 'slowCpu'; readonly speed: number }
+  | { readonly fault: 'clockDrift'; readonly rate: number }
+  | { readonly fault: 'clockJump'; readonly jumpMs: number };

@@ -1,0 +1,165 @@
+import { describe, expect, test } from 'vitest';
+import type { Cluster } from '../cluster/interface.ts';
+import type { SimulatedClause } from '../lab/clause.ts';
+import { type Envelope, faultKindsOf } from '../lab/envelope.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import { planOf } from '../runners/simulation/run.ts';
+import { shrink } from '../runners/simulation/shrink.ts';
+import { emptyLab, nodeSource, openSession, scenarioOf } from '../testing/run.ts';
+import type { SwarmStep } from './steps.ts';
+import { swarm } from './swarm.ts';
+
+const FAULTS = {
+  crash: {},
+  powerFailure: {},
+  wipe: {},
+  pause: {},
+  partition: {},
+  oneWayCut: {},
+  loss: {},
+  duplication: { maxMs: 800 },
+  delay: { maxMs: 800 },
+  slowDisk: { maxMs: 50 },
+  fullDisk: {},
+  failedFsync: {},
+  slowCpu: { minSpeed: 0.1 },
+  clockDrift: { minRate: 0.5, maxRate: 2 },
+  clockJump: { maxMs: 1000 },
+} satisfies Required<Envelope['faults']>;
+
+const ENVELOPE: Envelope = {
+  sizes: [3, 2],
+  faults: FAULTS,
+  longestFaultMs: 2000,
+  inputs: { key: ['x', 'y'] },
+};
+
+/** Pings each peer every 100 ms, and reports each ping that it gets. */
+const PINGER = nodeSource(`
+  start() {
+    this.c.serve('ping', () => this.c.emit('pinged', 1));
+    setInterval(() => { for (const peer of this.c.peers) this.ping(peer); }, 100);
+  }
+  ping(peer: string) { return this.c.call(peer, 'ping', 1, { timeoutMs: 90 }).then(() => true, () => false); }
+`);
+
+function scenarioWith(options: Partial<Parameters<typeof swarm>[0]> = {}): Scenario {
+  const fields = swarm({ envelope: ENVELOPE, clauses: [], operate: () => undefined, ...options });
+  return { ...scenarioOf({ run: () => {} }), ...fields };
+}
+
+/** Fails unless exactly the nodes that `areConnected` can ping each other. */
+function expectPings(cluster: Cluster, areConnected: (a: string, b: string) => boolean): void {
+  const pairs = cluster.nodes.flatMap((a) =>
+    cluster.nodes.flatMap((b) => (a === b ? [] : [[a, b]])),
+  );
+  const answered = new Set<string>();
+  for (const [a = '', b = ''] of pairs)
+    cluster.request(a, 'ping', [b], (reply) => reply.ok && reply.value && answered.add(a + b));
+  cluster.run(100);
+  const wrong = pairs.filter(([a = '', b = '']) => answered.has(a + b) !== areConnected(a, b));
+  cluster.expect(wrong.length === 0, { ruleId: 'pings', rule: 'r', evidence: wrong.join(' ') });
+}
+
+async function runSeeds(scenario: Scenario, count: number, keepTrace = false) {
+  const session = await openSession({ files: PINGER });
+  const runs = [];
+  for (let seed = 1; seed <= count; seed++)
+    runs.push(await session.run(scenario, seed, { keepTrace }));
+  session.close();
+  return runs;
+}
+
+const notPassed = (runs: Awaited<ReturnType<typeof runSeeds>>) =>
+  runs.map(({ result }) => result).filter(({ verdict }) => verdict !== 'passed');
+
+describe('plans', () => {
+  const plans = Array.from(
+    { length: 300 },
+    (_, i) => planOf(emptyLab(), scenarioWith(), i + 1) as readonly SwarmStep[],
+  );
+  const faults = plans.flat().filter((step) => step.do === 'inject');
+
+  test('reach every fault and every limit, and exceed none', () => {
+    expect(new Set(faults.map(({ fault }) => fault))).toEqual(new Set(faultKindsOf(ENVELOPE)));
+    expect(Math.max(...faults.map(({ forMs }) => forMs))).toBe(2000);
+    expect(Math.max(...faults.map((step) => ('delayMs' in step ? step.delayMs : 0)))).toBe(800);
+    expect(Math.max(...faults.map((step) => ('fsyncMs' in step ? step.fsyncMs : 0)))).toBe(50);
+  });
+
+  test('use a subset of the inputs, and survive JSON', () => {
+    const keysOf = (plan: readonly SwarmStep[]) =>
+      new Set(plan.flatMap((step) => (step.do === 'operate' ? [step.input.key] : [])));
+    const longPlans = plans.filter((plan) => plan.length > 30);
+    expect(new Set(longPlans.map((plan) => keysOf(plan).size))).toEqual(new Set([1, 2]));
+    expect(JSON.parse(JSON.stringify(plans))).toEqual(plans);
+  });
+});
+
+test('checks see the faults that really persist, and none after recovery', async () => {
+  let checkCount = 0;
+  const clause: SimulatedClause = {
+    id: 'pings',
+    text: '',
+    whileFaulty(cluster, { areConnected }) {
+      checkCount++;
+      expectPings(cluster, areConnected);
+    },
+    afterRecovery: (cluster) => expectPings(cluster, () => true),
+  };
+  const runs = await runSeeds(scenarioWith({ clauses: [clause] }), 200);
+  expect(notPassed(runs)).toEqual([]);
+  expect(checkCount).toBeGreaterThan(20);
+  expect(runs.slice(0, 3).map(({ names }) => names.length)).toEqual([3, 2, 3]);
+});
+
+test('bounded faults are over in time, however long a check takes', async () => {
+  const clause: SimulatedClause = {
+    id: 'pings',
+    text: '',
+    whileFaulty(cluster, { remainingMs }) {
+      expect(remainingMs()).toBeLessThanOrEqual(2000);
+      cluster.run(remainingMs() + 50);
+      expectPings(cluster, () => true);
+    },
+  };
+  const envelope = { ...ENVELOPE, areFaultsBounded: true };
+  expect(notPassed(await runSeeds(scenarioWith({ envelope, clauses: [clause] }), 100))).toEqual([]);
+});
+
+test('a fault spares the nodes that the envelope excludes, whatever sets it off', async () => {
+  const crashed = new Set<string>();
+  const envelope: Envelope = {
+    ...ENVELOPE,
+    sizes: [{ n: 2, w: 2 }],
+    faults: { crash: { of: ['w'] }, powerFailure: { of: ['w'] } },
+  };
+  const files = {
+    'node.ts': `${PINGER['node.ts']?.replace('export default ', '')} export default { n: Node, w: Node };`,
+  };
+  const invariants = [{ name: 'crashes', onCrash: (node: string) => void crashed.add(node) }];
+  const session = await openSession({ files, invariants });
+  const scenario = scenarioWith({ envelope, targets: () => ['n1'], groups: () => [['n2', 'w1']] });
+  for (let seed = 1; seed <= 40; seed++) await session.run(scenario, seed);
+  session.close();
+  expect([...crashed].sort()).toEqual(['w1', 'w2']);
+});
+
+test('a failure that needs a late message and a restart is found, and shrinks to a few steps', async () => {
+  // A ping that was sent before its receiver restarted stands for a stale request.
+  const files = nodeSource(`
+    start() {
+      const bootedMs = Date.now();
+      this.c.serve('ping', (sentMs: number) => { if (sentMs < bootedMs - 200) throw new Error('stale'); });
+      setInterval(() => this.c.call(this.c.peers[0], 'ping', Date.now()).catch(() => {}), 300);
+    }`);
+  const { clockJump, clockDrift, ...faults } = FAULTS;
+  const scenario = scenarioWith({ envelope: { ...ENVELOPE, faults } });
+  const session = await openSession({ files });
+  let seed = 1;
+  while (seed < 100 && (await session.run(scenario, seed)).result.verdict === 'passed') seed++;
+  const shrunk = await shrink(session, scenario, seed);
+  session.close();
+  expect(shrunk?.finding.evidence).toContain('stale');
+  expect(shrunk?.stepsAfter).toBeLessThanOrEqual(4);
+});

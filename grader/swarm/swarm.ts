@@ -1,0 +1,144 @@
+/**
+ * One random scenario for any lab. It knows no protocol: it draws clusters, operations and faults
+ * from the lab's envelope, and judges the run by the lab's invariants and clauses.
+ */
+import type { AnyContract, Contract } from '../cluster/contract.ts';
+import type { Cluster } from '../cluster/interface.ts';
+import type { SimulatedClause } from '../lab/clause.ts';
+import type { Envelope, OperationInput } from '../lab/envelope.ts';
+import { planned } from '../lab/plan.ts';
+import type { Scenario } from '../lab/scenario.ts';
+import type { NodeId } from '../node.ts';
+import type { NodeIds } from '../sim/names.ts';
+import { type Draw, SeededRandom } from '../sim/prng.ts';
+import { NamesSeen } from './names-seen.ts';
+import { Nemesis } from './nemesis.ts';
+import { DEFAULT_SCALE, drawPlan, type SwarmScale } from './plan.ts';
+import type { InjectStep, OperateStep, SwarmStep } from './steps.ts';
+import { Triggers } from './triggers.ts';
+
+export interface SwarmOptions<C extends Contract, Input extends OperationInput> {
+  /** The lab's envelope, or the part of it that this scenario covers. */
+  readonly envelope: Envelope<Input>;
+  /** The clauses whose checks apply. */
+  readonly clauses: readonly SimulatedClause<C>[];
+  /**
+   * Begins one operation, without letting time pass. Any node may be down. Returns the node that it
+   * called, if any, so that a fault can follow the call. `draw` belongs to this operation alone.
+   */
+  operate(cluster: Cluster<C>, input: Input, draw: Draw): NodeId | undefined;
+  /** Called before the nodes boot. It must not set a filter. */
+  prepare?(cluster: Cluster<C>): void;
+  /** The nodes that matter most at this moment, such as the leader. Faults prefer them. */
+  targets?(cluster: Cluster<C>): readonly NodeId[];
+  /** Nodes that share a role, such as the owners of a key. Faults also hit them together. */
+  groups?(cluster: Cluster<C>): readonly (readonly NodeId[])[];
+  readonly scale?: Partial<SwarmScale>;
+  /** Replaces the random plan, to keep a failure that the swarm has found as a fixed run. */
+  plan?(draw: Draw, ids: NodeIds): readonly SwarmStep<Input>[];
+}
+
+/** The fields of a scenario that {@link swarm} provides. */
+export type SwarmScenario<C extends Contract> = Required<
+  Pick<Scenario<C>, 'nodes' | 'sizes' | 'envelope' | 'prepare' | 'plan' | 'actions' | 'run'>
+>;
+
+/** Builds a scenario or a hunt: `{ id: 'H1', title, lookAt, needs, ...swarm(options) }`. */
+export function swarm<
+  C extends Contract = AnyContract,
+  Input extends OperationInput = OperationInput,
+>(options: SwarmOptions<C, Input>): SwarmScenario<C> {
+  // A plan is untyped data from here on; `options.plan` and the envelope have checked its inputs.
+  const untyped = options as unknown as SwarmOptions<AnyContract, OperationInput>;
+  const { envelope, plan } = untyped;
+  const scale = { ...DEFAULT_SCALE, ...options.scale };
+  const runOf = (cluster: Cluster) =>
+    cluster.state('swarm', () => new SwarmRun(cluster, untyped, Math.min(...scale.startMs)));
+  const actions = {
+    operate: (cluster: Cluster, step: OperateStep) => runOf(cluster).operate(step),
+    inject: (cluster: Cluster, step: InjectStep) => runOf(cluster).inject(step),
+    checkProgress: (cluster: Cluster) => runOf(cluster).checkProgress(),
+  };
+  return {
+    nodes: envelope.sizes[0],
+    sizes: envelope.sizes,
+    envelope,
+    prepare(cluster: Cluster) {
+      runOf(cluster);
+      untyped.prepare?.(cluster);
+    },
+    ...planned(actions, (draw, ids) =>
+      plan ? plan(draw, ids) : drawPlan(draw, Object.values<NodeId>(ids), envelope, scale),
+    ),
+    run: (cluster: Cluster) => runOf(cluster).checkRecovery(),
+  };
+}
+
+class SwarmRun {
+  readonly #cluster: Cluster;
+  readonly #options: SwarmOptions<AnyContract, OperationInput>;
+  readonly #startMs: number;
+  readonly #triggers: Triggers;
+  readonly #nemesis: Nemesis;
+
+  constructor(
+    cluster: Cluster,
+    options: SwarmOptions<AnyContract, OperationInput>,
+    startMs: number,
+  ) {
+    this.#cluster = cluster;
+    this.#options = options;
+    this.#startMs = startMs;
+    this.#triggers = new Triggers(cluster);
+    this.#nemesis = new Nemesis({
+      cluster,
+      envelope: options.envelope,
+      triggers: this.#triggers,
+      targets: () => options.targets?.(cluster) ?? [],
+      groups: () => options.groups?.(cluster) ?? [],
+    });
+    const outputs = new NamesSeen();
+    cluster.onEmit((source, name) => {
+      outputs.add(name);
+      const isChosenBy = (seed: number) => outputs.isChosen(name, seed);
+      if (this.#triggers.areArmed)
+        this.#triggers.publish({ kind: 'output', source, name, isChosenBy });
+    });
+  }
+
+  operate({ input, seed = 0, on }: OperateStep): void {
+    this.#awaitStart();
+    const operate = () => {
+      const source = this.#options.operate(this.#cluster, input, new SeededRandom(seed));
+      if (source !== undefined) this.#triggers.publish({ kind: 'operation', source });
+    };
+    if (on === undefined) operate();
+    else this.#triggers.arm(on, seed, operate);
+  }
+
+  inject(step: InjectStep): void {
+    this.#awaitStart();
+    if (step.on === undefined) this.#nemesis.inject(step);
+    else this.#triggers.arm(step.on, step.seed ?? 0, (event) => this.#nemesis.inject(step, event));
+  }
+
+  checkProgress(): void {
+    this.#awaitStart();
+    const connectivity = this.#nemesis.hold();
+    if (connectivity === undefined) return;
+    for (const { whileFaulty } of this.#options.clauses)
+      if (connectivity.remainingMs() > 0) whileFaulty?.(this.#cluster, connectivity);
+  }
+
+  checkRecovery(): void {
+    this.#awaitStart();
+    this.#nemesis.recover();
+    for (const { afterRecovery } of this.#options.clauses) afterRecovery?.(this.#cluster);
+  }
+
+  /** Shrinking moves steps forward, but the lab may need its time to start. */
+  #awaitStart(): void {
+    const { nowMs } = this.#cluster;
+    if (nowMs < this.#startMs) this.#cluster.run(this.#startMs - nowMs);
+  }
+}

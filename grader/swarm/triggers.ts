@@ -1,0 +1,74 @@
+/** Runs the steps of a plan that wait for an event of the protocol, or for another fault. */
+import type { Cluster } from '../cluster/interface.ts';
+import type { NodeId } from '../node.ts';
+import type { Trigger, TriggerEventKind } from './steps.ts';
+
+export interface SwarmEvent {
+  readonly kind: TriggerEventKind;
+  readonly source: NodeId;
+  readonly receiver?: NodeId;
+  /** The type of the message, or the name of the output. */
+  readonly name?: string;
+  /** Whether a trigger without a name, and with this seed, counts the event. @default always */
+  readonly isChosenBy?: (seed: number) => boolean;
+}
+
+interface ArmedTrigger {
+  readonly trigger: Trigger;
+  readonly seed: number;
+  readonly fire: (event: SwarmEvent) => void;
+  remaining: number;
+}
+
+export class Triggers {
+  readonly #cluster: Cluster;
+  readonly #armed = new Set<ArmedTrigger>();
+  #scheduledCount = 0;
+  #areCancelled = false;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  get areCancelled(): boolean {
+    return this.#areCancelled;
+  }
+
+  get areArmed(): boolean {
+    return this.#armed.size > 0;
+  }
+
+  /** Whether a trigger has seen its event, and waits for its delay. */
+  get areFiring(): boolean {
+    return this.#scheduledCount > 0;
+  }
+
+  arm(trigger: Trigger, seed: number, fire: (event: SwarmEvent) => void): void {
+    if (!this.#areCancelled) this.#armed.add({ trigger, seed, fire, remaining: trigger.count });
+  }
+
+  /** A trigger fires in an event of its own, as the submission's code may be on the stack now. */
+  publish(event: SwarmEvent): void {
+    for (const armed of this.#armed) {
+      if (!matches(armed, event) || --armed.remaining > 0) continue;
+      this.#armed.delete(armed);
+      this.#scheduledCount++;
+      this.#cluster.after(armed.trigger.delayMs, () => {
+        this.#scheduledCount--;
+        if (!this.#areCancelled) armed.fire(event);
+      });
+    }
+  }
+
+  /** No trigger fires from now on. */
+  cancel(): void {
+    this.#areCancelled = true;
+    this.#armed.clear();
+  }
+}
+
+function matches({ trigger, seed }: ArmedTrigger, event: SwarmEvent): boolean {
+  if (trigger.event !== event.kind) return false;
+  if (trigger.name !== undefined) return trigger.name === event.name;
+  return event.isChosenBy?.(seed) ?? true;
+}
