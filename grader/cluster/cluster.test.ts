@@ -231,3 +231,22 @@ test('a trace ends with the state change of the event that broke a rule', async 
   });
   expect(trace.at(-1)?.text).toBe('said 0 → 1');
 });
+
+test('a scenario reads the files of a node, also while it is down', async () => {
+  const texts: (string | undefined)[] = [];
+  await outputsOf(
+    `await c.disk.write('f', 'café');
+     await c.disk.fsync('f');
+     await c.disk.append('f', ' unsynced');`,
+    {
+      run(c) {
+        c.run(100);
+        texts.push(c.readFile('n1', 'f'), c.readFile('n1', 'missing'));
+        c.onCrash('n1', 'lose');
+        c.crash('n1');
+        texts.push(c.readFile('n1', 'f'));
+      },
+    },
+  );
+  expect(texts).toEqual(['café unsynced', undefined, 'café']);
+});

@@ -235,6 +235,11 @@ export class SimCluster extends DeprecatedMembers implements Cluster {
     return this.#process(node).disk.sizeBytes;
   }
 
+  readFile(node: NodeId, file: string): string | undefined {
+    const bytes = this.#process(node).disk.read(file);
+    return bytes && Buffer.from(bytes, 'latin1').toString('utf8');
+  }
+
   faultCount(fault: string): number {
     return this.#recorder.faultCount(fault);
   }

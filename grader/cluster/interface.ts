@@ -156,6 +156,11 @@ export interface Cluster<C extends Contract = AnyContract> extends DeprecatedClu
   /** The total size of a node's files, in bytes. */
   diskBytes(node: NodeId): number;
   /**
+   * The text (UTF-8) that a read of a node's file would return now, or `undefined` if there is no
+   * such file. The node takes no part in this, and may be down.
+   */
+  readFile(node: NodeId, file: string): string | undefined;
+  /**
    * How many crash points of one kind a node has passed in this run. `fsync` includes the
    * directory, `write` is any other operation that changes the disk, and `send` is any message.
    */
