@@ -136,8 +136,9 @@ export function installGlobals(host: GlobalsHost): Timers {
             .padStart(digits, '0');
         return `${hex(8)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(8)}${hex(4)}`;
       },
-      getRandomValues(array: Uint8Array) {
-        for (let i = 0; i < array.length; i++) array[i] = Math.floor(host.random() * 256);
+      getRandomValues(array: ArrayBufferView) {
+        const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+        for (let i = 0; i < bytes.length; i++) bytes[i] = Math.floor(host.random() * 256);
         return array;
       },
     }),
