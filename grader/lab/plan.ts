@@ -39,7 +39,7 @@ type ArgumentsOfAction<Action> = Action extends (cluster: Cluster, args: infer A
  */
 export function planned<A extends Actions>(
   actions: A,
-  plan: (draw: Draw, ids: NodeIds) => readonly StepOf<NoInfer<A>>[],
+  plan: (draw: Draw, ids: NodeIds, seed: number) => readonly StepOf<NoInfer<A>>[],
 ): Required<Pick<Scenario, 'plan' | 'actions'>> {
   // Each action gets only the steps with its name, and the type of `plan` has checked those.
   return { plan, actions: actions as unknown as Required<Scenario>['actions'] };

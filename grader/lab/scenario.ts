@@ -124,11 +124,11 @@ export interface Scenario<C extends Contract = AnyContract> extends ScenarioBase
   /**
    * Makes this a random scenario: generates the operations and faults of one run from `draw`. The
    * steps are plain data, so that a failing plan can be shrunk. They run from virtual time 0,
-   * before `run`.
+   * before `run`. With `seed`, consecutive seeds can share out an enumeration.
    *
    * Prefer `planned()`, which sets both `plan` and `actions` and type-checks each step.
    */
-  readonly plan?: (draw: Draw, ids: NodeIds) => readonly Step[];
+  readonly plan?: (draw: Draw, ids: NodeIds, seed: number) => readonly Step[];
   /** Implements the steps that are not built-in faults, by name. They must tolerate any order. */
   readonly actions?: Readonly<Record<string, (cluster: Cluster<C>, step: Step) => void>>;
   /**

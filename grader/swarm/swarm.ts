@@ -35,7 +35,7 @@ export interface SwarmOptions<C extends Contract, Input extends OperationInput> 
   groups?(cluster: Cluster<C>): readonly (readonly NodeId[])[];
   readonly scale?: Partial<SwarmScale>;
   /** Replaces the random plan, to keep a failure that the swarm has found as a fixed run. */
-  plan?(draw: Draw, ids: NodeIds): readonly SwarmStep<Input>[];
+  plan?(draw: Draw, ids: NodeIds, seed: number): readonly SwarmStep<Input>[];
 }
 
 /** The fields of a scenario that {@link swarm} provides. */
@@ -67,8 +67,8 @@ export function swarm<
       runOf(cluster);
       untyped.prepare?.(cluster);
     },
-    ...planned(actions, (draw, ids) =>
-      plan ? plan(draw, ids) : drawPlan(draw, Object.values<NodeId>(ids), envelope, scale),
+    ...planned(actions, (draw, ids, seed) =>
+      plan ? plan(draw, ids, seed) : drawPlan(draw, Object.values<NodeId>(ids), envelope, scale),
     ),
     run: (cluster: Cluster) => runOf(cluster).checkRecovery(),
   };

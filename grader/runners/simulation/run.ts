@@ -91,7 +91,8 @@ interface EndlessLoop {
 export function planOf(lab: SimulatedLab, scenario: Scenario, seed: number): readonly Step[] {
   if (scenario.plan === undefined) return [];
   const counts = nodeCountsOf(scenario, seed);
-  return scenario.plan(new SeededRandom(seed), nodeIdsOf(counts, nodeIdsFor(lab, counts, seed)));
+  const ids = nodeIdsOf(counts, nodeIdsFor(lab, counts, seed));
+  return scenario.plan(new SeededRandom(seed), ids, seed);
 }
 
 /** The node ids for a seed, in the order of the scenario. */
